@@ -19,12 +19,11 @@ SUITES = ("release", "clang-tidy", "tsan", "asan", "plain")
 SANITIZERS = ("tsan", "asan")
 # Test folders that start no program of another folder.
 SELF_CONTAINED = ("tests/conformance/postgres", "tests/conformance/redis")
-# ThreadSanitizer covers the folders in which several threads share an object.
+# ThreadSanitizer covers the folders in which several threads share an object: these, and all of platform/.
 TSAN_MODULES = ("amqp", "async", "auth", "cache", "config", "discovery", "disk", "etcd", "events", "grpc", "http",
                 "kafka", "net", "otlp", "process", "queue", "redis", "resilience", "saga", "service", "sql",
                 "telemetry")
-TSAN_FOLDERS = (*(f"skerry/{module}" for module in TSAN_MODULES), "platform/collector", "platform/dashboard",
-                "platform/etcd", "platform/gateway", "platform/kafka", "cmd/skerry", *SELF_CONTAINED)
+TSAN_FOLDERS = (*(f"skerry/{module}" for module in TSAN_MODULES), "cmd/skerry", *SELF_CONTAINED)
 # Folders that only group other folders.
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
 # The test presets do not build these.
@@ -46,7 +45,8 @@ def folders(group: str = ".") -> list[str]:
 
 def parts(suite: str) -> list[Part]:
     return [Part(suite, folder) for folder in folders()
-            if (suite != "tsan" or folder in TSAN_FOLDERS) and (suite != "plain" or not folder.startswith("tests/"))]
+            if (suite != "tsan" or folder in TSAN_FOLDERS or folder.startswith("platform/"))
+            and (suite != "plain" or not folder.startswith("tests/"))]
 
 
 @functools.cache

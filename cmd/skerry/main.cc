@@ -4,18 +4,26 @@
 #include <CLI/CLI.hpp>
 
 #include <cstdio>
+#include <optional>
+#include <string_view>
 
-#include "cmd/skerry/alerts/alerting_commands.h"
+#include "cmd/skerry/collector/collector_command.h"
 #include "cmd/skerry/commit.h"
-#include "cmd/skerry/console/console_commands.h"
-#include "cmd/skerry/console/dashboard_command.h"
-#include "cmd/skerry/control/control_commands.h"
+#include "cmd/skerry/ctl/alerting_commands.h"
+#include "cmd/skerry/ctl/console_commands.h"
+#include "cmd/skerry/ctl/control_commands.h"
 #include "cmd/skerry/ctl/ctl_command.h"
+#include "cmd/skerry/dashboard/dashboard_command.h"
 #include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
+#include "cmd/skerry/etcd/etcd_command.h"
+#include "cmd/skerry/gateway/gateway_command.h"
+#include "cmd/skerry/kafka/kafka_command.h"
+#include "cmd/skerry/mcp/mcp_command.h"
 #include "cmd/skerry/new/new_command.h"
-#include "cmd/skerry/servers/server_commands.h"
+#include "cmd/skerry/rules/rules_command.h"
 #include "cmd/skerry/sidecar/sidecar_command.h"
+#include "cmd/skerry/triggers/triggers_command.h"
 
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -73,7 +81,7 @@ void add_etcd_tls_options(CLI::App& command, std::string& ca, std::string& cert,
   command.add_option("--etcd-key", key, "Private key (PEM) of --etcd-cert")->envname("SKERRY_ETCD_KEY");
 }
 
-void add_kafka_property_options(CLI::App& command, DevOptions& options) {
+void add_kafka_property_options(CLI::App& command, skerry::platform::DevOptions& options) {
   command.add_option("--kafka-config", options.kafka_config, "File of Kafka client properties for the services")
       ->envname("SKERRY_KAFKA_CONFIG");
   command.add_option("--kafka-property", options.kafka_properties, "A Kafka client property as KEY=VALUE; repeatable")
@@ -89,7 +97,7 @@ CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
   return command;
 }
 
-CLI::App* add_deploy_command(CLI::App& app, DeployOptions& options) {
+CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& options) {
   CLI::App* command = app.add_subcommand("deploy", "Print a project's manifests for Kubernetes or Knative");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--image", options.image, "Each service's image, such as registry.example/{name}:1.0")
@@ -110,7 +118,7 @@ CLI::App* add_deploy_command(CLI::App& app, DeployOptions& options) {
   return command;
 }
 
-CLI::App* add_dev_command(CLI::App& app, DevOptions& options) {
+CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) {
   CLI::App* command = app.add_subcommand("dev", "Run the platform and the services of a project file");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--data", options.data, "Data directory; default: .skerry next to FILE");
@@ -273,7 +281,36 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   return command;
 }
 
-int run_dev_command(const CLI::App& command, DevOptions options) {
+CLI::App* add_rules_command(CLI::App& app, RulesOptions& options) {
+  CLI::App* command = app.add_subcommand("rules", "Print, validate and test alerting and recording rules");
+  command->require_subcommand(1);
+  command->add_subcommand("print", "Print the rules for a project's services as a Prometheus rule file")
+      ->add_option("FILE", options.project_file, "The project file; default: skerry.yaml");
+  CLI::App* check = command->add_subcommand("check", "Validate rule files");
+  check->add_option("FILE", options.files, "A Prometheus rule file");
+  check->add_option("--project", options.project_file, "Validate this project file and the rule files that it names");
+  check->require_option();
+  command->add_subcommand("test", "Run unit tests of rules")
+      ->add_option("FILE", options.files, "A test file in the format of promtool")
+      ->required();
+  return command;
+}
+
+CLI::App* add_mcp_command(CLI::App& app, DashboardArguments& arguments) {
+  CLI::App* command = app.add_subcommand(
+      "mcp", "Serve services, logs, traces and problems to a coding assistant (Model Context Protocol on stdio)");
+  add_dashboard_options(*command, arguments);
+  return command;
+}
+
+int run_rules_command(const CLI::App& command, const RulesOptions& options) {
+  if (command.got_subcommand("print"))
+    return print_rules(options.project_file.empty() ? "skerry.yaml" : options.project_file);
+  if (command.got_subcommand("check")) return check_rules(options.files, options.project_file);
+  return test_rules(options.files);
+}
+
+int run_dev_command(const CLI::App& command, skerry::platform::DevOptions options) {
   options.free_ports = command.count("--ports") > 0;
   if (options.etcd == "") options.etcd.reset();
   if (options.kafka == "") options.kafka.reset();
@@ -288,9 +325,31 @@ int run_gateway_command(const CLI::App& command, const GatewayCommand& options) 
   return kWrongUse;
 }
 
+std::optional<int> run_service_command(int argc, char** argv) {
+  const std::string_view command = argc > 1 ? argv[1] : "";
+  if (command == "sidecar") return run_sidecar({argv + 2, argv + argc});
+  if (command == "triggers") return run_triggers_command({argv + 2, argv + argc});
+  return std::nullopt;
+}
+
 std::string version_text() {
   const std::string commit = source_commit();
   return std::string(skerry::kVersion) + (commit.empty() ? "" : " (commit " + commit + ")");
+}
+
+// Returns the exit code if the command line needs no further work.
+std::optional<int> parse_arguments(CLI::App& app, int argc, char** argv) {
+  // The parser would only say that a command is required.
+  if (const auto misspelt = misspelt_command(app, argc, argv)) {
+    skerry::print_to(stderr, "{}\n", *misspelt);
+    return kWrongUse;
+  }
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : kWrongUse;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -307,10 +366,10 @@ int main(int argc, char** argv) {
   NewOptions project;
   CLI::App* new_command = add_new_command(app, project);
 
-  DevOptions dev;
+  skerry::platform::DevOptions dev;
   CLI::App* dev_command = add_dev_command(app, dev);
 
-  DeployOptions deploy;
+  skerry::platform::DeployOptions deploy;
   CLI::App* deploy_command = add_deploy_command(app, deploy);
 
   EtcdCommand etcd;
@@ -338,16 +397,13 @@ int main(int argc, char** argv) {
   ConsoleCommands console(app);
   ControlCommands control(app);
 
-  // The parser would only say that a command is required.
-  if (const auto misspelt = misspelt_command(app, argc, argv)) {
-    skerry::print_to(stderr, "{}\n", *misspelt);
-    return kWrongUse;
-  }
-  try {
-    app.parse(argc, argv);
-  } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? 0 : kWrongUse;
-  }
+  RulesOptions rules;
+  CLI::App* rules_command = add_rules_command(app, rules);
+
+  DashboardArguments mcp;
+  CLI::App* mcp_command = add_mcp_command(app, mcp);
+
+  if (const std::optional<int> exit_code = parse_arguments(app, argc, argv)) return *exit_code;
   if (new_command->parsed()) return run_new(project);
   if (deploy_command->parsed()) return run_deploy(deploy);
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
@@ -357,6 +413,8 @@ int main(int argc, char** argv) {
   if (collector_command->parsed()) return run_collector(collector);
   if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
   if (dashboard_command->parsed()) return run_dashboard(dashboard);
+  if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
+  if (mcp_command->parsed()) return serve_mcp(mcp);
   if (const std::optional<int> exit_code = console.run()) return *exit_code;
   if (const std::optional<int> exit_code = control.run()) return *exit_code;
   if (const std::optional<int> exit_code = alerting.run()) return *exit_code;

@@ -16,7 +16,7 @@ Use this page to check the spelling of a key of `skerry.yaml`, and to find the p
 item of a list, and `NAME` for a name that you choose. The keys below `gateway` have
 [a reference of their own](../operate/gateway/reference.md).
 """
-SOURCES = ("cmd/skerry/project/", "cmd/skerry/mtls/", "platform/collector/")
+SOURCES = ("platform/project/", "platform/collector/")
 DESCRIBED = re.compile(r"BOOST_DESCRIBE_STRUCT\((\w+), \(\),\s*\(([^)]*)\)\)")
 
 

@@ -26,7 +26,7 @@ The collector adds series of its own: `up` and `scrape_*` for [each scrape](../o
 """
 # By the folder that registers the metric. Any other folder is listed under its own name.
 TITLES = {
-    "cmd/skerry": "Sidecars", "platform/collector": "The collector",
+    "platform/sidecar": "Sidecars", "platform/collector": "The collector",
     "platform/etcd": "The registry", "platform/gateway": "The gateway", "platform/kafka": "The broker",
     "skerry/amqp": "AMQP", "skerry/grpc": "gRPC", "skerry/http": "HTTP", "skerry/net": "TLS", "skerry/otlp": "OTLP",
     "skerry/queue": "Work queues", "skerry/saga": "Sagas", "skerry/sql": "SQL", "skerry/telemetry": "Every process"}

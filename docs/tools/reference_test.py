@@ -41,7 +41,7 @@ BOOST_DESCRIBE_STRUCT(Top, (), (items))
 
     def page(self, guide: str) -> str:
         with mock.patch.object(key_page, "SECTIONS", {"top": key_page.Section("Top", "a.md")}):
-            return key_page.page(Tree({"cmd/skerry/project/a.h": self.CODE, "docs/a.md": guide}))
+            return key_page.page(Tree({"platform/project/a.h": self.CODE, "docs/a.md": guide}))
 
     def test_nested_keys_are_listed(self) -> None:
         self.assertIn("| `top.items[]` | `for` |", self.page("# A\n`items`, `for`"))

@@ -33,7 +33,20 @@ SERVERS = {"etcd", "kafka", "gateway", "collector", "dashboard"}
 PLATFORM: dict[str, set[str]] = {
     "settings": set(),
     **{server: {"settings"} for server in SERVERS},
+    "scaling": set(),
+    "terminal": set(),
+    "mcp": set(),
+    "hosting": {"gateway"},
+    "project": {"settings", "collector", "gateway", "scaling", "hosting"},
+    "identity": {"dashboard", "project"},
+    "operations": {"dashboard", "gateway", "kafka", "project"},
+    "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},
+    "sidecar": {"project", "supervisor"},
+    "deploy": {"collector", "gateway", "hosting", "project", "supervisor", "sidecar"},
+    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
 }
+# The parts of the program that are a Service.
+SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")
 
 # A library of which the rest of the code sees nothing: who may include its headers.
 CONFINED = {
@@ -75,8 +88,8 @@ def reason_against(file, target):
         return None if file.is_test else f"{source[0]}/ includes nothing from {target.split('/')[0]}/"
     if there is None or there == source:
         return None
-    if there == ("skerry", "service") and file.path.startswith("cmd/skerry/sidecar/"):
-        return None  # The sidecar is a service.
+    if there == ("skerry", "service") and file.path.startswith(SERVICES):
+        return None
     if there in (("skerry", "sim"), ("skerry", "testing")) and file.is_test:
         return None
     return reason_between(source, there)
@@ -86,8 +99,10 @@ def reason_between(source, there):
     names = "/".join(source), "/".join(there)
     if there[0] == "cmd":
         return f"nothing includes from {names[1]}"
+    if there == ("skerry", "service") and source[0] != "skerry" and source[1] not in SERVERS:
+        return "skerry/service is for services; use skerry/process"
     if source[0] == "cmd":
-        return "skerry/service is for services; use skerry/process" if there == ("skerry", "service") else None
+        return None
     if source[0] == "skerry":
         if source[1] not in ALLOWED:
             return f"skerry/{source[1]} has no layer in tests/tidy/layers.py"

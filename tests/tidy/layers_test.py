@@ -26,6 +26,8 @@ class LayersTest(unittest.TestCase):
             ("platform/collector/a.cc", "platform/settings/b.h"),
             ("platform/gateway/a.cc", "skerry/service/b.h"),
             ("cmd/skerry/a.cc", "platform/gateway/b.h"),
+            ("platform/supervisor/a.cc", "platform/project/b.h"),
+            ("platform/sidecar/a.cc", "skerry/service/b.h"),
             ("examples/shop/a.cc", "skerry/service/b.h"),
             ("skerry/http/a_test.cc", "tests/fixtures/b.h"),
         ]:
@@ -34,6 +36,9 @@ class LayersTest(unittest.TestCase):
     def test_a_folder_may_not_include_what_is_above_or_beside_it(self):
         for source, target in [
             ("cmd/skerry/a.cc", "skerry/service/b.h"),
+            ("platform/supervisor/a.cc", "skerry/service/b.h"),
+            ("platform/project/a.cc", "platform/supervisor/b.h"),
+            ("platform/gateway/a.cc", "platform/project/b.h"),
             ("skerry/service/a.cc", "skerry/testing/b.h"),
             ("platform/gateway/a.cc", "skerry/testing/b.h"),
             ("skerry/base/a.cc", "skerry/async/b.h"),
@@ -55,6 +60,11 @@ class LayersTest(unittest.TestCase):
             ("skerry/http/a.cc", "tests/fixtures/b.h"),
         ]:
             self.assertEqual(len(self.upward(source, target)), 1, f"{source} > {target}")
+
+    def test_a_module_of_the_platform_may_include_only_those_listed_before_it(self) -> None:
+        names = list(layers.PLATFORM)
+        for index, name in enumerate(names):
+            self.assertLessEqual(layers.PLATFORM[name], set(names[:index]), name)
 
     def test_the_problem_names_file_line_and_reason(self):
         files = {"skerry/net/a.cc": '\n#include <map>\n  #  include "skerry/http/b.h"\n', "skerry/http/b.h": ""}

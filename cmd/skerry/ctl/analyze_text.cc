@@ -11,6 +11,7 @@
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "platform/collector/analysis_reports.h"
+#include "platform/operations/printable_text.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/base/json.h"
 #include "skerry/events/cloud_event.h"
@@ -41,7 +42,7 @@ std::string ms_text(std::optional<double> ms) {
 std::string percent_text(double ratio) { return fmt::format("{:.1f}%", ratio * 100); }
 std::string or_dash(const std::string& text) { return text.empty() ? "-" : text; }
 std::string unix_ms_text(std::int64_t time) {
-  return time_text(std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(time)));
+  return platform::time_text(std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(time)));
 }
 
 std::string traffic_text(const reports::TrafficReport& report, bool is_graph) {
@@ -60,7 +61,7 @@ std::string critical_path_text(const reports::CriticalPath& path) {
   for (const reports::PathShare& row : path.operations) {
     table.add({percent_text(row.share), ms_text(row.duration_ms), row.service, row.operation});
   }
-  return fmt::format("trace {} took {}{}\n{}", one_line(path.trace_id), ms_text(path.duration_ms),
+  return fmt::format("trace {} took {}{}\n{}", platform::one_line(path.trace_id), ms_text(path.duration_ms),
                      path.complete ? "" : "; some of its spans are missing", table.text());
 }
 
@@ -88,8 +89,9 @@ std::string comparison_text(const reports::ReleaseComparison& comparison) {
                ms_text(row.baseline.self_p50_ms) + " > " + ms_text(row.candidate.self_p50_ms),
                or_dash(words(fmt::to_string(fmt::join(row.findings, ", "))))});
   }
-  return fmt::format("{} compared with {}: {}\n{}", one_line(comparison.candidate), one_line(comparison.baseline),
-                     one_line(words(comparison.verdict)), table.text());
+  return fmt::format("{} compared with {}: {}\n{}", platform::one_line(comparison.candidate),
+                     platform::one_line(comparison.baseline), platform::one_line(words(comparison.verdict)),
+                     table.text());
 }
 
 std::string anomalies_text(const reports::AnomalyReport& report) {

@@ -8,8 +8,8 @@
 
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/discovery_arguments.h"
-#include "cmd/skerry/operations/dead_letter_admin.h"
 
+#include "platform/operations/dead_letter_admin.h"
 #include "skerry/process/options.h"
 #include "skerry/saga/progress.h"
 
@@ -18,7 +18,7 @@ namespace {
 
 void add_limit(CLI::App& command, std::size_t& limit) {
   command.add_option("--limit", limit, "Maximum number of entries to show")
-      ->check(CLI::Range(std::size_t{1}, kMaxListed))
+      ->check(CLI::Range(std::size_t{1}, platform::kMaxListed))
       ->capture_default_str();
 }
 
@@ -71,7 +71,7 @@ void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, 
 }
 
 std::string check_letter_id(const std::string& text) {
-  const auto id = parse_letter_id(text);
+  const auto id = platform::parse_letter_id(text);
   return id ? std::string() : id.error().message();
 }
 

@@ -40,7 +40,8 @@
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
-#include "cmd/skerry/operations/listing.h"
+
+#include "platform/operations/listing.h"
 
 namespace skerry::cmd {
 
@@ -53,7 +54,7 @@ struct DeadLetterArguments : CtlOptions {
   /// "PARTITION:OFFSET", as parse_letter_id reads them.
   std::vector<std::string> ids;
   bool all = false;
-  std::size_t limit = kDefaultListed;
+  std::size_t limit = platform::kDefaultListed;
   /// The key that `release` frees.
   std::string key = {};
 };
@@ -70,7 +71,7 @@ struct SagaArguments : CtlOptions {
   std::vector<std::string> ids;
   bool all = false;
   std::string reason;
-  std::size_t limit = kDefaultListed;
+  std::size_t limit = platform::kDefaultListed;
 };
 
 /// The `skerry ctl` subcommands and their parsed arguments. Neither copyable nor movable: the parser keeps references

@@ -6,7 +6,7 @@
 
 #include <cstdlib>
 
-#include "cmd/skerry/operations/dead_letter_admin.h"
+#include "platform/operations/dead_letter_admin.h"
 
 namespace skerry::cmd {
 namespace {
@@ -56,7 +56,7 @@ TEST(CtlArguments, parses_dead_letter_topic_group_and_ids) {
   const auto list = dead_letter_line({"list"});
   EXPECT_EQ(list->action, DeadLetterAction::kList);
   EXPECT_EQ(list->data, ".skerry");
-  EXPECT_EQ(list->limit, kDefaultListed);
+  EXPECT_EQ(list->limit, platform::kDefaultListed);
   EXPECT_FALSE(list->json);
   const auto one = dead_letter_line({"list", "orders", "payment", "--limit", "7", "--json", "--data", "/d"});
   EXPECT_EQ(one->topic, "orders");
@@ -140,13 +140,13 @@ TEST(CtlArguments, rejects_invalid_arguments) {
 }
 
 TEST(LetterId, is_a_partition_and_an_offset) {
-  const auto id = parse_letter_id("3:1042");
+  const auto id = platform::parse_letter_id("3:1042");
   ASSERT_TRUE(id);
   EXPECT_EQ(id->partition, 3);
   EXPECT_EQ(id->offset, 1042);
-  EXPECT_EQ(letter_id(id->partition, id->offset), "3:1042");
+  EXPECT_EQ(platform::letter_id(id->partition, id->offset), "3:1042");
   for (const char* wrong : {"", ":", "1", "1:", ":1", "-1:2", "1:-2", "a:1", "1:2:3", "1: 2", "99999999999:1"}) {
-    EXPECT_FALSE(parse_letter_id(wrong)) << wrong;
+    EXPECT_FALSE(platform::parse_letter_id(wrong)) << wrong;
   }
 }
 

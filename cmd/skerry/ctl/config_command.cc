@@ -10,8 +10,8 @@
 #include <cstdio>
 
 #include "cmd/skerry/ctl/config_text.h"
-#include "cmd/skerry/operations/document_admin.h"
 
+#include "platform/operations/document_admin.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
@@ -139,7 +139,7 @@ class ConfigCommand {
             .force = arguments_.force};
   }
 
-  DocumentAdmin admin() { return {store_, key_}; }
+  platform::DocumentAdmin admin() { return {store_, key_}; }
 
   // The file, with its secrets encrypted.
   Task<config::Document> read_document() {
@@ -177,7 +177,7 @@ class ConfigCommand {
   }
 
   Task<> diff() {
-    VersionPair versions{.from = arguments_.version, .to = arguments_.to_version};
+    platform::VersionPair versions{.from = arguments_.version, .to = arguments_.to_version};
     if (arguments_.file.empty()) versions = co_await admin().with_defaults(versions);
     const config::Document before = co_await admin().content(versions.from);
     config::Document after;
@@ -187,8 +187,9 @@ class ConfigCommand {
       after = co_await read_document();
       if (after.format != config::Format::kText) after.text = co_await decode_saved_text(after.text);
     }
-    const std::string after_label = arguments_.file.empty() ? version_label(versions.to) : arguments_.file;
-    const std::string text = labelled_diff(version_label(versions.from), before.text, after_label, after.text);
+    const std::string after_label = arguments_.file.empty() ? platform::version_label(versions.to) : arguments_.file;
+    const std::string text =
+        platform::labelled_diff(platform::version_label(versions.from), before.text, after_label, after.text);
     print("diff", to_json(text), text);
   }
 
@@ -260,7 +261,8 @@ class ConfigCommand {
     }
     if (action == kGraySet) {
       const std::optional<config::GrayRelease> gray = (co_await store_.status(key_)).gray;
-      if (!gray) co_return Error::failed_precondition("{} has no gray release; start one", document_name(key_));
+      if (!gray)
+        co_return Error::failed_precondition("{} has no gray release; start one", platform::document_name(key_));
       config::GrayRelease changed = with_arguments(*gray);
       changed.version = options.if_version.value_or(gray->version);
       co_return co_await store_.change_gray(key_, std::move(changed), options);
@@ -269,15 +271,15 @@ class ConfigCommand {
   }
 
   Task<> report(config::Store::Outcome outcome) {
-    std::string text = document_name(key_) + ": unchanged\n";
+    std::string text = platform::document_name(key_) + ": unchanged\n";
     if (outcome) {
-      text = fmt::format("{}: version {} ({})\n", document_name(key_), outcome->version,
+      text = fmt::format("{}: version {} ({})\n", platform::document_name(key_), outcome->version,
                          config::action_name(outcome->action));
     }
     // The change has been made, so its record is printed whatever happens to the status.
     const Result<config::DocumentStatus> found = co_await settled_status().result();
     if (found) text += arguments_.wait ? config_status_text(*found) : gray_selection_text(*found);
-    output_ += arguments_.json ? change_json(outcome, found) + '\n' : text;
+    output_ += arguments_.json ? platform::change_json(outcome, found) + '\n' : text;
     if (arguments_.wait) co_await (found ? verdict(*found) : Result<>(fail(found.error())));
   }
 
@@ -299,7 +301,7 @@ class ConfigCommand {
     std::string text;
     std::vector<std::string> failures;
     for (const config::DocumentInfo& document : co_await store_.list(co_await scope())) {
-      const std::string name = document_name(document.key());
+      const std::string name = platform::document_name(document.key());
       const Result<config::Store::Outcome> outcome = co_await reencrypt_one(document, options).result();
       if (!outcome) failures.push_back(name + ": " + outcome.error().message());
       if (!outcome || !*outcome) continue;

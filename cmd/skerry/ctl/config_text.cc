@@ -6,7 +6,9 @@
 #include <set>
 
 #include "cmd/skerry/ctl/text_table.h"
-#include "cmd/skerry/operations/document_admin.h"
+
+#include "platform/operations/document_admin.h"
+#include "platform/operations/printable_text.h"
 
 namespace skerry::cmd {
 namespace {
@@ -15,7 +17,8 @@ std::string version_text(std::int64_t version) { return version == 0 ? "-" : std
 
 std::string change_time_text(std::int64_t time_ms) {
   return time_ms == 0 ? ""
-                      : time_text(std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(time_ms)));
+                      : platform::time_text(
+                            std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(time_ms)));
 }
 
 std::string gray_text(const config::GrayRelease& gray) {
@@ -23,7 +26,7 @@ std::string gray_text(const config::GrayRelease& gray) {
   if (!gray.instances.empty()) parts.push_back(fmt::format("instances {}", fmt::join(gray.instances, " ")));
   if (!gray.tags.empty()) parts.push_back(fmt::format("tags {}", fmt::join(gray.tags, " ")));
   if (gray.percent > 0) parts.push_back(fmt::format("{}%", gray.percent));
-  return one_line(fmt::format("version {} for {}", gray.version, fmt::join(parts, ", ")));
+  return platform::one_line(fmt::format("version {} for {}", gray.version, fmt::join(parts, ", ")));
 }
 
 std::string instance_state_text(const config::DocumentStatus& status, const config::InstanceStatus& instance) {
@@ -39,7 +42,7 @@ std::string documents_text(const std::vector<config::DocumentInfo>& documents) {
   for (const config::DocumentInfo& document : documents) {
     std::string format = to_json(document.format);
     std::erase(format, '"');
-    table.add({document_name(document.key()), version_text(document.version), format,
+    table.add({platform::document_name(document.key()), version_text(document.version), format,
                change_time_text(document.time_ms), document.author, document.gray ? gray_text(*document.gray) : ""});
   }
   return table.empty() ? "no documents\n" : table.text();
@@ -66,8 +69,9 @@ std::string config_status_text(const config::DocumentStatus& status) {
                instance.gray_version != 0 ? fmt::format("{} of {}", instance.errors, instance.requests) : ""});
     if (!instance.rejected) continue;
     const auto& [version, reason] = *instance.rejected;
-    reasons += fmt::format("{} rejected {}: {}\n", one_line(instance.instance),
-                           version == 0 ? "the value" : fmt::format("version {}", version), escaped_bytes(reason));
+    reasons +=
+        fmt::format("{} rejected {}: {}\n", platform::one_line(instance.instance),
+                    version == 0 ? "the value" : fmt::format("version {}", version), platform::escaped_bytes(reason));
   }
   return text + (table.empty() ? "no running instance follows this document\n" : table.text()) + reasons;
 }
@@ -83,7 +87,7 @@ std::string gray_selection_text(const config::DocumentStatus& status) {
   const std::string text = fmt::format("selects {} of {} running instances", selected.size(), running.size());
   if (selected.empty()) return text + '\n';
   const bool is_unguarded = selected.size() == running.size() && status.gray->rollback.enabled;
-  return fmt::format("{}: {}\n{}", text, one_line(fmt::format("{}", fmt::join(selected, " "))),
+  return fmt::format("{}: {}\n{}", text, platform::one_line(fmt::format("{}", fmt::join(selected, " "))),
                      is_unguarded ? "automatic rollback needs an instance without the release to compare with\n" : "");
 }
 

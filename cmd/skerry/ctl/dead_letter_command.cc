@@ -8,9 +8,9 @@
 
 #include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/dead_letter_text.h"
-#include "cmd/skerry/ctl/text_table.h"
-#include "cmd/skerry/operations/dead_letter_admin.h"
 
+#include "platform/operations/dead_letter_admin.h"
+#include "platform/operations/printable_text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
@@ -19,7 +19,7 @@ namespace {
 /// One command with its connections.
 class DeadLetterCommand {
  public:
-  DeadLetterCommand(DeadLetterArguments arguments, DeadLetterAdmin& letters, std::string& output)
+  DeadLetterCommand(DeadLetterArguments arguments, platform::DeadLetterAdmin& letters, std::string& output)
       : arguments_(std::move(arguments)), letters_(letters), output_(output) {}
 
   Task<> run() {
@@ -36,20 +36,20 @@ class DeadLetterCommand {
 
   static boost::json::array as_json(const std::vector<events::DeadLetter>& letters) {
     boost::json::array list;
-    for (const events::DeadLetter& letter : letters) list.push_back(letter_json(letter));
+    for (const events::DeadLetter& letter : letters) list.push_back(platform::letter_json(letter));
     return list;
   }
 
   Task<> list_queues() {
     const std::vector<events::DeadLetterQueue> queues = co_await letters_.queues(arguments_.topic);
-    print(queues_json(queues), queues_text(queues));
+    print(platform::queues_json(queues), queues_text(queues));
   }
 
   Task<> list_letters() {
-    const LetterPage page = co_await letters_.list(arguments_.topic, arguments_.group, arguments_.limit);
+    const platform::LetterPage page = co_await letters_.list(arguments_.topic, arguments_.group, arguments_.limit);
     std::string text = letters_text(page.letters);
     if (page.more) text += fmt::format("showing the first {}; raise --limit for more\n", arguments_.limit);
-    print(letters_json(as_json(page.letters), page.more), text);
+    print(platform::letters_json(as_json(page.letters), page.more), text);
   }
 
   Task<> show() {
@@ -57,32 +57,32 @@ class DeadLetterCommand {
         co_await letters_.show(arguments_.topic, arguments_.group, arguments_.ids);
     std::string text;
     for (const events::DeadLetter& letter : letters) text += (text.empty() ? "" : "\n") + letter_text(letter);
-    print(letters_json(as_json(letters), std::nullopt), text);
+    print(platform::letters_json(as_json(letters), std::nullopt), text);
   }
 
   Task<> release() {
     co_await letters_.release_key(arguments_.topic, arguments_.group, arguments_.key);
-    const std::string key = escaped_bytes(arguments_.key);
+    const std::string key = platform::escaped_bytes(arguments_.key);
     print(boost::json::object{{"released", key}},
           fmt::format("asked {} to release the key {} of {}\n", arguments_.group, key, arguments_.topic));
   }
 
   Task<> settle() {
-    const Settlement how =
-        arguments_.action == DeadLetterAction::kRedrive ? Settlement::kRedrive : Settlement::kDiscard;
+    const platform::Settlement how = arguments_.action == DeadLetterAction::kRedrive ? platform::Settlement::kRedrive
+                                                                                     : platform::Settlement::kDiscard;
     std::size_t settled = 0;
     Result<> ended;
     if (arguments_.all || !arguments_.ids.empty()) {
       ended = co_await letters_.settle(how, arguments_.topic, arguments_.group, arguments_.ids, settled).result();
     }
-    print(settlement_json(how, settled),
-          fmt::format("{} {} dead letter{} of {} for {}\n", settlement_verb(how), settled, settled == 1 ? "" : "s",
-                      arguments_.topic, arguments_.group));
+    print(platform::settlement_json(how, settled),
+          fmt::format("{} {} dead letter{} of {} for {}\n", platform::settlement_verb(how), settled,
+                      settled == 1 ? "" : "s", arguments_.topic, arguments_.group));
     co_await std::move(ended);
   }
 
   const DeadLetterArguments arguments_;
-  DeadLetterAdmin& letters_;
+  platform::DeadLetterAdmin& letters_;
   std::string& output_;
 };
 
@@ -91,7 +91,8 @@ class DeadLetterCommand {
 Task<> run_dead_letter_command(DeadLetterArguments arguments, std::string& output) {
   const CtlOptions& options = arguments;
   co_await run_on_broker(options, [&](kafka::ConnectionOptions connection) -> Task<> {
-    const std::shared_ptr<DeadLetterAdmin> letters = co_await DeadLetterAdmin::connect(std::move(connection));
+    const std::shared_ptr<platform::DeadLetterAdmin> letters =
+        co_await platform::DeadLetterAdmin::connect(std::move(connection));
     DeadLetterCommand command(arguments, *letters, output);
     co_await command.run();
   });

@@ -5,8 +5,7 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
-#include "cmd/skerry/operations/dead_letter_admin.h"
-
+#include "platform/operations/dead_letter_admin.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
@@ -42,7 +41,7 @@ TEST(DeadLetterText, lists_queues) {
             "TOPIC   GROUP    LETTERS\n"
             "orders  payment  3\n");
   EXPECT_EQ(queues_text({}), "no dead letters\n");
-  EXPECT_EQ(json_text(queue_json({.topic = "orders", .group = "payment", .letters = 3})),
+  EXPECT_EQ(json_text(platform::queue_json({.topic = "orders", .group = "payment", .letters = 3})),
             R"({"topic":"orders","group":"payment","letters":3})");
 }
 
@@ -70,16 +69,16 @@ TEST(DeadLetterText, distinguishes_empty_from_null_key_and_value) {
   letter.record.value.reset();
   EXPECT_NE(letter_text(letter).find("key       none\n"), std::string::npos);
   EXPECT_NE(letter_text(letter).find("value     none\n"), std::string::npos);
-  const boost::json::value without = letter_json(letter);
+  const boost::json::value without = platform::letter_json(letter);
   EXPECT_TRUE(without.at("key_base64").is_null());
   EXPECT_TRUE(without.at("value_base64").is_null());
   letter.record.value = "";
   EXPECT_NE(letter_text(letter).find("value     0 bytes\n"), std::string::npos);
-  EXPECT_EQ(letter_json(letter).at("value_base64").as_string(), "");
+  EXPECT_EQ(platform::letter_json(letter).at("value_base64").as_string(), "");
 }
 
 TEST(DeadLetterJson, includes_bytes_and_text_when_printable) {
-  const boost::json::value shown = letter_json(letter_to_show());
+  const boost::json::value shown = platform::letter_json(letter_to_show());
   EXPECT_EQ(shown.at("id").as_string(), "0:17");
   EXPECT_EQ(shown.at("reason").as_string(), "failed");
   EXPECT_EQ(shown.at("attempts").to_number<int>(), 8);

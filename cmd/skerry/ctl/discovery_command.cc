@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "cmd/skerry/ctl/discovery_text.h"
-#include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -53,8 +53,9 @@ class DiscoveryCommand {
         break;
     }
     const std::string result = co_await change();
-    co_return arguments_.json ? to_json(ChangedInstance{name_.service, name_.id, result}) + "\n"
-                              : fmt::format("{} {}: {}\n", one_line(name_.service), one_line(name_.id), result);
+    co_return arguments_.json
+        ? to_json(ChangedInstance{name_.service, name_.id, result}) + "\n"
+        : fmt::format("{} {}: {}\n", platform::one_line(name_.service), platform::one_line(name_.id), result);
   }
 
  private:
@@ -107,9 +108,10 @@ class DiscoveryCommand {
     } else if (arguments_.reset) {
       co_await registry_.set_policy(name_.service, std::nullopt, name_.namespace_);
     }
-    if (listing.instances.empty()) print_to(stderr, "warning: {} has no instances\n", one_line(name_.service));
+    if (listing.instances.empty())
+      print_to(stderr, "warning: {} has no instances\n", platform::one_line(name_.service));
     co_return arguments_.json ? to_json(policy) + "\n"
-                              : fmt::format("{}: {}\n", one_line(name_.service), policy_text(policy));
+                              : fmt::format("{}: {}\n", platform::one_line(name_.service), policy_text(policy));
   }
 
   Task<> add() {

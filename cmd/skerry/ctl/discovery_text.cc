@@ -9,6 +9,8 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
+
 namespace skerry::cmd {
 namespace {
 
@@ -73,7 +75,7 @@ std::string policy_text(const discovery::BalancingPolicy& policy) {
   if (policy.same_zone_first) text += ", same zone first";
   if (policy.slow_start_ms > 0) text += fmt::format(", slow start {} ms", policy.slow_start_ms);
   if (policy.panic_threshold > 0) text += fmt::format(", panic below {} %", policy.panic_threshold);
-  return one_line(text);
+  return platform::one_line(text);
 }
 
 std::string services_text(const discovery::RegistryListing& listing, bool json) {
@@ -107,7 +109,8 @@ std::string service_text(const std::string& service, const discovery::RegistryLi
     return fmt::format("{{\"name\":{},\"balancing\":{},\"instances\":{}}}\n", to_json(service), to_json(policy),
                        instances_json(listing.instances));
   }
-  return fmt::format("{}: {}\n\n{}", one_line(service), policy_text(policy), instances_text(listing.instances, false));
+  return fmt::format("{}: {}\n\n{}", platform::one_line(service), policy_text(policy),
+                     instances_text(listing.instances, false));
 }
 
 std::string instances_text(const std::vector<discovery::Instance>& instances, bool json) {
@@ -127,8 +130,9 @@ std::string instance_text(const discovery::Instance& instance, bool json) {
   std::string text;
   const auto add = [&text](std::string_view label, const std::string& value) {
     if (!value.empty())
-      text += fmt::format("{:<10}{}\n", label,
-                          is_plain_text(value) && !value.contains('\n') ? value : escaped_bytes(value));
+      text +=
+          fmt::format("{:<10}{}\n", label,
+                      platform::is_plain_text(value) && !value.contains('\n') ? value : platform::escaped_bytes(value));
   };
   add("service", instance.service);
   add("id", instance.id);

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "cmd/skerry/ctl/text_table.h"
-#include "cmd/skerry/operations/gateway_admin.h"
 
+#include "platform/operations/gateway_admin.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
@@ -26,7 +26,7 @@ std::string mechanisms_text(const std::vector<MechanismState>& mechanisms) {
 }  // namespace
 
 Task<> run_gateway_command(GatewayArguments arguments, std::string& output) {
-  GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin));
+  platform::GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin));
   const platform::gateway::SwitchRequest request{arguments.kind, arguments.name, arguments.position};
   const MechanismStates states = co_await admin.switch_and_list(request);
   output += arguments.json ? to_json(states) + "\n" : mechanisms_text(states.mechanisms);

@@ -3,6 +3,7 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
 #include "skerry/auth/api_keys.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -15,12 +16,12 @@ using auth::internal::join_words;
 std::string api_key_path(const std::string& id) { return std::string(auth::kApiKeyPrefix) + id; }
 
 std::string key_time_text(std::int64_t seconds) {
-  return time_text(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
+  return platform::time_text(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
 Task<> issue_key(etcd::Client& registry, KeysArguments arguments, std::string& output) {
   auth::ApiKeyRecord record{.subject = arguments.subject, .scopes = arguments.scopes, .roles = arguments.roles};
-  if (record.subject.empty() || !is_plain_text(to_json(record)))
+  if (record.subject.empty() || !platform::is_plain_text(to_json(record)))
     co_await Error::invalid_argument("SUBJECT must not be empty, and all values must be UTF-8 text");
   const std::string key = auth::issue_api_key(record);
   if (arguments.valid_days > 0)
@@ -40,7 +41,7 @@ Task<> list_keys(etcd::Client& registry, KeysArguments arguments, std::string& o
   TextTable table({"ID", "SUBJECT", "SCOPES", "ROLES", "CREATED", "EXPIRES"});
   for (const etcd::KeyValue& entry : stored.key_values) {
     Result<auth::ApiKeyRecord> record = parse_json<auth::ApiKeyRecord>(entry.value);
-    if (!record) print_to(stderr, "skipping the invalid record {}\n", one_line(entry.key));
+    if (!record) print_to(stderr, "skipping the invalid record {}\n", platform::one_line(entry.key));
     if (!record || (!arguments.subject.empty() && record->subject != arguments.subject)) continue;
     table.add({record->id, record->subject, join_words(record->scopes), join_words(record->roles),
                key_time_text(record->created_at), record->expires_at ? key_time_text(*record->expires_at) : "never"});

@@ -10,8 +10,7 @@
 #include <cerrno>
 #include <utility>
 
-#include "cmd/skerry/dev/terminal.h"
-
+#include "platform/terminal/terminal.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
 #include "skerry/http/json_client.h"
@@ -61,10 +60,10 @@ http::Query log_filters(const LogsArguments& arguments) {
 std::string log_line_text(const boost::json::value& value) {
   constexpr std::size_t kMillisecondsEnd = std::string_view("2026-01-02T03:04:05.678").size();
   Result<ShownLogLine> line = from_json<ShownLogLine>(value, {.depth_max = kMaxLogResponseDepth});
-  if (!line) return readable_line(json_text(value));
+  if (!line) return platform::readable_line(json_text(value));
   std::ranges::transform(line->level, line->level.begin(), [](unsigned char c) { return std::toupper(c); });
   std::string text = fmt::format("{}Z {:<{}} {:<7} {}", line->time.substr(0, kMillisecondsEnd), line->service,
-                                 kLabelWidth, line->level == "UNKNOWN" ? "-" : line->level, line->message);
+                                 platform::kLabelWidth, line->level == "UNKNOWN" ? "-" : line->level, line->message);
   if (line->fields.is_object()) {
     for (const boost::json::key_value_pair& field : line->fields.get_object()) {
       text +=
@@ -75,7 +74,7 @@ std::string log_line_text(const boost::json::value& value) {
   if (!line->trace_id.empty()) text += "  trace=" + line->trace_id;
   // readable_line would take a carriage return for a progress bar, and hide what is before it.
   std::erase(text, '\r');
-  return readable_line(text);
+  return platform::readable_line(text);
 }
 
 // Returns false if the reader, such as `head`, has seen enough.

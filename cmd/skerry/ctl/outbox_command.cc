@@ -15,6 +15,7 @@
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json.h"
 #include "skerry/events/internal/unsent_events.h"
@@ -51,15 +52,16 @@ Task<std::unique_ptr<sql::Database>> open_service_database(OutboxArguments argum
 boost::json::array unsent_json(const std::vector<UnsentEvent>& events) {
   boost::json::array list;
   for (const UnsentEvent& event : events) {
-    boost::json::object json{{"id", event.id}, {"created_at", time_text(event.created_at)}, {"corrupt", !event.record}};
+    boost::json::object json{
+        {"id", event.id}, {"created_at", platform::time_text(event.created_at)}, {"corrupt", !event.record}};
     if (event.record) {
       const kafka::Record& record = *event.record;
       boost::json::object headers;
-      for (const kafka::Header& header : record.headers) headers[header.name] = one_line(header.value);
+      for (const kafka::Header& header : record.headers) headers[header.name] = platform::one_line(header.value);
       json["topic"] = record.topic;
       json["bytes"] = record.size_bytes();
       json["headers"] = std::move(headers);
-      if (record.key && is_plain_text(*record.key)) json["key"] = *record.key;
+      if (record.key && platform::is_plain_text(*record.key)) json["key"] = *record.key;
       if (record.key) json["key_base64"] = base64_encode(*record.key);
       if (record.value) json["value_base64"] = base64_encode(*record.value);
     }
@@ -73,8 +75,8 @@ std::string unsent_text(const std::vector<UnsentEvent>& events) {
   for (const UnsentEvent& event : events) {
     const kafka::Record record = event.record.value_or(kafka::Record{.topic = "(corrupt)"});
     const std::string* type = record.header("ce_type");
-    table.add({std::to_string(event.id), time_text(event.created_at), record.topic,
-               escaped_bytes(record.key.value_or("")), type == nullptr ? "" : *type,
+    table.add({std::to_string(event.id), platform::time_text(event.created_at), record.topic,
+               platform::escaped_bytes(record.key.value_or("")), type == nullptr ? "" : *type,
                event.record ? std::to_string(record.size_bytes()) : ""});
   }
   return table.empty() ? "" : table.text();
@@ -129,7 +131,7 @@ CLI::App* add_outbox_command(CLI::App& ctl, OutboxArguments& arguments) {
   };
   add("list", "List the unsent events, oldest first")
       ->add_option("--limit", arguments.limit, "Maximum number of entries to show")
-      ->check(CLI::Range(std::size_t{1}, kMaxListed))
+      ->check(CLI::Range(std::size_t{1}, platform::kMaxListed))
       ->capture_default_str();
   add("discard", "Delete unsent events, so that the later events of their keys are sent")
       ->add_option("ID", arguments.ids, "The event's ID, as `list` shows it")

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "cmd/skerry/ctl/targets.h"
-#include "cmd/skerry/operations/listing.h"
 
+#include "platform/operations/listing.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
@@ -21,7 +21,7 @@ struct OutboxArguments : CtlOptions {
   std::string service;
   /// As the service's --database. Empty: its file under `data`.
   std::string database;
-  std::size_t limit = kDefaultListed;
+  std::size_t limit = platform::kDefaultListed;
   /// The events to discard. Empty: list.
   std::vector<std::int64_t> ids;
 };

@@ -9,8 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/skerry/ctl/text_table.h"
-
+#include "platform/operations/printable_text.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
@@ -52,7 +51,7 @@ struct PromqlResponse {
 BOOST_DESCRIBE_STRUCT(PromqlResponse, (), (status, errorType, error, data, warnings))
 
 std::string point_value(const PromqlPoint& point) {
-  return point.size() == 2 && point[1].is_string() ? one_line(point[1].get_string()) : "?";
+  return point.size() == 2 && point[1].is_string() ? platform::one_line(point[1].get_string()) : "?";
 }
 
 double point_seconds(const PromqlPoint& point) {
@@ -61,7 +60,7 @@ double point_seconds(const PromqlPoint& point) {
 
 std::string point_time(const PromqlPoint& point) {
   const std::chrono::milliseconds time(std::llround(point_seconds(point) * 1000));
-  return time_text(std::chrono::sys_time<std::chrono::milliseconds>(time));
+  return platform::time_text(std::chrono::sys_time<std::chrono::milliseconds>(time));
 }
 
 std::string promql_series_text(const std::map<std::string, std::string>& metric) {
@@ -76,7 +75,7 @@ std::string promql_series_text(const std::map<std::string, std::string>& metric)
     append_json_string(labels, value);
   }
   const std::string text = name.empty() || !labels.empty() ? name + "{" + labels + "}" : name;
-  return is_plain_text(text) ? text : escaped_bytes(text);
+  return platform::is_plain_text(text) ? text : platform::escaped_bytes(text);
 }
 
 // Not a table, because a table would cut off the labels that tell series apart.

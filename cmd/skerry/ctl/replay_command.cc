@@ -8,6 +8,7 @@
 #include "cmd/skerry/ctl/broker_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -27,7 +28,7 @@ Result<events::Time> replay_start_time(const ReplayArguments& arguments) {
   if (!arguments.from.empty()) {
     if (const auto time = events::parse_time(arguments.from)) return *time;
     return fail(Error::invalid_argument("--from: expected a time such as 2026-01-02T03:04:05Z, got \"{}\"",
-                                        one_line(arguments.from)));
+                                        platform::one_line(arguments.from)));
   }
   if (arguments.since.empty()) return events::Time();
   Result<std::chrono::milliseconds> since = platform::parse_duration_setting(arguments.since);
@@ -46,7 +47,8 @@ std::string replays_text(const std::vector<ReplayProgress>& replays) {
   TextTable table({"TOPIC", "GROUP", "FROM", "STATUS", "PROGRESS", "HANDLED EVENTS"});
   for (const ReplayProgress& replay : replays) {
     const char* handled = replay.handles_again ? "handled again" : "skipped";
-    table.add({replay.topic, replay.group, time_text(std::chrono::floor<std::chrono::milliseconds>(replay.since)),
+    table.add({replay.topic, replay.group,
+               platform::time_text(std::chrono::floor<std::chrono::milliseconds>(replay.since)),
                std::string(events::replay_status_name(replay.status)), progress_text(replay),
                replay.status == ReplayStatus::kPending ? "" : handled});
   }

@@ -7,9 +7,9 @@
 #include <cstdio>
 
 #include "cmd/skerry/ctl/saga_text.h"
-#include "cmd/skerry/ctl/text_table.h"
-#include "cmd/skerry/operations/saga_changes.h"
 
+#include "platform/operations/printable_text.h"
+#include "platform/operations/saga_changes.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
@@ -20,9 +20,9 @@ namespace {
 // Registry timeout. Short, because the command is interactive.
 constexpr std::chrono::seconds kRegistryLimit{5};
 
-Task<> list_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  const SagaFilter filter{.state = arguments.state, .saga = arguments.saga, .limit = arguments.limit};
-  const SagaPage page = co_await admin.page(filter);
+Task<> list_sagas(platform::SagaAdmin& admin, SagaArguments arguments, std::string& output) {
+  const platform::SagaFilter filter{.state = arguments.state, .saga = arguments.saga, .limit = arguments.limit};
+  const platform::SagaPage page = co_await admin.page(filter);
   if (arguments.json) {
     output += to_json(page) + '\n';
     co_return;
@@ -31,28 +31,30 @@ Task<> list_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output
   if (page.more) output += fmt::format("showing the newest {}; raise --limit for more\n", arguments.limit);
 }
 
-Task<> show_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  ShownSagas shown;
+Task<> show_sagas(platform::SagaAdmin& admin, SagaArguments arguments, std::string& output) {
+  platform::ShownSagas shown;
   for (const std::string& id : arguments.ids) shown.sagas.push_back(co_await admin.show(id));
   if (arguments.json) {
     output += to_json(shown) + '\n';
     co_return;
   }
-  for (const ShownSaga& saga : shown.sagas) output += (&saga == &shown.sagas.front() ? "" : "\n") + saga_text(saga);
+  for (const platform::ShownSaga& saga : shown.sagas)
+    output += (&saga == &shown.sagas.front() ? "" : "\n") + saga_text(saga);
 }
 
-std::string changed_sagas_text(const ChangedSagas& changed) {
+std::string changed_sagas_text(const platform::ChangedSagas& changed) {
   std::string text;
-  for (const ChangedSaga& saga : changed.sagas) {
-    text += saga.error ? fmt::format("{}: {}\n", one_line(saga.id), one_line(*saga.error))
-                       : fmt::format("{} {}: {}\n", one_line(*saga.service), one_line(saga.id), *saga.state);
+  for (const platform::ChangedSaga& saga : changed.sagas) {
+    text += saga.error ? fmt::format("{}: {}\n", platform::one_line(saga.id), platform::one_line(*saga.error))
+                       : fmt::format("{} {}: {}\n", platform::one_line(*saga.service), platform::one_line(saga.id),
+                                     *saga.state);
   }
   return text.empty() ? "no sagas\n" : text;
 }
 
-Task<> change_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
-  SagaChanges changes(
-      admin, arguments.action == SagaAction::kRetry ? SagaRemedy::kRetry : SagaRemedy::kCompensate,
+Task<> change_sagas(platform::SagaAdmin& admin, SagaArguments arguments, std::string& output) {
+  platform::SagaChanges changes(
+      admin, arguments.action == SagaAction::kRetry ? platform::SagaRemedy::kRetry : platform::SagaRemedy::kCompensate,
       {{arguments.ids, arguments.all}, arguments.service, arguments.saga, arguments.state, arguments.reason});
   Result<> ended = co_await changes.run().result();
   output += arguments.json ? to_json(changes.outcomes()) + '\n' : changed_sagas_text(changes.outcomes());
@@ -62,7 +64,7 @@ Task<> change_sagas(SagaAdmin& admin, SagaArguments arguments, std::string& outp
 
 }  // namespace
 
-Task<> run_saga_command(SagaAdmin& admin, SagaArguments arguments, std::string& output) {
+Task<> run_saga_command(platform::SagaAdmin& admin, SagaArguments arguments, std::string& output) {
   if (arguments.action == SagaAction::kList) return list_sagas(admin, std::move(arguments), output);
   if (arguments.action == SagaAction::kShow) return show_sagas(admin, std::move(arguments), output);
   return change_sagas(admin, std::move(arguments), output);
@@ -71,10 +73,10 @@ Task<> run_saga_command(SagaAdmin& admin, SagaArguments arguments, std::string& 
 Task<> run_saga_command(SagaArguments arguments, std::string& output) {
   const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
   Result<std::vector<discovery::Instance>> instances =
-      co_await with_timeout(kRegistryLimit, read_instances(registry)).result();
+      co_await with_timeout(kRegistryLimit, platform::read_instances(registry)).result();
   if (!instances) instances = fail(std::move(instances).error().annotate("registry"));
   http::Client client;
-  SagaAdmin admin(client, co_await std::move(instances));
+  platform::SagaAdmin admin(client, co_await std::move(instances));
   co_await admin.find_services(arguments.service);
   for (const std::string& warning : admin.warnings()) print_to(stderr, "skerry ctl saga: {}\n", warning);
   co_await run_saga_command(admin, std::move(arguments), output);

@@ -3,12 +3,12 @@
 
 #include <gtest/gtest.h>
 
-#include "cmd/skerry/ctl/testing/saga_admin_fixture.h"
+#include "platform/operations/testing/saga_admin_fixture.h"
 
 namespace skerry::cmd {
 namespace {
 
-class SagaCommandTest : public SagaAdminTest {
+class SagaCommandTest : public platform::SagaAdminTest {
  protected:
   struct Outcome {
     std::string output;
@@ -17,7 +17,7 @@ class SagaCommandTest : public SagaAdminTest {
 
   Outcome command(SagaArguments arguments) {
     Outcome outcome;
-    run([&](SagaAdmin& admin) -> Task<> {
+    run([&](platform::SagaAdmin& admin) -> Task<> {
       co_await admin.find_services(arguments.service);
       outcome.ended = co_await run_saga_command(admin, arguments, outcome.output).result();
     });

@@ -6,13 +6,14 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/operations/printable_text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
 namespace {
 
 std::string saga_time(std::int64_t milliseconds) {
-  return time_text(std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(milliseconds)));
+  return platform::time_text(std::chrono::sys_time<std::chrono::milliseconds>(std::chrono::milliseconds(milliseconds)));
 }
 
 std::string definition_text(const saga::SagaSummary& saga) {
@@ -20,22 +21,22 @@ std::string definition_text(const saga::SagaSummary& saga) {
 }
 
 std::string saga_line(std::string_view name, std::string_view value) {
-  return fmt::format("{:<10}{}\n", name, one_line(value));
+  return fmt::format("{:<10}{}\n", name, platform::one_line(value));
 }
 
 }  // namespace
 
-std::string sagas_text(const std::vector<ListedSaga>& sagas) {
+std::string sagas_text(const std::vector<platform::ListedSaga>& sagas) {
   if (sagas.empty()) return "no sagas\n";
   TextTable table({"SERVICE", "SAGA", "ID", "STATE", "CREATED", "CHANGED", "REASON"});
-  for (const ListedSaga& saga : sagas) {
+  for (const platform::ListedSaga& saga : sagas) {
     table.add({saga.service, definition_text(saga), saga.id, saga.state, saga_time(saga.created_ms),
                saga_time(saga.changed_ms), saga.reason});
   }
   return table.text();
 }
 
-std::string saga_text(const ShownSaga& saga) {
+std::string saga_text(const platform::ShownSaga& saga) {
   std::string text = saga_line("id", saga.id);
   text += saga_line("service", saga.service);
   text += saga_line("saga", definition_text(saga));

@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "cmd/skerry/operations/saga_admin.h"
+#include "platform/operations/saga_admin.h"
 
 namespace skerry::cmd {
 
 /// Formats a table, or a message if the list is empty.
-std::string sagas_text(const std::vector<ListedSaga>& sagas);
+std::string sagas_text(const std::vector<platform::ListedSaga>& sagas);
 /// Formats all fields of the saga on multiple lines.
-std::string saga_text(const ShownSaga& saga);
+std::string saga_text(const platform::ShownSaga& saga);
 
 }  // namespace skerry::cmd

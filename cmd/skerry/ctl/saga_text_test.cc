@@ -21,7 +21,7 @@ saga::SagaSummary summary_to_show() {
 }
 
 TEST(SagaText, lists_sagas_with_their_service_and_reason) {
-  ListedSaga unknown{summary_to_show(), "billing"};
+  platform::ListedSaga unknown{summary_to_show(), "billing"};
   unknown.known = false;
   EXPECT_EQ(sagas_text({{summary_to_show(), "order"}, unknown}),
             "SERVICE  SAGA                               ID  STATE  CREATED                   CHANGED               "

@@ -3,11 +3,10 @@
 
 #include <vector>
 
-#include "cmd/skerry/dev/dev_finder.h"
-#include "cmd/skerry/dev/endpoints_file.h"
-#include "cmd/skerry/servers/port_access.h"
-#include "cmd/skerry/servers/registry_access.h"
-
+#include "platform/dev/dev_finder.h"
+#include "platform/hosting/endpoints_file.h"
+#include "platform/hosting/port_access.h"
+#include "platform/hosting/registry_access.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/internal/small_file.h"
@@ -20,31 +19,32 @@ namespace {
 
 // Commands change data, so a platform is chosen only if it is the one that belongs to the current directory.
 Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
-  if (options.data != kDefaultDataDirectory || read_endpoints(options.data)) return options.data;
-  const std::vector<RunningDev> running = list_running_devs();
+  if (options.data != platform::kDefaultDataDirectory || platform::read_endpoints(options.data)) return options.data;
+  const std::vector<platform::RunningDev> running = platform::list_running_devs();
   if (running.empty()) return options.data;
   std::error_code ignored;
-  const std::vector<RunningDev> near = devs_near(running, std::filesystem::current_path(ignored));
+  const std::vector<platform::RunningDev> near = platform::devs_near(running, std::filesystem::current_path(ignored));
   if (near.size() == 1) {
     print_to(stderr, "using --data {}\n", near.front().data.string());
     return near.front().data;
   }
   std::string choices;
-  for (const RunningDev& dev : near.empty() ? running : near) choices += "\n  --data " + dev.data.string();
+  for (const platform::RunningDev& dev : near.empty() ? running : near) choices += "\n  --data " + dev.data.string();
   return fail(Error::not_found("{} in this directory; choose one of:{}",
                                near.empty() ? "no platform is running" : "several platforms are running", choices));
 }
 
 Result<std::string> address_of_part(const CtlOptions& options, std::string_view option, const std::string& given,
-                                    std::string Endpoints::* part) {
+                                    std::string platform::Endpoints::* part) {
   if (given == kNone) return fail(Error::invalid_argument("{}: expected an address, got \"none\"", option));
   if (!given.empty()) return given;
   Result<std::filesystem::path> data = data_directory_of(options);
   if (!data) return fail(std::move(data));
-  Result<Endpoints> endpoints = read_endpoints(*data);
+  Result<platform::Endpoints> endpoints = platform::read_endpoints(*data);
   if (endpoints && !((*endpoints).*part).empty()) return (*endpoints).*part;
   if (endpoints)
-    return fail(Error::not_found("{} does not list this address; pass {}", (*data / kEndpointsFile).string(), option));
+    return fail(Error::not_found("{} does not list this address; pass {}", (*data / platform::kEndpointsFile).string(),
+                                 option));
   if (endpoints.error().code() != Code::kNotFound) return fail(std::move(endpoints));
   return fail(
       Error::not_found("no platform is running with the data directory {}: start `skerry dev`, set its directory "
@@ -55,15 +55,15 @@ Result<std::string> address_of_part(const CtlOptions& options, std::string_view 
 }  // namespace
 
 Result<std::string> broker_of(const CtlOptions& options) {
-  return address_of_part(options, "--kafka", options.kafka, &Endpoints::kafka);
+  return address_of_part(options, "--kafka", options.kafka, &platform::Endpoints::kafka);
 }
 
 Result<std::string> gateway_admin_of(const CtlOptions& options, const std::string& admin) {
-  return address_of_part(options, "--admin", admin, &Endpoints::admin);
+  return address_of_part(options, "--admin", admin, &platform::Endpoints::admin);
 }
 
 Result<std::string> collector_of(const CtlOptions& options, const std::string& collector) {
-  Result<std::string> url = address_of_part(options, "--collector", collector, &Endpoints::trace_query);
+  Result<std::string> url = address_of_part(options, "--collector", collector, &platform::Endpoints::trace_query);
   if (url && !url->contains("://")) url->insert(0, "http://");
   if (url && url->ends_with('/')) url->pop_back();
   return url;
@@ -72,14 +72,14 @@ Result<std::string> collector_of(const CtlOptions& options, const std::string& c
 http::Headers collector_headers() {
   http::Headers headers;
   // With an unfit token, the port says that it needs one.
-  const std::string token = token_in_variable(kQueryTokenVariable).value_or("");
+  const std::string token = platform::token_in_variable(platform::kQueryTokenVariable).value_or("");
   if (!token.empty()) headers.add_validated("authorization", "Bearer " + token);
   return headers;
 }
 
 Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::string& dashboard) {
   const std::string given = dashboard.empty() ? process_variable("SKERRY_DASHBOARD").value_or("") : dashboard;
-  Result<std::string> token = token_in_variable(kDashboardTokenVariable);
+  Result<std::string> token = platform::token_in_variable(platform::kDashboardTokenVariable);
   if (!token) return fail(std::move(token));
   CtlOptions found = options;
   // A stored token is only for the dashboard that stored it.
@@ -87,12 +87,12 @@ Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::strin
     Result<std::filesystem::path> data = data_directory_of(options);
     if (!data) return fail(std::move(data));
     found.data = *std::move(data);
-    const std::filesystem::path file = found.data / "dashboard" / kTokenFile;
+    const std::filesystem::path file = found.data / "dashboard" / platform::kTokenFile;
     const auto stored = config::internal::read_small_file(file, 2 * auth::internal::kMaxPortTokenBytes);
     if (token->empty() && stored) token = auth::internal::parse_port_token(*stored, file.string());
     if (!token) return fail(std::move(token));
   }
-  Result<std::string> url = address_of_part(found, "--dashboard", given, &Endpoints::dashboard);
+  Result<std::string> url = address_of_part(found, "--dashboard", given, &platform::Endpoints::dashboard);
   if (!url) return fail(std::move(url));
   if (!url->contains("://")) url->insert(0, "http://");
   if (url->ends_with('/')) url->pop_back();
@@ -100,7 +100,7 @@ Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::strin
 }
 
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {
-  Result<std::string> url = address_of_part(options, "--etcd", options.etcd, &Endpoints::etcd);
+  Result<std::string> url = address_of_part(options, "--etcd", options.etcd, &platform::Endpoints::etcd);
   if (!url) return fail(std::move(url));
   auto tls = make_etcd_tls_client({.ca = options.etcd_ca, .cert = options.etcd_cert, .key = options.etcd_key});
   if (!tls) return fail(std::move(tls));
@@ -116,7 +116,7 @@ Result<std::shared_ptr<discovery::Registry>> instance_registry_of(const CtlOptio
     Result<std::filesystem::path> data = data_directory_of(options);
     if (!data) return fail(std::move(data));
     found.data = *std::move(data);
-    if (const Result<Endpoints> endpoints = read_endpoints(found.data)) {
+    if (const Result<platform::Endpoints> endpoints = platform::read_endpoints(found.data)) {
       found.registry = endpoints->registry.value_or("");
       found.etcd = endpoints->etcd;
     }
@@ -129,7 +129,7 @@ Result<std::shared_ptr<discovery::Registry>> instance_registry_of(const CtlOptio
     if (!client) return fail(std::move(client));
     access.etcd = *std::move(client);
   }
-  return open_instance_registry(found.registry, std::move(access));
+  return platform::open_instance_registry(found.registry, std::move(access));
 }
 
 }  // namespace skerry::cmd

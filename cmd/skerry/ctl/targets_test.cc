@@ -5,8 +5,7 @@
 
 #include <fstream>
 
-#include "cmd/skerry/dev/endpoints_file.h"
-
+#include "platform/hosting/endpoints_file.h"
 #include "skerry/disk/temporary_directory.h"
 
 namespace skerry::cmd {
@@ -14,10 +13,10 @@ namespace {
 
 TEST(CtlTargets, default_to_endpoints_file) {
   disk::TemporaryDirectory directory;
-  Endpoints endpoints;
+  platform::Endpoints endpoints;
   endpoints.kafka = "127.0.0.1:40001";
   endpoints.etcd = "http://127.0.0.1:40002";
-  ASSERT_TRUE(write_endpoints(directory.path(), endpoints));
+  ASSERT_TRUE(platform::write_endpoints(directory.path(), endpoints));
   CtlOptions options{.data = directory.path()};
   EXPECT_EQ(broker_of(options), "127.0.0.1:40001");
   EXPECT_TRUE(registry_of(options));
@@ -51,11 +50,11 @@ TEST(CtlTargets, invalid_address_error_names_option) {
 
 TEST(CtlTargets, reports_platform_without_broker) {
   disk::TemporaryDirectory directory;
-  ASSERT_TRUE(write_endpoints(directory.path(), {}));
+  ASSERT_TRUE(platform::write_endpoints(directory.path(), {}));
   const auto broker = broker_of({.data = directory.path()});
   ASSERT_FALSE(broker);
   EXPECT_NE(broker.error().message().find("endpoints.json does not list this address"), std::string::npos);
-  std::ofstream(directory.path() / kEndpointsFile) << "not json";
+  std::ofstream(directory.path() / platform::kEndpointsFile) << "not json";
   EXPECT_EQ(broker_of({.data = directory.path()}).error().code(), Code::kInvalidArgument);
 }
 

@@ -1,24 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/deploy/deploy_command.h"
 
-#include "cmd/skerry/deploy/manifests.h"
-
+#include "platform/deploy/manifests.h"
 #include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::cmd {
 
-int run_deploy(const DeployOptions& options) {
-  Result<deploy::Plan> plan = deploy::Plan::read(options);
+int run_deploy(const platform::DeployOptions& options) {
+  Result<platform::deploy::Plan> plan = platform::deploy::Plan::read(options);
   if (!plan) {
     print_to(stderr, "skerry deploy: {}\n", plan.error().message());
     return 2;
   }
-  deploy::add_certificates(*plan);
-  deploy::add_platform(*plan);
-  for (const ServiceEntry& service : plan->project.services) deploy::add_service(*plan, service);
-  if (options.knative) deploy::add_knative_events(*plan);
+  platform::deploy::add_certificates(*plan);
+  platform::deploy::add_platform(*plan);
+  for (const platform::ServiceEntry& service : plan->project.services) platform::deploy::add_service(*plan, service);
+  if (options.knative) platform::deploy::add_knative_events(*plan);
   std::string text;
-  for (const boost::json::value& manifest : plan->manifests) text += "---\n" + deploy::yaml_text(manifest);
+  for (const boost::json::value& manifest : plan->manifests) text += "---\n" + platform::deploy::yaml_text(manifest);
   if (!print_to(stdout, "{}", text)) return 1;
   for (const std::string& warning : plan->warnings) print_to(stderr, "warning: {}\n", warning);
   if (plan->secret_keys.empty()) return 0;

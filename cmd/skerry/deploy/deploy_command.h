@@ -4,31 +4,11 @@
 // docs/operate/kubernetes.md.
 #pragma once
 
-#include <string>
-#include <vector>
+#include "platform/deploy/deploy_options.h"
 
 namespace skerry::cmd {
 
-struct DeployOptions {
-  std::string project_file;
-  /// The image of each service, with {name} for its name.
-  std::string image;
-  /// Empty: `image` with the name "skerry".
-  std::string platform_image = {};
-  std::string namespace_name = "default";
-  /// The Secret that holds what the project file refers to.
-  std::string secret = "skerry";
-  bool knative = false;
-  /// The Prometheus API that KEDA queries. Empty: the embedded collector.
-  std::string prometheus = {};
-  /// A cert-manager Issuer for mutual TLS. Empty: a new CA.
-  std::string issuer = {};
-  std::string volume_size = "10Gi";
-  /// NAME or NAME=VALUE, for every pod that uses the registry.
-  std::vector<std::string> env = {};
-};
-
 /// Prints the manifests to standard output, and notes to standard error. Returns the exit code.
-int run_deploy(const DeployOptions& options);
+int run_deploy(const platform::DeployOptions& options);
 
 }  // namespace skerry::cmd

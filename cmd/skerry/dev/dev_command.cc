@@ -4,10 +4,9 @@
 #include <csignal>
 #include <cstring>
 
-#include "cmd/skerry/dev/dev_session.h"
-#include "cmd/skerry/dev/dev_settings.h"
-#include "cmd/skerry/stop_signals.h"
-
+#include "platform/dev/dev_session.h"
+#include "platform/hosting/stop_signals.h"
+#include "platform/supervisor/dev_settings.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
@@ -15,20 +14,20 @@
 
 namespace skerry::cmd {
 
-int run_dev(const DevOptions& options) {
-  SignalSet signals = stop_signals();
+int run_dev(const platform::DevOptions& options) {
+  SignalSet signals = platform::stop_signals();
   // If the parent left SIGCHLD ignored, the kernel would discard the exit status of every service.
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
-  auto terminal = std::make_shared<Terminal>();
-  Result<DevSettings> settings = read_dev_settings(options, this_environment());
+  auto terminal = std::make_shared<platform::Terminal>();
+  Result<platform::DevSettings> settings = platform::read_dev_settings(options, platform::this_environment());
   if (!settings) {
     print_to(stderr, "skerry dev: {}\n", settings.error().message());
     return 2;
   }
   Runtime runtime({.stall_threshold = kStallThreshold});
   Result<> outcome = runtime.run([&]() -> Task<> {
-    DevSession session(*std::move(settings), terminal);
+    platform::DevSession session(*std::move(settings), terminal);
     const auto stop = [&](int signal) {
       terminal->say(fmt::format("stopping ({}); press Ctrl-C to exit immediately", ::sigdescr_np(signal)));
       session.request_stop();

@@ -5,41 +5,11 @@
 // SIGHUP. See docs/operate/dev.md.
 #pragma once
 
-#include <filesystem>
-#include <optional>
-#include <string>
-#include <vector>
+#include "platform/supervisor/dev_options.h"
 
 namespace skerry::cmd {
 
-struct DevOptions {
-  std::string project_file;
-  /// Empty: .skerry beside the project file.
-  std::filesystem::path data;
-  bool free_ports = false;
-  /// The URL of an external registry; overrides the project file.
-  std::optional<std::string> etcd;
-  /// host:port of an external event broker; overrides the project file.
-  std::optional<std::string> kafka;
-  /// PEM files for an external registry: its CA, and the client certificate and key. Empty: not used.
-  std::string etcd_ca = {};
-  std::string etcd_cert = {};
-  std::string etcd_key = {};
-  /// A file of Kafka client properties for the services. Empty: none.
-  std::string kafka_config = {};
-  /// KEY=VALUE entries that override the properties in `kafka_config` and in the project file.
-  std::vector<std::string> kafka_properties = {};
-  /// Rebuilds and restarts a service when its sources change.
-  bool watch = false;
-  /// The URL of a registry of instances; overrides the project file. May be empty.
-  std::string registry = {};
-  /// The dashboard's "host:port". Empty: its usual port on loopback.
-  std::string dashboard_listen = {};
-  /// Host names by which the dashboard, the query port and the admin listener are reached.
-  std::vector<std::string> allowed_hosts = {};
-};
-
 /// Runs until stopped. Returns the exit code: 0 after a graceful shutdown.
-int run_dev(const DevOptions& options);
+int run_dev(const platform::DevOptions& options);
 
 }  // namespace skerry::cmd

@@ -9,7 +9,8 @@ skerry_use_pch(queue-mailer)
 
 skerry_test(amqp_conformance_test ONE_PROCESS
   SRCS client_test.cc queue_test.cc operations_test.cc
-  DEPS skerry::amqp skerry::amqp_testing skerry::queue skerry::telemetry protobuf::libprotobuf skerry::cmd_operations
+  DEPS skerry::amqp skerry::amqp_testing skerry::queue skerry::telemetry protobuf::libprotobuf
+       skerry::platform_operations
   TIMEOUT 1200)
 target_compile_definitions(amqp_conformance_test PRIVATE
   SKERRY_PIKA_PEER="${CMAKE_CURRENT_SOURCE_DIR}/pika_peer.py"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The dashboard's view of work queues on RabbitMQ.
-#include "cmd/skerry/operations/work_queues.h"
 #include "tests/conformance/amqp/helpers.h"
 
+#include "platform/operations/queues/work_queues.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 
@@ -12,9 +12,9 @@ namespace {
 
 using queue::internal::UntypedQueue;
 
-Task<> until_failed(cmd::WorkQueues& queues, std::string name, std::int64_t count) {
+Task<> until_failed(platform::WorkQueues& queues, std::string name, std::int64_t count) {
   while (true) {
-    const cmd::QueueDepth depth = co_await queues.depth(name);
+    const platform::QueueDepth depth = co_await queues.depth(name);
     if (depth.failed == count && depth.workers == 1) co_return;
     co_await sleep(20ms);
   }
@@ -25,10 +25,10 @@ Task<> operate_queue(std::string name, bool quorum) {
   const std::shared_ptr<queue::Broker> broker = co_await queue::Broker::make(options);
   UntypedQueue tasks(broker, name, {.quorum = quorum});
   const std::vector<std::string> candidates{name, "no-such-queue"};
-  const std::shared_ptr<cmd::WorkQueues> queues = co_await cmd::rabbitmq_work_queues(
+  const std::shared_ptr<platform::WorkQueues> queues = co_await platform::rabbitmq_work_queues(
       rabbitmq().url(), [&]() -> Task<std::vector<std::string>> { co_return candidates; });
   for (const char* body : {"1", "2", "3"}) (void)co_await tasks.push(body, "application/json", {});
-  std::vector<cmd::QueueDepth> depths = co_await queues->depths();
+  std::vector<platform::QueueDepth> depths = co_await queues->depths();
   EXPECT_EQ(to_json(depths), fmt::format(R"([{{"name":"{}","waiting":3,"delayed":0,"failed":0,"workers":0}}])", name));
 
   const auto refuse = [](std::string_view, queue::Attempt) -> Task<> { co_await Error::invalid_argument("no"); };

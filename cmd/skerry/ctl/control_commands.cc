@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/ctl/control_commands.h"
+
+#include <CLI/CLI.hpp>
+
+#include <csignal>
+
+#include "cmd/skerry/ctl/conventions.h"
+#include "cmd/skerry/ctl/project_text.h"
+
+#include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::cmd {
+namespace {
+
+constexpr std::string_view kProjectServicesPath = "/api/project/services";
+constexpr std::chrono::milliseconds kChangePollInterval{50};
+constexpr std::chrono::minutes kChangeTimeout{10};
+
+// An empty name would address the list, for example because of an unset shell variable.
+std::string check_service_name(const std::string& name) { return name.empty() ? "must not be empty" : ""; }
+
+std::string project_service_path(const std::string& name) {
+  return fmt::format("{}/{}", kProjectServicesPath, http::percent_encode(name));
+}
+
+template <class T>
+Result<T> parse_project_response(const std::string& json) {
+  Result<T> parsed = parse_json<T>(json);
+  if (parsed) return parsed;
+  return fail(Error::failed_precondition("the response is not that of skerry dev; check --dashboard"));
+}
+
+bool cannot_start(const platform::ProjectService& service) {
+  return service.state == platform::RunState::kCrashLoop || service.state == platform::RunState::kStuck ||
+         service.state == platform::RunState::kFailed || service.state == platform::RunState::kWaiting;
+}
+
+}  // namespace
+
+ControlCommands::ControlCommands(CLI::App& app) {
+  CLI::App& ctl = *app.get_subcommand("ctl");
+  add(ctl, "ps", "List the services of the project with their state and its reason, worst first")
+      ->add_option("SERVICE", service_, "Show this service with its instances, exits and last lines");
+  add_change(ctl, "restart", "Replace the instances of a service, one at a time");
+  add_change(ctl, "stop", "Stop a service until it is started again");
+  add_change(ctl, "start", "Start a service that is stopped, sleeping, or waiting for a dependency");
+  CLI::Option_group* size = add_change(ctl, "scale", "Set the number of instances until skerry dev ends")
+                                ->add_option_group("size", "Specify a number or --reset");
+  size->add_option("INSTANCES", scale_.instances, "The number of instances");
+  size->add_flag("--reset", scale_.reset, "Return to the project file's instances or scale");
+  size->require_option(1);
+}
+
+CLI::App* ControlCommands::add(CLI::App& ctl, const char* name, const char* what) {
+  CLI::App* command = ctl.add_subcommand(name, what);
+  add_common_options(*command, arguments_);
+  command->add_option("--dashboard", arguments_.dashboard,
+                      "URL of the dashboard; default: SKERRY_DASHBOARD, then endpoints.json");
+  command->preparse_callback([this, name](std::size_t) { command_ = name; });
+  return command;
+}
+
+CLI::App* ControlCommands::add_change(CLI::App& ctl, const char* name, const char* what) {
+  CLI::App* command = add(ctl, name, what);
+  command->add_option("SERVICE", service_, "A service of the project file")
+      ->required()
+      ->check(check_service_name, "", "");
+  command->add_flag("--no-wait", no_wait_, "Do not wait until the change has taken effect");
+  return command;
+}
+
+Task<> ControlCommands::show(std::string* output) const {
+  const std::string path = service_.empty() ? std::string(kProjectServicesPath) : project_service_path(service_);
+  const std::string json = co_await call_dashboard(arguments_, "GET", path);
+  if (arguments_.json) {
+    *output = json + "\n";
+  } else if (service_.empty()) {
+    *output = project_table((co_await parse_project_response<platform::ProjectServices>(json)).services);
+  } else {
+    *output = project_service_text(co_await parse_project_response<platform::ProjectService>(json));
+  }
+}
+
+Task<> ControlCommands::change(std::string* output) const {
+  // Each search for the platform prints which one it chose. A stored token is only found by that search.
+  DashboardArguments target = arguments_;
+  const DashboardTarget found = co_await dashboard_of(arguments_, arguments_.dashboard);
+  if (found.token.empty()) target.dashboard = found.url;
+  const std::string path = project_service_path(service_);
+  const std::string body = command_ == "scale" ? to_json(scale_) : "{}";
+  std::string json = co_await call_dashboard(target, "POST", path + "/" + command_, body);
+  platform::ProjectService service = co_await parse_project_response<platform::ProjectService>(json);
+  const auto deadline = steady_now() + kChangeTimeout;
+  while (!no_wait_ && service.changing && !cannot_start(service) && steady_now() < deadline) {
+    co_await sleep(kChangePollInterval);
+    json = co_await call_dashboard(target, "GET", path);
+    service = co_await parse_project_response<platform::ProjectService>(json);
+  }
+  const bool has_failed = !no_wait_ && (service.changing || cannot_start(service) || service.ready < service.desired);
+  const std::vector<platform::ProjectService> row(1, service);
+  *output = arguments_.json ? json + "\n" : has_failed ? project_service_text(service) : project_table(row);
+  if (has_failed) co_await Error::unavailable("{} has not reached the requested state: {}", service_, service.reason);
+}
+
+std::optional<int> ControlCommands::run() const {
+  if (command_.empty()) return std::nullopt;
+  std::signal(SIGPIPE, SIG_IGN);
+  Runtime runtime({.workers = 1});
+  std::string output;
+  const Result<> outcome = runtime.run([&] { return command_ == "ps" ? show(&output) : change(&output); });
+  return finish_ctl(command_, outcome, output);
+}
+
+}  // namespace skerry::cmd

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/dashboard/dashboard_command.h"
+
+#include <utility>
+
+#include "platform/dashboard/dashboard.h"
+#include "platform/dashboard/find_page.h"
+#include "platform/hosting/port_access.h"
+#include "platform/hosting/server_process.h"
+#include "platform/hosting/this_program.h"
+#include "platform/operations/operation_groups.h"
+#include "platform/project/project_file.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/kafka/properties.h"
+
+namespace skerry::cmd {
+namespace {
+
+using platform::dashboard::Dashboard;
+using platform::dashboard::DashboardOptions;
+
+// Uses no network: the clients connect with their first call.
+Task<DashboardOptions> dashboard_options(DashboardCommand command) {
+  platform::ProjectFile project;
+  if (!command.project_file.empty()) project = co_await platform::read_project_file(command.project_file);
+  etcd::ConnectOptions registry;
+  registry.endpoints = {command.etcd.empty() ? project.platform.etcd.value_or("http://127.0.0.1:2379") : command.etcd};
+  registry.tls = co_await make_etcd_tls_client(command.etcd_tls);
+  registry.user = process_variable("SKERRY_ETCD_USER").value_or("");
+  DashboardOptions options;
+  options.page_directory = platform::dashboard::find_page(platform::this_program());
+  options.etcd = co_await etcd::connect(std::move(registry));
+  options.read_registry = platform::dashboard::read_etcd(options.etcd);
+  options.trace_query = command.collector;
+  options.query_token = co_await platform::token_in_variable(platform::kQueryTokenVariable);
+  options.kafka = command.kafka.empty() ? project.platform.kafka.value_or("") : command.kafka;
+  if (options.kafka == kNone) options.kafka.clear();
+  options.kafka_properties = project.platform.kafka_properties;
+  const kafka::Properties properties = co_await kafka::load_properties();
+  for (const auto& [key, value] : properties) options.kafka_properties[key] = value;
+  options.amqp = project.platform.amqp.value_or("");
+  options.gateway = command.gateway;
+  options.gateway_admin = command.gateway_admin;
+  options.data = command.data;
+  options.allowed_hosts = co_await platform::allowed_hosts_of(command.allowed_hosts, command.listen);
+  options.tls = co_await make_tls_server(command.tls);
+  platform::add_operation_groups(options, platform::groups_scaled_to_zero(project));
+  co_return options;
+}
+
+Task<> serve_dashboard(DashboardCommand command, platform::ServerProcess* process) {
+  DashboardOptions options = co_await dashboard_options(command);
+  const net::Address address = co_await platform::address_of(command.listen);
+  const bool is_exposed = !address.is_loopback() || !command.allowed_hosts.empty();
+  const platform::PortToken access =
+      co_await platform::port_token(platform::kDashboardTokenVariable, is_exposed, command.data);
+  options.token = access.token;
+  const std::unique_ptr<Dashboard> dashboard = co_await Dashboard::make(std::move(options));
+  Result<net::Address> listening = co_await dashboard->listen(address).result();
+  if (listening) {
+    process->announce(fmt::format("dashboard {}://{}{}", command.tls.cert.empty() ? "http" : "https",
+                                  listening->to_string(), access.token.empty() ? "" : ", token in " + access.source));
+    co_await process->stop_requested();
+  }
+  co_await dashboard->stop(platform::kServerGrace);
+  co_await std::move(listening);
+}
+
+}  // namespace
+
+int run_dashboard(const DashboardCommand& command) {
+  return platform::run_server({.name = "dashboard",
+                               .admin = command.admin,
+                               .drain_delay = command.drain_delay,
+                               .log_format = command.log_format},
+                              [&](platform::ServerProcess& process) { return serve_dashboard(command, &process); });
+}
+
+}  // namespace skerry::cmd

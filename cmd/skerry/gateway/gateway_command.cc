@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/gateway/gateway_command.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+#include "platform/gateway/admin.h"
+#include "platform/gateway/listener_flags.h"
+#include "platform/gateway/live_gateway.h"
+#include "platform/gateway/settings.h"
+#include "platform/hosting/drain_timeout.h"
+#include "platform/hosting/gateway_events.h"
+#include "platform/hosting/registry_access.h"
+#include "platform/hosting/server_process.h"
+#include "platform/project/project_file.h"
+#include "skerry/async/race.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/discovery/directory.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/kafka/properties.h"
+#include "skerry/net/internal/certificate_watch.h"
+#include "skerry/otlp/exporter.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/process/internal/identity.h"
+#include "skerry/process/internal/option_parsing.h"
+#include "skerry/process/options.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::cmd {
+namespace {
+
+// How long the gateway waits for the registry to answer or refuse before it announces itself anyway.
+constexpr std::chrono::seconds kFirstContactTimeout{5};
+
+// The gateway's view of the registry. Belongs to one worker.
+class GatewayRegistry {
+ public:
+  GatewayRegistry(std::shared_ptr<discovery::Registry> registry, const GatewayCommand& command,
+                  std::shared_ptr<net::TlsClient> upstream_tls)
+      : url_(command.registry.empty() ? command.etcd : command.registry),
+        option_(command.registry.empty() ? "--etcd" : "--registry"),
+        upstream_tls_(std::move(upstream_tls)),
+        log_outages_(platform::log_registry_outages(url_)),
+        directory_(std::make_shared<discovery::Directory>(
+            std::move(registry),
+            discovery::DirectoryOptions{
+                .on_connection = [this](const Result<>& state) { on_connection(state); },
+                .on_warning = [](const std::string& why) { log::warning("registry entry ignored", {{"reason", why}}); },
+                .keep_lost = discovery::kKeepLost,
+                .cache_file = command.registry_cache,
+                .cache_source = url_,
+                .only_requested = true})) {}
+
+  const std::shared_ptr<discovery::Directory>& directory() const { return directory_; }
+  // True from the first listing on. During a later outage the last known instances are used.
+  const Live<bool>& listed() const { return listed_; }
+  // Waits until the registry has been listed or found unreachable.
+  Task<> first_contact() { co_await contacted_.wait(); }
+
+  // Follows the registry until cancelled or refused.
+  Task<> run() {
+    const Result<> ended = co_await with_scope([this](Scope& scope) -> Task<> {
+                             scope.go([this] { return directory_->run(); });
+                             co_await directory_->ready();
+                             listed_.set(true);
+                             contacted_.set();
+                             co_await platform::check_health_beside(directory_, upstream_tls_);
+                           }).result();
+    if (ended) co_return;
+    co_await Error::failed_precondition(
+        "cannot read the registry {}: {}; check {}, the credentials and their permissions", url_,
+        ended.error().message(), option_);
+  }
+
+ private:
+  void on_connection(const Result<>& state) {
+    log_outages_(state);
+    if (!state) contacted_.set();
+  }
+
+  const std::string url_;
+  const std::string option_;
+  const std::shared_ptr<net::TlsClient> upstream_tls_;
+  const std::function<void(const Result<>&)> log_outages_;
+  const std::shared_ptr<discovery::Directory> directory_;
+  const Live<bool> listed_{false};
+  Event contacted_;
+};
+
+using platform::gateway::AdministeredGateway;
+using platform::gateway::LiveGateway;
+
+struct LoadedGateway {
+  // Null with --etcd none.
+  std::unique_ptr<GatewayRegistry> registry;
+  std::shared_ptr<LiveGateway> live;
+};
+
+Result<std::shared_ptr<net::TlsClient>> upstream_tls_of(const GatewayCommand& command,
+                                                        const platform::ProjectFile& project) {
+  if (const std::string directory = process_variable(internal::kIdentityVariable).value_or(""); !directory.empty()) {
+    Result<internal::Identity> own = internal::load_identity(directory);
+    if (!own) return fail(std::move(own));
+    return own->client;
+  }
+  if (!project.mtls || !command.tls.ca.empty()) return make_tls_client(command.tls);
+  return fail(
+      Error::invalid_argument("platform.mtls: set {} to a directory with the gateway's tls.crt, tls.key and ca.crt",
+                              internal::kIdentityVariable));
+}
+
+// Each flag replaces only its own keys of the file's `tls` section, so that none can end client authentication.
+Result<> apply_tls_flags(const TlsFiles& flags, platform::gateway::LiveGatewayOptions& options) {
+  const boost::json::value* section =
+      options.section.is_object() ? options.section.get_object().if_contains("tls") : nullptr;
+  if (section != nullptr && section->is_object() && flags.cert.empty() == flags.key.empty()) {
+    options.base.settings.set(platform::gateway::ListenerFlags{{flags.cert, flags.key}, flags.client_ca});
+    return {};
+  }
+  Result<std::shared_ptr<net::TlsServer>> server = make_tls_server(flags);
+  if (!server) return fail(std::move(server));
+  options.base.server.tls = *std::move(server);
+  return {};
+}
+
+// Uses no network: the registry client connects with its first call.
+Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile project) {
+  if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
+  LoadedGateway loaded;
+  platform::gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
+  if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
+  options.zone = command.zone;
+  if (!command.registry_cache.empty()) options.copy_file = command.registry_cache + ".gateway";
+  options.copy_source = command.etcd;
+  if (!command.kafka.empty() && command.kafka != "none") {
+    const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
+    options.base.settings.set(platform::make_event_sink(Live(broker)));
+  }
+  options.base.upstream_tls = co_await upstream_tls_of(command, project);
+  if (command.etcd != "none" || !command.registry.empty()) {
+    const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);
+    if (command.etcd != "none") {
+      options.base.registry =
+          co_await etcd::connect({.endpoints = {command.etcd}, .tls = tls, .user = command.etcd_user});
+    }
+    if (command.registry != "none") {
+      const std::shared_ptr<discovery::Registry> registry = co_await platform::open_instance_registry(
+          command.registry, {.etcd = options.base.registry, .etcd_tls = tls, .etcd_user = command.etcd_user});
+      loaded.registry = std::make_unique<GatewayRegistry>(registry, command, options.base.upstream_tls);
+    }
+  }
+  options.directory = loaded.registry ? loaded.registry->directory() : std::make_shared<discovery::Directory>(nullptr);
+  co_await apply_tls_flags(command.tls, options);
+  Result<std::shared_ptr<LiveGateway>> live = LiveGateway::make(std::move(options));
+  if (!live) co_return std::move(live).error().annotate(command.project_file);
+  loaded.live = *std::move(live);
+  // The gateway is ready only when it knows the instances of these services.
+  for (const platform::gateway::Route& route : loaded.live->routes()) {
+    if (loaded.registry && !route.service.empty()) loaded.registry->directory()->addresses(route.service);
+  }
+  co_return std::move(loaded);
+}
+
+// A gateway that started with routes to URLs only must keep serving them if the registry refuses it later.
+Task<> follow_registry_when_needed(LoadedGateway* loaded) {
+  co_await loaded->live->uses_services().wait();
+  const Result<> ended = co_await loaded->registry->run().result();
+  if (!ended) log::error("services cannot be resolved", {{"error", ended.error().message()}});
+}
+
+Task<> serve_gateway(GatewayCommand command, platform::ServerProcess& process, platform::ProjectFile project,
+                     AdministeredGateway admin) {
+  const Result<std::chrono::milliseconds> drain_timeout = parse_drain_delay(command.drain_timeout);
+  if (!drain_timeout && !command.drain_timeout.empty()) {
+    co_await Error::invalid_argument("--drain-timeout: expected a duration such as 30s, at most {}m, got '{}'",
+                                     kMaxDrainDelay.count(), command.drain_timeout);
+  }
+  LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+  platform::gateway::Gateway& gateway = loaded.live->gateway();
+  admin.set(loaded.live);
+  const bool needs_registry = loaded.registry && loaded.live->uses_services().is_set();
+  const net::Address address = co_await gateway.listen(co_await platform::address_of(command.listen));
+  Task<> serving = with_scope([&](Scope& scope) -> Task<> {
+    if (!*loaded.live->configured().get()) process.readiness().add("configuration", loaded.live->configured());
+    scope.go([&] { return loaded.live->run(); });
+    if (needs_registry) {
+      process.readiness().add("registry", loaded.registry->listed());
+      scope.go([&] { return loaded.registry->run(); });
+      (void)co_await with_timeout(kFirstContactTimeout, loaded.registry->first_contact()).result();
+    } else if (loaded.registry) {
+      scope.go(follow_registry_when_needed, &loaded);
+    }
+    process.announce(fmt::format("gateway {}://{}", gateway.uses_tls() ? "https" : "http", address.to_string()));
+    co_await Event().wait();
+  });
+  Result<> ended = co_await race(std::move(serving), process.stop_requested()).result();
+  process.readiness().stop();
+  const std::chrono::milliseconds limit =
+      drain_timeout.value_or(platform::drain_timeout_for(gateway.route_summaries()));
+  log::info("stopping", {{"drain_timeout_ms", limit.count()}});
+  co_await gateway.stop(limit);
+  co_await std::move(ended);
+}
+
+void print_certificate_warnings() {
+  // The log would repeat them.
+  const telemetry::AttachTelemetry quiet(telemetry::Telemetry::none());
+  for (const net::internal::CertificateStatus& status : net::internal::check_certificates()) {
+    if (!status.warning.empty()) print_to(stderr, "warning: {}\n", status.warning);
+  }
+}
+
+}  // namespace
+
+int run_gateway(const GatewayCommand& command) {
+  const Result<otlp::Settings> settings = otlp::read_settings(command.otlp, process_variable);
+  platform::ServerProcessOptions options = server_process_options("gateway", command);
+  if (settings) {
+    options.telemetry_name = settings->service_name;
+    options.sampling_rule = settings->sampling;
+  }
+  const AdministeredGateway admin{std::weak_ptr<LiveGateway>()};
+  options.add_admin_routes = [&](http::Routes& routes) { platform::gateway::add_admin_routes(routes, admin); };
+  return platform::run_server(std::move(options), [&](platform::ServerProcess& process) -> Task<> {
+    if (!settings) co_await Error::invalid_argument("{}", settings.error().message());
+    platform::ProjectFile project =
+        co_await platform::read_project_file(command.project_file, platform::ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
+    const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
+    Result<> ended = co_await serve_gateway(command, process, std::move(project), admin).result();
+    if (exporter != nullptr) co_await exporter->stop(platform::kServerGrace);
+    co_await std::move(ended);
+  });
+}
+
+int check_gateway(const GatewayCommand& command) {
+  telemetry::Telemetry telemetry({.service = "gateway"});
+  Runtime runtime({.workers = 1});
+  const Result<> checked = runtime.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry);
+    platform::ProjectFile project =
+        co_await platform::read_project_file(command.project_file, platform::ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
+    const LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+    print_certificate_warnings();
+    const std::size_t routes = loaded.live->routes().size();
+    print_to(stdout, "{} is valid: {} route{}\n", command.project_file, routes, routes == 1 ? "" : "s");
+  });
+  if (!checked) print_to(stderr, "skerry gateway: {}\n", checked.error().message());
+  return checked ? 0 : 2;
+}
+
+int print_gateway_reference() {
+  print_to(stdout, "{}", platform::gateway::settings_reference());
+  return 0;
+}
+
+}  // namespace skerry::cmd

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `skerry mcp` serves the Model Context Protocol on the standard streams.
+#pragma once
+
+#include "cmd/skerry/ctl/dashboard_client.h"
+
+namespace skerry::cmd {
+
+/// Runs until the input ends. Returns the exit code.
+int serve_mcp(const DashboardArguments& arguments);
+
+}  // namespace skerry::cmd

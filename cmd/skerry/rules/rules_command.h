@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// `skerry rules print`, `check` and `test`. Each prints its results and returns the exit code.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace skerry::cmd {
+
+struct RulesOptions {
+  std::string project_file;
+  std::vector<std::string> files;
+};
+
+int print_rules(const std::string& project_file);
+/// With a project file, also checks the rule files that it names.
+int check_rules(std::vector<std::string> files, const std::string& project_file);
+int test_rules(const std::vector<std::string>& files);
+
+}  // namespace skerry::cmd

@@ -1,7 +1,0 @@
-# The decisions of scaling on demand, without I/O.
-skerry_library(cmd_scaling
-  SRCS autoscaler.cc served_requests.cc
-  DEPS skerry::base
-  TESTS autoscaler_test.cc served_requests_test.cc)
-skerry_fuzzer(served_requests SRC served_requests_fuzzer.cc DEPS skerry::cmd_scaling
-  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/served_requests)

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/deploy/plan.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "platform/deploy/pod_checks.h"
+#include "platform/deploy/secret_references.h"
+#include "platform/deploy/storage.h"
+#include "platform/project/sidecar_entry.h"
+#include "skerry/config/internal/small_file.h"
+#include "skerry/config/yaml.h"
+
+namespace skerry::platform::deploy {
+namespace {
+
+constexpr std::string_view kNamePlaceholder = "{name}";
+// Leaves room for suffixes such as -identity, and for the number of a Knative revision.
+constexpr std::size_t kMaxObjectNameBytes = 52;
+
+bool is_object_name(std::string_view name) {
+  return !name.empty() && name.size() <= kMaxObjectNameBytes && name.front() >= 'a' && !name.ends_with('-') &&
+         name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos;
+}
+
+json::array* services_in(json::value& project) {
+  json::value* services = project.is_object() ? project.get_object().if_contains("services") : nullptr;
+  return services != nullptr ? services->if_array() : nullptr;
+}
+
+// Removes what the containers expand for themselves.
+json::value without_secrets(json::value project) {
+  if (!project.is_object()) return project;
+  json::object& root = project.get_object();
+  root.erase("gateway");
+  root.erase("telemetry");
+  root.erase("triggers");
+  if (json::value* platform = root.if_contains("platform"); platform != nullptr && platform->is_object()) {
+    for (const char* key : {"etcd", "kafka", "database", "redis", "amqp", "otlp", "registry"}) {
+      platform->get_object().erase(key);
+    }
+  }
+  if (json::array* services = services_in(project)) {
+    for (json::value& service : *services) {
+      if (!service.is_object()) continue;
+      for (const char* key : {"env", "config"}) service.get_object().erase(key);
+    }
+  }
+  return project;
+}
+
+Result<json::value> read_as_written(const std::string& path) {
+  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
+  if (!text) return fail(text.error());
+  Result<json::value> typed = config::parse_yaml(*text);
+  if (!typed) return fail(std::move(typed).error().annotate(path));
+  Result<json::value> strings = config::parse_yaml_as_strings(*text);
+  json::array* services = strings ? services_in(*strings) : nullptr;
+  for (std::size_t i = 0; services != nullptr && i < services->size(); ++i) {
+    const json::object* entry = (*services_in(*typed))[i].if_object();
+    if (entry != nullptr && entry->contains("config")) (*services)[i].get_object()["config"] = entry->at("config");
+  }
+  return strings;
+}
+
+Result<> check_deployable(const Plan& plan) {
+  if (!plan.options.image.contains(kNamePlaceholder)) {
+    return fail(
+        Error::invalid_argument("--image: expected a name with {{name}}, such as registry.example/{{name}}:1.0"));
+  }
+  if (plan.options.knative && plan.project.mtls) {
+    return fail(invalid_field("platform.mtls",
+                              "Knative's proxies call services without TLS; turn it off for --knative, "
+                              "and use Knative's own encryption"));
+  }
+  for (const ServiceEntry& service : plan.project.services) {
+    if (!is_object_name(service.name) || service.name.starts_with("skerry-")) {
+      return fail(Error::invalid_argument(
+          "rename the service {}: Kubernetes needs at most {} of a-z, 0-9 and -, with a letter first, and names that "
+          "begin with skerry- are the platform's",
+          service.name, kMaxObjectNameBytes));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Plan> Plan::read(const DeployOptions& options) {
+  Result<json::value> written = read_as_written(options.project_file);
+  if (!written) return fail(std::move(written));
+  Result<ProjectFile> project = parse_project_file(yaml_text(without_secrets(*written)));
+  if (!project) return fail(std::move(project).error().annotate(options.project_file));
+  Plan plan;
+  plan.options = options;
+  plan.folder = std::filesystem::absolute(options.project_file).parent_path();
+  plan.project = *std::move(project);
+  plan.written = *std::move(written);
+  json::value triggers = plan.at("/triggers");
+  if (json::array* list = triggers.if_array()) {
+    // Headers may refer to secrets.
+    for (json::value& trigger : *list) {
+      if (trigger.is_object()) trigger.get_object().erase("headers");
+    }
+  }
+  auto read = read_triggers(triggers, plan.folder);
+  if (!read) return fail(std::move(read).error().annotate(options.project_file));
+  plan.triggers = *std::move(read);
+  plan.project.triggers = plan.triggers;
+  json::array pairs;
+  for (const std::string& pair : options.env) pairs.emplace_back(pair);
+  plan.shared_env = pairs_of(pairs);
+  Result<> checked = check_deployable(plan);
+  if (checked) checked = check_storage(plan);
+  if (checked) checked = check_pods_can_start(plan);
+  if (!checked) return fail(std::move(checked));
+  return plan;
+}
+
+const json::value& Plan::at(std::string_view pointer) const {
+  static const json::value absent;
+  json::error_code ignored;
+  const json::value* found = written.find_pointer(pointer, ignored);
+  return found != nullptr ? *found : absent;
+}
+
+std::string Plan::text_at(std::string_view pointer) const {
+  const json::value& value = at(pointer);
+  if (value.is_string()) return std::string(std::string_view(value.get_string()));
+  std::string joined;
+  for (std::size_t i = 0; value.is_array() && i < value.get_array().size(); ++i) {
+    joined += (i == 0 ? "" : ",") + text_at(fmt::format("{}/{}", pointer, i));
+  }
+  return joined;
+}
+
+std::string Plan::pointer_to(const ServiceEntry& service) const {
+  return fmt::format("/services/{}", &service - project.services.data());
+}
+
+std::optional<std::string> Plan::variable_of(const ServiceEntry& service, const std::string& name,
+                                             std::string_view key) const {
+  const std::map<std::string, std::string> own = pairs_of(at(pointer_to(service) + "/env"));
+  if (own.contains(name)) return own.at(name);
+  if (uses_library(service) && shared_env.contains(name)) return shared_env.at(name);
+  const std::string platform = key.empty() ? "" : text_at(fmt::format("/platform/{}", key));
+  return platform.empty() ? std::nullopt : std::optional(as_reference(platform));
+}
+
+int Plan::serving_port(const ServiceEntry& service) {
+  if (!uses_library(service)) return service.port != 0 ? service.port : kServicePort;
+  int port = kServicePort;
+  while (port == service.port || std::to_string(port) == sidecar_option(service, "--api-port")) ++port;
+  return port;
+}
+
+std::string Plan::kafka_brokers() const {
+  if (at("/platform/kafka").is_null()) return host_of(kKafkaName) + ":9092";
+  return as_reference(text_at(at("/platform/kafka").is_object() ? "/platform/kafka/brokers" : "/platform/kafka"));
+}
+
+std::string Plan::host_of(std::string_view name) const {
+  return fmt::format("{}.{}.svc", name, options.namespace_name);
+}
+
+std::string Plan::image_of(std::string_view name) const {
+  if (name == "skerry" && !options.platform_image.empty()) return options.platform_image;
+  std::string image = options.image;
+  return image.replace(image.find(kNamePlaceholder), kNamePlaceholder.size(), name);
+}
+
+void Plan::add(std::string_view api_version, std::string_view kind, std::string_view name, const json::value& body) {
+  json::value manifest = from_pattern(
+      "{apiVersion: $0, kind: $1, metadata: {name: $2, namespace: $3, labels: {app.kubernetes.io/managed-by: skerry}}}",
+      api_version, kind, name, options.namespace_name);
+  merge_json(manifest, body);
+  manifests.push_back(std::move(manifest));
+}
+
+}  // namespace skerry::platform::deploy

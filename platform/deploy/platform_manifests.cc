@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+#include <vector>
+
+#include "platform/deploy/manifests.h"
+#include "platform/deploy/pod_checks.h"
+#include "platform/deploy/stop_times.h"
+
+namespace skerry::platform::deploy {
+namespace {
+
+constexpr int kGatewayReplicas = 2;
+// cert-manager's limit.
+constexpr std::chrono::hours kMinManagedLifetime{1};
+
+std::string on_all_addresses(std::string_view option, int port) { return fmt::format("--{}=0.0.0.0:{}", option, port); }
+
+// The embedded servers do not replicate, so each is one pod with a volume.
+void add_embedded_server(Plan& plan, Pod& pod, const char* name, json::value arguments, const json::value& ports) {
+  arguments.get_array().emplace_back("--data=/data/store");
+  arguments.get_array().emplace_back(on_all_addresses("admin", kAdminPort));
+  pod.add(from_pattern("{args: $0}", arguments));
+  pod.probe_admin_port();
+  pod.mount("data", "/data", nullptr);
+  pod.add_workload("StatefulSet",
+                   from_pattern(R"({serviceName: $0, replicas: 1, volumeClaimTemplates: [{metadata: {name: data},
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $1}}}}]})",
+                                name, plan.options.volume_size));
+  pod.add_service(ports);
+}
+
+void add_collector(Plan& plan) {
+  json::array monitored;
+  for (const ServiceEntry& service : plan.project.services) {
+    monitored.push_back(from_pattern("{name: $0, slo: $1}", service.name, plan.at(plan.pointer_to(service) + "/slo")));
+  }
+  Pod pod(plan, kCollectorName, plan.image_of("skerry"));
+  const std::string file =
+      pod.mount_project(from_pattern("{telemetry: $0, services: $1}", plan.at("/telemetry"), monitored));
+  pod.set_shared();
+  pod.set_registry();
+  pod.set_from_secret(kQueryTokenVariable);
+  add_embedded_server(
+      plan, pod, kCollectorName,
+      from_pattern("[collector, $0, $1, $2, $3, $4]", file, "--allowed-host=" + plan.host_of(kCollectorName),
+                   on_all_addresses("listen", 4317), on_all_addresses("listen-http", 4318),
+                   on_all_addresses("listen-query", 16686)),
+      from_pattern("[{name: otlp, port: 4317}, {name: otlp-http, port: 4318}, {name: query, port: 16686}]"));
+}
+
+// Services that do not register are reached through their Kubernetes Service.
+void route_by_url(const Plan& plan, json::value& value, std::vector<const ServiceEntry*>& reached) {
+  if (json::array* list = value.if_array()) {
+    for (json::value& element : *list) route_by_url(plan, element, reached);
+  }
+  json::object* target = value.if_object();
+  if (target == nullptr) return;
+  for (const char* key : {"split", "mirror"}) {
+    if (json::value* other = target->if_contains(key)) route_by_url(plan, *other, reached);
+  }
+  for (const ServiceEntry& service : plan.project.services) {
+    const json::value* name = target->if_contains("service");
+    if (name == nullptr || *name != json::value(service.name) || plan.registers(service)) continue;
+    reached.push_back(&service);
+    target->erase("service");
+    (*target)["url"] = "http://" + plan.host_of(service.name);
+    if (Plan::speaks_http2(service)) target->emplace("protocol", "http2");
+  }
+}
+
+void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
+  if (!route.is_object()) return;
+  json::value adapted = route;
+  json::object& keys = adapted.get_object();
+  for (const char* key : {"service", "split", "mirror"}) {
+    if (defaults.contains(key)) keys.emplace(key, defaults.at(key));
+  }
+  std::vector<const ServiceEntry*> reached;
+  route_by_url(plan, adapted, reached);
+  if (reached.empty()) return;
+  if (defaults.contains("service")) keys.emplace("service", nullptr);
+  // All Knative services share one proxy, which picks among them by Host. The client must not make that choice.
+  const json::value* preserves = (keys.contains("preserve_host") ? keys : defaults).if_contains("preserve_host");
+  const auto knative = std::ranges::find_if(reached, [&](const ServiceEntry* one) { return plan.is_knative(*one); });
+  if (knative != reached.end() && preserves != nullptr && !preserves->is_null() && *preserves != json::value("false")) {
+    keys["preserve_host"] = "false";
+    plan.warnings.insert(fmt::format(
+        "the routes to {} ignore preserve_host, because Knative routes by Host; read X-Forwarded-Host instead",
+        (*knative)->name));
+  }
+  route = std::move(adapted);
+}
+
+void add_gateway(Plan& plan) {
+  Pod pod(plan, kGatewayName, plan.image_of("skerry"));
+  const std::string file = pod.mount_project(from_pattern("{gateway: $0}", gateway_section(plan)));
+  pod.set_shared();
+  pod.set_registry();
+  pod.set_collector();
+  pod.set_kafka();
+  pod.mount_identity(kPlatformIdentity);
+  pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses("listen", kServicePort),
+                       on_all_addresses("admin", kAdminPort),
+                       fmt::format("--drain-delay={}s", kGatewayDrainDelay.count())));
+  let_gateway_finish(plan, pod);
+  pod.probe_admin_port();
+  pod.add_workload("Deployment", from_pattern("{replicas: $0}", kGatewayReplicas));
+  const bool tls = !plan.at("/gateway/tls").is_null();
+  pod.add_service(
+      from_pattern("[{name: $0, port: $1, targetPort: $2}]", tls ? "https" : "http", tls ? 443 : 80, kServicePort));
+}
+
+void add_triggers(Plan& plan) {
+  json::value triggers = plan.at("/triggers");
+  for (std::size_t i = 0; i < plan.triggers.size(); ++i) {
+    const events::internal::Trigger& trigger = plan.triggers[i];
+    const auto service = std::ranges::find(plan.project.services, trigger.service, &ServiceEntry::name);
+    if (service == plan.project.services.end() || plan.registers(*service)) continue;
+    json::object& written = triggers.get_array()[i].get_object();
+    written.erase("service");
+    written.erase("path");
+    written["url"] = "http://" + plan.host_of(service->name) + trigger.url.target();
+  }
+  Pod pod(plan, "skerry-triggers", plan.image_of("skerry"));
+  const std::string file = pod.mount_project(from_pattern("{triggers: $0}", triggers));
+  pod.set_shared();
+  pod.set_registry();
+  pod.set_collector();
+  pod.set_kafka();
+  pod.mount_identity(kPlatformIdentity);
+  pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses("admin", kAdminPort)));
+  let_triggers_finish(plan, pod);
+  pod.probe_admin_port();
+  pod.add_workload("Deployment", from_pattern("{replicas: 1}"));
+}
+
+void add_identity_certificate(Plan& plan, const std::string& name, const std::string& service,
+                              const std::string& issuer) {
+  const MtlsSettings& mtls = *plan.project.mtls;
+  const std::chrono::seconds lifetime = std::max<std::chrono::seconds>(mtls.certificate_lifetime, kMinManagedLifetime);
+  plan.add(
+      "cert-manager.io/v1", "Certificate", name + "-identity",
+      from_pattern(R"({spec: {secretName: $0, commonName: $1, dnsNames: [$1], uris: [$2], duration: $3, renewBefore: $4,
+                           usages: [digital signature, server auth, client auth], issuerRef: {name: $5},
+                           privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}}})",
+                   name + "-identity", name, mtls.spiffe_id(service), fmt::format("{}s", lifetime.count()),
+                   fmt::format("{}s", lifetime.count() / 2), issuer));
+}
+
+// The pods run under the namespace's default account, which is where clusters put their image pull secrets.
+void add_registry_roles(Plan& plan) {
+  constexpr const char* kRbacApi = "rbac.authorization.k8s.io/v1";
+  std::set<std::string> watched;
+  for (const std::string& url : registries_of(plan)) {
+    if (const auto name = own_cluster_namespace(plan, url)) watched.insert(*name);
+  }
+  const std::string role = "skerry-discovery-" + plan.options.namespace_name;
+  for (const std::string& name : watched) {
+    plan.add(kRbacApi, "Role", role,
+             from_pattern(R"({metadata: {namespace: $0},
+        rules: [{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}]})",
+                          name));
+    plan.add(kRbacApi, "RoleBinding", role,
+             from_pattern(R"({metadata: {namespace: $0},
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1},
+        subjects: [{kind: ServiceAccount, name: default, namespace: $2}]})",
+                          name, role, plan.options.namespace_name));
+  }
+}
+
+}  // namespace
+
+json::value gateway_section(Plan& plan) {
+  json::value section = plan.at("/gateway");
+  json::object* keys = section.if_object();
+  if (keys == nullptr) return from_pattern("{}");
+  if (json::value* routes = keys->if_contains("routes"); routes != nullptr && routes->is_array()) {
+    const json::value& written = plan.at("/gateway/defaults");
+    const json::object defaults = written.is_object() ? written.get_object() : json::object();
+    for (json::value& route : routes->get_array()) adapt_route(plan, defaults, route);
+  }
+  json::value* upstreams = keys->if_contains("upstreams");
+  for (const ServiceEntry& service : plan.project.services) {
+    if (upstreams == nullptr || !upstreams->is_object() || plan.registers(service)) continue;
+    json::object& named = upstreams->get_object();
+    if (!named.contains(service.name)) continue;
+    json::value settings = named.at(service.name);
+    named.erase(service.name);
+    named["http://" + plan.host_of(service.name)] = std::move(settings);
+  }
+  return section;
+}
+
+void add_platform(Plan& plan) {
+  add_registry_roles(plan);
+  if (plan.text_at("/platform/etcd").empty()) {
+    Pod pod(plan, kEtcdName, plan.image_of("skerry"));
+    const std::string advertise = fmt::format("--advertise=http://{}:2379", plan.host_of(kEtcdName));
+    add_embedded_server(plan, pod, kEtcdName,
+                        from_pattern("[etcd, $0, $1]", on_all_addresses("listen", 2379), advertise),
+                        from_pattern("[{name: etcd, port: 2379}]"));
+  }
+  if (plan.at("/platform/kafka").is_null()) {
+    Pod pod(plan, kKafkaName, plan.image_of("skerry"));
+    add_embedded_server(
+        plan, pod, kKafkaName,
+        from_pattern("[kafka, $0, $1]", on_all_addresses("listen", 9092), "--advertise=" + plan.kafka_brokers()),
+        from_pattern("[{name: kafka, port: 9092}]"));
+  }
+  if (plan.text_at("/platform/otlp").empty()) add_collector(plan);
+  add_gateway(plan);
+  if (!plan.triggers.empty() && !plan.options.knative) add_triggers(plan);
+}
+
+void add_certificates(Plan& plan) {
+  if (!plan.project.mtls) return;
+  const std::string issuer = plan.options.issuer.empty() ? "skerry-ca" : plan.options.issuer;
+  if (plan.options.issuer.empty()) {
+    if (!plan.project.mtls->authority.empty()) {
+      plan.warnings.insert("the cluster gets a new CA instead of platform.mtls.authority; name yours with --issuer");
+    }
+    plan.add("cert-manager.io/v1", "Issuer", "skerry-self-signed", from_pattern("{spec: {selfSigned: {}}}"));
+    // The CA keeps its key when it is renewed, so that certificates of the old and the new one verify each other.
+    plan.add("cert-manager.io/v1", "Certificate", issuer,
+             from_pattern(R"({spec: {isCA: true, commonName: Skerry CA, secretName: $0, duration: 87600h,
+                             privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Never},
+                             issuerRef: {name: skerry-self-signed}}})",
+                          issuer));
+    plan.add("cert-manager.io/v1", "Issuer", issuer, from_pattern("{spec: {ca: {secretName: $0}}}", issuer));
+  }
+  add_identity_certificate(plan, kPlatformIdentity, kPlatformIdentity, issuer);
+  for (const ServiceEntry& service : plan.project.services) {
+    add_identity_certificate(plan, service.name, service.own_name(), issuer);
+  }
+}
+
+}  // namespace skerry::platform::deploy

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "platform/deploy/manifests.h"
+#include "platform/deploy/secret_references.h"
+#include "platform/deploy/stop_times.h"
+#include "platform/deploy/storage.h"
+#include "platform/project/sidecar_entry.h"
+#include "platform/project/supervision.h"
+#include "skerry/discovery/instance_traits.h"
+#include "skerry/process/internal/caller_rules.h"
+
+namespace skerry::platform::deploy {
+namespace {
+
+constexpr std::chrono::seconds kLivenessPeriod{10};
+
+void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  pod.set_shared();
+  if (plan.registers(service)) {
+    pod.define_pod_ip();
+    pod.set_verbatim("SKERRY_LISTEN", fmt::format("0.0.0.0:{}", Plan::serving_port(service)));
+    pod.set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", kPodIp, Plan::serving_port(service)));
+    pod.set_verbatim("SKERRY_ADMIN", fmt::format("{}:{}", kPodIp, kAdminPort));
+  } else {
+    pod.set("SKERRY_REGISTRY", "none");
+  }
+  // The default is one worker for each processor of the node.
+  pod.set("SKERRY_WORKERS", "2");
+  pod.set("SKERRY_DATA", "/data");
+  if (!service.release_of.empty()) pod.set("SKERRY_REGISTER_AS", service.name);
+  pod.set_registry();
+  pod.set("SKERRY_SERVICE_VERSION", service.version);
+  pod.set("SKERRY_ZONE", service.zone);
+  pod.set("SKERRY_WEIGHT", service.weight);
+  pod.set("SKERRY_TAGS", service.tags);
+  pod.set("SKERRY_METADATA", service.metadata);
+  pod.set("SKERRY_CHECK", service.check);
+  const json::value& config = plan.at(plan.pointer_to(service) + "/config");
+  if (config.is_object()) pod.set("SKERRY_SERVICE_CONFIG", json_text(config));
+  pod.mount_identity(service.name);
+  if (plan.project.mtls) pod.set(internal::kCallerRulesVariable, plan.project.mtls->caller_rules(service.own_name()));
+}
+
+int port_of(const ServiceEntry& service) { return service.port != 0 ? service.port : kServicePort; }
+
+// Keeps Kubernetes from expanding anything in the word.
+std::string verbatim_word(std::string_view word) {
+  std::string escaped;
+  for (const char c : word) escaped.append(c == '$' ? 2 : 1, c);
+  return escaped;
+}
+
+// The shell expands the variables of a command line, and the sidecar those of its options.
+void set_command(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  json::array words;
+  if (service.sidecar) {
+    const std::vector<std::string> arguments = sidecar_arguments(service);
+    words.emplace_back("skerry");
+    for (const std::string& word : std::span(arguments).first(arguments.size() - service.command.size())) {
+      words.emplace_back(verbatim_word(word));
+      for (auto found = find_reference(word); found; found = find_reference(word, found->end)) {
+        if (!found->variable.empty()) pod.set_from_secret(found->variable);
+      }
+    }
+  }
+  const std::string pointer = plan.pointer_to(service) + "/command";
+  for (std::size_t i = 0; i < service.command.size(); ++i) {
+    std::string word = service.command[i];
+    const std::size_t port = word.find(kPortReference);
+    if (!plan.at(pointer).is_array() || (port != std::string::npos && service.sidecar)) {
+      words.emplace_back(verbatim_word(word));
+    } else if (port != std::string::npos) {
+      words.emplace_back(word.replace(port, kPortReference.size(), std::to_string(port_of(service))));
+    } else {
+      words.emplace_back(pod.translate(plan.text_at(fmt::format("{}/{}", pointer, i))));
+    }
+  }
+  pod.add(from_pattern("{command: $0}", words));
+  // Knative and the sidecar set the variable themselves.
+  if (!plan.is_knative(service) && !service.sidecar) pod.set("PORT", std::to_string(port_of(service)));
+}
+
+// Whether the shell, the container or the platform gives the variable its value.
+bool is_set_in_container(std::string_view name) {
+  constexpr std::string_view kNames = " HOME HOSTNAME PATH PORT PPID PWD RANDOM SHELL TMPDIR USER ";
+  return kNames.contains(fmt::format(" {} ", name)) || name.front() <= '9' || name.starts_with("SKERRY_") ||
+         name.starts_with("KUBERNETES_") || name.starts_with("K_");
+}
+
+// Call it last: a variable that the pod already has needs no key.
+void set_shell_variables(const Plan& plan, const ServiceEntry& service, Pod& pod) {
+  if (!plan.at(plan.pointer_to(service) + "/command").is_string() || service.command.empty()) return;
+  const std::string& line = service.command.back();
+  for (auto found = find_reference(line); found; found = find_reference(line, found->end)) {
+    if (!found->variable.empty() && !is_set_in_container(found->variable))
+      pod.set_from_optional_secret(found->variable);
+  }
+}
+
+void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
+  if (service.health_check == kNoHealthCheck) return;
+  const auto traits = discovery::parse_traits({.check = service.health_check});
+  const discovery::HealthCheck check = traits->check.value_or(discovery::HealthCheck());
+  const int port = check.port != 0 ? check.port : port_of(service);
+  json::value probe = from_pattern("{tcpSocket: {port: $0}}", port);
+  if (check.kind == discovery::CheckKind::kHttp) {
+    probe = from_pattern("{httpGet: {path: $0, port: $1, scheme: $2}}", check.path.empty() ? "/ready" : check.path,
+                         port, check.tls ? "HTTPS" : "HTTP");
+  } else if (check.kind == discovery::CheckKind::kGrpc) {
+    probe = from_pattern("{grpc: {service: $0, port: $1}}", check.path, port);
+  }
+  pod.add(from_pattern("{readinessProbe: $0}", probe));
+  const std::chrono::milliseconds limit = supervision_of(plan.project, service).unresponsive_timeout;
+  if (limit.count() == 0 || plan.is_knative(service)) return;
+  // The delay is the start timeout of `skerry dev`. The first failure starts the time.
+  merge_json(probe,
+             from_pattern("{initialDelaySeconds: 60, timeoutSeconds: 5, periodSeconds: $0, failureThreshold: $1}",
+                          kLivenessPeriod.count(), (limit - std::chrono::milliseconds(1)) / kLivenessPeriod + 2));
+  pod.add(from_pattern("{livenessProbe: $0}", probe));
+}
+
+void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  const bool has_volume = keeps_files(plan, service);
+  std::uint32_t replicas = service.scale ? std::max(service.scale->min, 1U) : service.instances;
+  if (has_volume) {
+    plan.add("v1", "PersistentVolumeClaim", service.name,
+             from_pattern("{spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $0}}}}",
+                          plan.options.volume_size));
+    pod.mount("data", "/data", from_pattern("{persistentVolumeClaim: {claimName: $0}}", service.name));
+    if ((service.scale ? service.scale->max : replicas) > 1) {
+      plan.warnings.insert(service.name + " gets one pod, because pods cannot share SQLite; set platform.database");
+    }
+    replicas = 1;
+  } else if (Plan::uses_library(service)) {
+    pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
+  }
+  if (Plan::uses_library(service)) pod.probe_admin_port();
+  let_service_finish(plan, service, pod);
+  if (service.restart_order == "stop_first" && !has_volume) {
+    plan.warnings.insert(service.name +
+                         " starts a new pod before an old one stops, despite restart_order; if it must "
+                         "run only once, patch its strategy to Recreate");
+  }
+  const bool is_scaled = service.scale && add_keda_scaling(plan, service, has_volume ? 1 : service.scale->max, pod);
+  const json::value strategy =
+      from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
+  // Applying a number of replicas would undo the autoscaler's work.
+  pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1}",
+                                              is_scaled ? json::value() : json::value(replicas), strategy));
+  if (service.health_check == kNoHealthCheck) return;
+  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}]", Plan::serving_port(service)));
+}
+
+}  // namespace
+
+void add_service(Plan& plan, const ServiceEntry& service) {
+  Pod pod(plan, service.name, plan.image_of(service.name));
+  pod.set_all(plan.at(plan.pointer_to(service) + "/env"));
+  if (!service.command.empty()) set_command(plan, service, pod);
+  if (Plan::uses_library(service)) {
+    set_library_variables(plan, service, pod);
+  } else {
+    probe_command(plan, service, pod);
+  }
+  pod.set_kafka();
+  pod.set_collector();
+  pod.set_platform("SKERRY_DATABASE", "database");
+  pod.set_platform("SKERRY_REDIS", "redis");
+  pod.set_platform("SKERRY_AMQP", "amqp");
+  set_shell_variables(plan, service, pod);
+  if (!plan.is_knative(service)) return add_deployment(plan, service, pod);
+  if (keeps_files(plan, service)) {
+    plan.warnings.insert(service.name + " loses its SQLite file whenever Knative stops it; set platform.database");
+  }
+  if (service.scale->lag && !service.command.empty()) {
+    plan.warnings.insert(service.name + " is not woken by its lag under Knative; give it an entry in `triggers`");
+  }
+  pod.add(from_pattern("{ports: [{name: $0, containerPort: $1}]}", Plan::speaks_http2(service) ? "h2c" : "http1",
+                       Plan::serving_port(service)));
+  add_knative_service(plan, service, pod);
+}
+
+}  // namespace skerry::platform::deploy

@@ -1,0 +1,238 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dev/dev_session.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "platform/dashboard/find_page.h"
+#include "platform/dev/disk_problems.h"
+#include "platform/hosting/this_program.h"
+#include "platform/identity/authority_problems.h"
+#include "platform/operations/operation_groups.h"
+#include "platform/supervisor/project_routes.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/process/internal/identity.h"
+
+namespace skerry::platform {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kProgressInterval = 5s;
+constexpr auto kHousekeepingInterval = 500ms;
+
+}  // namespace
+
+DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal)
+    : settings_(std::move(settings)), terminal_(std::move(terminal)), supervisor_(settings_, terminal_) {}
+
+Task<> DevSession::run() {
+  co_await lock_data_directory();
+  remove_endpoints(settings_.data);
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    Result<> started = co_await start(scope).result();
+    if (!started && !failure_) failure_ = std::move(started).error();
+    if (!failure_) co_await stop_.wait();
+    // This also ends the tasks in the scope.
+    co_await stop_everything();
+  });
+  remove_endpoints(settings_.data);
+  if (failure_) co_await std::move(*failure_);
+}
+
+Result<> DevSession::lock_data_directory() {
+  std::error_code failed;
+  std::filesystem::create_directories(settings_.data, failed);
+  if (failed) return fail(system_error(failed.value(), "cannot create the directory " + settings_.data.string()));
+  Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(settings_.data.string());
+  if (!lock) {
+    const bool in_use = lock.error().code() == Code::kFailedPrecondition;
+    return fail(Error::make(lock.error().code(), "{}; {}choose another directory with --data", lock.error().message(),
+                            in_use ? "stop that process, or " : ""));
+  }
+  lock_.emplace(*std::move(lock));
+  return {};
+}
+
+PlatformOptions DevSession::platform_options() {
+  PlatformOptions platform{.data = settings_.data,
+                           .project_file = settings_.project_file,
+                           .gateway = settings_.project.gateway,
+                           .terminal = terminal_};
+  if (settings_.free_ports) platform.ports = PlatformPorts::free();
+  platform.etcd = settings_.project.platform.etcd;
+  platform.otlp = settings_.project.platform.otlp.value_or("");
+  platform.registry = settings_.project.platform.registry;
+  platform.etcd_tls = settings_.etcd_tls;
+  platform.kafka = settings_.project.platform.kafka;
+  platform.telemetry = settings_.project.telemetry;
+  platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
+  platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
+  platform.triggers = settings_.project.triggers;
+  platform.kafka_properties = settings_.project.platform.kafka_properties;
+  platform.groups_scaled_to_zero = groups_scaled_to_zero(settings_.project);
+  platform.dashboard_listen = settings_.dashboard_listen;
+  platform.allowed_hosts = settings_.allowed_hosts;
+  platform.page = dashboard::find_page(this_program());
+  platform.gateway_settings.set(supervisor_.gateway_settings());
+  platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
+  platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
+  return platform;
+}
+
+Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
+  std::map<std::string, std::string> subjects;
+  subjects[kPlatformIdentity] = kPlatformIdentity;
+  for (const ServiceEntry& service : settings_.project.services) subjects[service.name] = service.own_name();
+  issuer_.emplace(*settings_.project.mtls, settings_.data, std::move(subjects),
+                  [this](const std::string& text) { terminal_->say(text); });
+  co_await issuer_->start();
+  run_beside(*scope, [this] { return race(issuer_->run(), wait_for_event(&stop_)); });
+  const internal::Identity own =
+      co_await internal::load_identity(IdentityIssuer::identity_of(settings_.data, kPlatformIdentity));
+  platform->service_tls = own.client;
+  platform->dashboard.groups.push_back(std::make_shared<AuthorityProblems>(issuer_->outage()));
+}
+
+Task<> DevSession::start(Scope& scope) {
+  for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
+  PlatformOptions platform = platform_options();
+  if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
+  platform_ = co_await Platform::start(std::move(platform));
+  supervisor_.follow(platform_->directory(), [this] { return platform_->drain_timeout(); });
+  run_beside(scope, [this] { return platform_->run(); });
+  terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
+                             platform_->endpoints().gateway, platform_->endpoints().dashboard));
+  terminal_->say("times are in " + local_time_zone());
+  if (settings_.watch) co_await race(build_sources(), wait_for_event(&stop_));
+  if (stop_.is_set()) co_return;
+  co_await supervisor_.plan(platform_->endpoints());
+  co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
+  wake_for_rest_paths();
+  run_beside(scope, [this] { return supervisor_.run(); });
+  run_beside(scope, [this] { return race(housekeeping(), wait_for_event(&stop_)); });
+  run_beside(scope, [this] { return race(watch_startup(), wait_for_event(&stop_)); });
+  run_beside(scope, [this] { return race(check_routes(), wait_for_event(&stop_)); });
+  if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), wait_for_event(&stop_)); });
+}
+
+Task<> DevSession::build_sources() {
+  for (const ServiceEntry& service : settings_.project.services) {
+    supervisor_.find(service.name)->hold("waiting for the first build of all services");
+  }
+  rebuilder_.emplace(settings_.project.services, settings_.project_file, terminal_,
+                     [this](const std::string& service, std::optional<BuildFailure> failure) {
+                       supervisor_.find(service)->set_build_failure(std::move(failure));
+                     });
+  return rebuilder_->build_all();
+}
+
+Task<> DevSession::watch_sources() {
+  return rebuilder_->run([this](const std::string& service) { supervisor_.find(service)->restart(); });
+}
+
+// The gateway learns the paths of such a route only from a running instance.
+void DevSession::wake_for_rest_paths() {
+  for (const gateway::Route& route : platform_->gateway_routes()) {
+    const SupervisedService* service = route.pattern().empty() ? supervisor_.find(route.service) : nullptr;
+    if (service != nullptr) service->gate()->note_demand();
+  }
+}
+
+void DevSession::run_beside(Scope& scope, std::function<Task<>()> task) {
+  scope.go([this, task = std::move(task)]() -> Task<> {
+    Result<> ended = co_await task().result();
+    if (ended) co_return;
+    if (!failure_) failure_ = std::move(ended).error();
+    stop_.set();
+  });
+}
+
+// Ends when every instance has been ready.
+Task<> DevSession::watch_startup() {
+  Live<std::uint64_t>::Watcher watcher = supervisor_.changes().watch();
+  std::optional<std::vector<std::string>> announced;
+  for (;;) {
+    const StartupProgress progress = supervisor_.startup_progress();
+    if (progress.is_complete && announced != progress.not_ready) {
+      co_await announce(progress);
+      if (progress.not_ready.empty()) co_return;
+      announced = progress.not_ready;
+    }
+    (void)co_await watcher.changed();
+  }
+}
+
+// Only a warning: the service may be started separately, for example in a debugger.
+Task<> DevSession::check_routes() {
+  (void)co_await with_timeout(kProgressInterval, announced_.wait()).result();
+  // Routes may lead to services that only a read-only registry lists.
+  if (platform_->has_read_only_registry()) co_return;
+  co_await platform_->directory().ready();
+  const std::vector<std::string> registered = platform_->directory().services();
+  std::set<std::string> known(registered.begin(), registered.end());
+  known.erase("gateway");
+  for (const ServiceEntry& service : settings_.project.services) known.insert(service.name);
+  const std::string names = known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "));
+  const std::vector<gateway::Route>& routes = platform_->gateway_routes();
+  for (std::size_t index = 0; index < routes.size(); ++index) {
+    const gateway::Route& route = routes[index];
+    if (route.service.empty() || known.contains(route.service)) continue;
+    terminal_->say(
+        fmt::format("warning: gateway.routes[{}] ({}) leads to the service {}, which is neither in the project file "
+                    "nor registered; known services: {}",
+                    index, route.pattern().empty() ? "REST paths" : route.pattern(), route.service, names));
+  }
+}
+
+Result<> DevSession::announce(const StartupProgress& progress) {
+  if (!progress.failures.empty()) {
+    return fail(Error::failed_precondition("all services failed to start:\n{}",
+                                           fmt::format("{}", fmt::join(progress.failures, "\n"))));
+  }
+  const std::vector<std::string>& not_ready = progress.not_ready;
+  const Endpoints& endpoints = platform_->endpoints();
+  if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;
+  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_now() - started_);
+  const std::string state = not_ready.empty() ? fmt::format("ready in {} ms", took.count())
+                                              : fmt::format("running without {}", fmt::join(not_ready, ", "));
+  terminal_->say(fmt::format("{}: gateway {}  dashboard {}  registry {}  broker {}  (Ctrl-C stops)", state,
+                             endpoints.gateway, endpoints.dashboard, platform_->registry_url(), endpoints.kafka));
+  announced_.set();
+  return {};
+}
+
+Task<> DevSession::housekeeping() {
+  std::uint64_t reported = 0;
+  std::uint64_t reported_unsent = 0;
+  for (;;) {
+    co_await sleep(kHousekeepingInterval);
+    reap_orphans([this](pid_t pid) { return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid); });
+    if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
+      terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
+      // The warning itself may have displaced a line.
+      reported = terminal_->dropped();
+    }
+    if (const std::uint64_t unsent = terminal_->output().dropped(); unsent > reported_unsent) {
+      // Only shown: a warning that is dropped in turn would cause the next one.
+      terminal_->show("skerry", fmt::format("warning: {} log lines so far did not reach the collector", unsent));
+      reported_unsent = unsent;
+    }
+  }
+}
+
+Task<> DevSession::stop_everything() {
+  stop_.set();
+  if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());
+  co_await supervisor_.stop();
+  if (platform_ != nullptr) co_await platform_->stop();
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// DevSession is one run of `skerry dev`, from startup until the last process has exited.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "platform/dev/platform.h"
+#include "platform/dev/rebuilder.h"
+#include "platform/identity/identity_issuer.h"
+#include "platform/supervisor/dev_settings.h"
+#include "platform/supervisor/supervisor.h"
+#include "platform/terminal/terminal.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sync.h"
+#include "skerry/base/clock.h"
+#include "skerry/disk/posix_disk.h"
+
+namespace skerry::platform {
+
+/// Use only on the worker that created it.
+class DevSession {
+ public:
+  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal);
+  DevSession(const DevSession&) = delete;
+  DevSession& operator=(const DevSession&) = delete;
+
+  /// Starts everything and runs until request_stop() or a failure, then shuts down gracefully and returns that failure.
+  /// A service that does not start is a failure only if no service starts.
+  Task<> run();
+  void request_stop() { stop_.set(); }
+
+ private:
+  Task<> start(Scope& scope);
+  /// Runs the task in the background. If the task fails, the session stops.
+  void run_beside(Scope& scope, std::function<Task<>()> task);
+  Result<> lock_data_directory();
+  PlatformOptions platform_options();
+  Task<> issue_identities(Scope* scope, PlatformOptions* platform);
+  Task<> build_sources();
+  Task<> watch_sources();
+  Task<> watch_startup();
+  void wake_for_rest_paths();
+  Task<> check_routes();
+  Result<> announce(const StartupProgress& progress);
+  Task<> housekeeping();
+  Task<> stop_everything();
+
+  const DevSettings settings_;
+  const std::shared_ptr<Terminal> terminal_;
+  /// Declared before everything that uses the data directory, so that it is released last.
+  std::optional<disk::DirectoryLock> lock_;
+  std::optional<IdentityIssuer> issuer_;  // with mutual TLS
+  Supervisor supervisor_;
+  std::unique_ptr<Platform> platform_;
+  std::optional<Rebuilder> rebuilder_;  // with --watch
+  Event announced_;
+  Event stop_;
+  std::optional<Error> failure_;
+  std::chrono::steady_clock::time_point started_ = steady_now();
+};
+
+}  // namespace skerry::platform

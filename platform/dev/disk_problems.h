@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reports on the dashboard's overview that a disk under the data directory is nearly full.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "platform/dashboard/api_group.h"
+
+namespace skerry::platform {
+
+struct DiskUsage {
+  std::filesystem::path mount_point;
+  /// The outermost part of the data directory that lies on this disk.
+  std::filesystem::path folder = {};
+  std::uint64_t total_bytes = 0;
+  std::uint64_t free_bytes = 0;
+  /// Both zero on a file system without a limit on files.
+  std::uint64_t total_files = 0;
+  std::uint64_t free_files = 0;
+};
+
+/// The disks of `data`, of its folders, and of the services' folders, each once. Blocks.
+Result<std::vector<DiskUsage>> disks_under(const std::filesystem::path& data);
+
+/// Pure.
+std::optional<dashboard::Problem> problem_of_disk(const DiskUsage& disk);
+
+class DiskProblems final : public dashboard::ApiGroup {
+ public:
+  explicit DiskProblems(std::filesystem::path data) : data_(std::move(data)) {}
+
+  void add_routes(http::Routes&) override {}
+  std::string subject() const override { return "the data directory"; }
+  Task<std::vector<dashboard::Problem>> problems() override;
+
+ private:
+  const std::filesystem::path data_;
+};
+
+}  // namespace skerry::platform

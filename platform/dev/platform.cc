@@ -1,0 +1,320 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dev/platform.h"
+
+#include "platform/dashboard/etcd_registry.h"
+#include "platform/gateway/admin.h"
+#include "platform/hosting/drain_timeout.h"
+#include "platform/hosting/gateway_events.h"
+#include "platform/hosting/port_access.h"
+#include "platform/hosting/registry_access.h"
+#include "platform/hosting/server_process.h"
+#include "platform/operations/operation_groups.h"
+#include "platform/supervisor/activator.h"
+#include "platform/supervisor/supervised_instance.h"
+#include "platform/supervisor/supervisor_context.h"
+#include "skerry/async/race.h"
+#include "skerry/async/runtime.h"
+#include "skerry/async/scope.h"
+#include "skerry/auth/internal/port_guard.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/version.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/net/internal/certificate_watch.h"
+#include "skerry/otlp/connect.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/process/options.h"
+
+namespace skerry::platform {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr auto kStopGrace = 5s;
+constexpr auto kExportGrace = 2s;
+
+net::Address loopback(std::uint16_t port) { return *net::Address::from_ip("127.0.0.1", port); }
+std::string url_of(const net::Address& address) { return "http://" + address.to_string(); }
+
+Error cannot_start(std::string_view what, const Error& error) {
+  // A locked data directory has the same error code.
+  const bool taken = error.code() == Code::kFailedPrecondition && error.message().contains("the port is in use");
+  const std::string_view hint = taken ? ", or pick free ports with --ports auto" : "";
+  return Error::make(error.code(), "the {} cannot start: {}{}", what, error.message(), hint);
+}
+
+// Where the gateway's spans and everybody's output go. Headers and certificates for an external collector come from the
+// shell, as they do for the services.
+Result<otlp::Settings> export_settings(const std::string& external, const std::string& embedded) {
+  const auto variable = [&external](const std::string& name) -> std::optional<std::string> {
+    if (name == "OTEL_LOGS_EXPORTER") return "otlp";
+    const bool applies = !external.empty() && name.starts_with("OTEL_EXPORTER_OTLP_") && !name.ends_with("_ENDPOINT");
+    return applies ? process_variable(name) : std::nullopt;
+  };
+  Result<otlp::Settings> settings = otlp::read_settings(external.empty() ? embedded : external, variable);
+  if (!settings) return fail(std::move(settings).error().annotate("platform.otlp"));
+  if (!settings->traces || !settings->logs) return fail(Error::invalid_argument("platform.otlp: expected a URL"));
+  return settings;
+}
+
+// The error names the server that failed.
+template <class T>
+Task<T> naming(std::string what, Task<T> task) {
+  Result<T> result = co_await std::move(task).result();
+  if (!result) co_await cannot_start(what, std::move(result).error());
+  if constexpr (!std::is_void_v<T>) co_return *std::move(result);
+}
+
+Task<std::vector<dashboard::RegistryEntry>> directory_entries_of(std::shared_ptr<discovery::Directory> directory) {
+  std::vector<dashboard::RegistryEntry> entries;
+  for (const std::string& service : directory->services()) {
+    const auto endpoints = directory->endpoints(service).get();
+    for (const auto& endpoint : endpoints->all()) {
+      entries.push_back({discovery::instance_key(endpoint->instance()), to_json(endpoint->instance())});
+    }
+  }
+  co_return entries;
+}
+
+dashboard::ReadRegistry read_directory(std::shared_ptr<discovery::Directory> directory) {
+  return [directory = std::move(directory)] { return directory_entries_of(directory); };
+}
+
+// The instances of a `skerry dev` that was killed died with it, but their entries last until their leases expire, and
+// their ports may go to other services before that. A live instance would register again.
+Task<> remove_entries_of_killed_instances(std::shared_ptr<skerry::etcd::Client> registry) {
+  const skerry::etcd::RangeResult entries =
+      co_await registry->list(skerry::etcd::KeyRange::prefix(discovery::namespace_prefix()));
+  for (const skerry::etcd::KeyValue& entry : entries.key_values) {
+    const Result<discovery::Instance> found = discovery::parse_instance(entry.key, entry.value);
+    if (!found || entry.lease == 0) continue;
+    if (is_supervised_id(found->service, found->id) || found->metadata.contains(kActivatorMetadata)) {
+      co_await registry->remove(entry.key);
+    }
+  }
+}
+
+}  // namespace
+
+Platform::Platform(PlatformOptions options) : options_(std::move(options)) {}
+Platform::~Platform() = default;
+
+Task<std::unique_ptr<Platform>> Platform::start(PlatformOptions options) {
+  std::unique_ptr<Platform> platform(new Platform(std::move(options)));
+  Result<> opened = co_await platform->open().result();
+  if (!opened) {
+    co_await platform->stop();
+    co_await std::move(opened);
+  }
+  co_return std::move(platform);
+}
+
+Task<> Platform::open() {
+  co_await naming("registry", open_registry());
+  co_await naming("trace collector", open_collector());
+  co_await naming("gateway", open_gateway());
+  co_await naming("event broker", open_broker());
+  broker_.set({.brokers = endpoints_.kafka, .client_id = "gateway", .properties = options_.kafka_properties});
+  co_await naming("admin listener", open_admin());
+  co_await naming("dashboard", open_dashboard());
+}
+
+Task<> Platform::open_registry() {
+  if (options_.etcd) {
+    endpoints_.etcd = *options_.etcd;
+  } else {
+    etcd_ = co_await platform::etcd::Server::open({.data_directory = options_.data / "etcd",
+                                                   .listen = loopback(options_.ports.etcd),
+                                                   .name = "skerry",
+                                                   .engine = {}});
+    endpoints_.etcd = etcd_->url();
+  }
+  const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(options_.etcd_tls);
+  const std::string user = process_variable("SKERRY_ETCD_USER").value_or("");
+  skerry::etcd::ConnectOptions connection{.endpoints = {endpoints_.etcd}, .tls = tls, .user = user};
+  registry_ = co_await skerry::etcd::connect(std::move(connection));
+  endpoints_.registry = options_.registry;
+  const std::shared_ptr<discovery::Registry> instances = co_await open_instance_registry(
+      options_.registry.value_or(""), {.etcd = registry_, .etcd_tls = tls, .etcd_user = user});
+  discovery::DirectoryOptions following{.keep_lost = discovery::kKeepLost};
+  if (options_.registry) following.on_connection = log_registry_outages(*options_.registry);
+  directory_ = std::make_shared<discovery::Directory>(instances, std::move(following));
+  if (instances->is_read_only()) supervised_ = std::make_shared<discovery::Directory>(registry_);
+}
+
+Task<> Platform::open_broker() {
+  if (options_.kafka) {
+    endpoints_.kafka = *options_.kafka;
+    co_return;
+  }
+  platform::kafka::ServerOptions options{.data_directory = options_.data / "kafka",
+                                         .listen = loopback(options_.ports.kafka)};
+  // In development, do not wait for more consumer group members.
+  options.groups.initial_rebalance_delay = 0ms;
+  options.groups.max_pending_member_wait = 250ms;
+  options.metrics = &gateway_telemetry_->metrics();
+  kafka_ = co_await platform::kafka::Server::open(std::move(options));
+  endpoints_.kafka = kafka_->url();
+}
+
+Task<> Platform::open_collector() {
+  telemetry::TelemetryOptions own{.service = "collector", .tracing = false};
+  own.log.sink = terminal_sink(options_.terminal, "collector");
+  collector_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(own));
+  const telemetry::AttachTelemetry attached(*collector_telemetry_);
+  // An external collector on this machine probably has the standard ports.
+  const PlatformPorts ports = options_.otlp.empty() ? options_.ports : PlatformPorts::free();
+  collector::CollectorOptions options{.data = options_.data / "traces",
+                                      .otlp_grpc = loopback(ports.otlp_grpc),
+                                      .otlp_http = loopback(ports.otlp_http),
+                                      .query = loopback(ports.trace_query),
+                                      .settings = options_.telemetry,
+                                      .registry = registry_,
+                                      .directory = directory_};
+  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, "");
+  collector_ = co_await collector::Collector::open(std::move(options));
+  const collector::CollectorEndpoints listening = co_await collector_->listen();
+  endpoints_.otlp_grpc = listening.otlp_grpc.to_string();
+  endpoints_.otlp_http = url_of(listening.otlp_http);
+  endpoints_.trace_query = url_of(listening.query);
+}
+
+Task<> Platform::open_gateway() {
+  gateway_instance_.service = "gateway";
+  gateway_instance_.id = "gateway-" + random_id().substr(0, 6);
+  gateway_instance_.version = kVersion;
+  telemetry::TelemetryOptions options{.service = "gateway", .instance = gateway_instance_.id};
+  options.log.sink = terminal_sink(options_.terminal, "gateway", gateway_instance_.id);
+  gateway_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(options));
+  telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const otlp::Settings exported = co_await export_settings(options_.otlp, endpoints_.otlp_grpc);
+  output_exporter_ =
+      std::make_unique<OutputExporter>(options_.terminal->output(), otlp::make_transport(*exported.logs));
+  exporter_ = std::make_unique<otlp::Exporter>(*gateway_telemetry_, otlp::make_transport(*exported.traces));
+  exporter_->start();
+  gateway::GatewayOptions base;
+  base.registry = registry_;
+  base.upstream_tls = options_.service_tls;
+  base.settings = options_.gateway_settings;
+  base.settings.set(make_event_sink(broker_));
+  gateway_ = co_await gateway::LiveGateway::make(
+      {.file = options_.project_file, .section = options_.gateway, .base = base, .directory = directory_});
+  const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
+  gateway_instance_.address = address.to_string();
+  endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
+}
+
+Task<> Platform::open_dashboard() {
+  dashboard::DashboardOptions options = options_.dashboard;
+  options.page_directory = options_.page;
+  options.read_registry = options_.registry ? read_directory(directory_) : dashboard::read_etcd(registry_);
+  options.trace_query = endpoints_.trace_query;
+  options.etcd = registry_;
+  options.service_tls = options_.service_tls;
+  options.kafka = endpoints_.kafka;
+  options.gateway = endpoints_.gateway;
+  options.gateway_admin = endpoints_.admin;
+  options.data = options_.data / "dashboard";
+  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, options_.dashboard_listen);
+  net::Address address = loopback(options_.ports.dashboard);
+  if (!options_.dashboard_listen.empty()) address = co_await address_of(options_.dashboard_listen);
+  const bool is_exposed = !address.is_loopback() || !options_.allowed_hosts.empty();
+  const PortToken access = co_await port_token(kDashboardTokenVariable, is_exposed, options.data);
+  options.token = access.token;
+  add_operation_groups(options, options_.groups_scaled_to_zero);
+  dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
+  address = co_await dashboard_->listen(address);
+  if (address.ip() == "0.0.0.0") address = loopback(address.port());
+  if (address.ip() == "::") address = *net::Address::from_ip("::1", address.port());
+  endpoints_.dashboard = url_of(address);
+  if (!access.token.empty()) options_.terminal->say("the dashboard asks for the token in " + access.source);
+}
+
+Task<> Platform::open_admin() {
+  readiness_.add("started").set(true);
+  metrics_ = telemetry::add_runtime_metrics(gateway_telemetry_->metrics(), Runtime::current());
+  add_health_routes(admin_routes_, *gateway_telemetry_, readiness_);
+  add_debug_routes(admin_routes_);
+  gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
+  admin_server_ = std::make_unique<http::Server>(
+      auth::internal::PortGuard("", options_.allowed_hosts).around(admin_routes_.handler()));
+  const net::Address address = co_await admin_server_->listen(loopback(0));
+  gateway_instance_.admin_address = address.to_string();
+  endpoints_.admin = url_of(address);
+}
+
+Task<> Platform::register_gateway() {
+  gateway_instance_.started_at = discovery::utc_now();
+  co_await directory().registry()->keep_registered(Live(gateway_instance_), {});
+}
+
+Task<> Platform::follow_registry() {
+  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  // In an external registry, they may belong to another `skerry dev`.
+  if (etcd_ != nullptr) (void)co_await remove_entries_of_killed_instances(registry_).result();
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
+    scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
+    scope.go(net::internal::watch_certificates);
+    co_await directory_->run();
+  });
+}
+
+Task<> Platform::follow_gateway_configuration() {
+  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  co_await gateway_->run();
+}
+
+Task<> Platform::deliver_events() {
+  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const Mutex::Guard running = co_await triggers_running_.lock();
+  events::internal::TriggerOptions options = gateway_triggers(options_.gateway_settings, directory_);
+  options.triggers = options_.triggers;
+  options.client.tls = options_.service_tls;
+  options.kafka = *broker_.get();
+  co_await race(events::internal::run_triggers(std::move(options)), wait_for_event(&triggers_stopping_));
+}
+
+Task<> Platform::run() {
+  co_await with_scope([this](Scope& servers) -> Task<> {
+    if (etcd_ != nullptr) servers.go([this] { return etcd_->run(); });
+    servers.go([this] { return output_exporter_->run(); });
+    if (kafka_ != nullptr) servers.go([this] { return kafka_->run(); });
+    servers.go([this] { return deliver_events(); });
+    Result<> followed = co_await with_scope([this](Scope& followers) -> Task<> {
+                          followers.go([this] { return follow_registry(); });
+                          followers.go([this] { return register_gateway(); });
+                          followers.go([this] { return follow_gateway_configuration(); });
+                          co_await stopping_.wait();
+                          followers.cancel();
+                        }).result();
+    if (!stopping_.is_set()) co_await std::move(followed);
+  });
+}
+
+std::chrono::milliseconds Platform::drain_timeout() const {
+  return drain_timeout_for(gateway_->gateway().route_summaries());
+}
+
+Task<> Platform::stop_gateway(std::chrono::nanoseconds limit) {
+  readiness_.stop();
+  triggers_stopping_.set();
+  if (gateway_ != nullptr) co_await gateway_->gateway().stop(limit);
+  const Mutex::Guard triggers_ended = co_await triggers_running_.lock();
+}
+
+Task<> Platform::stop() {
+  stopping_.set();
+  co_await stop_gateway(kStopGrace);
+  if (dashboard_ != nullptr) co_await dashboard_->stop(kStopGrace);
+  // The last spans go to the collector, so it stops after their exporter.
+  if (exporter_ != nullptr) co_await exporter_->stop(kExportGrace);
+  if (output_exporter_ != nullptr) co_await output_exporter_->stop(kExportGrace);
+  if (collector_ != nullptr) co_await collector_->stop(kStopGrace);
+  if (admin_server_ != nullptr) co_await admin_server_->stop(kStopGrace);
+  if (kafka_ != nullptr) co_await kafka_->stop(kStopGrace);
+  if (etcd_ != nullptr) co_await etcd_->stop(kStopGrace);
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Platform runs all servers in one process: registry, event broker, trace collector, dashboard, gateway, and one admin
+// listener. The servers talk to each other only through their ports, as separate processes would.
+//
+//   std::unique_ptr<Platform> platform = co_await Platform::start(std::move(options));
+//   scope.go([&]() -> Task<> { co_await platform->run(); });
+//   // ...
+//   co_await platform->stop_gateway(10s);          // then stop the services
+//   co_await platform->stop();
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "platform/collector/collector.h"
+#include "platform/dashboard/dashboard.h"
+#include "platform/etcd/server.h"
+#include "platform/gateway/live_gateway.h"
+#include "platform/hosting/endpoints_file.h"
+#include "platform/kafka/server.h"
+#include "platform/project/project_file.h"
+#include "platform/terminal/output_exporter.h"
+#include "platform/terminal/terminal.h"
+#include "skerry/async/sync.h"
+#include "skerry/discovery/directory.h"
+#include "skerry/discovery/instance.h"
+#include "skerry/discovery/registrar.h"
+#include "skerry/otlp/exporter.h"
+#include "skerry/process/admin_routes.h"
+#include "skerry/process/tls_files.h"
+#include "skerry/telemetry/runtime_metrics.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform {
+
+/// The platform's listening ports on 127.0.0.1; 0 picks a free port.
+struct PlatformPorts {
+  std::uint16_t gateway = 8080;
+  std::uint16_t dashboard = 8000;
+  std::uint16_t etcd = 2379;
+  std::uint16_t kafka = 9092;
+  std::uint16_t otlp_grpc = 4317;
+  std::uint16_t otlp_http = 4318;
+  std::uint16_t trace_query = 16686;
+
+  static PlatformPorts free() { return {0, 0, 0, 0, 0, 0, 0}; }
+};
+
+struct PlatformOptions {
+  /// Each server gets its own subdirectory.
+  std::filesystem::path data;
+  PlatformPorts ports = {};
+  /// URL of an external registry. If unset, an embedded one is started.
+  std::optional<std::string> etcd;
+  /// host:port of an external event broker. If unset, an embedded one is started.
+  std::optional<std::string> kafka;
+  /// The file that the gateway follows, and its `gateway` section.
+  std::string project_file;
+  boost::json::value gateway;
+  /// The dashboard's page; need not exist.
+  std::filesystem::path page;
+  std::shared_ptr<Terminal> terminal;
+  /// For a registry elsewhere.
+  EtcdTlsFiles etcd_tls = {};
+  collector::TelemetrySettings telemetry = {};
+  /// URL of an external OTLP collector, or empty. The embedded one then takes free ports, and still scrapes.
+  std::string otlp = {};
+  /// URL of the registry of instances. If unset, they register in etcd.
+  std::optional<std::string> registry = {};
+  /// For calls to services. Null without mutual TLS.
+  std::shared_ptr<net::TlsClient> service_tls = nullptr;
+  /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.
+  dashboard::DashboardOptions dashboard = {};
+  /// "host:port", instead of `ports.dashboard` on loopback. May be empty.
+  std::string dashboard_listen = {};
+  /// Host names by which the dashboard, the query port and the admin listener are reached.
+  std::vector<std::string> allowed_hosts = {};
+  /// Gateway settings that do not come from the file.
+  gateway::Sections gateway_settings = {};
+  std::vector<events::internal::Trigger> triggers = {};
+  /// For triggers and for routes that publish.
+  std::map<std::string, std::string> kafka_properties = {};
+  /// Consumer groups for which the dashboard expects no member.
+  std::set<std::string> groups_scaled_to_zero = {};
+};
+
+/// Belongs to the worker that started it.
+class Platform {
+ public:
+  /// Starts all servers. On failure, stops those already started; the error names the server and suggests a fix.
+  static Task<std::unique_ptr<Platform>> start(PlatformOptions options);
+  ~Platform();
+  Platform(const Platform&) = delete;
+  Platform& operator=(const Platform&) = delete;
+
+  const Endpoints& endpoints() const { return endpoints_; }
+  /// Where the supervised instances register: the registry, or etcd if the registry is read-only.
+  discovery::Directory& directory() { return supervised_ ? *supervised_ : *directory_; }
+  bool has_read_only_registry() const { return supervised_ != nullptr; }
+  std::string registry_url() const { return endpoints_.registry.value_or(endpoints_.etcd); }
+  const std::vector<gateway::Route>& gateway_routes() const { return gateway_->routes(); }
+  /// How long the gateway's routes need to finish their requests.
+  std::chrono::milliseconds drain_timeout() const;
+  /// The URL of the registry.
+  const std::string& etcd() const { return endpoints_.etcd; }
+
+  /// Runs the registry, the registry watch and the gateway's registration until stop(). Fails if any of them fails.
+  Task<> run();
+  /// Stops the triggers, stops accepting external requests and drains those in flight for at most `limit`.
+  Task<> stop_gateway(std::chrono::nanoseconds limit);
+  /// Stops everything else, the registry last.
+  Task<> stop();
+
+ private:
+  explicit Platform(PlatformOptions options);
+  Task<> open();
+  Task<> open_registry();
+  Task<> open_broker();
+  Task<> open_collector();
+  Task<> open_gateway();
+  Task<> open_dashboard();
+  Task<> open_admin();
+  Task<> register_gateway();
+  Task<> follow_registry();
+  Task<> follow_gateway_configuration();
+  Task<> deliver_events();
+
+  const PlatformOptions options_;
+  Endpoints endpoints_;
+  discovery::Instance gateway_instance_;
+  // The gateway is the only part of the platform on the request path, so it has separate telemetry.
+  std::unique_ptr<telemetry::Telemetry> gateway_telemetry_;
+  std::unique_ptr<telemetry::Telemetry> collector_telemetry_;
+  Readiness readiness_;
+  http::Routes admin_routes_;
+  std::shared_ptr<skerry::etcd::Client> registry_;
+  std::shared_ptr<discovery::Directory> directory_;
+  std::shared_ptr<discovery::Directory> supervised_;  // null unless the registry is read-only
+
+  std::unique_ptr<platform::etcd::Server> etcd_;
+  std::unique_ptr<platform::kafka::Server> kafka_;
+  std::unique_ptr<collector::Collector> collector_;
+  std::unique_ptr<otlp::Exporter> exporter_;
+  std::unique_ptr<OutputExporter> output_exporter_;
+  std::shared_ptr<gateway::LiveGateway> gateway_;
+  std::unique_ptr<dashboard::Dashboard> dashboard_;
+  std::unique_ptr<http::Server> admin_server_;
+  std::vector<telemetry::MetricCallback> metrics_;
+  /// Has no brokers until the broker is open.
+  const Live<skerry::kafka::ConnectionOptions> broker_{skerry::kafka::ConnectionOptions{.brokers = ""}};
+  Event triggers_stopping_;
+  Mutex triggers_running_;
+  Event stopping_;
+};
+
+}  // namespace skerry::platform

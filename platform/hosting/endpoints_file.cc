@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/hosting/endpoints_file.h"
+
+#include <cerrno>
+#include <fstream>
+
+#include "skerry/config/internal/small_file.h"
+
+namespace skerry::platform {
+
+Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints, const char* name) {
+  const std::filesystem::path path = data / name;
+  const std::filesystem::path fresh = data / (std::string(name) + ".new");
+  std::ofstream file(fresh);
+  file << to_json(endpoints) << '\n';
+  file.close();
+  if (!file) return fail(system_error(errno, "cannot write " + fresh.string()));
+  std::error_code failed;
+  std::filesystem::rename(fresh, path, failed);
+  if (failed) return fail(system_error(failed.value(), "cannot write " + path.string()));
+  return {};
+}
+
+Result<Endpoints> read_endpoints(const std::filesystem::path& data) {
+  std::error_code ignored;
+  const bool started = std::filesystem::exists(data / kEndpointsFile, ignored);
+  const std::filesystem::path path = data / (started ? kEndpointsFile : kEarlyEndpointsFile);
+  constexpr std::size_t kMaxFileBytes = std::size_t{1} << 20;
+  const Result<std::string> text = config::internal::read_small_file(path, kMaxFileBytes);
+  if (!text) return fail(text.error());
+  Result<Endpoints> endpoints = parse_json<Endpoints>(*text);
+  if (!endpoints) return fail(std::move(endpoints).error().annotate(path.string()));
+  return endpoints;
+}
+
+void remove_endpoints(const std::filesystem::path& data) {
+  std::error_code ignored;
+  for (const char* name : {kEndpointsFile, kEarlyEndpointsFile}) std::filesystem::remove(data / name, ignored);
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/hosting/server_process.h"
+
+#include <csignal>
+#include <cstdio>
+
+#include "platform/hosting/port_access.h"
+#include "platform/hosting/stop_signals.h"
+#include "skerry/async/race.h"
+#include "skerry/async/runtime.h"
+#include "skerry/async/signals.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/http/server.h"
+#include "skerry/net/internal/certificate_watch.h"
+#include "skerry/process/internal/option_parsing.h"
+#include "skerry/telemetry/runtime_metrics.h"
+
+namespace skerry::platform {
+
+ServerProcess::ServerProcess(ServerProcessOptions options, std::chrono::milliseconds drain_delay, LogFormat log_format)
+    : options_(std::move(options)),
+      drain_delay_(drain_delay),
+      telemetry_({.service = options_.telemetry_name.value_or(options_.name),
+                  .log = {.sink = make_log_sink(log_format, telemetry::LogTarget::kStderr)},
+                  .sampling_rule = options_.sampling_rule}),
+      started_(readiness_.add("started")) {}
+
+void ServerProcess::announce(const std::string& what) {
+  started_.set(true);
+  print_to(stdout, "ready: {}, admin http://{}\n", what, admin_address_);
+}
+
+Task<> ServerProcess::stop_requested() {
+  co_await stop_.wait();
+  if (*started_.get() && drain_delay_.count() > 0) co_await sleep(drain_delay_);
+}
+
+Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
+  telemetry::AttachTelemetry attached(telemetry_);
+  const std::vector<telemetry::MetricCallback> metrics =
+      telemetry::add_runtime_metrics(telemetry_.metrics(), Runtime::current());
+  add_health_routes(admin_routes_, telemetry_, readiness_);
+  add_debug_routes(admin_routes_);
+  if (options_.add_admin_routes) options_.add_admin_routes(admin_routes_);
+  const net::Address address = co_await address_of(options_.admin);
+  http::Server admin(co_await guard_admin_changes(admin_routes_.handler(), address));
+  const net::Address listening = co_await admin.listen(address);
+  admin_address_ = listening.to_string();
+  Result<> ended = co_await race(serve(*this), net::internal::watch_certificates()).result();
+  co_await admin.stop(kServerGrace);
+  co_await std::move(ended);
+}
+
+Task<net::Address> address_of(std::string text) {
+  co_return co_await net::resolve_first(co_await net::HostPort::parse(text));
+}
+
+int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve) {
+  SignalSet signals = stop_signals();
+  std::signal(SIGPIPE, SIG_IGN);
+  // At a limit on file sizes, a write then fails as on a full disk.
+  std::signal(SIGXFSZ, SIG_IGN);
+  const auto report = [name = options.name](const Error& error) {
+    print_to(stderr, "skerry {}: {}\n", name, error.message());
+    return error.code() == Code::kInvalidArgument ? 2 : 1;
+  };
+  const Result<std::chrono::milliseconds> drain_delay = parse_drain_delay(options.drain_delay);
+  if (!drain_delay) return report(drain_delay.error());
+  const Result<LogFormat> log_format = parse_log_format(options.log_format);
+  if (!log_format) return report(log_format.error());
+  ServerProcess process(std::move(options), *drain_delay, *log_format);
+  Runtime runtime({.stall_threshold = kStallThreshold});
+  const auto stop = [&](int) {
+    process.readiness_.stop();
+    process.stop_.set();
+  };
+  const Result<> outcome =
+      runtime.run([&] { return race(stop_by_signal(signals, stop), process.run(std::move(serve))); });
+  return outcome ? 0 : report(outcome.error());
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The dashboard's routes under /api/events: topics, messages, consumer groups and dead letters, on any Kafka broker.
+#pragma once
+
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "platform/operations/events/broker_session.h"
+#include "platform/operations/replies.h"
+
+namespace skerry::platform {
+
+class EventRoutes final : public dashboard::ApiGroup {
+ public:
+  /// `scaled_to_zero` names the consumer groups whose service runs only while there is work.
+  EventRoutes(std::shared_ptr<BrokerAccess> broker, std::set<std::string> scaled_to_zero)
+      : broker_(std::move(broker)), scaled_to_zero_(std::move(scaled_to_zero)) {}
+
+  void add_routes(http::Routes& routes) override;
+  std::string subject() const override { return "the event broker"; }
+  Task<Problems> problems() override;
+  Task<SearchHits> search(std::string text) override;
+  Task<> stop() override { return broker_->stop(); }
+
+ private:
+  Task<http::Response> topics(http::Request request);
+  Task<http::Response> messages(http::Request request);
+  Task<http::Response> groups(http::Request request);
+  Task<http::Response> letter_queues(http::Request request);
+  Task<http::Response> letters(http::Request request);
+  Task<http::Response> settle(Settlement settlement, http::Request request);
+  Task<http::Response> release(http::Request request);
+
+  const std::shared_ptr<BrokerAccess> broker_;
+  const std::set<std::string> scaled_to_zero_;
+};
+
+}  // namespace skerry::platform

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The dashboard's API for events, work queues, sagas, configuration and the gateway. It shares its logic and its JSON
+// with `skerry ctl`, and reaches each part only over the network, when a request needs it.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "platform/dashboard/dashboard_options.h"
+
+namespace skerry::platform {
+
+struct ProjectFile;
+
+/// Returns the consumer groups whose service may be scaled to zero, so that having no member is normal for them.
+std::set<std::string> groups_scaled_to_zero(const ProjectFile& project);
+
+/// Adds a group to `options.groups` for each part that the options name.
+void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero);
+
+}  // namespace skerry::platform

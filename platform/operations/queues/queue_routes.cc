@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/operations/queues/queue_routes.h"
+
+#include <boost/json/array.hpp>
+#include <boost/json/value.hpp>
+
+#include "platform/operations/message_view.h"
+#include "platform/operations/printable_text.h"
+#include "platform/operations/selection.h"
+#include "skerry/queue/internal/layout.h"
+
+namespace skerry::platform {
+namespace {
+
+using queue::internal::UntypedQueue;
+
+boost::json::object task_json(queue::DeadTask task) {
+  return {{"id", task.id},
+          {"attempts", task.attempts},
+          {"error", task.error},
+          {"trace_id", trace_id_in(task.traceparent)},
+          {"data", data_json(std::move(task.body), task.content_type)}};
+}
+
+Task<> settle_tasks(UntypedQueue& tasks, Settlement settlement, Selection selection, std::size_t& settled) {
+  const bool redrive = settlement == Settlement::kRedrive;
+  if (selection.all) {
+    auto settling = redrive ? tasks.redrive_all() : tasks.discard_all();
+    settled = co_await std::move(settling);
+  }
+  for (const std::string& id : selection.ids) {
+    co_await tasks.remove_dead(id, redrive);
+    ++settled;
+  }
+}
+
+}  // namespace
+
+void QueueRoutes::add_routes(http::Routes& routes) {
+  routes.get("/api/queues", [this](const http::Request&) { return list(); });
+  http::RouteGroup api = routes.group("/api/queues");
+  api.get("/{queue}", [this](http::Request request) { return show(std::move(request)); });
+  api.get("/{queue}/failed", [this](http::Request request) { return failed_tasks(std::move(request)); });
+  api.post("/{queue}/redrive",
+           [this](http::Request request) { return settle(Settlement::kRedrive, std::move(request)); });
+  api.post("/{queue}/discard",
+           [this](http::Request request) { return settle(Settlement::kDiscard, std::move(request)); });
+}
+
+Task<http::Response> QueueRoutes::list() {
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  const std::vector<QueueDepth> depths = co_await queues->depths();
+  co_return json_text_reply(fmt::format(R"({{"broker":"{}","queues":{}}})", queues->system(), to_json(depths)));
+}
+
+Task<http::Response> QueueRoutes::show(http::Request request) {
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  co_return json_text_reply(to_json(co_await queues->depth(request.param("queue"))));
+}
+
+Task<http::Response> QueueRoutes::failed_tasks(http::Request request) {
+  const ListQuery query = co_await http::parse_query<ListQuery>(request);
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  boost::json::array found;
+  co_await queues->with_failed_tasks(request.param("queue"), [&](UntypedQueue& tasks) {
+    return tasks.visit_dead(query.limit + 1,
+                            [&](queue::DeadTask task) { found.push_back(task_json(std::move(task))); });
+  });
+  const bool more = found.size() > query.limit;
+  if (more) found.pop_back();
+  co_return json_reply(boost::json::object{{"tasks", std::move(found)}, {"more", more}});
+}
+
+Task<http::Response> QueueRoutes::settle(Settlement settlement, http::Request request) {
+  const Selection selection = co_await read_change<Selection>(request);
+  const std::string name = request.param("queue");
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  std::size_t settled = 0;
+  const auto action = [&](UntypedQueue& tasks) { return settle_tasks(tasks, settlement, selection, settled); };
+  Result<> ended = co_await queues->with_failed_tasks(name, action).result();
+  const std::string done = fmt::format("{} {} of {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
+                                       counted(static_cast<std::int64_t>(settled), "failed task"), name);
+  if (!ended && settled > 0) co_return std::move(ended).error().annotate(done + ", then failed");
+  co_await std::move(ended);
+  if (settled < selection.ids.size())
+    co_return Error::not_found("queue {} has no dead task {}", name, selection.ids[0]);
+  co_return dashboard::describe_change(json_reply(settlement_json(settlement, settled)), done);
+}
+
+Task<std::string> QueueRoutes::first_error(WorkQueues& queues, QueueDepth depth) {
+  const Mutex::Guard guard = co_await reading_errors_.lock();
+  if (depth.failed == 0) {
+    first_errors_.erase(depth.name);
+    co_return std::string();
+  }
+  std::pair<std::int64_t, std::string>& known = first_errors_[depth.name];
+  if (known.first == depth.failed) co_return known.second;
+  co_await queues.with_failed_tasks(depth.name, [&known](UntypedQueue& tasks) {
+    return tasks.visit_dead(1, [&known](const queue::DeadTask& task) { known.second = one_line(task.error); });
+  });
+  known.first = depth.failed;
+  co_return known.second;
+}
+
+Task<Problems> QueueRoutes::problems() {
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  const std::vector<QueueDepth> depths = co_await queues->depths();
+  Problems found;
+  for (const QueueDepth& depth : depths) {
+    const std::string link = page_link({"queues", depth.name});
+    const std::string error = co_await first_error(*queues, depth);
+    if (depth.failed > 0) {
+      found.push_back({.id = "queues/failed/" + depth.name,
+                       .title = fmt::format("{} in the queue {}", counted(depth.failed, "failed task"), depth.name),
+                       .cause = error,
+                       .link = link,
+                       .link_text = "Show the tasks"});
+    }
+    if (depth.waiting > 0 && depth.workers == 0 &&
+        !scaled_to_zero_.contains(queue::internal::worker_group(depth.name))) {
+      found.push_back({.id = "queues/no-worker/" + depth.name,
+                       .title = fmt::format("The queue {} has no worker", depth.name),
+                       .cause = counted(depth.waiting, "task") + " waiting",
+                       .link = link,
+                       .link_text = "Show the queue"});
+    }
+  }
+  co_return found;
+}
+
+Task<SearchHits> QueueRoutes::search(std::string text) {
+  const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
+  const std::vector<QueueDepth> depths = co_await queues->depths();
+  SearchHits hits;
+  for (const QueueDepth& depth : depths) {
+    if (depth.name != text && (!depth.name.contains(text) || hits.size() >= kMaxSearchHits)) continue;
+    hits.push_back({.kind = "queue",
+                    .title = depth.name,
+                    .detail = fmt::format("{} waiting, {} failed", depth.waiting, depth.failed),
+                    .link = page_link({"queues", depth.name}),
+                    .exact = depth.name == text});
+  }
+  co_return hits;
+}
+
+}  // namespace skerry::platform

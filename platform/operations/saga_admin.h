@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A client for the saga admin endpoints (skerry/saga/admin.h) of all registered instances. Instances that share a
+// database report the same sagas. An unreachable instance is skipped with a warning, unless no other instance has
+// sagas.
+//
+//   SagaAdmin admin(client, instances);
+//   co_await admin.find_services("order");
+//   for (const ListedSaga& saga : co_await admin.list({.state = "stuck"})) print(saga);
+#pragma once
+
+#include <boost/describe/class.hpp>
+
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "skerry/async/task.h"
+#include "skerry/discovery/registry.h"
+#include "skerry/http/client.h"
+#include "skerry/saga/admin.h"
+
+namespace skerry::platform {
+
+/// Response timeout per instance.
+inline constexpr std::chrono::seconds kAdminLimit{5};
+/// Maximum response size.
+inline constexpr std::size_t kMaxAdminAnswerBytes = std::size_t{64} << 20;
+/// See SagaAdmin::unknown.
+inline constexpr std::size_t kMaxUnknownSagas = 100;
+
+struct ListedSaga : saga::SagaSummary {
+  std::string service;
+};
+BOOST_DESCRIBE_STRUCT(ListedSaga, (saga::SagaSummary), (service))
+
+struct ShownSaga : saga::SagaDetails {
+  std::string service;
+};
+BOOST_DESCRIBE_STRUCT(ShownSaga, (saga::SagaDetails), (service))
+
+struct SagaFilter {
+  /// Empty: any.
+  std::string state;
+  std::string saga;
+  /// Unlimited if unset.
+  std::optional<std::size_t> limit = {};
+};
+
+struct SagaPage {
+  std::vector<ListedSaga> sagas;
+  bool more = false;
+  /// Unset if every instance has answered.
+  std::optional<std::vector<std::string>> warnings = {};
+};
+BOOST_DESCRIBE_STRUCT(SagaPage, (), (sagas, more, warnings))
+
+struct ShownSagas {
+  std::vector<ShownSaga> sagas;
+};
+BOOST_DESCRIBE_STRUCT(ShownSagas, (), (sagas))
+
+/// Returns the registered instances, skipping entries that are not instances.
+Task<std::vector<discovery::Instance>> read_instances(std::shared_ptr<discovery::Registry> registry);
+
+/// For use by a single task. The client must outlive this object.
+class SagaAdmin {
+ public:
+  SagaAdmin(http::Client& client, std::vector<discovery::Instance> instances,
+            std::chrono::nanoseconds probe_timeout = kAdminLimit)
+      : client_(client), instances_(std::move(instances)), probe_timeout_(probe_timeout) {}
+  SagaAdmin(const SagaAdmin&) = delete;
+  SagaAdmin& operator=(const SagaAdmin&) = delete;
+
+  /// Finds the services with sagas, or checks only the named one. Call this first. Errors: NOT_FOUND, listing the
+  /// alternatives; UNAVAILABLE if no candidate instance responds.
+  Task<> find_services(std::string service);
+  /// One line per skipped instance, with the reason.
+  const std::vector<std::string>& warnings() const { return warnings_; }
+  /// The instances that answered that they have no sagas.
+  const std::vector<discovery::Instance>& without_sagas() const { return without_sagas_; }
+
+  /// The newest first.
+  Task<std::vector<ListedSaga>> list(SagaFilter filter);
+  /// Like list(), and says whether there are more. The filter must have a limit.
+  Task<SagaPage> page(SagaFilter filter);
+  /// The open sagas that no instance of their service can run: up to kMaxUnknownSagas of each definition and state.
+  Task<std::vector<ListedSaga>> unknown();
+  /// The sagas with this id, at most one per service.
+  Task<std::vector<ShownSaga>> find(std::string id);
+  /// NOT_FOUND; FAILED_PRECONDITION when several services have a saga of this id.
+  Task<ShownSaga> show(std::string id);
+  /// Both return the saga's new state. Errors: those of show and of the admin routes.
+  Task<std::string> retry(std::string service, const std::string& id);
+  Task<std::string> compensate(std::string service, const std::string& id, const std::string& reason);
+
+ private:
+  struct Answer {
+    int status = 0;
+    std::string body;
+  };
+
+  Task<Answer> ask(std::string admin_address, std::string method, std::string target);
+  Task<> probe(std::string admin_address, Result<Answer>& answer);
+  void add_host(const discovery::Instance& instance, const Result<Answer>& answer);
+  Task<std::vector<ListedSaga>> list_of(std::string service, std::string admin_address, SagaFilter filter);
+  Task<std::string> change(std::string service, std::string target);
+  Error none_found(const std::string& service, bool asked_somebody) const;
+
+  http::Client& client_;
+  const std::vector<discovery::Instance> instances_;
+  const std::chrono::nanoseconds probe_timeout_;
+  std::map<std::string, std::vector<std::string>> hosts_;  // admin addresses by service
+  std::vector<std::string> warnings_;
+  std::vector<discovery::Instance> without_sagas_;
+};
+
+}  // namespace skerry::platform

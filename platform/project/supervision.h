@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Supervision is what a service's entry in the project file says about stopping and replacing its instances, in the
+// form that the supervisor uses. See docs/operate/dev.md.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <optional>
+#include <string_view>
+
+#include "skerry/base/result.h"
+
+namespace skerry::platform {
+
+struct ProjectFile;
+struct ServiceEntry;
+
+/// The keys of a service that the section `service_defaults` may set for all services.
+inline constexpr std::array<std::string_view, 3> kSupervisionKeys{"restart_order", "unresponsive_timeout",
+                                                                  "drain_timeout"};
+
+/// What a program needs after its requests, for its hooks and its last telemetry.
+inline constexpr std::chrono::seconds kTimeAfterDrain{5};
+
+struct Supervision {
+  /// Whether a restart starts the new instance before it stops the old one.
+  bool starts_first = false;
+  /// Zero: a process that does not respond is left alone.
+  std::chrono::milliseconds unresponsive_timeout{0};
+  /// Unset: as long as the deadlines of the service's requests need.
+  std::optional<std::chrono::milliseconds> drain_timeout = {};
+  /// The longest time that a trigger or a sidecar waits for the service's response.
+  std::chrono::milliseconds longest_call{0};
+  /// The time that a sidecar gives its program after the requests have ended.
+  std::chrono::milliseconds sidecar_stop_timeout{0};
+
+  /// The time that an instance gets for its requests, if the gateway needs `gateway` for its own.
+  std::chrono::milliseconds drain_timeout_behind(std::chrono::milliseconds gateway) const;
+};
+
+/// INVALID_ARGUMENT names the key.
+Result<> check_supervision(const ServiceEntry& service);
+
+/// Precondition: the project is valid.
+Supervision supervision_of(const ProjectFile& project, const ServiceEntry& service);
+
+}  // namespace skerry::platform

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/launch_plan.h"
+
+#include <filesystem>
+#include <utility>
+
+#include "platform/hosting/this_program.h"
+#include "platform/project/sidecar_entry.h"
+
+namespace skerry::platform {
+namespace {
+
+Result<std::string> working_directory_of(const ServiceEntry& service, const std::string& project_file) {
+  if (service.working_directory.empty() && service.command.empty()) return std::string();
+  const std::filesystem::path path = std::filesystem::absolute(project_file).parent_path() / service.working_directory;
+  std::error_code ignored;
+  if (std::filesystem::is_directory(path, ignored)) return path.string();
+  return fail(Error::not_found("{}: the working directory {} does not exist", service.name, path.string()));
+}
+
+Result<std::string> find_command(const DevSettings& settings, const ServiceEntry& service, const std::string& folder) {
+  const Environment& variables = service.env.contains("PATH") ? service.env : settings.inherited;
+  Result<std::string> path = find_executable(service.command.front(), variables, folder);
+  if (!path) return fail(std::move(path).error().annotate(service.name));
+  return path;
+}
+
+void plan_command(const ServiceEntry& service, const Endpoints& endpoints, InstanceOptions& instance) {
+  ProcessOptions& process = instance.program;
+  process.arguments.assign(service.command.begin() + 1, service.command.end());
+  process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
+  process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);
+  // Python would hold back output that goes to a pipe.
+  process.environment.try_emplace("PYTHONUNBUFFERED", "1");
+  instance.gets_instance_flag = false;
+  if (service.sidecar) {
+    process.program = this_program().string();
+    process.arguments = sidecar_arguments(service);
+    return;
+  }
+  instance.gets_port = service.health_check != kNoHealthCheck;
+  instance.port = service.port;
+}
+
+}  // namespace
+
+bool registers_itself(const ServiceEntry& service) { return service.command.empty() || service.sidecar.has_value(); }
+
+bool speaks_http1(const ServiceEntry& service) {
+  if (!service.protocol.empty()) return service.protocol == "http1";
+  const auto probed = discovery::parse_traits({.check = service.health_check});
+  const bool is_grpc = probed && probed->check && probed->check->kind == discovery::CheckKind::kGrpc;
+  return !registers_itself(service) && !is_grpc;
+}
+
+Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints) {
+  const Result<std::string> folder = working_directory_of(service, settings.project_file);
+  if (!folder) return fail(folder.error());
+  Result<std::string> path = service.command.empty() ? find_program(service.program, settings.project_file)
+                                                     : find_command(settings, service, *folder);
+  if (!path) return fail(std::move(path));
+
+  LaunchPlan plan{.instance = {.label = {}, .service = service.name, .program = {}},
+                  .registers_itself = registers_itself(service),
+                  .speaks_http1 = speaks_http1(service)};
+  ProcessOptions& process = plan.instance.program;
+  process = service_environment(settings, service, endpoints);
+  process.program = *std::move(path);
+  process.working_directory = *folder;
+  // The shell's PORT cannot be meant for all services.
+  process.withheld.emplace_back("PORT");
+  plan.instance.exports_logs = exports_logs_to_platform(service);
+  if (!service.command.empty()) plan_command(service, endpoints, plan.instance);
+
+  // The project file has validated these.
+  const discovery::TraitTexts traits{service.version, service.zone,     service.weight,
+                                     service.tags,    service.metadata, service.check};
+  plan.traits = discovery::parse_traits(traits).value_or(plan.traits);
+  // A sidecar runs the check itself, and reports the result at its admin address.
+  if (service.sidecar) return plan;
+  if (service.health_check.empty() && !plan.registers_itself) plan.health_check.emplace();
+  if (const auto probed = discovery::parse_traits({.check = service.health_check}); probed && probed->check) {
+    plan.health_check = probed->check;
+  }
+  return plan;
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A LaunchPlan says how the supervisor runs each instance of a service. To give services a variable, or to wrap their
+// command, add a step to plan_launch().
+#pragma once
+
+#include <optional>
+
+#include "platform/supervisor/dev_settings.h"
+#include "platform/supervisor/supervised_instance.h"
+#include "skerry/discovery/instance_traits.h"
+
+namespace skerry::platform {
+
+struct LaunchPlan {
+  /// Without a label. `instance.program` has the path, the arguments and the environment.
+  InstanceOptions instance;
+  /// See registers_itself().
+  bool registers_itself = true;
+  /// If unset, a program that registers itself is probed at its admin address, and any other is not probed or
+  /// registered at all.
+  std::optional<discovery::HealthCheck> health_check = {};
+  /// What the supervisor registers.
+  discovery::InstanceTraits traits = {};
+  /// See speaks_http1().
+  bool speaks_http1 = false;
+};
+
+/// Whether the service's processes register under SKERRY_INSTANCE, serve HTTP/2 and have an admin listener, as those
+/// that use the Skerry library do. The supervisor registers the others.
+bool registers_itself(const ServiceEntry& service);
+
+/// Whether the gateway calls the service over HTTP/1.1.
+bool speaks_http1(const ServiceEntry& service);
+
+/// NOT_FOUND if the program or the working directory does not exist.
+Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints);
+
+}  // namespace skerry::platform

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/listing.h"
+
+#include <utility>
+
+#include "skerry/async/race.h"
+#include "skerry/base/defer.h"
+
+namespace skerry::platform {
+
+Task<> Listing::run(discovery::Instance entry) {
+  entry.admin_address = context_.admin_address;
+  entry.started_at = discovery::utc_now();
+  for (;;) {
+    toggled_.reset();
+    if (is_wanted_) {
+      is_kept_.set(true);
+      const Defer ended([this] {
+        is_registered_ = false;
+        is_kept_.set(false);
+      });
+      co_await race(keep(entry), wait_for_event(&toggled_));
+    }
+    co_await toggled_.wait();
+  }
+}
+
+Task<> Listing::keep(discovery::Instance entry) {
+  const std::string id = entry.id;
+  discovery::RegistrarOptions options;
+  options.on_state = [this](const Result<>& state) {
+    is_registered_ = state && !toggled_.is_set();
+    on_change_();
+  };
+  const Live<discovery::Instance> live(std::move(entry));
+  const Result<> ended = co_await context_.directory->registry()->keep_registered(live, std::move(options)).result();
+  if (ended || toggled_.is_set()) co_return;
+  context_.terminal->say(fmt::format("warning: cannot register {}: {}", id, ended.error().message()));
+}
+
+void Listing::set_wanted(bool wanted) {
+  if (std::exchange(is_wanted_, wanted) == wanted) return;
+  is_registered_ = false;
+  toggled_.set();
+}
+
+Task<> Listing::withdrawn() {
+  Live<bool>::Watcher watcher = is_kept_.watch();
+  while (*is_kept_.get()) (void)co_await watcher.changed();
+}
+
+}  // namespace skerry::platform

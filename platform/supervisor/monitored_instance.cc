@@ -1,0 +1,439 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/monitored_instance.h"
+
+#include <algorithm>
+#include <fstream>
+#include <utility>
+
+#include "platform/dashboard/api_group.h"
+#include "platform/scaling/autoscaler.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/race.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/utf8.h"
+
+namespace skerry::platform {
+namespace {
+
+using dashboard::format_time;
+
+// From SIGTERM to SIGKILL, for a process that has no requests left.
+constexpr std::chrono::seconds kInstanceStopGrace{15};
+constexpr std::chrono::milliseconds kDirectCallPollInterval{50};
+constexpr std::chrono::milliseconds kHangPollInterval{250};
+// The time for callers to notice that an entry has left the registry.
+constexpr std::chrono::milliseconds kWithdrawalDelay{100};
+constexpr std::chrono::milliseconds kDrainPollInterval{5};
+constexpr std::chrono::seconds kStartProgressInterval{5};
+// A process that registers under another name than its service's is found this late.
+constexpr std::chrono::milliseconds kOtherNamesInterval{200};
+// Nothing announces that a port has opened. The pause between probes is a share of the time since the start, so the
+// first success is late by at most that share.
+constexpr int kStartProbeShare = 20;
+constexpr std::chrono::milliseconds kMinStartProbeInterval{1};
+constexpr std::chrono::milliseconds kMaxStartProbeInterval{250};
+constexpr std::uint32_t kReadyProbeIntervalMs = 2'000;
+constexpr std::size_t kMaxQuotedErrorBytes = 160;
+constexpr std::chrono::seconds kMetricsReadTimeout{2};
+constexpr int kCrashLoopExits = 3;
+// After a crash loop, a process must last this long to count as recovered.
+constexpr std::chrono::seconds kRecoveryTime{10};
+
+InstanceOptions numbered_instance(const LaunchPlan& plan, const MonitoringOptions& monitoring) {
+  InstanceOptions options = plan.instance;
+  options.label = fmt::format("{}-{}", options.service, monitoring.number);
+  if (plan.registers_itself) {
+    options.program.environment["SKERRY_DRAIN_TIMEOUT"] = fmt::format("{}ms", monitoring.drain_timeout().count());
+  }
+  return options;
+}
+
+// Such as `, after "error: no database"`, or empty.
+std::string last_error_in(const std::vector<std::string>& lines) {
+  const auto found =
+      std::find_if(lines.rbegin(), lines.rend(), [](const std::string& line) { return tone_of(line) == Tone::kError; });
+  if (found == lines.rend()) return {};
+  std::string quoted;
+  append_valid_utf8(quoted, found->substr(0, std::min(found->find('\n'), kMaxQuotedErrorBytes)));
+  return fmt::format(", after \"{}\"", quoted);
+}
+
+// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
+char kernel_state_of(pid_t pid) {
+  std::string stat;
+  std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
+  const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
+  return after_name.size() > 1 ? after_name[1] : '?';
+}
+
+bool is_suspended(pid_t pid) { return std::string_view("Tt").contains(kernel_state_of(pid)); }
+
+}  // namespace
+
+MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPlan& plan, MonitoringOptions options)
+    : context_(context),
+      plan_(plan),
+      options_(std::move(options)),
+      process_(numbered_instance(plan, options_), context.terminal,
+               {.while_running = [this] { return watch_process(); },
+                .on_exit = [this](const std::string& cause) { record_exit(cause); }}),
+      listing_(context, [] {}),
+      launched_at_(steady_now()),
+      step_since_(system_now()) {}
+
+Task<> MonitoredInstance::run() {
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    scope.go([this] { return process_.run(); });
+    scope.go([this] { return race(report_slow_start(), wait_for_event(&retiring_)); });
+    co_await retiring_.wait();
+    const std::chrono::milliseconds limit = options_.drain_timeout();
+    co_await drain(limit);
+    // A program that registers itself finishes its requests after SIGTERM.
+    const bool drains_itself = plan_.registers_itself && step_ == Step::kRunning && !is_unresponsive();
+    const auto needed = limit + options_.supervision.sidecar_stop_timeout + kTimeAfterDrain;
+    co_await process_.stop(
+        std::max<std::chrono::milliseconds>(kInstanceStopGrace, drains_itself ? needed : kInstanceStopGrace));
+  });
+  has_ended_ = true;
+  options_.on_change();
+}
+
+void MonitoredInstance::retire() {
+  retiring_.set();
+  listing_.set_wanted(false);
+}
+
+// Many programs exit at once on SIGTERM.
+Task<> MonitoredInstance::drain(std::chrono::milliseconds limit) {
+  if (step_ != Step::kRunning) co_return;
+  if (!plan_.registers_itself) {
+    if (!plan_.health_check) co_return;
+    (void)co_await with_timeout(kInstanceStopGrace, listing_.withdrawn()).result();
+    co_await sleep(kWithdrawalDelay);
+  }
+  const std::string& label = process_.options().label;
+  const auto withdrawn = steady_now();
+  // A program with one thread fails its probes while it serves a long request. A suspended one serves nothing.
+  for (bool is_first = true; step_ == Step::kRunning && !is_suspended(process_.pid()); is_first = false) {
+    const bool is_at_gateway = options_.gate != nullptr && options_.gate->has_requests_from_before(withdrawn);
+    if (!is_at_gateway && !co_await has_direct_call(may_carry_a_call)) co_return;
+    if (steady_now() - withdrawn >= limit) {
+      context_.terminal->note(
+          label,
+          fmt::format("still has requests after {}; stopping it anyway (see drain_timeout)", seconds_text(limit)),
+          Tone::kWarning);
+      co_return;
+    }
+    if (is_first) context_.terminal->note(label, "waiting up to " + seconds_text(limit) + " for its requests");
+    co_await sleep(is_at_gateway ? kDrainPollInterval : kDirectCallPollInterval);
+  }
+}
+
+Task<bool> MonitoredInstance::has_direct_call(CallTest is_call) {
+  if (plan_.registers_itself || !plan_.health_check || !can_list_connections_) co_return false;
+  RelayedCalls relayed;
+  if (options_.activator != nullptr) relayed = options_.activator->relayed_calls();
+  const auto list = [port = process_.port(), relayed = std::move(relayed)] { return connections_to(port, relayed); };
+  const Result<std::vector<CallerConnection>> connections = co_await blocking(list).result();
+  if (!connections) {
+    can_list_connections_ = false;
+    context_.terminal->note(
+        process_.options().label,
+        fmt::format("warning: {}, so a stop may cut calls that bypass the gateway; give the service a sidecar",
+                    connections.error().message()),
+        Tone::kWarning);
+    co_return false;
+  }
+  const CallRules rules{.is_http2 = !plan_.speaks_http1,
+                        .has_fixed_port = plan_.instance.port != 0,
+                        .longest_call = options_.drain_timeout()};
+  co_return std::ranges::any_of(*connections, [&](const CallerConnection& one) { return is_call(one, rules); });
+}
+
+Task<> MonitoredInstance::watch_process() {
+  launched_at_ = steady_now();
+  step_since_ = system_now();
+  probe_.reset();
+  probe_failure_.reset();
+  served_ = {};
+  registered_as_ = plan_.instance.service;
+  const Defer exited([this] {
+    step_ = Step::kNotRunning;
+    listing_.set_wanted(false);
+    options_.on_change();
+  });
+  co_await with_scope([this](Scope& scope) -> Task<> {
+    if (options_.supervision.unresponsive_timeout.count() > 0) scope.go([this] { return restart_when_hung(); });
+    co_await watch_health();
+  });
+}
+
+Task<> MonitoredInstance::watch_health() {
+  if (plan_.registers_itself) {
+    co_await watch_own_registration();
+  } else if (plan_.health_check) {
+    co_await register_and_watch();
+  } else {
+    mark_ready();
+  }
+  Event never;
+  co_await never.wait();
+}
+
+bool MonitoredInstance::is_unresponsive() const {
+  return probe_failure_ && probe_failure_->code() != Code::kFailedPrecondition;
+}
+
+// A process that answers, if only that it is not ready, is not hung: restarting it would not bring its database back.
+Task<> MonitoredInstance::restart_when_hung() {
+  const std::chrono::milliseconds timeout = options_.supervision.unresponsive_timeout;
+  for (answered_at_ = launched_at_; !is_retiring(); co_await sleep(kHangPollInterval)) {
+    if (kernel_state_of(process_.pid()) == 't') answered_at_ = steady_now();
+    const bool is_silent = steady_now() - answered_at_ >= timeout;
+    const bool is_stuck = step_ != Step::kRunning && steady_now() - launched_at_ >= options_.start_timeout + timeout;
+    if (!is_silent || !(is_stuck || is_unresponsive())) continue;
+    process_.kill(
+        fmt::format("was killed after {} without a response (see unresponsive_timeout)", seconds_text(timeout)));
+    co_return;
+  }
+}
+
+Task<> MonitoredInstance::watch_own_registration() {
+  co_await wait_for_registration();
+  const discovery::HealthCheck check = plan_.health_check.value_or(
+      discovery::HealthCheck{.kind = discovery::CheckKind::kHttp, .interval_ms = kReadyProbeIntervalMs});
+  const std::string target = plan_.health_check ? address_ : admin_address_;
+  if (!target.empty()) co_await wait_until_healthy(check, target);
+  mark_ready();
+  if (!target.empty()) co_await keep_probing(check, target);
+}
+
+Task<> MonitoredInstance::register_and_watch() {
+  address_ = fmt::format("127.0.0.1:{}", process_.port());
+  co_await wait_until_healthy(*plan_.health_check, address_);
+  const discovery::InstanceTraits& traits = plan_.traits;
+  const discovery::Instance entry{.id = *process_.id().get(),
+                                  .service = plan_.instance.service,
+                                  .address = address_,
+                                  .admin_address = {},
+                                  .version = traits.version,
+                                  .started_at = {},
+                                  .metadata = traits.metadata,
+                                  .weight = traits.weight,
+                                  .zone = traits.zone,
+                                  .tags = traits.tags,
+                                  .check = traits.check};
+  listing_.set_wanted(!is_retiring());
+  co_await with_scope([this, &entry](Scope& scope) -> Task<> {
+    scope.go([this, &entry] { return listing_.run(entry); });
+    co_await wait_for_registration();
+    mark_ready();
+    co_await keep_probing(*plan_.health_check, address_);
+  });
+}
+
+std::optional<discovery::Instance> MonitoredInstance::find_registration(const std::string& service) const {
+  const auto id = process_.id().get();
+  const auto endpoints = context_.directory->endpoints(service).get();
+  for (const auto& endpoint : endpoints->all()) {
+    if (endpoint->instance().id == *id) return endpoint->instance();
+  }
+  return std::nullopt;
+}
+
+Task<> MonitoredInstance::wait_for_registration() {
+  step_ = Step::kRegistering;
+  Live<discovery::Endpoints>::Watcher watcher = context_.directory->endpoints(registered_as_).watch();
+  std::optional<discovery::Instance> found = find_registration(registered_as_);
+  while (!found) {
+    const auto changed = co_await with_timeout(kOtherNamesInterval, watcher.changed()).result();
+    found = find_registration(registered_as_);
+    if (changed) continue;
+    for (const std::string& other : context_.directory->services()) {
+      if (!found) found = find_registration(other);
+    }
+  }
+  registered_as_ = found->service;
+  address_ = found->address;
+  if (plan_.registers_itself) admin_address_ = found->admin_address;
+}
+
+Task<> MonitoredInstance::probe(discovery::HealthCheck check, std::string address) {
+  const std::string what = Prober::describe(check, address);
+  Result<> probed = co_await context_.prober.probe(std::move(check), std::move(address)).result();
+  probe_ = {probed.has_value(),
+            probed ? what + " passed" : readable_line(what + " failed: " + probed.error().message()),
+            format_time(system_now())};
+  if (probed || probed.error().code() == Code::kFailedPrecondition) answered_at_ = steady_now();
+  co_await std::move(probed);
+}
+
+Task<> MonitoredInstance::wait_until_healthy(discovery::HealthCheck check, std::string address) {
+  step_ = Step::kProbing;
+  // An HTTP client backs off after a refused connection, so the port is tried on its own first.
+  discovery::HealthCheck next = check;
+  if (!plan_.registers_itself) next.kind = discovery::CheckKind::kTcp;
+  for (;;) {
+    const Result<> probed = co_await probe(next, address).result();
+    if (probed && std::exchange(next.kind, check.kind) == check.kind) co_return;
+    if (probed) continue;
+    co_await sleep(std::clamp<std::chrono::nanoseconds>((steady_now() - launched_at_) / kStartProbeShare,
+                                                        kMinStartProbeInterval, kMaxStartProbeInterval));
+  }
+}
+
+Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string address) {
+  for (std::uint32_t failures = 0;;) {
+    co_await sleep(std::chrono::milliseconds(check.interval_ms));
+    if (is_retiring()) co_return;
+    const Result<> probed = co_await probe(check, address).result();
+    if (!probed && failures == 0) failing_since_ = system_now();
+    failures = probed ? 0 : std::min(failures + 1, check.failures);
+    const bool was_failing = probe_failure_.has_value();
+    probe_failure_.reset();
+    if (!probed && failures == check.failures) probe_failure_ = probed.error();
+    if (was_failing == probe_failure_.has_value() || is_retiring()) continue;
+    context_.terminal->note(process_.options().label, probed ? "healthy again" : "unhealthy: " + probe_->result,
+                            probed ? Tone::kPlain : Tone::kError);
+    listing_.set_wanted(probed.has_value());
+    options_.on_change();
+  }
+}
+
+void MonitoredInstance::mark_ready() {
+  step_ = Step::kRunning;
+  step_since_ = system_now();
+  const std::string& label = process_.options().label;
+  if (!process_.was_ready()) {
+    if (registered_as_ != plan_.instance.service) {
+      context_.terminal->say(
+          fmt::format("warning: {0} registered as {1}, so routes and calls to {2} do not reach it; use the same name "
+                      "in the project file and in the program",
+                      label, registered_as_, plan_.instance.service));
+    }
+    context_.terminal->note(label, "ready");
+  }
+  process_.mark_ready();
+  started_.set();
+  options_.on_change();
+}
+
+void MonitoredInstance::record_exit(const std::string& cause) {
+  if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
+  if (crashes_++ == 0) crashing_since_ = system_now();
+  const std::vector<std::string> lines = process_.shown_lines();
+  exit_cause_ = cause + last_error_in(lines);
+  if (process_.failure() && !started_.is_set()) {
+    context_.terminal->say(process_.failure()->message(), Tone::kError);
+    started_.set();
+  }
+  options_.on_exit({format_time(system_now()), process_.options().label, cause, lines});
+  options_.on_change();
+}
+
+std::string_view MonitoredInstance::awaited_step() const {
+  if (step_ != Step::kProbing) return "register";
+  return plan_.registers_itself ? "report ready" : "pass its health check";
+}
+
+Task<> MonitoredInstance::report_slow_start() {
+  const std::string& label = process_.options().label;
+  const auto deadline = steady_now() + options_.start_timeout;
+  for (bool is_first = true;; is_first = false) {
+    const auto next = std::min(deadline, steady_now() + kStartProgressInterval);
+    const Result<> started = co_await with_deadline(next, started_.wait()).result();
+    if (started) co_return;
+    if (next == deadline) break;
+    context_.terminal->say(
+        fmt::format("waiting for {} to {}{}", label, awaited_step(), is_first ? ". " + process_.last_lines() : ""));
+  }
+  context_.terminal->say(
+      fmt::format("{} did not {} within {:g} s. {}", label, awaited_step(),
+                  std::chrono::duration<double>(options_.start_timeout).count(), process_.last_lines()),
+      Tone::kError);
+  has_timed_out_ = true;
+  options_.on_change();
+}
+
+bool MonitoredInstance::is_serving() const { return step_ == Step::kRunning && !probe_failure_ && !is_retiring(); }
+
+bool MonitoredInstance::has_failed_to_start() const {
+  return !process_.was_ready() && (has_timed_out_ || process_.failure());
+}
+
+bool MonitoredInstance::hangs_at_start() const {
+  return !process_.was_ready() && step_ != Step::kNotRunning &&
+         steady_now() - launched_at_ >= 2 * options_.start_timeout;
+}
+
+Task<ServedRequests> MonitoredInstance::take_served_requests() {
+  if (!is_serving()) co_return ServedRequests();
+  if (admin_address_.empty()) {
+    const bool has_call = co_await has_direct_call(carries_a_call);
+    co_return ServedRequests{.is_any_in_flight = has_call};
+  }
+  const Result<std::string> metrics =
+      co_await context_.prober.read(admin_address_, "/metrics", kMetricsReadTimeout).result();
+  // It may be too busy to answer. If it hangs, its probes will say so.
+  if (!metrics) co_return ServedRequests{.is_any_in_flight = true};
+  const ServedRequests before = std::exchange(served_, read_served_requests(*metrics));
+  co_return ServedRequests{std::max(served_.count - before.count, 0.0), std::max(served_.seconds - before.seconds, 0.0),
+                           served_.is_any_in_flight};
+}
+
+ProcessStatus MonitoredInstance::status(bool with_lines) const {
+  ProcessStatus status{.name = process_.options().label, .id = *process_.id().get(), .since = format_time(step_since_)};
+  if (step_ != Step::kNotRunning) {
+    status.pid = process_.pid();
+    status.probe = probe_;
+  }
+  if (with_lines) status.last_lines = process_.shown_lines();
+  describe(status);
+  return status;
+}
+
+void MonitoredInstance::describe(ProcessStatus& status) const {
+  const auto age = steady_now() - launched_at_;
+  const bool is_launching = step_ == Step::kRegistering || step_ == Step::kProbing;
+  const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
+  const std::string probed = probe_ && !probe_->passed ? ": " + probe_->result : "";
+  if (is_retiring()) {
+    status.state = RunState::kStopping;
+  } else if (is_launching && (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
+    status.state = RunState::kStuck;
+    status.reason = fmt::format("did not {} within {:g} s{}", awaited_step(),
+                                std::chrono::duration<double>(options_.start_timeout).count(), probed);
+  } else if ((crashes_ >= kCrashLoopExits && !has_recovered) || process_.failure()) {
+    status.state = RunState::kCrashLoop;
+    status.reason = fmt::format("{} ({} {} in a row)", exit_cause_, crashes_, crashes_ == 1 ? "failure" : "failures");
+    status.since = format_time(crashing_since_);
+  } else if (step_ == Step::kRunning) {
+    describe_running(status);
+  } else if (crashes_ > 0) {
+    status.state = RunState::kRestarting;
+    status.reason = exit_cause_;
+    status.since = format_time(crashing_since_);
+  } else {
+    status.state = RunState::kStarting;
+    status.reason = fmt::format("has yet to {}{}", awaited_step(), probed);
+  }
+}
+
+void MonitoredInstance::describe_running(ProcessStatus& status) const {
+  status.state = RunState::kReady;
+  if (probe_failure_) {
+    status.state = is_unresponsive() ? RunState::kUnresponsive : RunState::kUnready;
+    status.reason = is_suspended(process_.pid()) ? "is suspended by a signal or a debugger" : probe_->result;
+    status.since = format_time(failing_since_);
+  } else if (plan_.registers_itself && !find_registration(registered_as_)) {
+    status.state = RunState::kUnready;
+    status.reason = "is running, but has disappeared from the registry";
+    status.since.clear();
+  }
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// MonitoredInstance is one instance of a service from its first start until it is retired. A SupervisedInstance keeps
+// its program running; this class finds out when each process is ready, keeps probing it, registers it if it does not
+// do that itself, and drains it before it stops.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "platform/gateway/request_gate.h"
+#include "platform/project/supervision.h"
+#include "platform/scaling/served_requests.h"
+#include "platform/supervisor/activator.h"
+#include "platform/supervisor/direct_calls.h"
+#include "platform/supervisor/launch_plan.h"
+#include "platform/supervisor/listing.h"
+#include "platform/supervisor/service_status.h"
+#include "platform/supervisor/supervised_instance.h"
+#include "platform/supervisor/supervisor_context.h"
+
+namespace skerry::platform {
+
+struct MonitoringOptions {
+  /// Counts from 1 within the service.
+  std::uint32_t number = 1;
+  std::chrono::milliseconds start_timeout{60'000};
+  Supervision supervision = {};
+  /// Required. It changes with the gateway's routes.
+  std::function<std::chrono::milliseconds()> drain_timeout = {};
+  /// If set, the gateway's requests end before the process gets SIGTERM.
+  std::shared_ptr<gateway::RequestGate> gate = nullptr;
+  /// Null unless the service can sleep. Must outlive the instance.
+  const Activator* activator = nullptr;
+  std::function<void()> on_change = {};
+  std::function<void(ExitStatus)> on_exit = {};
+};
+
+class MonitoredInstance {
+ public:
+  /// `plan` must outlive the instance.
+  MonitoredInstance(SupervisorContext& context, const LaunchPlan& plan, MonitoringOptions options);
+
+  /// Runs until the instance has been retired and its processes have ended.
+  Task<> run();
+  void retire();
+  bool is_retiring() const { return retiring_.is_set(); }
+  bool has_ended() const { return has_ended_; }
+
+  /// Whether it should get requests.
+  bool is_serving() const;
+  /// Whether it has never been ready, and has either exited repeatedly or exceeded the start timeout.
+  bool has_failed_to_start() const;
+  /// Whether it has never been ready, and its current process has taken twice the start timeout.
+  bool hangs_at_start() const;
+  /// Whether it has never been ready, and has not failed yet either.
+  bool is_starting() const { return !process_.was_ready() && !has_failed_to_start(); }
+
+  std::uint32_t number() const { return options_.number; }
+  const SupervisedInstance& process() const { return process_; }
+  /// Where the latest process serves requests. May be empty.
+  const std::string& address() const { return address_; }
+  /// What it has served since the previous call. Without an admin listener, only whether it is serving a call.
+  Task<ServedRequests> take_served_requests();
+  /// Without the registration.
+  ProcessStatus status(bool with_lines) const;
+
+  /// Set by a restart of the service: the instance is to be replaced.
+  bool is_outdated = false;
+
+ private:
+  using Clock = std::chrono::system_clock;
+  using CallTest = bool (*)(const CallerConnection&, const CallRules&);
+  enum class Step : std::uint8_t { kNotRunning, kRegistering, kProbing, kRunning };
+
+  Task<> watch_process();
+  Task<> watch_health();
+  Task<> watch_own_registration();
+  Task<> register_and_watch();
+  Task<> wait_for_registration();
+  Task<> wait_until_healthy(discovery::HealthCheck check, std::string address);
+  Task<> keep_probing(discovery::HealthCheck check, std::string address);
+  Task<> probe(discovery::HealthCheck check, std::string address);
+  void mark_ready();
+  void record_exit(const std::string& cause);
+  Task<> report_slow_start();
+  Task<> restart_when_hung();
+  bool is_unresponsive() const;
+  Task<> drain(std::chrono::milliseconds limit);
+  Task<bool> has_direct_call(CallTest is_call);
+  std::string_view awaited_step() const;
+  std::optional<discovery::Instance> find_registration(const std::string& service) const;
+  void describe(ProcessStatus& status) const;
+  void describe_running(ProcessStatus& status) const;
+
+  SupervisorContext& context_;
+  const LaunchPlan& plan_;
+  const MonitoringOptions options_;
+  SupervisedInstance process_;
+  Listing listing_;
+  Event retiring_;
+  /// Set once the instance has been ready, or keeps exiting.
+  Event started_;
+  bool has_timed_out_ = false;
+  bool has_ended_ = false;
+  bool can_list_connections_ = true;
+
+  // About the current process.
+  Step step_ = Step::kNotRunning;
+  std::chrono::steady_clock::time_point launched_at_;
+  Clock::time_point step_since_;
+  std::string registered_as_;
+  std::string address_;
+  std::string admin_address_;
+  std::optional<ProbeStatus> probe_;
+  /// Set while too many probes in a row have failed.
+  std::optional<Error> probe_failure_;
+  Clock::time_point failing_since_;
+  std::chrono::steady_clock::time_point answered_at_;
+  ServedRequests served_;
+
+  /// Exits in a row after short runs, the time of the first, and the cause of the last.
+  int crashes_ = 0;
+  Clock::time_point crashing_since_;
+  std::string exit_cause_;
+};
+
+}  // namespace skerry::platform

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/process.h"
+
+#include <fcntl.h>
+#include <fmt/core.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <sstream>
+
+#include "skerry/async/internal/ready_wait.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+
+extern char** environ;
+
+namespace skerry::platform {
+namespace {
+
+// The kernel has no notification for a process group that becomes empty.
+constexpr std::chrono::milliseconds kGroupPollInterval{10};
+// The largest pipe that an unprivileged process can ask for by default.
+constexpr std::size_t kMaxFinalOutputBytes = std::size_t{1} << 20;
+
+std::vector<std::string> merged_environment(const ProcessOptions& options) {
+  Environment merged = this_environment();
+  for (const std::string& name : options.withheld) merged.erase(name);
+  for (const auto& [name, value] : options.environment) merged.insert_or_assign(name, value);
+  std::vector<std::string> entries;
+  for (const auto& [name, value] : merged) entries.push_back(fmt::format("{}={}", name, value));
+  return entries;
+}
+
+std::vector<char*> pointers_to(std::vector<std::string>& texts) {
+  std::vector<char*> pointers;
+  for (std::string& text : texts) pointers.push_back(text.data());
+  pointers.push_back(nullptr);
+  return pointers;
+}
+
+// The parent is multithreaded, so only async-signal-safe calls are allowed between fork and exec. Never returns.
+[[noreturn]] void run_child(const ProcessOptions& options, char* const* arguments, char* const* environment, int output,
+                            int failure, std::array<int, 2> lifeline, pid_t parent) {
+  ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // If the parent died before the call above, nothing would terminate this process.
+  if (::getppid() != parent) ::_exit(127);
+  // Ignored signals stay ignored across exec, which would break shell pipelines and graceful shutdown.
+  std::signal(SIGPIPE, SIG_DFL);
+  std::signal(SIGTERM, SIG_DFL);
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+  // Use a new process group so that Ctrl-C reaches only the supervisor, which shuts everything down in order.
+  ::setpgid(0, 0);
+  // PR_SET_PDEATHSIG does not reach grandchildren. After exec only the parent holds the two ends of the lifeline. When
+  // the parent dies, the end that closes first triggers the I/O signal of the other end: SIGKILL to this group.
+  for (const int end : lifeline) {
+    ::fcntl(end, F_SETOWN, -::getpid());
+    ::fcntl(end, F_SETSIG, SIGKILL);
+    ::fcntl(end, F_SETFL, O_ASYNC);
+  }
+  const int nothing = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  ::dup2(nothing, STDIN_FILENO);
+  ::dup2(output, STDOUT_FILENO);
+  ::dup2(output, STDERR_FILENO);
+  if (options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0) {
+    ::execve(options.program.c_str(), arguments, environment);
+  }
+  const int error = errno;
+  [[maybe_unused]] const auto ignored = ::write(failure, &error, sizeof error);
+  ::_exit(127);
+}
+
+Error exec_error(int number, const ProcessOptions& options) {
+  const std::string& program = options.program;
+  if (!options.working_directory.empty() && ::access(options.working_directory.c_str(), X_OK) != 0) {
+    return system_error(number, "cannot enter the working directory " + options.working_directory);
+  }
+  Error error = system_error(number, "cannot run " + program);
+  const bool bad_interpreter = number == ENOEXEC || (number == ENOENT && ::access(program.c_str(), F_OK) == 0);
+  if (!bad_interpreter) return error;
+  return Error::make(error.code(),
+                     "{}; a script must start with #! and an installed interpreter, without a BOM or CRLF",
+                     error.message());
+}
+
+ProcessExit exit_of(const siginfo_t& info) {
+  if (info.si_code == CLD_EXITED) return {info.si_status, 0};
+  return {-1, info.si_status};
+}
+
+}  // namespace
+
+Environment this_environment() {
+  Environment variables;
+  for (char** entry = environ; *entry != nullptr; ++entry) {
+    const std::string_view text = *entry;
+    const std::size_t equals = text.find('=');
+    if (equals != std::string_view::npos) variables.emplace(text.substr(0, equals), text.substr(equals + 1));
+  }
+  return variables;
+}
+
+Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder) {
+  std::istringstream directories(variables.contains("PATH") ? variables.at("PATH") : "/usr/bin:/bin");
+  if (name.contains('/')) directories.str(".");
+  for (std::string directory; std::getline(directories, directory, ':');) {
+    const std::filesystem::path path = std::filesystem::path(folder) / directory / name;
+    std::error_code ignored;
+    if (::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, ignored)) return path.string();
+  }
+  return fail(Error::not_found("there is no executable \"{}\" in {}; install it, or correct the command", name,
+                               name.contains('/') ? folder : "PATH"));
+}
+
+void reap_orphans(const std::function<bool(pid_t)>& is_owned) {
+  for (;;) {
+    siginfo_t info{};
+    if (::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0) return;
+    if (is_owned(info.si_pid) || ::waitpid(info.si_pid, nullptr, WNOHANG) <= 0) return;
+  }
+}
+
+std::string ProcessExit::to_string() const {
+  if (signal != 0) {
+    const char* description = ::sigdescr_np(signal);
+    return fmt::format("was terminated by signal {} ({})", signal,
+                       description != nullptr ? description : "unknown signal");
+  }
+  return fmt::format("exited with code {}", code);
+}
+
+Result<Process::Pipe> Process::make_pipe() {
+  int ends[2];
+  if (::pipe2(ends, O_CLOEXEC) != 0) return fail(system_error(errno, "pipe"));
+  return Pipe{UniqueFd(ends[0]), UniqueFd(ends[1])};
+}
+
+Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
+  // A zombie is still a member of its group, and a container's first process may never reap it.
+  ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+  Result<Pipe> lifeline = make_pipe();
+  if (!lifeline) return fail(std::move(lifeline));
+  Result<Pipe> output = make_pipe();
+  if (!output) return fail(std::move(output));
+  // Closed by a successful exec; a failed one writes errno into it.
+  Result<Pipe> failure = make_pipe();
+  if (!failure) return fail(std::move(failure));
+  std::vector<std::string> arguments{options.program};
+  arguments.insert(arguments.end(), options.arguments.begin(), options.arguments.end());
+  std::vector<std::string> environment = merged_environment(options);
+  const std::vector<char*> argument_pointers = pointers_to(arguments);
+  const std::vector<char*> environment_pointers = pointers_to(environment);
+
+  const pid_t parent = ::getpid();
+  const pid_t pid = ::fork();
+  if (pid < 0) return fail(system_error(errno, "fork"));
+  if (pid == 0) {
+    run_child(options, argument_pointers.data(), environment_pointers.data(), output->write_end.get(),
+              failure->write_end.get(), {lifeline->read_end.get(), lifeline->write_end.get()}, parent);
+  }
+  failure->write_end.reset();
+  int error = 0;
+  ssize_t size = 0;
+  do {
+    size = ::read(failure->read_end.get(), &error, sizeof error);
+  } while (size < 0 && errno == EINTR);
+  if (size == sizeof error) {
+    ::waitpid(pid, nullptr, 0);
+    return fail(exec_error(error, options));
+  }
+  UniqueFd pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
+  if (!pidfd) {
+    const int open_error = errno;
+    ::kill(pid, SIGKILL);
+    ::waitpid(pid, nullptr, 0);
+    return fail(system_error(open_error, "pidfd_open"));
+  }
+  ::fcntl(output->read_end.get(), F_SETFL, O_NONBLOCK);
+  UniqueFd& reader = output->read_end;
+  return std::unique_ptr<Process>(new Process(pid, std::move(pidfd), std::move(reader), *std::move(lifeline)));
+}
+
+Process::Process(pid_t pid, UniqueFd pidfd, UniqueFd output, Pipe lifeline)
+    : pid_(pid), pidfd_(std::move(pidfd)), output_(std::move(output)), lifeline_(std::move(lifeline)) {}
+
+Process::~Process() {
+  if (exit_) return;
+  ::kill(pid_, SIGKILL);
+  ::waitpid(pid_, nullptr, 0);
+}
+
+Task<ProcessExit> Process::wait() {
+  if (exit_) co_return *exit_;
+  internal::ScopedWatch watch(pidfd_.get());
+  for (;;) {
+    siginfo_t info{};
+    if (::waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG) != 0)
+      co_return system_error(errno, "waitid");
+    if (info.si_pid == pid_) {
+      exit_ = exit_of(info);
+      co_return *exit_;
+    }
+    co_await watch.readable();
+  }
+}
+
+Task<> Process::wait_for_group() {
+  (void)co_await wait();
+  while (!group_ended_) {
+    if (::waitpid(-pid_, nullptr, WNOHANG) > 0) continue;
+    group_ended_ = ::kill(-pid_, 0) != 0;
+    if (!group_ended_) co_await sleep(kGroupPollInterval);
+  }
+}
+
+void Process::signal(int number) {
+  // The id of an empty group may be given to another process.
+  if (group_ended_) return;
+  ::kill(-pid_, number);
+  if (!exit_ && ::getpgid(pid_) != pid_) ::kill(pid_, number);
+}
+
+std::optional<std::string> Process::take_line(bool even_partial) {
+  // The late end of a line that was already returned is not an empty line.
+  if (mid_line_ && buffer_.starts_with('\n')) {
+    buffer_.erase(0, 1);
+    mid_line_ = false;
+  }
+  const std::size_t end = buffer_.find('\n');
+  const bool complete = end <= kMaxLineBytes;
+  if (buffer_.empty() || (!complete && !even_partial && buffer_.size() < kMaxLineBytes)) return std::nullopt;
+  std::string line = buffer_.substr(0, std::min(end, kMaxLineBytes));
+  buffer_.erase(0, line.size() + (complete ? 1 : 0));
+  mid_line_ = !complete;
+  return line;
+}
+
+// Returns false if the read would block.
+bool Process::read_available() {
+  std::array<char, std::size_t{16} * 1024> chunk;
+  const ssize_t size = ::read(output_.get(), chunk.data(), chunk.size());
+  if (size < 0 && errno == EAGAIN) return false;
+  if (size > 0) {
+    buffer_.append(chunk.data(), static_cast<std::size_t>(size));
+  } else if (size == 0 || errno != EINTR) {
+    output_ended_ = true;
+  }
+  return true;
+}
+
+Task<> Process::read_more() {
+  internal::ScopedWatch watch(output_.get());
+  while (!read_available()) co_await watch.readable();
+}
+
+Task<std::optional<std::string>> Process::read_line() {
+  auto deadline = steady_now() + kPartialLineDelay;
+  for (;;) {
+    std::optional<std::string> line = take_line(output_ended_);
+    if (line || output_ended_) co_return line;
+    if (buffer_.empty()) {
+      co_await read_more();
+      deadline = steady_now() + kPartialLineDelay;
+      continue;
+    }
+    const Result<> more = co_await with_deadline(deadline, read_more()).result();
+    if (!more && !read_available()) co_return take_line(true);
+  }
+}
+
+void Process::close_output() {
+  while (!output_ended_ && buffer_.size() < kMaxFinalOutputBytes) {
+    if (!read_available()) break;
+  }
+  output_ended_ = true;
+}
+
+}  // namespace skerry::platform

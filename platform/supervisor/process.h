@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Process: a child process and its process group, with their output in one pipe. Waiting suspends only the calling
+// task. The whole group dies with this process, even if this process is killed.
+//
+//   std::unique_ptr<Process> child = co_await Process::start({.program = "/bin/echo", .arguments = {"hello"}});
+//   while (std::optional<std::string> line = co_await child->read_line()) fmt::print("{}\n", *line);
+//   ProcessExit exit = co_await child->wait();
+#pragma once
+
+#include <sys/types.h>
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "skerry/async/task.h"
+#include "skerry/base/unique_fd.h"
+
+namespace skerry::platform {
+
+using Environment = std::map<std::string, std::string>;
+
+/// The environment variables of this process.
+Environment this_environment();
+
+/// Reaps exited children of this process, which include adopted orphans. Stops at the first child for which `is_owned`
+/// returns true, leaving its exit status to its Process, so call it periodically.
+void reap_orphans(const std::function<bool(pid_t)>& is_owned);
+
+/// Finds an executable as a shell does: a name with a slash is a path from `folder`, and any other is looked up in the
+/// PATH of `variables`. NOT_FOUND says where it was looked for.
+Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder);
+
+struct ProcessOptions {
+  /// A path; it is not looked up in PATH.
+  std::string program;
+  /// Excludes argv[0].
+  std::vector<std::string> arguments;
+  /// Extends or overrides this process's environment.
+  Environment environment;
+  /// Variables of this process that the child does not inherit.
+  std::vector<std::string> withheld = {};
+  /// Empty: that of this process.
+  std::string working_directory = {};
+};
+
+struct ProcessExit {
+  /// The exit code, or -1 when a signal ended the process.
+  int code = 0;
+  /// The signal that ended the process, or 0.
+  int signal = 0;
+  bool clean() const { return code == 0 && signal == 0; }
+  /// "exited with code 3", "was terminated by signal 9 (Killed)".
+  std::string to_string() const;
+};
+
+class Process {
+ public:
+  /// Longer output lines are split.
+  static constexpr std::size_t kMaxLineBytes = 64 * 1024;
+  /// How long read_line waits for the end of a line before it returns the part that has arrived.
+  static constexpr std::chrono::seconds kPartialLineDelay{1};
+
+  /// Starts the program with standard output and standard error in one pipe and standard input from /dev/null.
+  /// NOT_FOUND or PERMISSION_DENIED when it cannot be run. The object belongs to the calling worker.
+  /// Makes this process a subreaper: it adopts the orphans among its descendants.
+  static Result<std::unique_ptr<Process>> start(const ProcessOptions& options);
+  /// Kills what is left of the process group.
+  ~Process();
+  Process(const Process&) = delete;
+  Process& operator=(const Process&) = delete;
+
+  pid_t pid() const { return pid_; }
+  /// Waits for the process to exit. May be called repeatedly, by one task at a time.
+  Task<ProcessExit> wait();
+  /// Returns the next output line without its terminator, or nullopt once all writers have closed the pipe.
+  Task<std::optional<std::string>> read_line();
+  /// Makes read_line end after the output written so far, even if a writer is left. Not during a read_line.
+  void close_output();
+  /// Waits until the process and all other members of its group have exited. Not during a wait.
+  Task<> wait_for_group();
+  /// Sends the signal to every process of the group.
+  void signal(int number);
+
+ private:
+  struct Pipe {
+    UniqueFd read_end;
+    UniqueFd write_end;
+  };
+  static Result<Pipe> make_pipe();
+
+  Process(pid_t pid, UniqueFd pidfd, UniqueFd output, Pipe lifeline);
+  std::optional<std::string> take_line(bool even_partial);
+  bool read_available();
+  Task<> read_more();
+
+  const pid_t pid_;
+  UniqueFd pidfd_;
+  UniqueFd output_;
+  /// The kernel kills the group when this pipe is closed.
+  Pipe lifeline_;
+  std::string buffer_;
+  bool output_ended_ = false;
+  /// The text returned last had no line end.
+  bool mid_line_ = false;
+  bool group_ended_ = false;
+  std::optional<ProcessExit> exit_;
+};
+
+}  // namespace skerry::platform

@@ -1,0 +1,194 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/project_routes.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/supervisor/service_problems.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr std::chrono::seconds kSlowStartTime{10};
+// The first listing loads the program's symbols.
+constexpr std::chrono::seconds kTaskListTimeout{60};
+constexpr std::chrono::seconds kRegistryCheckTimeout{5};
+constexpr std::size_t kMaxScaleRequestBytes = 1024;
+
+Task<> call_as_task(const std::function<void()>* work) {
+  (*work)();
+  co_return;
+}
+
+// An etcd that is out of space still answers reads. The lease expires on its own.
+Task<> check_can_register(std::shared_ptr<discovery::Registry> registry, std::string service) {
+  (void)co_await registry->list(std::move(service));
+  const std::shared_ptr<skerry::etcd::Client> store = registry->health_store();
+  if (store != nullptr) (void)co_await store->grant(kRegistryCheckTimeout);
+}
+
+Result<> restart_service(SupervisedService& service) {
+  service.restart();
+  service.start();
+  return {};
+}
+
+Result<> stop_service(SupervisedService& service) {
+  service.stop();
+  return {};
+}
+
+Result<> start_service(SupervisedService& service) {
+  service.start();
+  return {};
+}
+
+// Blocks. Files that cannot be read have no newer secrets to offer.
+std::optional<DevSettings> settings_from_files(const DevSettings& settings) {
+  if (has_piped_secrets(settings)) return std::nullopt;
+  Result<DevSettings> current = with_current_secrets(settings);
+  if (!current) return std::nullopt;
+  return *std::move(current);
+}
+
+}  // namespace
+
+void ProjectRoutes::add_routes(http::Routes& routes) {
+  http::RouteGroup group = routes.group("/api/project/services");
+  routes.get("/api/project/services",
+             [this](http::Request) -> Task<http::Response> { co_return http::json(to_json(co_await list())); });
+  group.get("/{name}", [this](http::Request request) -> Task<http::Response> {
+    co_return http::json(to_json(co_await show(request.param("name"))));
+  });
+  group.get("/{name}/tasks", [this](http::Request request) { return tasks(std::move(request)); });
+  const auto add_command = [&](std::string_view pattern, const char* done, const Command& command) {
+    group.post(pattern, [this, done, command](http::Request request) {
+      const std::string name = request.param("name");
+      return control(name, fmt::format("{} {}", done, name), command);
+    });
+  };
+  group.post("/{name}/restart", [this](http::Request request) { return restart(request.param("name")); });
+  add_command("/{name}/stop", "stopped", stop_service);
+  add_command("/{name}/start", "started", start_service);
+  group.post("/{name}/scale", [this](http::Request request) { return scale(std::move(request)); });
+}
+
+Task<> ProjectRoutes::on_supervisor(std::function<void()> work) {
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go_on(worker_, call_as_task, &work);
+    co_return;
+  });
+}
+
+Task<ProjectServices> ProjectRoutes::list() {
+  ProjectServices all;
+  co_await on_supervisor([&] { all = supervisor_.status(); });
+  co_return std::move(all);
+}
+
+Task<ProjectService> ProjectRoutes::show(std::string name) {
+  Result<ProjectService> status;
+  co_await on_supervisor([&] { status = supervisor_.status_of(name); });
+  co_return co_await std::move(status);
+}
+
+Task<http::Response> ProjectRoutes::control(std::string name, std::string done, Command command) {
+  const ProjectService before = co_await show(name);
+  if (!before.managed) {
+    co_await Error::failed_precondition("{} is not in the project file, so skerry dev does not control it", name);
+  }
+  Result<> outcome;
+  co_await on_supervisor([&] { outcome = command(*supervisor_.find(name)); });
+  co_await std::move(outcome);
+  co_return dashboard::describe_change(http::json(to_json(co_await show(name))), done);
+}
+
+// A new instance gets requests only once it has registered, so during an outage nothing would replace the old one.
+Task<http::Response> ProjectRoutes::restart(std::string name) {
+  const ProjectService before = co_await show(name);
+  std::shared_ptr<discovery::Registry> registry;
+  co_await on_supervisor([&] {
+    if (!before.managed || before.ready == 0) return;
+    const ServiceEntry& entry = supervisor_.find(name)->entry();
+    if (entry.restart_order != "start_first" && entry.health_check != kNoHealthCheck) registry = supervisor_.registry();
+  });
+  if (registry != nullptr) {
+    const Result<> checked = co_await with_timeout(kRegistryCheckTimeout, check_can_register(registry, name)).result();
+    if (!checked) {
+      co_await Error::failed_precondition(
+          "{} keeps running, because the registry {} and a new instance could not register; try again later, or stop "
+          "and start it",
+          name, checked.error().code() == Code::kResourceExhausted ? "refuses writes" : "does not answer");
+    }
+  }
+  co_return co_await control(name, "restarted " + name, restart_service);
+}
+
+Task<http::Response> ProjectRoutes::scale(http::Request request) {
+  const ScaleRequest wanted = co_await http::read_json<ScaleRequest>(request, kMaxScaleRequestBytes, true);
+  if (wanted.reset == wanted.instances.has_value()) {
+    co_await Error(Code::kInvalidArgument, R"(expected either {"instances": NUMBER} or {"reset": true})");
+  }
+  const std::string name = request.param("name");
+  const std::string done = wanted.reset ? fmt::format("scaled {} as the project file says", name)
+                                        : fmt::format("scaled {} to {}", name, *wanted.instances);
+  const Command command = [wanted](SupervisedService& service) { return service.scale(wanted.instances); };
+  co_return co_await control(name, done, command);
+}
+
+Task<http::Response> ProjectRoutes::tasks(http::Request request) {
+  const ProjectService service = co_await show(request.param("name"));
+  const std::optional<std::string> wanted = co_await request.query_param("instance");
+  const auto instance = std::ranges::find_if(service.instances, [&](const ProcessStatus& one) {
+    return one.registration && !one.registration->admin_address.empty() &&
+           (!wanted || one.name == *wanted || one.id == *wanted);
+  });
+  if (instance == service.instances.end()) {
+    co_await Error::not_found("{} has no {}registered instance with an admin listener", service.name,
+                              wanted ? "such " : "");
+  }
+  const std::string address = instance->registration->admin_address;
+  Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks", kTaskListTimeout).result();
+  if (!listed) co_return std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
+  co_return http::json(*std::move(listed));
+}
+
+Task<std::vector<dashboard::Problem>> ProjectRoutes::problems() {
+  const ProjectServices all = co_await list();
+  const std::string slow_since = dashboard::format_time(system_now() - kSlowStartTime);
+  std::vector<dashboard::Problem> found;
+  for (const ProjectService& service : all.services) {
+    if (service.managed) std::ranges::move(problems_of(service, slow_since), std::back_inserter(found));
+  }
+  const std::optional<DevSettings> current =
+      co_await blocking([this] { return settings_from_files(supervisor_.settings()); });
+  co_await on_supervisor([&] {
+    if (!current) return;
+    for (const auto& [name, variables] : supervisor_.outdated_variables(*current)) {
+      found.push_back({.id = "service/secrets/" + name,
+                       .title = name + " has outdated secrets",
+                       .cause = fmt::format("the file for {} has changed; run skerry ctl restart {}",
+                                            fmt::join(variables, ", "), name),
+                       .link = "#/services/" + name,
+                       .link_text = "Show the service"});
+    }
+  });
+  co_return std::move(found);
+}
+
+Task<std::vector<dashboard::ExpectedService>> ProjectRoutes::services() {
+  const ProjectServices all = co_await list();
+  std::vector<dashboard::ExpectedService> expected;
+  for (const ProjectService& service : all.services) {
+    if (service.managed) expected.push_back({service.name, map_state_of(service)});
+  }
+  co_return std::move(expected);
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/supervised_instance.h"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "platform/project/project_file.h"
+#include "platform/supervisor/command_port.h"
+#include "skerry/async/race.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/utf8.h"
+
+namespace skerry::platform {
+namespace {
+
+// A process in uninterruptible sleep outlasts SIGKILL.
+constexpr std::chrono::seconds kKilledGroupTimeout{5};
+// Reading pauses after each batch, so that a flood of output cannot monopolize the supervisor's worker.
+constexpr std::size_t kMaxOutputBatchLines = 128;
+constexpr std::chrono::milliseconds kOutputBatchDelay{1};
+constexpr std::size_t kIdSuffixBytes = 6;
+
+}  // namespace
+
+bool is_supervised_id(std::string_view service, std::string_view id) {
+  if (!id.starts_with(service)) return false;
+  id.remove_prefix(service.size());
+  const std::size_t dash = id.find_first_not_of("0123456789", 1);
+  return id.starts_with('-') && dash > 1 && dash < id.size() && id[dash] == '-' &&
+         id.size() - dash - 1 == kIdSuffixBytes;
+}
+
+SupervisedInstance::SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal, InstanceHooks hooks)
+    : options_(std::move(options)), terminal_(std::move(terminal)), hooks_(std::move(hooks)) {}
+
+Task<> SupervisedInstance::run() {
+  const RestartPolicy& policy = options_.restart;
+  std::chrono::milliseconds delay = policy.first;
+  Defer announce([this] { ended_.set(); });
+  while (!stopping_.is_set()) {
+    const auto started = steady_now();
+    const Result<ProcessExit> exit = co_await run_once().result();
+    process_.reset();
+    if (stopping_.is_set()) co_return;
+    last_run_ = steady_now() - started;
+    if (!was_ready_) count_failed_start(exit);
+    if (last_run_ >= policy.healthy) delay = policy.first;
+    std::string cause = std::exchange(kill_cause_, {});
+    if (cause.empty()) cause = exit ? exit->to_string() : exit.error().message();
+    terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
+    if (hooks_.on_exit) hooks_.on_exit(cause);
+    (void)co_await with_timeout(delay, stopping_.wait()).result();
+    delay = std::min(delay * 2, policy.longest);
+  }
+}
+
+ProcessOptions SupervisedInstance::options_for(const std::string& id) const {
+  ProcessOptions program = options_.program;
+  if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
+  program.environment["SKERRY_INSTANCE"] = id;
+  if (!options_.gets_port) return program;
+  program.environment["PORT"] = std::to_string(port_);
+  insert_port(program.arguments, port_);
+  return program;
+}
+
+Task<> SupervisedInstance::wait_for_exit() { (void)co_await process_->wait(); }
+
+Task<> SupervisedInstance::run_hook() {
+  if (hooks_.while_running) (void)co_await hooks_.while_running().result();
+  Event never;
+  co_await never.wait();
+}
+
+Task<ProcessExit> SupervisedInstance::run_once() {
+  std::string id = fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
+  last_lines_.clear();
+  terminated_ = false;
+  stop_timeout_ = {};
+  CommandPort port;
+  if (options_.gets_port) port = co_await choose_command_port(options_.port);
+  port_ = port.number;
+  const ProcessOptions program = options_for(id);
+  process_ = co_await Process::start(program);
+  id_.set(std::move(id));
+  // The end of the output says nothing about the program: its children may hold the pipe open.
+  (void)co_await with_scope([this](Scope& scope) -> Task<> {
+    scope.go([this] { return show_output(); });
+    co_await race(wait_for_exit(), run_hook());
+    co_await end_group();
+    scope.cancel();
+  }).result();
+  process_->close_output();
+  co_await show_output();
+  co_return co_await process_->wait();
+}
+
+Task<> SupervisedInstance::end_group() {
+  terminate();
+  // During a stop a wrapper script exits at once, while the service that it started needs the full grace period.
+  const std::chrono::nanoseconds limit = stop_timeout_ + options_.restart.leftover_timeout;
+  const Result<> ended = co_await with_timeout(limit, process_->wait_for_group()).result();
+  if (ended) co_return;
+  terminal_->note(options_.label, "left processes behind that ignore SIGTERM; killing them", Tone::kWarning);
+  process_->signal(SIGKILL);
+  (void)co_await with_timeout(kKilledGroupTimeout, process_->wait_for_group()).result();
+}
+
+void SupervisedInstance::terminate() {
+  // A second SIGTERM would make a service skip its graceful shutdown.
+  if (std::exchange(terminated_, true)) return;
+  // A suspended process could not handle SIGTERM.
+  process_->signal(SIGCONT);
+  process_->signal(SIGTERM);
+}
+
+Task<> SupervisedInstance::show_output() {
+  const OutputSource source{options_.service, *id_.get()};
+  for (;;) {
+    for (std::size_t lines = 0, bytes = 0; lines < kMaxOutputBatchLines && bytes < Process::kMaxLineBytes; ++lines) {
+      std::optional<std::string> line = co_await process_->read_line();
+      if (!line) co_return;
+      bytes += line->size();
+      terminal_->show(options_.label, *line);
+      if (!options_.exports_logs || !line->starts_with('{')) terminal_->output().add(source, *line);
+      last_lines_.push_back(std::move(*line));
+      if (last_lines_.size() > kKeptLines) last_lines_.pop_front();
+    }
+    co_await sleep(kOutputBatchDelay);
+  }
+}
+
+void SupervisedInstance::mark_ready() {
+  was_ready_ = true;
+  failure_.reset();
+}
+
+std::string SupervisedInstance::last_lines() const {
+  std::string lines;
+  for (std::size_t i = last_lines_.size() - std::min(last_lines_.size(), kLastLines); i < last_lines_.size(); ++i) {
+    lines += "\n    " + readable_line(last_lines_[i], local_utc_offset());
+  }
+  return "Its last lines:" + (lines.empty() ? " none" : lines);
+}
+
+std::vector<std::string> SupervisedInstance::shown_lines() const {
+  std::vector<std::string> lines;
+  for (const std::string& line : last_lines_) {
+    append_valid_utf8(lines.emplace_back(), readable_line(line, local_utc_offset()).substr(0, kMaxKeptLineBytes));
+  }
+  return lines;
+}
+
+void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {
+  if (failure_) return;
+  if (!exit) {
+    failure_ = Error::make(exit.error().code(), "{} failed to start: {}", options_.label, exit.error().message());
+  } else if (++failed_starts_ >= options_.restart.max_failed_starts) {
+    failure_ = Error::failed_precondition("{} failed to start: {} {} before it was ready, {} times. {}{}",
+                                          options_.label, options_.program.program, exit->to_string(), failed_starts_,
+                                          exit->clean() ? "A service must stay in the foreground. " : "", last_lines());
+  }
+}
+
+void SupervisedInstance::kill(std::string cause) {
+  if (process_ == nullptr) return;
+  kill_cause_ = std::move(cause);
+  process_->signal(SIGKILL);
+}
+
+Task<> SupervisedInstance::stop(std::chrono::nanoseconds limit) {
+  stopping_.set();
+  if (process_ == nullptr) co_return;
+  stop_timeout_ = limit;
+  terminate();
+  if (co_await with_timeout(limit, ended_.wait()).result()) co_return;
+  terminal_->note(options_.label, "did not stop in time; killing it", Tone::kWarning);
+  if (process_ != nullptr) process_->signal(SIGKILL);
+  co_await ended_.wait();
+}
+
+}  // namespace skerry::platform

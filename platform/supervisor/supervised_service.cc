@@ -1,0 +1,393 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/supervised_service.h"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "platform/dashboard/api_group.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr std::size_t kMaxKeptExits = 10;
+constexpr std::size_t kMaxRecentExits = 1'000;
+constexpr std::chrono::minutes kRecentExitsWindow{10};
+constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
+
+}  // namespace
+
+SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEntry& entry,
+                                     const Supervision& supervision, std::chrono::milliseconds start_timeout)
+    : context_(context),
+      entry_(entry),
+      supervision_(supervision),
+      policy_(entry.scale ? entry.scale->policy() : ScalePolicy()),
+      start_timeout_(entry.scale ? policy_.start_timeout : start_timeout),
+      gate_(std::make_shared<gateway::RequestGate>(
+          gateway::RequestGateOptions{.service = entry.name,
+                                      .max_waiting = policy_.max_waiting,
+                                      .wait_timeout = start_timeout_,
+                                      .counts_streams = entry.scale.has_value()})),
+      desired_since_(system_now()) {
+  if (!entry.scale) {
+    gate_->set_capacity(kUnlimitedCapacity);
+    return;
+  }
+  autoscaler_.emplace(policy_, steady_now());
+  if (policy_.min == 0 && entry.health_check != kNoHealthCheck) {
+    activator_ = std::make_unique<Activator>(context, policy_, gate_, [this] { changed_.set(); });
+  }
+  if (entry.scale->lag) {
+    lag_watcher_ =
+        std::make_unique<LagWatcher>(*entry.scale->lag, policy_.lag_interval, [this] { gate_->note_demand(); });
+  }
+}
+
+Task<> SupervisedService::run(LaunchPlan plan, skerry::kafka::ConnectionOptions broker) {
+  plan_ = std::move(plan);
+  const Defer announce([this] { ended_.set(); });
+  // The activator relays calls for as long as an instance may be serving them.
+  Event drained;
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    if (autoscaler_) scope.go([this] { return race(keep_scaling(), wait_for_event(&shutting_down_)); });
+    if (activator_) scope.go([this, &drained] { return race(activator_->run(entry_.name), wait_for_event(&drained)); });
+    if (lag_watcher_) scope.go([this, &broker] { return lag_watcher_->run(broker, &shutting_down_); });
+    for (;;) {
+      changed_.reset();
+      reconcile(scope);
+      context_.changed.set();
+      if (shutting_down_.is_set() && instances_.empty()) break;
+      co_await changed_.wait();
+    }
+    if (activator_) co_await activator_->finish();
+    drained.set();
+  });
+}
+
+std::chrono::milliseconds SupervisedService::drain_timeout() const {
+  return supervision_.drain_timeout_behind(context_.gateway_drain_timeout());
+}
+
+std::uint32_t SupervisedService::desired() const {
+  if (is_stopped_ || shutting_down_.is_set()) return 0;
+  return pinned_.value_or(autoscaler_ ? autoscaler_->decision().instances : entry_.instances);
+}
+
+std::string SupervisedService::desired_reason() const {
+  if (is_stopped_) return "stopped on request";
+  if (pinned_) return fmt::format("scaled to {} on request", *pinned_);
+  if (autoscaler_) return autoscaler_->decision().reason;
+  return "set in the project file";
+}
+
+SupervisedService::Instances SupervisedService::active() const {
+  Instances kept = instances_;
+  std::erase_if(kept, [](const auto& instance) { return instance->is_retiring(); });
+  return kept;
+}
+
+// The last instance leaves only when callers can find the activator instead.
+bool SupervisedService::can_sleep() const {
+  return is_stopped_ || shutting_down_.is_set() || !activator_ || activator_->listing().is_registered();
+}
+
+void SupervisedService::reconcile(Scope& scope) {
+  std::erase_if(instances_, [](const auto& instance) { return instance->has_ended(); });
+  const bool any_serving = std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
+  if (any_serving) wake_failure_.clear();
+  const bool can_wake = !is_stopped_ && !shutting_down_.is_set();
+  if (activator_) activator_->listing().set_wanted(can_wake && (desired() == 0 || !any_serving));
+  const bool has_outdated = std::ranges::any_of(active(), &MonitoredInstance::is_outdated);
+  const std::uint32_t surge = supervision_.starts_first && has_outdated && desired() > 0 ? 1 : 0;
+  retire_excess(surge);
+  // Instances that are stopping count too: they may hold a port or a lock that their successor needs.
+  const std::uint32_t limit = std::max(desired(), autoscaler_ ? policy_.max : 0) + surge;
+  while (!is_held() && active().size() < desired() + surge && instances_.size() < limit) add_instance(scope);
+  replace_outdated();
+  if (autoscaler_) {
+    direct_requests();
+  } else {
+    hold_requests_during_restart();
+  }
+}
+
+void SupervisedService::retire_excess(std::uint32_t surge) {
+  const std::uint32_t kept = desired() == 0 && !can_sleep() ? 1 : desired() + surge;
+  Instances running = active();
+  // Those that do not serve go first, and then those with the highest numbers.
+  std::ranges::sort(running, {}, [](const auto& one) { return std::pair(!one->is_serving(), one->number()); });
+  for (std::size_t i = kept; i < running.size(); ++i) retire(*running[i]);
+}
+
+void SupervisedService::retire(MonitoredInstance& instance) {
+  if (autoscaler_ && instance.has_failed_to_start()) wake_failure_ = instance.status(false).reason;
+  instance.retire();
+}
+
+void SupervisedService::add_instance(Scope& scope) {
+  std::size_t index = 0;
+  while (index < instances_.size() && instances_[index]->number() == index + 1) ++index;
+  const auto instance = std::make_shared<MonitoredInstance>(
+      context_, plan_,
+      MonitoringOptions{.number = static_cast<std::uint32_t>(index + 1),
+                        .start_timeout = start_timeout_,
+                        .supervision = supervision_,
+                        .drain_timeout = [this] { return drain_timeout(); },
+                        .gate = autoscaler_ || !plan_.registers_itself ? gate_ : nullptr,
+                        .activator = activator_.get(),
+                        .on_change = [this] { changed_.set(); },
+                        .on_exit = [this](ExitStatus exit) { record_exit(std::move(exit)); }});
+  instances_.insert(instances_.begin() + static_cast<std::ptrdiff_t>(index), instance);
+  scope.go([instance] { return instance->run(); });
+}
+
+void SupervisedService::replace_outdated() {
+  const auto is_in_transition = [](const auto& instance) {
+    return instance->is_retiring() || (!instance->is_outdated && !instance->process().was_ready());
+  };
+  if (std::ranges::any_of(instances_, is_in_transition)) return;
+  const auto outdated = std::ranges::find_if(instances_, &MonitoredInstance::is_outdated);
+  if (outdated == instances_.end()) return;
+  (*outdated)->retire();
+  changed_.set();
+}
+
+// Refused requests keep the service from falling asleep, so nothing else would end such a process.
+void SupervisedService::replace_hanging() {
+  for (const auto& instance : active()) {
+    if (!instance->hangs_at_start()) continue;
+    context_.terminal->note(instance->process().options().label, "still not ready; replacing it", Tone::kError);
+    retire(*instance);
+    changed_.set();
+  }
+}
+
+void SupervisedService::direct_requests() {
+  const Instances running = active();
+  const auto serving = std::ranges::find_if(running, &MonitoredInstance::is_serving);
+  const bool has_failed = !running.empty() && std::ranges::all_of(running, &MonitoredInstance::has_failed_to_start);
+  if (activator_) activator_->set_target(serving == running.end() ? "" : (*serving)->address(), has_failed);
+  // Clients of the gateway see these messages, so they hold no paths and no output.
+  if (is_stopped_) {
+    gate_->refuse(entry_.name + " has been stopped", "STOPPED");
+  } else if (has_failed && running.front()->process().failure()) {
+    gate_->refuse(entry_.name + " keeps exiting before it is ready; see its log", "START_FAILED");
+  } else if (has_failed) {
+    gate_->refuse(fmt::format("{} did not become ready within {} ms; see its log", entry_.name, start_timeout_.count()),
+                  "START_TIMEOUT");
+  } else {
+    const auto ready = static_cast<std::size_t>(std::ranges::count_if(running, &MonitoredInstance::is_serving));
+    gate_->set_capacity(ready * policy_.concurrency);
+  }
+}
+
+// At other times requests pass, also to instances that were started elsewhere, and fail at once if there is none.
+void SupervisedService::hold_requests_during_restart() {
+  const Instances running = active();
+  const bool is_serving = std::ranges::any_of(running, &MonitoredInstance::is_serving);
+  const bool is_replaced = is_serving && std::ranges::none_of(running, &MonitoredInstance::is_outdated);
+  const bool has_failed = std::ranges::any_of(running, &MonitoredInstance::has_failed_to_start);
+  if (is_replaced || has_failed || desired() == 0) is_restarting_ = false;
+  gate_->set_capacity(is_restarting_ && !is_serving ? 0 : kUnlimitedCapacity);
+}
+
+Task<> SupervisedService::keep_scaling() {
+  for (auto measured_at = steady_now();;) {
+    const std::uint32_t before = autoscaler_->decision().instances;
+    if (before == 0 && !pinned_) {
+      co_await gate_->wanted().wait();
+    } else {
+      co_await sleep(autoscaler_->interval());
+    }
+    const auto now = steady_now();
+    const ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
+    if (load.is_active || load.lag.records > 0) replace_hanging();
+    const auto ready = static_cast<std::uint32_t>(std::ranges::count_if(instances_, &MonitoredInstance::is_serving));
+    const ScaleDecision& decision = autoscaler_->decide(now, load, ready);
+    if (decision.instances == before || pinned_ || is_stopped_) continue;
+    desired_since_ = system_now();
+    changed_.set();
+    context_.terminal->note(entry_.name,
+                            fmt::format("scaling from {} to {}: {}", before, decision.instances, decision.reason));
+  }
+}
+
+// The instances count the gateway's requests too, but never those that wait.
+Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elapsed) {
+  ServedRequests served;
+  const Instances running = active();
+  for (const auto& instance : running) {
+    const ServedRequests part = co_await instance->take_served_requests();
+    served.count += part.count;
+    served.seconds += part.seconds;
+    served.is_any_in_flight = served.is_any_in_flight || part.is_any_in_flight;
+  }
+  // A long request that has just ended was still only one.
+  const double direct = std::min(served.count, served.seconds / std::chrono::duration<double>(elapsed).count());
+  const gateway::DemandSample demand = gate_->take_sample();
+  // The idle timeout does not run while an instance starts.
+  const bool is_launching = std::ranges::any_of(running, &MonitoredInstance::is_starting);
+  co_return ServiceLoad{.concurrency = std::max(demand.concurrency, direct),
+                        .is_active = demand.is_active || served.count > 0 || served.is_any_in_flight || is_launching,
+                        .lag = lag_watcher_ ? lag_watcher_->lag() : ConsumerLag()};
+}
+
+void SupervisedService::record_exit(ExitStatus exit) {
+  ++restarts_;
+  exits_.push_front(std::move(exit));
+  if (exits_.size() > kMaxKeptExits) exits_.pop_back();
+  recent_exits_.push_front(steady_now());
+  if (recent_exits_.size() > kMaxRecentExits) recent_exits_.pop_back();
+}
+
+void SupervisedService::shut_down() {
+  shutting_down_.set();
+  changed_.set();
+}
+
+void SupervisedService::hold(std::string reason) { hold_reason_ = std::move(reason); }
+
+void SupervisedService::release() {
+  hold_reason_.clear();
+  changed_.set();
+}
+
+void SupervisedService::command(std::string_view text) {
+  context_.terminal->note(entry_.name, text);
+  desired_since_ = system_now();
+  changed_.set();
+}
+
+void SupervisedService::read_secrets_again() {
+  if (!context_.current_environment) return;
+  const Result<Environment> current = context_.current_environment(entry_.name);
+  if (!current) {
+    context_.terminal->note(entry_.name, "restarting with the previous secrets: " + current.error().message(),
+                            Tone::kWarning);
+    return;
+  }
+  for (const auto& [name, value] : *current) plan_.instance.program.environment[name] = value;
+}
+
+void SupervisedService::restart() {
+  read_secrets_again();
+  is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
+  for (const auto& instance : instances_) {
+    instance->is_outdated = true;
+    if (!instance->is_serving()) instance->retire();
+  }
+  wake_failure_.clear();
+  recent_exits_.clear();
+  changed_.set();
+}
+
+void SupervisedService::stop() {
+  if (!std::exchange(is_stopped_, true)) command("stopping on request");
+}
+
+void SupervisedService::start() {
+  const bool was_stopped = std::exchange(is_stopped_, false);
+  if (was_stopped || is_held()) command("starting on request");
+  release();
+  if (!autoscaler_) return;
+  // Deciding here lets the response show the instance that is about to start.
+  if (autoscaler_->decision().instances == 0) (void)autoscaler_->decide(steady_now(), {.is_active = true}, 0);
+  gate_->note_demand();
+  gate_->wanted().set();
+}
+
+Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
+  if (instances && (*instances < 1 || *instances > kMaxInstances)) {
+    return fail(invalid_field("instances", fmt::format("expected 1 to {}; use stop for none", kMaxInstances)));
+  }
+  if (instances > 1U && entry_.port != 0) {
+    return fail(Error::invalid_argument(
+        "{} has the fixed port {}, so only one instance can run; let it listen on $PORT", entry_.name, entry_.port));
+  }
+  pinned_ = instances;
+  is_stopped_ = false;
+  gate_->wanted().set();
+  command(instances ? fmt::format("scaling to {} on request", *instances) : "scaling as the project file says");
+  return {};
+}
+
+bool SupervisedService::is_available() const {
+  if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) return true;
+  return autoscaler_ && !is_held() && !is_stopped_ && desired() == 0 && can_sleep();
+}
+
+bool SupervisedService::is_starting() const {
+  const Instances running = active();
+  if (desired() == 0) return !can_sleep();
+  return running.size() < desired() || std::ranges::any_of(running, &MonitoredInstance::is_starting);
+}
+
+ProjectService SupervisedService::status(bool detailed) const {
+  ProjectService status{.name = entry_.name,
+                        .since = dashboard::format_time(desired_since_),
+                        .desired = desired(),
+                        .desired_reason = desired_reason(),
+                        .restarts = restarts_,
+                        .depends_on = entry_.depends_on,
+                        .build_failure = build_failure_};
+  for (const auto& instance : instances_) {
+    status.instances.push_back(instance->status(detailed));
+    status.ready += instance->is_serving() ? 1 : 0;
+    status.changing = status.changing || instance->is_outdated || instance->is_retiring();
+  }
+  status.changing = status.changing || is_starting() || instances_.size() != desired();
+  const auto recent = steady_now() - kRecentExitsWindow;
+  for (const auto& time : recent_exits_) status.recent_restarts += time > recent ? 1 : 0;
+  if (detailed) {
+    status.exits.assign(exits_.begin(), exits_.end());
+  } else if (!exits_.empty()) {
+    status.exits.push_back({exits_.front().time, exits_.front().instance, exits_.front().cause});
+  }
+  if (!detailed && status.build_failure) status.build_failure->output.clear();
+  if (autoscaler_) {
+    status.scaling = ScalingStatus{.min = policy_.min,
+                                   .max = policy_.max,
+                                   .concurrency = policy_.concurrency,
+                                   .in_flight = gate_->in_flight(),
+                                   .waiting = gate_->waiting(),
+                                   .panic = autoscaler_->decision().is_panic,
+                                   .pinned = pinned_.has_value()};
+  }
+  if (lag_watcher_) {
+    status.scaling->lag = lag_watcher_->lag().records;
+    status.scaling->lag_error = lag_watcher_->error();
+  }
+  describe(status);
+  return status;
+}
+
+// A service is in the state of its worst instance.
+void SupervisedService::describe(ProjectService& status) const {
+  const auto worst = std::ranges::min_element(status.instances, {}, &ProcessStatus::state);
+  if (worst != status.instances.end() && worst->state != RunState::kStopping && !is_stopped_) {
+    status.state = worst->state;
+    status.since = worst->since;
+    if (!worst->reason.empty()) status.reason = worst->name + ": " + worst->reason;
+  } else if (is_stopped_ || shutting_down_.is_set()) {
+    status.state = instances_.empty() ? RunState::kStopped : RunState::kStopping;
+    status.reason = is_stopped_ ? status.desired_reason : "the platform is stopping";
+  } else if (is_held()) {
+    status.state = RunState::kWaiting;
+    status.reason = hold_reason_;
+  } else if (status.desired > 0) {
+    status.state = RunState::kStarting;
+  } else if (wake_failure_.empty()) {
+    status.state = RunState::kSleeping;
+    status.reason = status.desired_reason;
+  } else {
+    status.state = RunState::kFailed;
+    status.reason = "the last attempt to wake it failed: " + wake_failure_;
+  }
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/supervisor.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "skerry/async/race.h"
+#include "skerry/base/defer.h"
+#include "skerry/http/server.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr std::chrono::seconds kAdminStandInGrace{1};
+
+// An entry is only registered while it is healthy, so being asked about it is the answer.
+Task<http::Response> answer_as_admin(http::Request request) {
+  const std::string_view path = request.path();
+  if (path == "/metrics") co_return http::text("");
+  if (path == "/ready" || path == "/health") co_return http::json(R"({"status":"ok"})");
+  co_return Error::not_found("this instance has no admin listener of its own");
+}
+
+RegistrationStatus registration_status(const discovery::Instance& entry) {
+  RegistrationStatus status{.address = entry.address,
+                            .admin_address = entry.admin_address,
+                            .version = entry.version,
+                            .zone = entry.zone,
+                            .weight = entry.weight,
+                            .tags = entry.tags,
+                            .metadata = entry.metadata,
+                            .drained = entry.status.drained,
+                            .drain_reason = entry.status.drain_reason};
+  if (!entry.status.health_reason.empty()) status.check = {entry.status.healthy, entry.status.health_reason};
+  return status;
+}
+
+}  // namespace
+
+Supervisor::Supervisor(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
+    : settings_(settings), context_{.terminal = std::move(terminal)} {
+  for (const ServiceEntry& entry : settings.project.services) add_in_order(entry);
+}
+
+void Supervisor::add_in_order(const ServiceEntry& entry) {
+  if (find(entry.name) != nullptr) return;
+  for (const std::string& name : entry.depends_on) {
+    add_in_order(*std::ranges::find(settings_.project.services, name, &ServiceEntry::name));
+  }
+  services_.push_back(std::make_unique<SupervisedService>(context_, entry, supervision_of(settings_.project, entry),
+                                                          settings_.start_timeout));
+}
+
+SupervisedService* Supervisor::find(std::string_view name) const {
+  for (const auto& service : services_) {
+    if (service->entry().name == name) return service.get();
+  }
+  return nullptr;
+}
+
+gateway::SupervisedServices Supervisor::gateway_settings() const {
+  gateway::SupervisedServices supervised;
+  for (const auto& service : services_) {
+    supervised.gates.emplace(service->entry().name, service->gate());
+    if (speaks_http1(service->entry())) supervised.http1.insert(service->entry().name);
+  }
+  return supervised;
+}
+
+void Supervisor::follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout) {
+  context_.directory = &directory;
+  context_.gateway_drain_timeout = std::move(drain_timeout);
+}
+
+// A request's deadline starts when it has passed the gate.
+std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
+  std::chrono::milliseconds longest = context_.gateway_drain_timeout();
+  for (const auto& service : services_) {
+    const gateway::RequestGate& gate = *service->gate();
+    if (gate.waiting() > 0) longest = std::max(longest, gate.options().wait_timeout + service->drain_timeout());
+    if (gate.in_flight() > 0) longest = std::max(longest, service->drain_timeout());
+  }
+  return longest;
+}
+
+Result<> Supervisor::plan(const Endpoints& endpoints) {
+  endpoints_ = endpoints;
+  context_.current_environment = [this](const std::string& name) -> Result<Environment> {
+    const Result<DevSettings> current = with_current_secrets(settings_);
+    if (!current) return fail(current.error());
+    const auto entry = std::ranges::find(current->project.services, name, &ServiceEntry::name);
+    if (entry == current->project.services.end()) return fail(Error::not_found("the service has another name now"));
+    return service_environment(*current, *entry, endpoints_).environment;
+  };
+  for (const auto& service : services_) {
+    Result<LaunchPlan> planned = plan_launch(settings_, service->entry(), endpoints);
+    if (!planned) return fail(std::move(planned));
+    plans_.push_back(*std::move(planned));
+  }
+  return {};
+}
+
+std::map<std::string, std::vector<std::string>> Supervisor::outdated_variables(const DevSettings& current) const {
+  std::map<std::string, std::vector<std::string>> outdated;
+  for (const ServiceEntry& entry : current.project.services) {
+    const SupervisedService* service = find(entry.name);
+    if (service == nullptr || service->environment().empty()) continue;
+    const Environment& given = service->environment();
+    const ProcessOptions wanted = service_environment(current, entry, endpoints_);
+    for (const auto& [name, value] : wanted.environment) {
+      if (!given.contains(name) || given.at(name) != value) outdated[entry.name].push_back(name);
+    }
+  }
+  return outdated;
+}
+
+Task<> Supervisor::run() {
+  is_running_ = true;
+  const Defer announce([this] { stopped_.set(); });
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  http::Server admin(answer_as_admin);
+  const net::Address address = co_await admin.listen(*net::Address::from_ip("127.0.0.1", 0));
+  context_.admin_address = address.to_string();
+  Result<> ended = co_await with_scope([this](Scope& scope) { return run_services(scope); }).result();
+  co_await admin.stop(kAdminStandInGrace);
+  co_await std::move(ended);
+}
+
+Task<> Supervisor::run_services(Scope& scope) {
+  skerry::kafka::ConnectionOptions broker;
+  broker.brokers = endpoints_.kafka;
+  const auto& properties = settings_.project.platform.kafka_properties;
+  broker.properties.insert(properties.begin(), properties.end());
+  for (std::size_t i = 0; i < services_.size(); ++i) {
+    scope.go([this, i, broker] { return services_[i]->run(plans_[i], broker); });
+  }
+  co_await race(release_dependents(), wait_for_event(&stopping_));
+  for (const auto& service : services_) scope.go([this, &service] { return stop_after_dependents(service.get()); });
+}
+
+Task<> Supervisor::release_dependents() {
+  for (;;) {
+    context_.changed.reset();
+    for (const auto& service : services_) {
+      if (!service->is_held()) continue;
+      std::vector<std::string> awaited = service->entry().depends_on;
+      std::erase_if(awaited, [this](const std::string& name) { return find(name)->is_available(); });
+      if (awaited.empty()) {
+        service->release();
+      } else {
+        service->hold(fmt::format("waiting for {}", fmt::join(awaited, ", ")));
+      }
+    }
+    changes_.set(*changes_.get() + 1);
+    co_await context_.changed.wait();
+  }
+}
+
+Task<> Supervisor::stop_after_dependents(SupervisedService* service) {
+  for (const auto& other : services_) {
+    if (std::ranges::count(other->entry().depends_on, service->entry().name) > 0) co_await other->ended().wait();
+  }
+  service->shut_down();
+}
+
+Task<> Supervisor::stop() {
+  stopping_.set();
+  if (is_running_) co_await stopped_.wait();
+}
+
+bool Supervisor::owns(pid_t pid) const {
+  return std::ranges::any_of(services_, [pid](const auto& service) {
+    return std::ranges::any_of(service->instances(), [pid](const auto& one) { return one->process().owns(pid); });
+  });
+}
+
+StartupProgress Supervisor::startup_progress() const {
+  StartupProgress progress;
+  // The services that will not become available without help.
+  std::set<std::string_view> blocked;
+  bool all_have_failed = true;
+  for (const auto& service : services_) {
+    const ServiceEntry& entry = service->entry();
+    const auto is_blocked = [&](const std::string& name) { return blocked.contains(name); };
+    const bool is_pending =
+        service->is_held() ? std::ranges::none_of(entry.depends_on, is_blocked) : service->is_starting();
+    if (is_pending) progress.is_complete = false;
+    if (!is_pending && !service->is_available()) blocked.insert(entry.name);
+    if (service->is_held()) progress.not_ready.push_back(entry.name);
+    if (service->instances().empty() || entry.scale) all_have_failed = false;
+    for (const auto& instance : service->instances()) {
+      const SupervisedInstance& process = instance->process();
+      if (!process.was_ready()) progress.not_ready.push_back(process.options().label);
+      if (process.failure()) progress.failures.push_back(process.failure()->message());
+      all_have_failed = all_have_failed && process.failure();
+    }
+  }
+  if (!all_have_failed) progress.failures.clear();
+  return progress;
+}
+
+void Supervisor::add_registrations(ProjectService& status) const {
+  if (context_.directory == nullptr) return;
+  const auto endpoints = context_.directory->endpoints(status.name).get();
+  for (const auto& endpoint : endpoints->all()) {
+    const discovery::Instance& entry = endpoint->instance();
+    auto instance = std::ranges::find(status.instances, entry.id, &ProcessStatus::id);
+    if (instance == status.instances.end()) {
+      // The entry of a killed process stays until its lease expires.
+      const bool is_own = entry.metadata.contains(kActivatorMetadata) || is_supervised_id(status.name, entry.id);
+      if (status.managed && is_own) continue;
+      instance = status.instances.insert(
+          instance, {.name = entry.id, .id = entry.id, .state = RunState::kReady, .since = entry.started_at});
+      ++status.ready;
+    }
+    instance->registration = registration_status(entry);
+    if (entry.admin_address == context_.admin_address) instance->registration->admin_address.clear();
+    if (instance->state != RunState::kReady || (entry.status.healthy && !entry.status.lost)) continue;
+    instance->state = RunState::kUnready;
+    instance->reason = entry.status.lost ? "its registration has expired" : entry.status.health_reason;
+    --status.ready;
+    if (status.state <= RunState::kUnready) continue;
+    status.state = RunState::kUnready;
+    status.reason = instance->name + ": " + instance->reason;
+    status.since.clear();
+  }
+}
+
+ProjectService Supervisor::unmanaged_status(const std::string& name) const {
+  ProjectService status{.name = name, .managed = false, .state = RunState::kReady};
+  add_registrations(status);
+  status.desired = static_cast<std::uint32_t>(status.instances.size());
+  status.desired_reason = "registered, but not in the project file";
+  if (status.state == RunState::kReady && !status.instances.empty()) status.since = status.instances.front().since;
+  return status;
+}
+
+ProjectServices Supervisor::status() const {
+  ProjectServices all;
+  for (const auto& service : services_) add_registrations(all.services.emplace_back(service->status(false)));
+  if (context_.directory != nullptr) {
+    for (const std::string& name : context_.directory->services()) {
+      if (find(name) == nullptr) all.services.push_back(unmanaged_status(name));
+    }
+  }
+  // Rows would jump if services that merely start, stop or sleep were sorted by their state.
+  std::ranges::sort(all.services, {}, [](const ProjectService& service) {
+    const RunState rank = service.state > RunState::kWaiting ? RunState::kReady : service.state;
+    return std::tuple(rank, !service.managed, std::string_view(service.name));
+  });
+  return all;
+}
+
+Result<ProjectService> Supervisor::status_of(const std::string& name) const {
+  if (const SupervisedService* service = find(name)) {
+    ProjectService found = service->status(true);
+    add_registrations(found);
+    return found;
+  }
+  if (context_.directory != nullptr && std::ranges::count(context_.directory->services(), name) > 0) {
+    return unmanaged_status(name);
+  }
+  std::vector<std::string_view> names;
+  for (const ServiceEntry& entry : settings_.project.services) names.emplace_back(entry.name);
+  return fail(Error::not_found("there is no service \"{}\"; the project file has {}", name,
+                               names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "))));
+}
+
+}  // namespace skerry::platform

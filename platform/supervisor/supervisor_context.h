@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the parts of the supervisor share. It outlives them, and all of them run on one worker.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "platform/supervisor/prober.h"
+#include "platform/supervisor/process.h"
+#include "platform/terminal/terminal.h"
+#include "skerry/async/sync.h"
+#include "skerry/discovery/directory.h"
+
+namespace skerry::platform {
+
+struct SupervisorContext {
+  std::shared_ptr<Terminal> terminal;
+  /// Null until the platform has started.
+  discovery::Directory* directory = nullptr;
+  /// How long the requests that the gateway has just sent may take. Set together with `directory`.
+  std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
+  /// A service's variables, with the present contents of the files that they come from. Null until it can start.
+  std::function<Result<Environment>(const std::string& service)> current_environment = {};
+  Prober prober = {};
+  /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
+  /// neither wake a service nor reach a program that does not expect them.
+  std::string admin_address = {};
+  /// Set when the state of any service may have changed.
+  Event changed = {};
+};
+
+/// For race().
+inline Task<> wait_for_event(Event* event) { co_await event->wait(); }
+
+}  // namespace skerry::platform

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/terminal/output_queue.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/base/clock.h"
+
+namespace skerry::platform {
+namespace {
+
+std::vector<std::string> take_texts(OutputQueue& queue, bool even_unfinished) {
+  std::vector<std::string> texts;
+  for (auto& [source, entries] : queue.take(kMaxQueuedOutputBytes, even_unfinished)) {
+    for (OutputQueue::Entry& entry : entries) texts.push_back(std::move(entry.text));
+  }
+  return texts;
+}
+
+TEST(OutputQueue, joins_stack_traces_and_crash_reports) {
+  const internal::SimulatedClock frozen{steady_now(), system_now()};
+  const internal::SimulatedClock* previous = internal::set_thread_clock(&frozen);
+  OutputQueue queue;
+  for (const char* line : {"Exception", "\tat a", "Caused by: b", "{}", "  alone", "", "*** fatal signal", "stack:"}) {
+    queue.add({"order"}, line);
+  }
+  EXPECT_EQ(take_texts(queue, false), (std::vector<std::string>{"Exception\n\tat a\nCaused by: b", "{}", "  alone"}));
+  queue.add({"order"}, "*** end of report");
+  queue.add({"order"}, "after");
+  EXPECT_EQ(take_texts(queue, true),
+            (std::vector<std::string>{"*** fatal signal\nstack:\n*** end of report", "after"}));
+  internal::set_thread_clock(previous);
+}
+
+TEST(OutputQueue, a_flood_drops_only_its_own_lines_and_does_not_delay_others) {
+  OutputQueue queue;
+  for (int n = 0; n < 5000; ++n) queue.add({"flood"}, std::string(1000, 'x'));
+  const std::uint64_t dropped = queue.dropped();
+  EXPECT_GT(dropped, 0U);
+  queue.add({"quiet"}, "hello");
+  const OutputQueue::Batch first = queue.take(10'000, true);
+  EXPECT_EQ(first.at({"quiet"}).size(), 1U);
+  EXPECT_EQ(first.at({"flood"}).size() + take_texts(queue, true).size() + dropped, 5000U);
+}
+
+}  // namespace
+}  // namespace skerry::platform
