@@ -81,6 +81,47 @@ class LayersTest(unittest.TestCase):
                          ['skerry/net/a.cc:1: #include "skerry/net/gone.h": there is no such file'])
 
 
+class FolderCyclesTest(unittest.TestCase):
+    def cycles(self, includes: dict[str, str], module: str = "platform/m",
+               known: tuple[tuple[str, str], ...] = ()) -> list[str]:
+        files = {f"{module}/{path}": f'#include "{module}/{target}"\n' for path, target in includes.items()}
+        return sorted(str(problem) for problem in layers.check_folder_cycles(Tree(files), known))
+
+    def test_two_folders_may_not_include_each_other(self) -> None:
+        for module in ("platform/m", "skerry/m", "cmd/skerry"):
+            self.assertEqual(self.cycles({"a/x.cc": "b/y.h", "b/z.h": "a/x.h"}, module), [
+                f'{module}/a/x.cc:1: #include "{module}/b/y.h": these folders form a cycle: a > b > a',
+                f'{module}/b/z.h:1: #include "{module}/a/x.h": these folders form a cycle: b > a > b'])
+
+    def test_a_longer_cycle_is_reported_without_the_folders_that_only_use_it(self) -> None:
+        found = self.cycles({"a/x.cc": "b/x.h", "b/x.cc": "c/x.h", "c/x.cc": "a/x.h", "d/x.cc": "a/x.h"})
+        self.assertEqual([problem.rpartition(": ")[2] for problem in found],
+                         ["a > b > c > a", "b > c > a > b", "c > a > b > c"])
+
+    def test_two_ways_to_one_folder_are_no_cycle(self) -> None:
+        self.assertEqual(self.cycles({"a/x.cc": "b/x.h", "a/y.cc": "c/x.h", "b/x.cc": "c/x.h", "c/x.cc": "c/x.h"}), [])
+
+    def test_the_rule_holds_at_every_depth(self) -> None:
+        self.assertEqual(len(self.cycles({"a/p/x.cc": "a/q/x.h", "a/q/x.cc": "a/p/x.h"})), 2)
+
+    def test_a_folder_answers_for_its_subfolders(self) -> None:
+        self.assertEqual(len(self.cycles({"a/p/x.cc": "b/x.h", "b/r/x.cc": "a/q/x.h"})), 2)
+
+    def test_the_files_above_a_folder_and_internal_may_use_it_and_be_used_by_it(self) -> None:
+        for above in ("", "a/", "internal/"):
+            self.assertEqual(self.cycles({f"{above}x.cc": "a/p/x.h", "a/p/x.cc": f"{above}x.h"}), [], above)
+
+    def test_tests_close_no_cycle(self) -> None:
+        self.assertEqual(self.cycles({"a/x.cc": "b/x.h", "b/x_test.cc": "a/x.h", "b/x_fuzzer.cc": "a/x.h"}), [])
+
+    def test_a_known_cycle_excuses_one_header_while_it_is_included(self) -> None:
+        known = (("platform/m/b", "platform/m/a/x.h"),)
+        includes = {"a/x.cc": "b/x.h", "b/x.cc": "a/x.h"}
+        self.assertEqual(self.cycles(includes, known=known), [])
+        self.assertEqual(len(self.cycles({**includes, "b/y.cc": "a/y.h"}, known=known)), 2)
+        self.assertIn("remove it from KNOWN_CYCLES", self.cycles({"a/x.cc": "b/x.h"}, known=known)[0])
+
+
 class ConfinedLibrariesTest(unittest.TestCase):
     def test_a_library_is_included_by_the_folder_that_wraps_it(self):
         files = {"skerry/net/a.cc": "#include <boost/asio/ip/tcp.hpp>\n",

@@ -15,7 +15,7 @@ from tree import Tree
 
 CHECKS = {
     "layers": [layers.check_layers, layers.check_confined_libraries, layers.check_headers_are_used,
-               modules.check_visibility, modules.check_public_headers],
+               layers.check_folder_cycles, modules.check_visibility, modules.check_public_headers],
     "whole_classes": [modules.check_whole_classes],
     "header_samples": [samples.check_header_samples],
     "sizes": [sizes.check_file_length, sizes.check_line_length, sizes.check_function_length],
