@@ -7,7 +7,8 @@ strict: true
 hooks: [hooks.py]
 plugins:
   - search:
-      separator: '[\s\-,:!?=\[\]()"`/<>]+|\.(?!\d)'
+      # The small words of a question are separators too. Each word of a query matches as a prefix, so "do" would find "domain".
+      separator: '[\s\-,:!?=\[\]()"`/<>]+|\.(?!\d)|\b(?:[Hh]ow|[Ww]here|[Ww]hat|[Ww]hy|do|does|can|[Ii]|is|it|my|an?|the|to|in|on|of)\b'
       pipeline: [stopWordFilter]
   - offline
 theme:
