@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Installs the build into an empty folder, and builds and runs a project outside of the tree against it."""
 
+import os
 import re
 import shutil
 import subprocess
@@ -8,6 +9,9 @@ import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
+
+import cheap_builds
 
 BUILD, COMPILER = sys.argv[1:3]
 CONSUMER = Path(__file__).resolve().parent / "consumer"
@@ -33,12 +37,12 @@ def run(*command):
 
 
 class InstallTest(unittest.TestCase):
-    def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-        self.prefix = self.folder / "prefix"
-        run("cmake", "--install", BUILD, "--prefix", self.prefix)
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.prefix = cls.folder / "prefix"
+        cls.enterClassContext(mock.patch.dict(os.environ, cheap_builds.environment(cls.folder)))
+        run("cmake", "--install", BUILD, "--prefix", cls.prefix)
 
     def test_a_project_outside_builds_and_runs_against_what_is_installed(self):
         build, source = self.folder / "build", self.folder / "consumer"

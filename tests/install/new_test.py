@@ -9,6 +9,8 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import cheap_builds
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "e2e"))
 from running import Running, wait_until  # noqa: E402
 
@@ -27,6 +29,7 @@ class NewTest(unittest.TestCase):
         cls.folder = Path(folder.name)
         # Only PATH tells CMake where the package is.
         cls.environment = {"PATH": f"{cls.folder / 'prefix/bin'}:{os.environ['PATH']}", "CXX": COMPILER}
+        cls.environment |= cheap_builds.environment(cls.folder)
         cls.command(cls.folder, "cmake", "--install", str(Path(BUILD).resolve()), "--prefix", "prefix")
         with ThreadPoolExecutor(2) as pool:
             list(pool.map(cls.create_and_build, KINDS))
