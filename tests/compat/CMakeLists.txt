@@ -1,6 +1,9 @@
-add_test(NAME compat.data_test
-  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/data_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-set_tests_properties(compat.data_test PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e)
+foreach(script IN ITEMS data_test.py json_test.py project_files_test.py)
+  cmake_path(GET script STEM name)
+  add_test(NAME compat.${name}
+    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+  set_tests_properties(compat.${name} PROPERTIES TIMEOUT 600 ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/e2e)
+endforeach()
 
 # The released programs are built as an outside project, which cannot link sanitized libraries.
 if(NOT SKERRY_SANITIZE)

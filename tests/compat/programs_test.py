@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the programs of the release against today's installed package and runs them: programs_test.py BUILD CXX."""
+"""Builds the programs of 9174211 against today's installed package and runs them: programs_test.py BUILD CXX."""
 
 import hashlib
-import os
-import shutil
-import subprocess
+import re
 import sys
 import tempfile
 import unittest
@@ -13,54 +11,46 @@ from pathlib import Path
 import books
 import on_events
 import running
+from released import FIRST, SECOND, Programs, run
 
-HERE = Path(__file__).resolve().parent
-RELEASED = HERE / "9174211"
-RELEASED_SHA256 = "bb2fd593f706d76f0201953565ae68d5db74aae63236491679b186599c0641b5"
+SHA256 = {FIRST: "bb2fd593f706d76f0201953565ae68d5db74aae63236491679b186599c0641b5",
+          SECOND: "d7af9787d7ef0eb2753361912bc837a095175defd3f3550f4a372d7c5ced5425"}
 SKERRY_BUILD, COMPILER = Path(sys.argv[1]).resolve(), sys.argv[2]
-# Inside Skerry's build directory, so that later runs are incremental.
-PREFIX, BUILD = SKERRY_BUILD / "tests/compat/prefix", SKERRY_BUILD / "tests/compat/programs"
-JOBS = f"-j{len(os.sched_getaffinity(0))}"
-
-
-def run(*command: str | Path) -> str:
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-    if done.returncode != 0:
-        raise AssertionError(f"{' '.join(map(str, command))}\n{done.stdout}")
-    return done.stdout
+PROGRAMS = Programs(FIRST, SKERRY_BUILD / "tests/compat")
+PREFIX, BUILD = PROGRAMS.prefix, PROGRAMS.build
 
 
 class Checksum(unittest.TestCase):
     def test_the_released_sources_are_unchanged(self) -> None:
-        digest = hashlib.sha256()
-        for path in sorted(filter(Path.is_file, RELEASED.rglob("*"))):
-            digest.update(bytes(path.relative_to(RELEASED)) + path.read_bytes())
-        self.assertEqual(digest.hexdigest(), RELEASED_SHA256, f"restore {RELEASED} and fix the library instead")
+        for release, expected in SHA256.items():
+            digest = hashlib.sha256()
+            for path in sorted(filter(Path.is_file, release.rglob("*"))):
+                digest.update(bytes(path.relative_to(release)) + path.read_bytes())
+            self.assertEqual(digest.hexdigest(), expected, f"restore {release} and fix the library instead")
 
 
 class ReleasedPrograms(on_events.WithShop):
     @classmethod
     def setUpClass(cls) -> None:
-        shutil.rmtree(PREFIX, ignore_errors=True)
-        run("cmake", "--install", SKERRY_BUILD, "--prefix", PREFIX)
-        run("cmake", "-S", HERE / "support", "-B", BUILD, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={PREFIX}",
-            f"-DCMAKE_CXX_COMPILER={COMPILER}")
-        run("ninja", "-C", BUILD, "greeter_proto_contract")
-        run("nice", "-n", "5", "ninja", "-C", BUILD, JOBS, "-k0")
+        PROGRAMS.configure(SKERRY_BUILD, COMPILER)
+        PROGRAMS.compile("greeter_proto_contract")
+        PROGRAMS.compile()
 
     @classmethod
     def tearDownClass(cls) -> None:
         """Each test stops its own shop."""
 
     def start_shop(self, mode: str) -> None:
-        # `skerry dev` looks for programs beside the project file.
-        project = BUILD / "bin/skerry.yaml"
-        project.write_text((RELEASED / "examples/shop/skerry.yaml").read_text().replace("mode: sync", f"mode: {mode}"))
+        text = (FIRST / "examples/shop/skerry.yaml").read_text()
+        project = PROGRAMS.project(text.replace("mode: sync", f"mode: {mode}"))
         self.shop = self.enterContext(running.Running(project, PREFIX / "bin"))
 
     def test_the_guide_samples_and_hello_pass_their_tests(self) -> None:
-        output = run("ctest", "--test-dir", BUILD, JOBS, "--output-on-failure", "--no-tests=error")
-        self.assertNotIn("Skipped", output)
+        self.assertNotIn("Skipped", PROGRAMS.run_tests())
+
+    def test_the_headers_of_the_second_release_are_installed(self) -> None:
+        headers = re.findall(r'#include "(.+)"', (SECOND / "public_headers.cc").read_text())
+        self.assertEqual([header for header in headers if not (PREFIX / "include" / header).is_file()], [])
 
     def test_the_outside_consumer_runs(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -81,4 +71,4 @@ class ReleasedPrograms(on_events.WithShop):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1], verbosity=2)
+    unittest.main(argv=sys.argv[:1] + sys.argv[3:], verbosity=2)

@@ -18,7 +18,9 @@ BUILD, COMPILER = sys.argv[1:3]
 KINDS = ("grpc", "events", "http")
 
 
-class NewTest(unittest.TestCase):
+class Projects(unittest.TestCase):
+    """What holds for the projects of every release; tests/conformance/compat runs it on released ones."""
+
     folder: Path
     environment: dict[str, str]
 
@@ -43,8 +45,12 @@ class NewTest(unittest.TestCase):
         return result.stdout
 
     @classmethod
-    def create_and_build(cls, kind: str) -> None:
+    def create(cls, kind: str) -> None:
         cls.command(cls.folder, "skerry", "new", f"my-{kind}", "--kind", kind)
+
+    @classmethod
+    def create_and_build(cls, kind: str) -> None:
+        cls.create(kind)
         project = cls.folder / f"my-{kind}"
         # Debug information would only slow the test down.
         cls.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
@@ -63,6 +69,19 @@ class NewTest(unittest.TestCase):
             source.write_text(source.read_text().replace("Hello, ", "Ahoy, "))
             wait_until("the new answer", lambda: b"Ahoy, world!" in dev.request("GET", "/hello/world").body, limit=300)
 
+    def test_grpc_answers(self) -> None:
+        with self.passes_its_test_and_runs("grpc") as dev:
+            self.assertEqual(dev.request("GET", "/hello/world").json, {"text": "Hello, world!"})
+            answer = dev.request("POST", "/my_grpc_api.MyGrpcService/Greet", {"name": "Ada"})
+            self.assertEqual(answer.json, {"text": "Hello, Ada!"})
+
+    def test_events_pass_through_the_broker(self) -> None:
+        with self.passes_its_test_and_runs("events") as dev:
+            self.assertEqual(dev.request("POST", "/notes", {"text": "buy milk"}).status, 204)
+            self.assertEqual(wait_until("the note", lambda: dev.request("GET", "/notes").json), ["buy milk"])
+
+
+class NewTest(Projects):
     @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC has no such check
     def test_the_tests_find_a_handler_whose_task_outlives_its_parameter(self) -> None:
         self.command(self.folder, "skerry", "new", "dangling")
@@ -78,17 +97,6 @@ class NewTest(unittest.TestCase):
         dangles = "error: .*stack memory associated with parameter"
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
-
-    def test_grpc_answers(self) -> None:
-        with self.passes_its_test_and_runs("grpc") as dev:
-            self.assertEqual(dev.request("GET", "/hello/world").json, {"text": "Hello, world!"})
-            answer = dev.request("POST", "/my_grpc_api.MyGrpcService/Greet", {"name": "Ada"})
-            self.assertEqual(answer.json, {"text": "Hello, Ada!"})
-
-    def test_events_pass_through_the_broker(self) -> None:
-        with self.passes_its_test_and_runs("events") as dev:
-            self.assertEqual(dev.request("POST", "/notes", {"text": "buy milk"}).status, 204)
-            self.assertEqual(wait_until("the note", lambda: dev.request("GET", "/notes").json), ["buy milk"])
 
     def test_without_the_package_the_build_says_what_to_do_or_fetches_the_tag(self) -> None:
         repository = self.folder / "repository"
@@ -106,4 +114,4 @@ class NewTest(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=sys.argv[:1])
+    unittest.main(argv=sys.argv[:1], defaultTest="NewTest")

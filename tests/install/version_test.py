@@ -37,9 +37,7 @@ class PackageVersionTest(unittest.TestCase):
                    "-DFETCHCONTENT_FULLY_DISCONNECTED=ON")
 
     def test_a_project_of_the_released_skerry_new_finds_it_without_fetching(self) -> None:
-        listing = (ROOT / "tests/install/project-0.1.0.cmake.in").read_text()
-        for name, value in {"NAME": "demo", "VERSION": "0.1.0", "GIT_URL": "", "GIT_TAG": "", "LINK": ""}.items():
-            listing = listing.replace(f"@{name}@", value)
+        listing = (ROOT / "tests/compat/13b4c32/new/my-http/CMakeLists.txt").read_text()
         (self.folder / "src").mkdir()
         for name in ("main.cc", "service.cc"):
             (self.folder / "src" / name).touch()

@@ -1,0 +1,11 @@
+skerry_proto_library(greeter_api PROTOS greeter.proto GRPC)
+add_library(greeter_service STATIC greeter.cc)
+target_link_libraries(greeter_service PUBLIC greeter_api skerry::service)
+add_executable(greeter main.cc)
+target_link_libraries(greeter PRIVATE greeter_service)
+skerry_use_pch(greeter_service)
+skerry_use_pch(greeter)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_test(greeter_test SRCS greeter_test.cc DEPS greeter_service skerry::testing_service)
+endif()

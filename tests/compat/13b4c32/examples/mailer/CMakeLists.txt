@@ -1,0 +1,10 @@
+add_library(mailer_service STATIC mailer.cc)
+target_link_libraries(mailer_service PUBLIC greeter_api skerry::service_events)
+add_executable(mailer main.cc)
+target_link_libraries(mailer PRIVATE mailer_service)
+skerry_use_pch(mailer_service)
+skerry_use_pch(mailer)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_test(mailer_test SRCS mailer_test.cc DEPS mailer_service greeter_service skerry::testing_service)
+endif()

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "skerry/service/service.h"
+
+void set_up_mailer(skerry::Service& app);

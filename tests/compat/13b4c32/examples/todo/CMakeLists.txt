@@ -1,0 +1,10 @@
+add_library(todo_service STATIC todo.cc)
+target_link_libraries(todo_service PUBLIC skerry::service_events)
+add_executable(todo main.cc)
+target_link_libraries(todo PRIVATE todo_service)
+skerry_use_pch(todo_service)
+skerry_use_pch(todo)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_test(todo_test SRCS todo_test.cc DEPS todo_service skerry::testing_service)
+endif()

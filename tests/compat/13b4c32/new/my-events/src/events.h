@@ -1,0 +1,16 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "skerry/base/json.h"
+
+inline constexpr const char* kNotesTopic = "my-events.notes";
+
+/// Travels as JSON, with the event type "NoteSubmitted".
+struct NoteSubmitted {
+  std::string text;
+  static constexpr std::array<std::string_view, 1> kRequiredFields{"text"};
+};
+BOOST_DESCRIBE_STRUCT(NoteSubmitted, (), (text))

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The samples from this module's public headers. A test compiles this file; nothing runs it.
+#include "skerry/grpc/testing/echo_service.h"
+#include "skerry/service/service.h"
+
+using namespace skerry;
+
+using UserService = skerry::testing::EchoService;
+using Users = skerry::testing::EchoImplementation;
+
+int main(int argc, char** argv) {
+  Service app("user", argc, argv);
+  app.serve<UserService>(std::make_unique<Users>());
+  app.get("/hello/{name}", [](http::Request request) -> Task<http::Response> {
+    co_return http::text("hello " + request.param("name"));
+  });
+  return app.run();
+}

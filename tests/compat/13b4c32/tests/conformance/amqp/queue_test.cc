@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The behaviour of work queues, which is the same on every broker. The environment selects the broker: the Kafka in
+// SKERRY_KAFKA_BROKERS, the embedded broker of the program in SKERRY_QUEUE_EMBEDDED, or else RabbitMQ.
+#include "skerry/queue/queue.h"
+
+#include <google/protobuf/wrappers.pb.h>
+
+#include <cstdlib>
+#include <filesystem>
+#include <set>
+#include <sstream>
+
+#include "tests/conformance/amqp/helpers.h"
+#include "tests/conformance/amqp/job.h"
+
+#include "skerry/amqp/client.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sync.h"
+#include "skerry/base/ids.h"
+#include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::conformance {
+namespace {
+
+using Jobs = queue::Queue<Job>;
+using Names = std::vector<std::string>;
+using queue::Attempt;
+using queue::DeadTask;
+
+constexpr BackoffPolicy kQuickRetries{.first = 1ms, .max = 1ms};
+
+std::string variable(const char* name, const char* fallback = "") {
+  const char* value = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): nothing changes the environment
+  return value != nullptr ? value : fallback;
+}
+
+class WorkQueue : public ::testing::Test {
+ protected:
+  WorkQueue() {
+    options_.kafka_properties = {{"heartbeat.interval.ms", "100"}};
+    if (const std::string program = variable("SKERRY_QUEUE_EMBEDDED"); !program.empty()) {
+      options_.kafka = fmt::format("127.0.0.1:{}", port_);
+      embedded_.start({program, "kafka", "--listen", options_.kafka, "--data", file("broker"),
+                       "--group-initial-delay-ms=0", "--no-auto-create"},
+                      file("broker.log"));
+      embedded_.wait_until([this] { return accepts_connections(port_); });
+    } else if (options_.kafka.empty()) {
+      options_.amqp = rabbitmq().url();
+    }
+  }
+
+  void with_queue(std::function<Task<>(Jobs)> body, queue::QueueOptions options = {}) {
+    run_test([&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(telemetry_);
+      broker_ = co_await queue::Broker::make(options_);
+      co_await body(Jobs(broker_, test_name(), options));
+      co_await broker_->close();
+    });
+  }
+
+  /// Records "JOB ATTEMPT" and then runs `rest`.
+  Jobs::Handler record(std::function<Task<>(std::string)> rest = {}) {
+    return Jobs::Handler([this, then = std::move(rest)](Job job, Attempt attempt) -> Task<> {
+      seen_.push_back(fmt::format("{} {}", job.name, attempt.number));
+      if (then) co_await then(job.name);
+    });
+  }
+  Task<> until_seen(std::size_t count, std::source_location caller = std::source_location::current()) {
+    return until([this, count] { return seen_.size() >= count; }, caller);
+  }
+  Names sorted_seen() {
+    std::ranges::sort(seen_);
+    return seen_;
+  }
+  static Task<> push_many(Jobs jobs, int count) {
+    std::vector<Task<std::string>> pushes;
+    for (int i = 0; i < count; ++i) pushes.push_back(jobs.push({std::to_string(i)}));
+    co_await all(std::move(pushes));
+  }
+  static Task<> until_dead(Jobs jobs, std::size_t count) {
+    co_await skerry::testing::eventually(
+        [&]() -> Task<bool> { co_return (co_await jobs.dead_tasks()).size() == count; }, {.poll_interval = 50ms});
+  }
+
+  std::string file(const std::string& name) const { return directory_.path(name); }
+  void start_worker(int max_attempts) {
+    worker_.start({SKERRY_QUEUE_WORKER, options_.amqp, options_.kafka, test_name(), std::to_string(max_attempts)},
+                  file("worker.log"));
+  }
+  /// Does nothing to a Kafka from the environment.
+  void kill_and_restart_broker() {
+    if (!options_.amqp.empty()) rabbitmq().restart();
+    if (embedded_.is_running()) embedded_.restart();
+  }
+
+  disk::TemporaryDirectory directory_;
+  const std::uint16_t port_ = free_port();
+  ChildProcess embedded_;
+  ChildProcess worker_;
+  telemetry::Telemetry telemetry_;
+  queue::BrokerOptions options_{.kafka = variable("SKERRY_KAFKA_BROKERS"), .timeout = 200s};
+  std::shared_ptr<queue::Broker> broker_;
+  Names seen_;
+  Event gate_;
+};
+
+TEST_F(WorkQueue, a_service_pushes_and_works) {
+  const std::uint16_t port = free_port();
+  const std::string address = fmt::format("127.0.0.1:{}", port);
+  const bool on_amqp = !options_.amqp.empty();
+  worker_.start({SKERRY_QUEUE_MAILER, "--listen", address, "--admin=127.0.0.1:0", "--etcd=none", "--otlp=none",
+                 "--data", file("mailer"), on_amqp ? "--amqp" : "--kafka", on_amqp ? options_.amqp : options_.kafka},
+                file("mailer.log"));
+  worker_.wait_until([&] { return accepts_connections(port); });
+  ASSERT_EQ(output_of({"curl", "-s", "--noproxy", "*", "-d", "", address + "/welcome/buyer@example.com"}), "queued");
+  worker_.wait_until([&] { return worker_.log().contains("sending email"); });
+  worker_.ask_to_stop();
+  ASSERT_TRUE(worker_.ends_within(100'000));
+  EXPECT_EQ(worker_.exit_code(), 0) << worker_.log();
+  EXPECT_FALSE(worker_.log().contains("s3cret"));
+}
+
+TEST_F(WorkQueue, a_protobuf_task_carries_its_id_trace_and_baggage) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    using Text = google::protobuf::StringValue;
+    const queue::Queue<Text> texts(broker_, jobs.name());
+    telemetry::TraceId trace;
+    std::string id;
+    {
+      const telemetry::BaggageGuard tenant(telemetry::Baggage().with("tenant", "blue"));
+      const telemetry::Span request = telemetry::Span::start("request");
+      trace = request.context().trace_id;
+      Text text;
+      text.set_value(std::string(queue::kMaxTaskBytes - 4, 'x'));
+      id = co_await texts.push(text);
+    }
+    co_await race(until_seen(1), texts.work([&](Text text, Attempt attempt) -> Task<> {
+      EXPECT_EQ(text.value().size(), queue::kMaxTaskBytes - 4);
+      EXPECT_TRUE(trace.valid() && telemetry::current_span().trace_id == trace);
+      EXPECT_EQ(telemetry::current_baggage().header(), "tenant=blue");
+      seen_.push_back(std::move(attempt.id));
+      co_return;
+    }));
+    EXPECT_EQ(seen_, Names{id});
+    const std::string metrics = telemetry_.metrics().text();
+    EXPECT_TRUE(metrics.contains("skerry_queue_pushed_total{queue=\"" + jobs.name() + "\"} 1\n")) << metrics;
+    EXPECT_TRUE(metrics.contains("outcome=\"succeeded\"} 1\n")) << metrics;
+  });
+}
+
+TEST_F(WorkQueue, a_slow_task_holds_up_no_other_and_a_stop_costs_it_no_attempt) {
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        co_await jobs.push({"slow"});
+        co_await push_many(jobs, 100);
+        const Jobs::Handler handler = record([&](std::string name) -> Task<> {
+          if (name == "slow") co_await gate_.wait();
+        });
+        co_await race(until_seen(101), jobs.work(handler, {.concurrency = 8, .drain_timeout = 0ms}));
+        EXPECT_EQ(std::set<std::string>(seen_.begin(), seen_.end()).size(), 101U);
+        seen_.clear();
+        co_await race(until_seen(1), jobs.work(record()));
+        EXPECT_EQ(seen_, Names{"slow 1"});
+      },
+      {.partitions = 1});
+}
+
+TEST_F(WorkQueue, workers_share_the_tasks_and_finish_theirs_before_they_stop) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    std::size_t pushed = 0;
+    std::array<std::size_t, 2> finished{};
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (std::size_t& count : finished) {
+        const Jobs::Handler handler = record([&count](std::string) -> Task<> {
+          co_await sleep(30ms);
+          ++count;
+        });
+        scope.go([&, handler] {
+          return race(until([&] { return gate_.is_set(); }), jobs.work(handler, {.drain_timeout = 60s}));
+        });
+        while (count == 0) {
+          co_await jobs.push({std::to_string(pushed++)});
+          co_await sleep(10ms);
+        }
+      }
+      co_await until_seen(pushed);
+      gate_.set();
+    });
+    EXPECT_EQ(finished[0] + finished[1], pushed);
+    EXPECT_EQ(std::set<std::string>(seen_.begin(), seen_.end()).size(), pushed);
+  });
+}
+
+TEST_F(WorkQueue, failing_tasks_are_retried_set_aside_and_redriven) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const Names names{"fails", "hangs", "invalid", "panics"};
+    for (const std::string& name : names) co_await jobs.push({name}, {.id = name});
+    const queue::Queue<int> numbers(broker_, jobs.name());
+    co_await numbers.push(7, {.id = "malformed"});
+    const Jobs::Handler handler = record([&](std::string name) -> Task<> {
+      if (name == "hangs") co_await gate_.wait();
+      if (name == "panics") panic("a bug");
+      co_await Error(name == "invalid" ? Code::kInvalidArgument : Code::kUnavailable, "no luck");
+    });
+    co_await race(until_dead(jobs, 5),
+                  jobs.work(handler, {.max_attempts = 2, .backoff = kQuickRetries, .attempt_timeout = 50ms}));
+    EXPECT_EQ(sorted_seen(), (Names{"fails 1", "fails 2", "hangs 1", "hangs 2", "invalid 1", "panics 1", "panics 2"}));
+    const std::vector<DeadTask> dead = co_await jobs.dead_tasks();
+    seen_.clear();
+    for (const DeadTask& task : dead) {
+      seen_.push_back(fmt::format("{} {} {}", task.id, task.attempts, task.error.substr(0, task.error.find(':'))));
+      EXPECT_EQ(Jobs::decode(task.body).value_or(Job{"malformed"}).name, task.id);
+    }
+    EXPECT_EQ(sorted_seen(), (Names{"fails 2 UNAVAILABLE", "hangs 2 DEADLINE_EXCEEDED", "invalid 1 INVALID_ARGUMENT",
+                                    "malformed 1 INVALID_ARGUMENT", "panics 2 INTERNAL"}));
+    EXPECT_TRUE(telemetry_.metrics().text().contains("outcome=\"dead\"} 5\n"));
+
+    co_await jobs.discard("malformed");
+    co_await expect_error(jobs.redrive("malformed"), Code::kNotFound);
+    for (const queue::DeadTask& task : co_await jobs.dead_tasks()) {
+      if (task.error.starts_with("UNAVAILABLE")) co_await jobs.redrive(task.id);
+    }
+    const std::size_t redriven = co_await jobs.redrive_all();
+    EXPECT_EQ(redriven, 3U);
+    seen_.clear();
+    co_await race(until_seen(4), jobs.work(record()));
+    EXPECT_EQ(sorted_seen(), (Names{"fails 1", "hangs 1", "invalid 1", "panics 1"}));
+    co_await until_dead(jobs, 0);
+  });
+}
+
+TEST_F(WorkQueue, delayed_tasks_never_start_early_and_do_not_wait_for_later_ones) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    co_await jobs.push({.name = "reminder"}, {.delay = 24h});
+    co_await jobs.push({.name = "password reset"}, {.priority = queue::Priority::kHigh});
+    auto earliest = system_now();
+    const Jobs::Handler handler = record([&](std::string) -> Task<> {
+      EXPECT_TRUE(system_now() >= earliest);
+      earliest = system_now() + (seen_.size() == 1 ? 1200ms : 300ms);
+      if (seen_.size() == 2) co_await retry_after(300ms, Error::unavailable("busy"));
+      if (seen_.size() == 1) co_await jobs.push({"soon"}, {.delay = 1200ms});
+    });
+    co_await race(until_seen(3), jobs.work(handler, {.backoff = kQuickRetries}));
+    EXPECT_EQ(seen_, (Names{"password reset 1", "soon 1", "soon 2"}));
+  });
+}
+
+TEST_F(WorkQueue, a_high_priority_task_overtakes_the_backlog_within_the_concurrency) {
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        co_await push_many(jobs, 300);
+        co_await jobs.push({"urgent"}, {.priority = queue::Priority::kHigh});
+        int running = 0;
+        const Jobs::Handler handler = record([&](std::string name) -> Task<> {
+          EXPECT_EQ(++running, 1);
+          co_await sleep(100ms);
+          --running;
+          if (name == "urgent") gate_.set();
+        });
+        co_await race(until([&] { return gate_.is_set() && seen_.size() > 1; }),
+                      jobs.work(handler, {.concurrency = 1}));
+        EXPECT_LT(seen_.size(), 300U);
+      },
+      {.quorum = false, .partitions = 1});
+}
+
+TEST_F(WorkQueue, misuse_and_an_absent_broker_are_reported) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    co_await expect_error(jobs.push({std::string(queue::kMaxTaskBytes, 'x')}), Code::kInvalidArgument, "bytes");
+    co_await expect_error(jobs.push({std::string("\xff")}), Code::kInvalidArgument, "UTF-8");
+    co_await expect_error(jobs.push({}, {.delay = queue::kMaxDelay + 1s}), Code::kInvalidArgument, "delay");
+    co_await expect_error(jobs.work(record(), {.concurrency = 0}), Code::kInvalidArgument, "concurrency");
+    const Jobs misnamed(broker_, "two words");
+    co_await expect_error(misnamed.push({}), Code::kInvalidArgument, "queue name");
+    EXPECT_FALSE(queue::Broker::make({}));
+
+    queue::BrokerOptions absent{.kafka = fmt::format("127.0.0.1:{}", free_port()), .timeout = 100ms};
+    if (!options_.amqp.empty()) absent.amqp = "amqp://" + absent.kafka;
+    const Jobs unreachable(co_await queue::Broker::make(absent), jobs.name());
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return expect_error(unreachable.push({}), Code::kUnavailable); });
+      co_await expect_error(with_timeout(300ms, unreachable.work(record())), Code::kDeadlineExceeded);
+    });
+  });
+}
+
+TEST_F(WorkQueue, a_task_that_crashes_its_worker_is_set_aside_and_its_neighbour_is_not) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    co_await jobs.push({"bystander"});
+    co_await jobs.push({"poison"}, {.id = "poison"});
+    start_worker(3);
+    for (int crash = 0; crash < 3; ++crash) {
+      co_await until([&] { return worker_.ends_within(0); });
+      worker_.restart();
+    }
+    co_await until([&] { return worker_.log().contains("bystander 3\n"); });
+    co_await until_dead(jobs, 1);
+    const std::vector<DeadTask> dead = co_await jobs.dead_tasks();
+    EXPECT_EQ(dead.at(0).id, "poison");
+    EXPECT_EQ(dead.at(0).attempts, 3U);
+    EXPECT_TRUE(dead.at(0).error.contains("crashed"));
+    EXPECT_TRUE(worker_.log().contains("poison 1\npoison 2\n")) << worker_.log();
+    EXPECT_FALSE(worker_.ends_within(0)) << worker_.log();
+  });
+}
+
+// Every round kills the worker, and every 50th also the broker.
+TEST_F(WorkQueue, no_confirmed_task_is_lost_when_workers_and_the_broker_are_killed) {
+  const int rounds = std::stoi(variable("SKERRY_QUEUE_KILLS", "4"));
+  with_queue([&](Jobs jobs) -> Task<> {
+    std::set<std::string> confirmed;
+    start_worker(1'000'000);
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int pusher = 0; pusher < 8; ++pusher) {
+        scope.go([&]() -> Task<> {
+          while (!gate_.is_set()) {
+            const Job job{random_id()};
+            const auto pushed = co_await jobs.push(job, {.delay = random_below(4) == 0 ? 150ms : 0ms}).result();
+            if (pushed) confirmed.insert(job.name);
+            co_await sleep(50ms);
+          }
+        });
+      }
+      for (int round = 0; round < rounds; ++round) {
+        if (round % 50 == 2) co_await off_worker([&] { kill_and_restart_broker(); });
+        const auto before = std::filesystem::file_size(file("worker.log"));
+        co_await until([&] { return std::filesystem::file_size(file("worker.log")) > before; });
+        co_await sleep(std::chrono::milliseconds(random_below(100)));
+        EXPECT_FALSE(worker_.ends_within(0));
+        co_await off_worker([&] { worker_.restart(); });
+      }
+      gate_.set();
+    });
+    fmt::print("{} rounds, {} confirmed tasks\n", rounds, confirmed.size());
+    EXPECT_GE(confirmed.size(), static_cast<std::size_t>(rounds));
+    co_await skerry::testing::eventually(
+        [&] {
+          std::istringstream finished(worker_.log());
+          for (std::string word; finished >> word;) confirmed.erase(word);
+          return confirmed.empty();
+        },
+        {.poll_interval = 200ms});
+  });
+}
+
+using RabbitQueue = WorkQueue;
+
+TEST_F(RabbitQueue, pika_pushes_and_works_and_a_deleted_queue_is_declared_again) {
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        co_await jobs.push({"for pika"}, {.id = "t-1"});
+        co_await run_pika("tasks");
+        co_await with_scope([&](Scope& scope) -> Task<> {
+          scope.go([&] { return race(until_seen(2), jobs.work(record())); });
+          co_await until_seen(1);
+          const amqp::Client client = co_await amqp::Client::make({.url = options_.amqp});
+          co_await client.delete_queue(jobs.name());
+          co_await jobs.push({"afterwards"});
+        });
+        EXPECT_EQ(seen_, (Names{"from pika 1", "afterwards 1"}));
+        const Jobs mismatched(broker_, jobs.name());
+        co_await expect_error(mismatched.work(record()), Code::kFailedPrecondition, "inequivalent");
+      },
+      {.quorum = false});
+}
+
+}  // namespace
+}  // namespace skerry::conformance
