@@ -11,6 +11,7 @@ HEADER = "# Written by ./dev check. Columns: suite, folder, commit that passed, 
 CODE = [".", f":!{PATH}", ":!*.md"]
 # What a folder tests besides its own files.
 OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".ci"], "tests/install": ["cmake"],
+                "tests/conformance/compat": ["cmake", "skerry/*.h", "tests/compat", "tests/install"],
                 "tests/page": ["web"], "tests/tidy": ["."]}
 
 
