@@ -394,16 +394,22 @@ TEST_F(OutboxOnPostgres, instances_relay_different_shards_at_the_same_time) {
     OutboxUser second = co_await join(options);
     RecordingKafka of_first;
     RecordingKafka of_second;
-    of_first.silent = true;
+    of_first.silent_keys = {"k"};
+    std::size_t other_keys = 0;
     co_await first.publish("x", "k");
     co_await relaying(first, of_first, [&]() -> Task<> {
       co_await eventually([&] { return of_first.under_way.size() == 1; });
       co_await relaying(second, of_second, [&]() -> Task<> {
         co_await second.publish("y", "k");
-        for (const std::string& key : numbers(40)) co_await second.publish("x", key);
-        co_await eventually([&] { return of_second.records.size() >= 10; });
+        // The first relay looks at every shard when it starts, and may send any number of these itself.
+        co_await eventually(
+            [&]() -> Task<bool> {
+              co_await second.publish("x", std::to_string(other_keys++));
+              co_return other_keys >= 40 && of_second.records.size() >= 10;
+            },
+            {.poll_interval = std::chrono::milliseconds(10)});
         EXPECT_EQ(of_second.texts("k"), Texts());
-        of_first.silent = false;
+        of_first.silent_keys.clear();
         co_await until_empty(first);
       });
     });
@@ -411,7 +417,7 @@ TEST_F(OutboxOnPostgres, instances_relay_different_shards_at_the_same_time) {
     Texts of_key = of_first.texts("k");
     for (const std::string& text : of_second.texts("k")) of_key.push_back(text);
     EXPECT_EQ(of_key, (Texts{"x", "y"}));
-    EXPECT_EQ(of_first.records.size() + of_second.records.size(), 42U);
+    EXPECT_EQ(of_first.records.size() + of_second.records.size(), other_keys + 2);
   });
 }
 

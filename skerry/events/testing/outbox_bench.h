@@ -46,6 +46,7 @@ class RecordingKafka {
   std::map<std::string, int> under_way;  // by key
   std::size_t most_under_way = 0;
   std::set<std::string> refused_keys;
+  std::set<std::string> silent_keys;
   bool silent = false;
 
   std::vector<std::string> texts(const std::string& key) const {
@@ -64,7 +65,7 @@ class RecordingKafka {
     }
     most_under_way = std::max(most_under_way, under_way.size());
     co_await yield();
-    while (silent) co_await yield();
+    while (silent || silent_keys.contains(key)) co_await yield();
     under_way.erase(key);
     if (refused_keys.contains(key)) co_await Error::unavailable("not now");
     records.push_back(std::move(record));
