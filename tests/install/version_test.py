@@ -21,14 +21,15 @@ def run(*command: str | Path) -> str:
 
 
 class PackageVersionTest(unittest.TestCase):
-    """The version file is the real one. The package's targets are left out, so that nothing has to be built."""
+    """The version file is the real one. The package's target is an empty one, so that nothing has to be built."""
 
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.package = self.folder / "package"
         self.package.mkdir()
         shutil.copy(Path(BUILD, "package/skerryConfigVersion.cmake"), self.package)
-        (self.package / "skerryConfig.cmake").write_text('message("found Skerry ${skerry_VERSION}")\n')
+        (self.package / "skerryConfig.cmake").write_text('message("found Skerry ${skerry_VERSION}")\n'
+                                                         "add_library(skerry::service INTERFACE IMPORTED)\n")
 
     def configure(self, listing: str) -> str:
         (self.folder / "CMakeLists.txt").write_text(listing)
