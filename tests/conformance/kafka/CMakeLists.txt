@@ -95,4 +95,8 @@ foreach(engine Sqlite Postgres)
     COMMAND ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/fault_schedule_test.py
       ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} On${engine})
   set_tests_properties(${name} PROPERTIES TIMEOUT 3600 ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
+  if(SKERRY_SANITIZE)
+    # A sanitized shop on two machines keeps two processors busy while it starts.
+    set_tests_properties(${name} PROPERTIES PROCESSORS 2)
+  endif()
 endforeach()
