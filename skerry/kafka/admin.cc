@@ -162,6 +162,7 @@ Result<GroupDescription> to_group_description(const rd_kafka_ConsumerGroupDescri
   return description;
 }
 
+// Before librdkafka 2.3, rd_kafka_query_watermark_offsets() ignores its timeout while the leader is down.
 Result<std::vector<Watermarks>> query_watermarks(rd_kafka_t* client, const std::vector<TopicPartition>& partitions,
                                                  int timeout_ms) {
   std::vector<Watermarks> marks(partitions.size());
@@ -170,7 +171,10 @@ Result<std::vector<Watermarks>> query_watermarks(rd_kafka_t* client, const std::
     const internal::ListPtr list = internal::to_list(partitions);
     for (int i = 0; i < list->cnt; ++i) list->elems[i].offset = edge;
     const auto code = rd_kafka_offsets_for_times(client, list.get(), timeout_ms);
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) return fail(to_error(code, "read the watermarks of partitions"));
+    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      const std::string which = partitions.size() == 1 ? to_string(partitions.front()) : "partitions";
+      return fail(to_error(code, "read the watermarks of " + which));
+    }
     for (std::size_t i = 0; i < partitions.size(); ++i) {
       const auto* entry =
           rd_kafka_topic_partition_list_find(list.get(), partitions[i].topic.c_str(), partitions[i].partition);
@@ -317,13 +321,9 @@ Task<TopicDescription> Admin::topic(std::string name) {
 
 Task<Watermarks> Admin::watermarks(TopicPartition partition) {
   auto query = [partition](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
-    Watermarks marks;
-    const auto code = rd_kafka_query_watermark_offsets(client, partition.topic.c_str(), partition.partition,
-                                                       &marks.first, &marks.end, timeout_ms);
-    if (code != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      return fail(to_error(code, fmt::format("read the watermarks of {}", to_string(partition))));
-    }
-    return marks;
+    auto marks = query_watermarks(client, {partition}, timeout_ms);
+    if (!marks) return fail(std::move(marks));
+    return marks->front();
   };
   return ask_leader(core_, std::move(query), std::move(partition));
 }

@@ -5,6 +5,7 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/kafka/testing/helpers.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::kafka {
 namespace {
@@ -187,6 +188,21 @@ TEST_F(AdminTest, inspects_resets_and_deletes_groups_if_supported) {
     EXPECT_TRUE(committed.empty());
     code = co_await code_of(admin->delete_group(group));
     EXPECT_EQ(code, Code::kNotFound);
+  });
+}
+
+TEST_F(AdminTest, watermarks_time_out_when_the_known_leader_is_gone) {
+  testing::Cluster mock(testing::Cluster::Kind::kMock);
+  const TopicPartition partition{mock.new_topic("gone", 1), 0};
+  run([&]() -> Task<> {
+    auto admin = co_await Admin::create({.connection = mock.connection(), .timeout = 2s});
+    co_await skerry::testing::eventually([&]() -> Task<bool> {
+      const Result<Watermarks> marks = co_await admin->watermarks(partition).result();
+      co_return marks.has_value();
+    });
+    mock.take_down();
+    const Code code = co_await code_of(admin->watermarks(partition));
+    EXPECT_TRUE(code == Code::kDeadlineExceeded || code == Code::kUnavailable);
   });
 }
 
