@@ -63,16 +63,19 @@ Result<> try_login(const ConnectionOptions& connection) {
 
 Task<> follow_credentials(ConnectionOptions connection, std::size_t version, std::shared_ptr<Event> closed,
                           std::function<Task<>()> renew) {
+  const auto read_version = [&connection] { return read_credentials_version(connection.properties); };
   bool outdated = false;
   for (;;) {
     const auto delay = outdated ? kCredentialRetryDelay : kCredentialCheckInterval;
     const Result<> ended = co_await with_timeout(delay, closed->wait()).result();
     if (ended) co_return;
-    const auto read =
-        co_await blocking([&connection] { return read_credentials_version(connection.properties); }).result();
+    const auto read = co_await blocking(read_version).result();
     if (read && std::exchange(version, *read) != *read) outdated = true;
     if (!outdated) continue;
     Result<> renewed = co_await blocking([&connection] { return try_login(connection); }).result();
+    // If the files changed meanwhile, it is unknown which of their versions the login has tried.
+    const auto reread = co_await blocking(read_version).result();
+    if (reread && *reread != version) continue;
     if (renewed) renewed = co_await renew().result();
     outdated = !renewed;
     if (renewed) {
