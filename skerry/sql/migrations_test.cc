@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "skerry/async/scope.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/testing/helpers.h"
 
@@ -98,6 +99,26 @@ TEST_F(MigrationsTest, processes_that_start_together_apply_each_step_and_fill_on
   });
   EXPECT_EQ(finished, 4);
   EXPECT_EQ(answer<int>("select count(*) from users"), 491);
+}
+
+TEST_F(MigrationsTest, a_start_waits_beyond_the_busy_limit_for_the_fill_of_another_instance) {
+  expect_ran(run([this]() -> Task<> {
+    auto first = co_await Database::open({.path = path()});
+    auto second = co_await Database::open({.path = path(), .busy_limit = std::chrono::milliseconds(1)});
+    co_await first->migrate({steps()[0]});
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      co_await first->fill_once("users", [&](Transaction& tx) -> Task<> {
+        scope.go([&] { return second->migrate(steps()); });
+        // These take turns with the migration, and each uses up the limit.
+        for (int i = 0; i < 5; ++i) {
+          const auto refused = co_await second->execute("insert into users values (8)").result();
+          EXPECT_EQ(refused.error().code(), Code::kUnavailable);
+        }
+        co_await tx.execute("insert into users values (7)");
+      });
+    });
+    co_await expect_equal(second->one<int>("select count(*) from users where name = 'anna'"), 2);
+  }));
 }
 
 TEST_F(MigrationsTest, failed_fill_is_retried_by_next_caller) {

@@ -2,13 +2,18 @@
 #include "skerry/sql/sqlite/sqlite_backend.h"
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
 #include "skerry/base/check.h"
+#include "skerry/base/clock.h"
 #include "skerry/sql/sqlite/error.h"
 #include "skerry/sql/sqlite/pool.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
 namespace {
+
+constexpr std::chrono::hours kSchemaLockLimit{1};
+constexpr std::chrono::milliseconds kSchemaLockPause{20};
 
 class SqliteBackend final : public Backend {
  public:
@@ -35,7 +40,8 @@ class SqliteBackend final : public Backend {
   }
 
   Task<> transaction(TransactionOptions options, TransactionBody body) override {
-    Writer::Turn turn(pool_.writer(), kind_of(options), co_await pool_.writer().wait_for_turn());
+    if (kind_of(options) == TransactionKind::kExclusive) co_return co_await change_schema(std::move(body));
+    Writer::Turn turn(pool_.writer(), TransactionKind::kShared, co_await pool_.writer().wait_for_turn());
     co_await turn.run_body(std::move(body));
   }
 
@@ -51,6 +57,28 @@ class SqliteBackend final : public Backend {
  private:
   static TransactionKind kind_of(const TransactionOptions& options) {
     return options.lock == kSchemaLock ? TransactionKind::kExclusive : TransactionKind::kShared;
+  }
+
+  // Instances that start together wait for each other's migrations, which may take much longer than busy_limit.
+  Task<> change_schema(TransactionBody body) {
+    const auto end = steady_now() + kSchemaLockLimit;
+    for (bool first = true;; first = false) {
+      bool locked = false;
+      const Result<> done = co_await try_schema_change(body, locked).result();
+      if (done) co_return;
+      if (locked || done.error().code() != Code::kUnavailable || steady_now() >= end) co_await done.error();
+      if (first) log::warning("a migration or fill waits for another process that has locked the SQLite file");
+      co_await sleep(kSchemaLockPause);
+    }
+  }
+
+  Task<> try_schema_change(TransactionBody& body, bool& locked) {
+    Writer::Turn turn(pool_.writer(), TransactionKind::kExclusive, co_await pool_.writer().wait_for_turn());
+    co_await turn.run_body([&](Transaction& tx) -> Task<> {
+      co_await turn.run_script("");  // begins the transaction
+      locked = true;
+      co_await body(tx);
+    });
   }
 
   // When one write does not fit on the disk, SQLite may undo its whole group. Unlike the body of a transaction, plain
