@@ -20,6 +20,7 @@ foreach(load bench_http1_load bench_http2_load)
 endforeach()
 
 # What the scripts among them share stands beside them.
+configure_file(../tests/support/processes.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/processes.py COPYONLY)
 configure_file(support/dev_session.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/dev_session.py COPYONLY)
 configure_file(support/targets.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/targets.py COPYONLY)
 

@@ -13,6 +13,9 @@ CODE = [".", f":!{PATH}", ":!*.md"]
 OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".ci"], "tests/install": ["cmake"],
                 "tests/conformance/compat": ["cmake", "skerry/*.h", "tests/compat", "tests/install"],
                 "tests/page": ["web"], "tests/tidy": ["."]}
+# The harness of the Python tests, and the folders that start their processes with it.
+HARNESS = "tests/support/processes.py"
+HARNESS_USERS = ("tests/compat", "tests/conformance/", "tests/e2e", "tests/install")
 
 
 class Part(NamedTuple):
@@ -64,7 +67,8 @@ class Record:
 
     def folder_changed(self, part: Part) -> bool:
         """Whether the part has never passed, or its own folder has changed since."""
-        return self._changed(part, [part.folder, *OTHER_INPUTS.get(part.folder, []), f":!{PATH}"])
+        harness = [HARNESS] if part.folder.startswith(HARNESS_USERS) else []
+        return self._changed(part, [part.folder, *OTHER_INPUTS.get(part.folder, []), *harness, f":!{PATH}"])
 
     def code_changed(self, part: Part) -> bool:
         """Whether the part has never passed, or its folder or any code has changed since."""

@@ -6,13 +6,11 @@ fails, and the time of a pick. Run it from the root of the repository."""
 import argparse
 import contextlib
 import json
-import os
 import pathlib
 import resource
 import subprocess
 import sys
 import threading
-from collections.abc import Iterator
 
 sys.path.insert(0, "tests/conformance/etcd")
 import servers  # noqa: E402
@@ -20,37 +18,26 @@ import servers  # noqa: E402
 PROGRAMS = pathlib.Path(__file__).resolve().parent
 SKERRY, LOAD = str(PROGRAMS / "skerry"), str(PROGRAMS / "bench_discovery_load")
 HEARTBEAT_SECONDS = 5
+LOAD_LIMIT_SECONDS = 300
 
 
 def measure(*words: str) -> dict[str, float]:
-    output = subprocess.run([LOAD, *words], check=True, stdout=subprocess.PIPE, text=True, timeout=300).stdout
+    output = subprocess.check_output([LOAD, *words], text=True, timeout=LOAD_LIMIT_SECONDS)
     return {name: float(value) for name, value in map(str.split, output.splitlines())}
 
 
-@contextlib.contextmanager
-def load(*words: str) -> Iterator[subprocess.Popen[bytes]]:
-    with subprocess.Popen([LOAD, *words], stdout=subprocess.PIPE) as process:
-        try:
-            yield process
-        finally:
-            process.kill()
-
-
-def processor_seconds(pid: int) -> float:
-    fields = pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+def load(*words: str) -> contextlib.closing[servers.Process]:
+    return contextlib.closing(servers.Process([LOAD, *words], limit=LOAD_LIMIT_SECONDS, stderr=None))
 
 
 def heartbeats(program: str | None, instances: int) -> float:
     """The server's percentage of one core over two rounds of heartbeats, in which no instance may expire."""
     with servers.Server(program) as server, load("heartbeats", server.endpoint, str(instances)) as process:
-        assert process.stdout is not None
-        if not process.stdout.readline():
-            sys.exit(f"{instances} instances could not register with {server.name}")
+        process.wait_until(f"{instances} instances have registered with {server.name}", process.output)
         threading.Event().wait(HEARTBEAT_SECONDS)
-        before = processor_seconds(server.process.pid)
+        before = server.process.processor_seconds()
         threading.Event().wait(2 * HEARTBEAT_SECONDS)
-        used = processor_seconds(server.process.pid) - before
+        used = server.process.processor_seconds() - before
         count = server.etcdctl_json("get", "--prefix", "--limit=1", "/skerry/services/").get("count")
         if process.poll() is not None or count != instances:
             sys.exit(f"{server.name} has kept {count} of {instances} instances")

@@ -109,20 +109,14 @@ def transaction_of(puts):
 # ---- loads
 
 
-def processor_seconds(process):
-    with open(f"/proc/{process.pid}/stat", encoding="utf-8") as file:
-        fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def resident_megabytes(process):
     with open(f"/proc/{process.pid}/status", encoding="utf-8") as file:
         return int(find(r"VmRSS:\s*(\d+) kB", file.read())[1]) / 1024
 
 
 def run_load(program, *arguments):
-    done = subprocess.run(["taskset", "-c", LOAD_PROCESSOR, program, *map(str, arguments)], capture_output=True,
-                          text=True, timeout=LOAD_LIMIT_SECONDS, preexec_fn=servers.end_with_parent, check=False)
+    done = subprocess.run([*servers.END_WITH_PARENT, "taskset", "-c", LOAD_PROCESSOR, program, *map(str, arguments)],
+                          capture_output=True, text=True, timeout=LOAD_LIMIT_SECONDS, check=False)
     if done.returncode != 0 or " 0 failed" not in done.stdout + " 0 failed" * ("events/s" in done.stdout):
         sys.exit(f"the load failed ({done.returncode}):\n{done.stdout}\n{done.stderr}")
     return done.stdout
@@ -140,10 +134,10 @@ def body_file(message):
 def call(server, method, message, calls, rate=None):
     """Makes that many calls and gives rate, rate per processor and the latency of the slowest hundredth."""
     with body_file(message) as body:
-        before = processor_seconds(server.process)
+        before = server.process.processor_seconds()
         output = run_load(CALL_LOAD, server.port, CONNECTIONS, STREAMS, int(calls), body, method,
                           *([int(rate)] if rate else []))
-        used = processor_seconds(server.process) - before
+        used = server.process.processor_seconds() - before
     per_second = float(find(r"(\d+) req/s", output)[1])
     return per_second, calls / max(used, 0.01), float(find(r"p99 ([\d.]+) ms", output)[1])
 

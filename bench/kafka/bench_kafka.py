@@ -24,7 +24,7 @@ import tempfile
 
 sys.path.insert(0, os.path.join("tests", "conformance", "kafka"))
 import apache_kafka  # noqa: E402
-from broker import Broker, end_with_parent  # noqa: E402
+from broker import END_WITH_PARENT, Broker  # noqa: E402
 from wire_client import WireClient  # noqa: E402
 
 PROGRAM_FOLDER = os.path.dirname(os.path.abspath(__file__))
@@ -61,19 +61,12 @@ def make_brokers(directory):
     }
 
 
-def processor_seconds(process):
-    with open(f"/proc/{process.pid}/stat", encoding="utf-8") as file:
-        fields = file.read().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
 def load(broker, arguments, count):
     """Records per second, and per second of the broker's processor time."""
-    before = processor_seconds(broker.process)
-    done = subprocess.run(["taskset", "-c", LOAD_PROCESSOR, LOAD, "-b", broker.address, "-p", "0", "-c", str(count),
-                           *arguments], capture_output=True, text=True, timeout=LOAD_LIMIT_SECONDS,
-                          preexec_fn=end_with_parent)
-    used = processor_seconds(broker.process) - before
+    before = broker.process.processor_seconds()
+    done = subprocess.run([*END_WITH_PARENT, "taskset", "-c", LOAD_PROCESSOR, LOAD, "-b", broker.address, "-p", "0",
+                           "-c", str(count), *arguments], capture_output=True, text=True, timeout=LOAD_LIMIT_SECONDS)
+    used = broker.process.processor_seconds() - before
     rates = RATE.findall(done.stdout + done.stderr)
     if done.returncode != 0 or not rates:
         sys.exit(f"the load failed ({done.returncode}):\n{done.stdout}\n{done.stderr}")

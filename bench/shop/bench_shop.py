@@ -59,7 +59,6 @@ def in_session(mode, times, measure):
             file.write(project_text(mode, times))
         with Session(project, os.path.join(folder, "data")) as session:
             session.seconds_to_ready()
-            session.drain()
             shop_load.wait_until_known(session.data)
             return measure(session)
 

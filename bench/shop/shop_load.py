@@ -13,6 +13,8 @@ import threading
 import time
 import urllib.parse
 
+from processes import wait_until
+
 LIMIT_SECONDS = 60
 BETWEEN_LOOKS_SECONDS = 0.005
 BETWEEN_COUNTS_SECONDS = 0.05
@@ -64,11 +66,13 @@ class Operation:
         return answer["order_id"]
 
     def wait_until_done(self, caller, order_id):
-        deadline = time.monotonic() + LIMIT_SECONDS
-        while (status := caller.ask("GET", self.state + order_id)["status"]) != self.done:
-            if status != "accepted" or time.monotonic() > deadline:
+        def is_done():
+            status = caller.ask("GET", self.state + order_id)["status"]
+            if status not in ("accepted", self.done):
                 raise RuntimeError(f"{self.name}: {order_id} is {status}")
-            let_pass(BETWEEN_LOOKS_SECONDS)
+            return status == self.done
+
+        wait_until(f"{self.name}: {order_id} is {self.done}", is_done, LIMIT_SECONDS, BETWEEN_LOOKS_SECONDS)
 
 
 def lines_of(path):
@@ -99,11 +103,7 @@ def wait_until_known(data):
     """By events the order service has copies of the users and products, which are filled soon after the first start."""
     wanted = [(lines_of(USERS_FILE), lines_of(PRODUCTS_FILE))]
     query = "select (select count(*) from known_users), (select count(*) from known_products)"
-    deadline = time.monotonic() + LIMIT_SECONDS
-    while order_rows(data, query) != wanted:
-        if time.monotonic() > deadline:
-            raise RuntimeError("the order service does not know all users and products")
-        let_pass(BETWEEN_COUNTS_SECONDS)
+    wait_until("the order service knows all users and products", lambda: order_rows(data, query) == wanted)
 
 
 def operations():
@@ -217,10 +217,6 @@ def sustained_orders(session, operation, seconds, warm_up, callers, most_on_thei
             let_pass(BETWEEN_COUNTS_SECONDS)
         used, ended = session.processor_seconds() - used_before, backlog.look()
         load.result()
-    deadline = time.monotonic() + LIMIT_SECONDS
-    while backlog.look() - backlog.before < backlog.accepted:
-        if time.monotonic() > deadline:
-            raise RuntimeError("accepted orders were not completed")
-        let_pass(BETWEEN_COUNTS_SECONDS)
+    wait_until("the accepted orders are completed", lambda: backlog.look() - backlog.before >= backlog.accepted)
     (first_time, first), (last_time, last) = marks[0], marks[-1]
     return (last - first) / (last_time - first_time), 1000 * used / (ended - first)

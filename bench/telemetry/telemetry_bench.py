@@ -5,49 +5,24 @@ import contextlib
 import http.client
 import os
 import pathlib
-import re
-import socket
-import subprocess
 import sys
 import tempfile
-import threading
-import time
-from collections.abc import Callable
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
+from processes import Process, clean_environment, free_address, process_status  # noqa: E402
 
 LIMIT_SECONDS = 180
 FREE = "127.0.0.1:0"
 
 
-def wait_until(what: str, condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + LIMIT_SECONDS
-    while not condition():
-        if time.monotonic() > deadline:
-            sys.exit(f"timed out waiting until {what}")
-        threading.Event().wait(0.1)
-
-
-def free_address() -> str:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return f"127.0.0.1:{listener.getsockname()[1]}"
-
-
-class Server:
+class Server(Process):
     """A process with a folder of its own. `address` is the host:port of its query API."""
 
     def __init__(self, command: list[str], folder: pathlib.Path, address: str = "") -> None:
         self.data = folder / "data"
-        self.log = folder / "output"
         self.address = address
         self.otlp_grpc = self.otlp_http = ""
-        environment = {name: value for name, value in os.environ.items() if not name.startswith(("SKERRY_", "OTEL_"))}
-        with self.log.open("wb") as output:
-            self.process = subprocess.Popen(command, stdout=output, stderr=output, cwd=folder, env=environment)
-
-    def output(self) -> str:
-        text = self.log.read_text(errors="replace")
-        if self.process.poll() is not None:
-            sys.exit(f"a server exited unexpectedly:\n{text}")
-        return text
+        super().__init__(command, limit=LIMIT_SECONDS, cwd=folder, env=clean_environment())
 
     def request(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> bytes:
         """GET, or POST with a body. Exits unless the request succeeds."""
@@ -59,22 +34,8 @@ class Server:
             sys.exit(f"{path} answered {response.status}: {answer[:500]!r}")
         return answer
 
-    def _status(self) -> list[str]:
-        return pathlib.Path(f"/proc/{self.process.pid}/stat").read_text().rpartition(")")[2].split()
-
-    def processor_seconds(self) -> float:
-        fields = self._status()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
     def resident_megabytes(self) -> float:
-        return int(self._status()[21]) * os.sysconf("SC_PAGE_SIZE") / 1e6
-
-    def stop(self) -> None:
-        self.process.terminate()
-        try:
-            self.process.wait(LIMIT_SECONDS)
-        finally:
-            self.process.kill()
+        return int(process_status(self.pid)[21]) * os.sysconf("SC_PAGE_SIZE") / 1e6
 
 
 class Bench(contextlib.ExitStack):
@@ -89,9 +50,7 @@ class Bench(contextlib.ExitStack):
         return pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="skerry-bench-")))
 
     def start(self, command: list[str], folder: pathlib.Path, address: str = "") -> Server:
-        server = Server(command, folder, address)
-        self.callback(server.stop)
-        return server
+        return self.enter_context(Server(command, folder, address))
 
     def collector(self, telemetry: str = "{}") -> Server:
         """`skerry collector`, with this YAML as its telemetry section."""
@@ -99,9 +58,8 @@ class Bench(contextlib.ExitStack):
         (folder / "skerry.yaml").write_text(f"telemetry: {telemetry}\n")
         server = self.start([str(self.programs / "skerry"), "collector", "skerry.yaml", "--data", "data", "--listen",
                              FREE, "--listen-http", FREE, "--listen-query", FREE], folder)
-        ready = re.compile(r"ready: OTLP grpc://(\S+) and http://(\S+), query http://(\S+),")
-        wait_until("the collector is ready", lambda: ready.search(server.output()))
-        server.otlp_grpc, server.otlp_http, server.address = ready.findall(server.output())[0]
+        ready = server.wait_for(r"ready: OTLP grpc://(\S+) and http://(\S+), query http://(\S+),")
+        server.otlp_grpc, server.otlp_http, server.address = ready.groups()
         return server
 
     def prometheus(self) -> Server:
@@ -110,7 +68,7 @@ class Bench(contextlib.ExitStack):
         (folder / "prometheus.yml").write_text("{}\n")
         server = self.start(["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data",
                              f"--web.listen-address={address}", "--web.enable-remote-write-receiver"], folder, address)
-        wait_until("Prometheus is ready", lambda: "Server is ready" in server.output())
+        server.wait_for("Server is ready")
         return server
 
     def figure(self, name: str, unit: str, ours: float, peer: float, peer_name: str, *, more_is_better: bool) -> None:

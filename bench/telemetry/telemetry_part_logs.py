@@ -16,9 +16,8 @@ import time
 import urllib.parse
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import cast
 
-from telemetry_bench import Bench, Server, wait_until
+from telemetry_bench import Bench, Server
 
 LINES = 1_000_000
 BATCH_LINES = 512
@@ -197,8 +196,8 @@ def measure(bench: Bench) -> None:
         compare_search(bench, collector, archive, name, path, text)
 
     collector.stop()
-    reopened = bench.start(cast(list[str], collector.process.args), collector.data.parent)
-    wait_until("the collector has opened its data", lambda: "ready:" in reopened.output())
+    reopened = bench.start(collector.command, collector.data.parent)
+    reopened.wait_for("ready:")
     bench.figure("logs: memory after a restart", "MB", reopened.resident_megabytes(), idle, "empty",
                  more_is_better=False)
     reopened.stop()

@@ -12,7 +12,7 @@ import struct
 import threading
 import time
 
-from telemetry_bench import Bench, Server, free_address, wait_until
+from telemetry_bench import Bench, Server, free_address
 
 PEER = "Jaeger"
 SETTLE_SECONDS = 3
@@ -68,7 +68,7 @@ def start_jaeger(bench: Bench) -> Server:
     otlp, query = free_address(), free_address()
     server = bench.start([str(programs[-1].resolve()), free_address(), otlp, query], bench.folder(), query)
     server.otlp_http = otlp
-    wait_until("Jaeger is ready", lambda: "ready" in server.output())
+    server.wait_for("ready")
     return server
 
 

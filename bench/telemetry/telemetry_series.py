@@ -16,7 +16,7 @@ import struct
 import time
 from collections.abc import Iterator
 
-from telemetry_bench import Bench, Server, wait_until
+from telemetry_bench import Bench, Server
 
 SERVICES = ("user", "product", "order", "payment", "inventory", "notification")
 INSTANCES = 2
@@ -129,7 +129,7 @@ def wait_for_compaction(prometheus: Server) -> None:
         head = json.loads(prometheus.request("/api/v1/status/tsdb"))["data"]["headStats"]
         return bool(head["maxTime"] - head["minTime"] <= 3 * 3_600_000)
 
-    wait_until("Prometheus has written its blocks", compacted)
+    prometheus.wait_until("Prometheus has written its blocks", compacted, interval=0.1)
 
 
 @functools.cache

@@ -15,7 +15,7 @@ import statistics
 import time
 from pathlib import Path
 
-from dev_session import stat_fields
+from processes import process_status
 from targets import Figure
 from wake_project import Json, Project, running
 
@@ -60,9 +60,9 @@ def megabytes_of(pid: int) -> float:
 
 def processor_seconds(project: Project, name: str) -> float:
     """Of the platform, of the processes that have exited, and of the service's running ones."""
-    ticks = sum(map(int, stat_fields(project.session.process.pid)[11:15]))
+    ticks = sum(map(int, process_status(project.session.process.pid)[11:15]))
     for pid in processes_of(project, name):
-        ticks += sum(map(int, (stat_fields(pid) or [])[11:13]))
+        ticks += sum(map(int, process_status(pid)[11:13]))
     return ticks / os.sysconf("SC_CLK_TCK")
 
 

@@ -3,15 +3,14 @@
 
 import contextlib
 import json
-import sys
 import tempfile
-import time
 import urllib.request
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 from dev_session import Session
+from processes import wait_until
 
 Json = dict[str, Any]
 LIMIT_SECONDS = 60
@@ -34,11 +33,10 @@ class Project:
         return dict(json.loads(self.request(f"/api/project/services/{name}", to="dashboard")))
 
     def wait_until_asleep(self, name: str) -> None:
-        deadline = time.monotonic() + LIMIT_SECONDS
-        while (status := self.service(name))["state"] != "sleeping" or status["instances"]:
-            if time.monotonic() > deadline:
-                sys.exit(f"{name} does not go to sleep: {status}")
-            time.sleep(0.02)  # tidy: allow(sleep) the pause between polls
+        def sleeps() -> bool:
+            return (status := self.service(name))["state"] == "sleeping" and not status["instances"]
+
+        wait_until(f"{name} sleeps", sleeps, LIMIT_SECONDS, 0.02, lambda: str(self.service(name)))
 
 
 @contextlib.contextmanager
@@ -50,5 +48,4 @@ def running(routes: dict[str, str], services: list[Json]) -> Iterator[Project]:
         file.write_text(json.dumps({"gateway": {"routes": table}, "services": services}))
         with Session(str(file), str(Path(folder, "data"))) as session:
             session.seconds_to_ready()
-            session.drain()
             yield Project(session)

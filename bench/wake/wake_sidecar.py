@@ -15,16 +15,12 @@ import urllib.request
 from pathlib import Path
 
 from dev_session import PROGRAM_FOLDER, Session
+from processes import free_ports
 from targets import Figure, figure
 
 RATE = 1000
 TARGET_MILLISECONDS = 0.3
 PATH = "/hello/world"
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
 
 
 def percentiles(port: int, path: str, seconds: float) -> list[float]:
@@ -51,7 +47,7 @@ def registered_port(session: Session, service: str) -> int:
 
 
 def measure_sidecar(rounds: int = 5, seconds: float = 2) -> list[Figure]:
-    port, api_port = free_port(), free_port()
+    port, api_port = free_ports(2)
     hello = [f"{PROGRAM_FOLDER}/hello", "--listen", "127.0.0.1:${PORT}", "--etcd", "none", "--log-level", "warning"]
     services = [{"name": "hello", "program": "hello", "env": {"SKERRY_LOG_LEVEL": "warning"}},
                 {"name": "behind", "command": hello, "port": port, "sidecar": {"api_port": api_port}}]
@@ -60,7 +56,6 @@ def measure_sidecar(rounds: int = 5, seconds: float = 2) -> list[Figure]:
         project.write_text(json.dumps({"services": services}))
         with Session(str(project), data) as session:
             session.seconds_to_ready()
-            session.drain()
             ways = {"incoming": (port, registered_port(session, "behind"), PATH),
                     "outgoing": (registered_port(session, "hello"), api_port, "/call/hello" + PATH)}
             figures = []

@@ -101,10 +101,19 @@ class CheckTest(unittest.TestCase):
         self.assertRegex(self.output, "sim_test was skipped.*\nthe server is missing")
         self.check("within", "3600")
 
-    def test_a_sanitizers_report_fails_a_folder_whose_tests_pass(self) -> None:
+    def add_e2e_folder(self, test: str) -> None:
         self.commit({"CMakeLists.txt": (self.root / "CMakeLists.txt").read_text() + "add_subdirectory(tests/e2e)",
                      "tests/e2e/CMakeLists.txt": FOLDER.replace("@", "e2e"), "tests/e2e/build.sh": "touch object",
-                     "tests/e2e/test.sh": 'echo "SUMMARY: AddressSanitizer: leak" >"${ASAN_OPTIONS##*log_path=}.1"'})
+                     "tests/e2e/test.sh": test})
+
+    def test_a_changed_harness_runs_the_folders_that_use_it(self) -> None:
+        self.add_e2e_folder("true")
+        self.check("record", "asan")
+        self.commit({"tests/support/processes.py": ""})
+        self.assertEqual(self.check("record", "asan"), ["asan tests/e2e"])
+
+    def test_a_sanitizers_report_fails_a_folder_whose_tests_pass(self) -> None:
+        self.add_e2e_folder('echo "SUMMARY: AddressSanitizer: leak" >"${ASAN_OPTIONS##*log_path=}.1"')
         self.check("record", "asan", "tests/e2e", status=1)
         self.assertRegex(self.output, "(?s)100% tests passed.*AddressSanitizer: leak")
 

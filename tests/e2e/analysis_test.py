@@ -7,10 +7,10 @@ import time
 from typing import Any
 
 import running
+from log_collector import start_collector
 from running import Running, wait_until
 from standalone import Standalone, binary, environment
 
-FREE = "127.0.0.1:0"
 MILLISECOND = 1_000_000
 
 
@@ -35,9 +35,8 @@ def checkout(trace: int, query_ms: int, failed: bool = False) -> list[dict[str, 
 class Analysis(Standalone):
     def collector(self, **telemetry: object) -> None:
         (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": telemetry}))
-        self.program = self.server("collector", "skerry.yaml", "--data", "data", "--listen-http", FREE,
-                                   "--listen-query", FREE)
-        self.otlp, self.query = self.program.wait_for(r"and (\S+), query (\S+),").groups()
+        started = start_collector(self, "skerry.yaml")
+        self.program, self.otlp, self.query = started.program, started.http, started.query
         self.traces = 0
 
     def send(self, count: int, query_ms: int, version: str = "1", service: str = "order", failed: bool = False) -> None:

@@ -11,13 +11,12 @@ One thread uses a browser: what it reports is read while an answer is waited for
 """
 
 import base64
-import fcntl
 import json
 import os
 import pathlib
 import select
 import shutil
-import signal
+import subprocess
 import tempfile
 import time
 
@@ -26,9 +25,8 @@ import running
 FLAGS = ("--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
          "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage", "--hide-scrollbars",
          "--force-color-profile=srgb", "--remote-debugging-pipe")
-# The descriptors that Chromium reads commands from and writes answers to.
-COMMANDS, ANSWERS = 3, 4
-FIRST_FREE_DESCRIPTOR = 10
+# Chromium reads commands from descriptor 3 and writes answers to 4, so a shell moves the two pipes there.
+WITH_PIPES = ("sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh")
 READ_BYTES = 1 << 20
 WIDTH, HEIGHT = 1360, 860
 PHONE = 390, 844
@@ -40,15 +38,6 @@ MAX_TAB_STOPS = 100
 def program():
     """The browser to use, or nothing where there is none."""
     return shutil.which(os.environ.get("SKERRY_CHROMIUM", "chromium"))
-
-
-def _pipe():
-    """The reading and the writing end, clear of the numbers that Chromium gives a meaning to."""
-    ends = os.pipe()
-    moved = [fcntl.fcntl(end, fcntl.F_DUPFD_CLOEXEC, FIRST_FREE_DESCRIPTOR) for end in ends]
-    for end in ends:
-        os.close(end)
-    return moved
 
 
 class Browser:
@@ -64,26 +53,20 @@ class Browser:
     def __enter__(self):
         self._folder = tempfile.TemporaryDirectory(prefix="skerry-browser-", ignore_cleanup_errors=True)
         folder = pathlib.Path(self._folder.name)
-        commands, self._write = _pipe()
-        self._read, answers = _pipe()
-        output = os.open(folder / "output", os.O_WRONLY | os.O_CREAT)
-        # What is given on to the program: its output, and the two pipes under the numbers that it knows them by.
-        given = [(output, 1), (output, 2), (commands, COMMANDS), (answers, ANSWERS)]
-        self._process = os.posix_spawn(self._path, [self._path, *FLAGS, f"--user-data-dir={folder / 'profile'}"],
-                                       dict(os.environ, HOME=str(folder)),
-                                       file_actions=[(os.POSIX_SPAWN_DUP2, here, there) for here, there in given])
-        for end in (commands, answers, output):
-            os.close(end)
+        self._process = running.Process([*WITH_PIPES, self._path, *FLAGS, f"--user-data-dir={folder / 'profile'}"],
+                                        env=dict(os.environ, HOME=str(folder)), stdin=subprocess.PIPE,
+                                        stdout=subprocess.PIPE)
+        self._write, self._read = self._process.stdin.fileno(), self._process.stdout.fileno()
         return self
 
     def __exit__(self, *_):
         try:
             self.send("Browser.close")
         except (AssertionError, OSError):
-            os.kill(self._process, signal.SIGKILL)
-        os.close(self._write)
-        os.waitpid(self._process, 0)
-        os.close(self._read)
+            self._process.kill()
+        self._process.stdin.close()
+        self._process.wait()
+        self._process.close()
         self._folder.cleanup()
 
     def send(self, method, session=None, **parameters):
@@ -105,19 +88,16 @@ class Browser:
 
     def _receive(self, method, deadline):
         if not select.select([self._read], [], [], max(0.0, deadline - time.monotonic()))[0]:
-            raise AssertionError(f"the browser does not answer {method}:\n{self._output()}")
+            raise AssertionError(f"the browser does not answer {method}:\n{self._process.output()}")
         data = os.read(self._read, READ_BYTES)
         if not data:
-            raise AssertionError(f"the browser ended instead of answering {method}:\n{self._output()}")
+            raise AssertionError(f"the browser ended instead of answering {method}:\n{self._process.output()}")
         *messages, self._received = (self._received + data).split(b"\0")
         for message in map(json.loads, messages):
             if "id" in message:
                 self._answers[message["id"]] = message
             elif message.get("sessionId") in self._pages:
                 self._pages[message["sessionId"]].record(message["method"], message["params"])
-
-    def _output(self):
-        return (pathlib.Path(self._folder.name) / "output").read_text(errors="replace")
 
     def open(self, url):
         target = self.send("Target.createTarget", url="about:blank")["targetId"]

@@ -40,7 +40,7 @@ class CollectorMemory(standalone.Standalone):
     def start_collector(self, *file: str) -> None:
         self.collector = log_collector.start_collector(self, *file)
         self.cap = self.enterContext(contextlib.ExitStack())
-        self.cap.enter_context(memory.capped(self.collector.program.process.pid, MAX_PEAK_BYTES, MAX_MAPPED_BYTES))
+        self.cap.enter_context(memory.capped(self.collector.program.pid, MAX_PEAK_BYTES, MAX_MAPPED_BYTES))
 
     def post(self, path: str, body: bytes, headers: dict[str, str] = PROTOBUF) -> running.Answer:
         return running.request(self.collector.http, "POST", path, body, headers)

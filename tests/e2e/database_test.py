@@ -46,7 +46,7 @@ class Groups(Standalone):
 
     def test_one_of_two_instances_that_start_together_stays(self) -> None:
         both = [self.points("a.db"), self.points("b.db")]
-        (refused,) = wait_until("one exits", lambda: [one for one in both if one.process.poll() is not None])
+        (refused,) = wait_until("one exits", lambda: [one for one in both if one.poll() is not None])
         self.assertIn("different database", refused.output())
         both.remove(refused)
         wait_until("the other consumes", lambda: has_partitions(both[0]))

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from typing import Any
 
 import running
-from running import LIMIT_SECONDS, is_alive, process_status, wait_until
+from running import LIMIT_SECONDS, Process, is_alive, process_status, wait_until
 
 sys.path.append(str(running.ROOT / "tests/conformance/tls"))
 from authority import Authority  # noqa: E402
@@ -36,7 +36,7 @@ class DevTest(unittest.TestCase):
         self.endpoints_file = self.project / ".skerry/endpoints.json"
         binaries = running.EndToEnd.binaries.resolve()
         self.skerry = str(binaries / "skerry")
-        self.environment = {k: v for k, v in os.environ.items() if not k.startswith(("SKERRY_", "OTEL_"))}
+        self.environment = running.clean_environment()
         self.environment["HELLO"] = str(binaries / "hello")
 
     def script(self, text: str, name: str = "hello", **entry: Any) -> dict[str, Any]:
@@ -51,22 +51,15 @@ class DevTest(unittest.TestCase):
         document = {"gateway": {"routes": [ROUTE]}, "services": services, **sections}
         (self.project / "skerry.yaml").write_text(json.dumps(document))
 
-    def spawn(self, *command: str, **streams: Any) -> subprocess.Popen:
-        with open(self.folder / "log", "ab") as log:
-            streams = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log, **streams}
-            process = subprocess.Popen(command, cwd=self.folder, env=self.environment, **streams)
+    def spawn(self, *command: str, **streams: Any) -> Process:
+        process = Process(command, self.folder / "log", cwd=self.folder, env=self.environment, **streams)
+        self.addCleanup(process.close)
         self.addCleanup(self.end, process)
         return process
 
-    def end(self, process: subprocess.Popen) -> None:
-        if process.poll() is not None:
-            return
-        process.terminate()
-        try:
-            self.assertEqual(process.wait(LIMIT_SECONDS), 0, self.log())
-        finally:
-            process.kill()
-            process.wait()
+    def end(self, process: Process) -> None:
+        if process.poll() is None:
+            self.assertEqual(process.stop(), 0, self.log())
 
     def start(self, *services: dict[str, Any], until: str = "^ready in", launcher: Sequence[str] = (),
               options: Sequence[str] = (), **sections: Any) -> None:
@@ -121,7 +114,6 @@ class ProcessGroups(DevTest):
         self.start(self.script(self.WRAPPER))
         pids = [self.pid(name) for name in ("shell", "helper", "service")]
         self.dev.kill()
-        self.dev.wait()
         wait_until("all processes have ended", lambda: not any(map(is_alive, pids)))
 
     def test_helpers_restart_with_their_service(self) -> None:

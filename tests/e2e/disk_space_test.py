@@ -27,7 +27,7 @@ class DiskSpace(standalone.Standalone):
         dev = self.start(*on_volume, standalone.binary("skerry"), "dev", str(project), "--ports", "auto", "--data",
                          str(data), SKERRY_ETCD="", SKERRY_KAFKA="", OTEL_EXPORTER_OTLP_ENDPOINT="")
         dev.wait_for("ready in")
-        filler = f"/proc/{dev.process.pid}/root{volume}/filler"
+        filler = f"/proc/{dev.pid}/root{volume}/filler"
         with open(filler, "wb", buffering=0) as file:
             file.write(bytes(2 << 20))
         problem = f"critical: The disk at {volume} is full"

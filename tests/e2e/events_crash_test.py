@@ -15,6 +15,7 @@ import tempfile
 import buyers
 import on_events
 import running
+import standalone
 
 ORDERS = int(os.environ.get("SKERRY_CRASH_ORDERS", "100"))
 ROUNDS = int(os.environ.get("SKERRY_CRASH_ROUNDS", "2"))
@@ -32,7 +33,7 @@ class Crash(buyers.Buyers):
     @classmethod
     def setUpClass(cls):
         cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-"))
-        cls.broker = on_events.Broker(running.EndToEnd.binaries, cls.folder)
+        cls.broker = standalone.Broker(cls.folder)
         cls.addClassCleanup(cls.broker.kill)
         cls.broker.start()
         cls.PROJECT = on_events.project(cls.folder)

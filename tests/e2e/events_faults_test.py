@@ -10,6 +10,7 @@ import time
 import books
 import on_events
 import running
+import standalone
 from running import wait_until
 
 SKU = "SKU-0100"
@@ -25,7 +26,7 @@ class BrokerAway(on_events.WithShop):
     @classmethod
     def setUpClass(cls):
         cls.folder = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-"))
-        cls.broker = on_events.Broker(running.EndToEnd.binaries, cls.folder)
+        cls.broker = standalone.Broker(cls.folder)
         cls.addClassCleanup(cls.broker.kill)
         cls.PROJECT = on_events.project(cls.folder)
         cls.OPTIONS = ("--kafka", cls.broker.address)

@@ -90,8 +90,7 @@ class StopAndStart(running.EndToEnd):
                 self.assertEqual(second.request("GET", "/api/inventory/SKU-0001").json["stock"], stock)
                 second.trace(made.headers["x-trace-id"], lambda spans: len(spans) >= 4)
                 (order,) = second.pids("order").values()
-                second.process.send_signal(signal.SIGKILL)
-                second.process.wait()
+                second.kill()
                 wait_until("the services end with their supervisor", lambda: not running.is_alive(order))
             with Running(project, running.EndToEnd.binaries, data=data) as third:
                 self.assertEqual(third.request("GET", made.headers["location"]).status, 200)

@@ -86,7 +86,7 @@ class Configuration(Standalone):
 
     def test_survives_an_access_log_at_the_limit_on_file_sizes(self) -> None:
         gateway = self.server("gateway", self.write(says("one") | {"access_log": {"path": "access.log"}}))
-        resource.prlimit(gateway.process.pid, resource.RLIMIT_FSIZE, (8192, 8192))
+        resource.prlimit(gateway.pid, resource.RLIMIT_FSIZE, (8192, 8192))
         wait_until("lines are dropped", lambda: gateway.get("/" + "x" * 900).status == 200 and re.search(
             rb"\ngateway_access_log_dropped_total [1-9]", request(gateway.admin, "GET", "/metrics").body))
 

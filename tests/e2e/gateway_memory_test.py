@@ -47,7 +47,7 @@ class CompressedStreams(standalone.Standalone):
 
     def test_two_thousand_take_less_than_300_mb(self):
         self.start_gateway(True)
-        with memory.capped(self.gateway.process.pid, 300_000_000, 600_000_000):
+        with memory.capped(self.gateway.pid, 300_000_000, 600_000_000):
             # A large encoder has touched all its memory after 3 MB, and a small one after a few KB.
             encodings = [self.open_stream(EVENTS * (150 if number < 40 else 1)) for number in range(2000)]
         self.assertEqual(encodings.count("gzip"), 2000 - 32)

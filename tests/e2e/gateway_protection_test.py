@@ -40,7 +40,7 @@ class GatewayProtection(Standalone):
 
         for number, state, reason in ((signal.SIGSTOP, "unhealthy", "no response within 1000 ms"),
                                       (signal.SIGCONT, "healthy", ""), (signal.SIGKILL, "unhealthy", "")):
-            faulty.process.send_signal(number)
+            faulty.send_signal(number)
             wait_until(f"the instance is {state}", functools.partial(shows, state, reason))
             self.assertEqual({gateway.get("/").status for _ in range(10)}, {200})
         self.assertIn(f'gateway_protection_active{{kind="health_check",name="{name}"}} 1',

@@ -37,9 +37,9 @@ class Collector:
         assert (answer.status, answer.json) == (200, {}), answer.body
 
 
-def start_collector(test: Standalone, *file: str, **variables: str) -> Collector:
+def start_collector(test: Standalone, *words: str, **variables: str) -> Collector:
     """A test's collectors have the same data directory, so a second one is a restart."""
-    program = test.server("collector", *file, "--data", str(test.folder / "collector"), "--listen-http", FREE,
+    program = test.server("collector", *words, "--data", str(test.folder / "collector"), "--listen-http", FREE,
                           "--listen-query", FREE, **variables)
     match = program.wait_for(r"grpc://(\S+) and (http://\S+), query (http://[\d.:]+)")
     return Collector(program, match[1], match[2], match[3])

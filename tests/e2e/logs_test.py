@@ -102,12 +102,12 @@ class LogsTest(Standalone):
         wait_until("the service's first lines", lambda: search(query, service="lazy"))
         self.assertEqual(search(dev.endpoints["trace_query"]), [])
 
-        collector.program.process.send_signal(signal.SIGSTOP)
+        collector.program.send_signal(signal.SIGSTOP)
         (self.folder / "go").touch()
         wait_until("the flood has been printed", (self.folder / "go.done").exists)
         for _ in range(20):
             self.assertEqual(dev.request("GET", "/name").status, 200)
-        collector.program.process.send_signal(signal.SIGCONT)
+        collector.program.send_signal(signal.SIGCONT)
 
         def accounted_for() -> bool:
             dropped = re.findall(r"warning: (\d+) log lines so far did not reach the collector", dev.output())

@@ -8,6 +8,7 @@ import tempfile
 import books
 import on_events
 import running
+import standalone
 from running import wait_until
 
 COMPLETED = "Your order is completed"
@@ -17,7 +18,7 @@ class Mails(running.EndToEnd):
     @classmethod
     def setUpClass(cls) -> None:
         folder = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-"))
-        cls.broker = on_events.Broker(running.EndToEnd.binaries, folder)
+        cls.broker = standalone.Broker(folder)
         cls.addClassCleanup(cls.broker.kill)
         cls.broker.start()
         cls.OPTIONS = ("--kafka", cls.broker.address)

@@ -14,6 +14,7 @@ import urllib.request
 from typing import Any
 
 import running
+from log_collector import start_collector
 from running import Running, wait_until
 from standalone import Program, Standalone, binary
 
@@ -77,10 +78,8 @@ class MetricsTest(Standalone):
     def collector(self, metrics: dict[str, Any], *options: str, **telemetry: object) -> tuple[Program, str, str]:
         """The process, and the URLs of OTLP/HTTP and of the query port."""
         (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": metrics, **telemetry}}))
-        program = self.server("collector", "skerry.yaml", "--data", "data", "--listen-http", FREE, "--listen-query",
-                              FREE, *options)
-        urls = program.wait_for(r" and (\S+), query (\S+),")
-        return program, urls[1], urls[2]
+        started = start_collector(self, "skerry.yaml", *options)
+        return started.program, started.http, started.query
 
     def test_a_registered_service_is_scraped_and_stays_down_when_it_is_gone(self) -> None:
         registry = self.server("etcd", "--data", "etcd").url
@@ -152,7 +151,7 @@ class MetricsTest(Standalone):
         collector.wait_for('"samples were dropped".*"sender":"cart"')
 
         collector.close()
-        for log in (self.folder / "data/metrics").glob("*.wal"):
+        for log in (self.folder / "collector/metrics").glob("*.wal"):
             log.write_bytes(log.read_bytes() + b"\x40\0\0\0torn")
         collector, _, query = self.collector(settings)
         self.assertEqual(values(query, 'cart_items_total{job="cart"}'), [7, 7, 7])
@@ -160,7 +159,7 @@ class MetricsTest(Standalone):
         collector.wait_for("bytes of incomplete writes")
 
     def assert_peak_below_512_mb(self, collector: Program) -> None:
-        status = pathlib.Path(f"/proc/{collector.process.pid}/status").read_text()
+        status = pathlib.Path(f"/proc/{collector.pid}/status").read_text()
         sizes = {name: int(size) * 1024 for name, size in re.findall(r"(\w+):\s+(\d+) kB", status)}
         # A sanitizer reserves terabytes for its shadow memory, and holds on to what has been freed.
         if sizes["VmSize"] < 2**40:
@@ -198,7 +197,7 @@ class MetricsTest(Standalone):
         wait_until("the disk is reported", lambda: firing() == {"CollectorDiskLow"})
         self.assertEqual(send_gauges(otlp, "cart", "items", 5), 200)
         # No new file can be made there.
-        (self.folder / "data/metrics").rename(self.folder / "moved")
+        (self.folder / "collector/metrics").rename(self.folder / "moved")
         self.assertEqual(send_gauges(otlp, "order", "items", 1), 503)
         wait_until("the losses are reported",
                    lambda: firing() == {"CollectorDiskLow", "CollectorDropsSamples", "CollectorCannotWrite"})

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The shop with its orders on events, and a broker that can be killed apart from it.
+"""The shop with its orders on events.
 
     class Flow(on_events.OnEvents):
         def test_it(self):
@@ -53,28 +53,6 @@ def kcat(address, *words):
 def dead_letter_topics(address):
     names = re.findall(r'topic "([^"]+)"', kcat(address, "-L").decode())
     return [name for name in names if name.endswith(".dlq")]
-
-
-class Broker:
-    """`skerry kafka` on a port of its own, on the same data at each start."""
-
-    def __init__(self, binaries, folder):
-        self.program = pathlib.Path(binaries) / "skerry"
-        self.folder = pathlib.Path(folder)
-        self.address = f"127.0.0.1:{running.free_ports(1)[0]}"
-        self.process = None
-
-    def start(self):
-        log = (self.folder / "kafka.log").open("ab")
-        self.process = subprocess.Popen([str(self.program), "kafka", "--data", str(self.folder / "kafka"),
-                                         "--listen", self.address], stdout=log, stderr=subprocess.STDOUT)
-        log.close()
-
-    def kill(self):
-        if self.process:
-            self.process.kill()
-            self.process.wait()
-            self.process = None
 
 
 class WithShop(running.EndToEnd):

@@ -96,10 +96,10 @@ class Overview(Standalone):
     def test_a_service_outside_the_project_is_reported_when_it_freezes_or_disappears(self) -> None:
         lazy = self.start(binary("e2e-lazy"), SKERRY_ETCD=self.dev.endpoints["etcd"])
         wait_until("it is scraped", lambda: self.api("/api/v1/query?query=up%7Bjob=%22lazy%22%7D")["data"]["result"])
-        lazy.process.send_signal(signal.SIGSTOP)
+        lazy.send_signal(signal.SIGSTOP)
         (frozen,) = wait_until("frozen", lambda: self.problems("lazy does not respond"))
         self.assertEqual(frozen["severity"], "critical")
-        lazy.process.send_signal(signal.SIGCONT)
+        lazy.send_signal(signal.SIGCONT)
         lazy.stop()
         (gone,) = wait_until("gone", lambda: self.problems("lazy has disappeared"))
         self.assertEqual(gone["link"], "#/logs?service=lazy")

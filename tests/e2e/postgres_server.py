@@ -44,28 +44,21 @@ class PostgresServer:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.process.send_signal(signal.SIGQUIT)
-        self.process.wait()
+        self.process.stop(signal.SIGQUIT)
+        self.process.close()
         self.folder.cleanup()
 
     def start(self) -> None:
-        log = pathlib.Path(self.folder.name, "log")
-        with log.open("ab") as output:
-            self.process = subprocess.Popen([*as_server("postgres"), "-D", "data", f"--port={self.port}", *SETTINGS],
-                                            cwd=self.folder.name, stdout=output, stderr=output)
-
-        def is_ready() -> bool:
-            assert self.process.poll() is None, log.read_text()[-2000:]
-            return subprocess.call([PROGRAMS / "pg_isready", "--quiet", "--dbname", self.url]) == 0
-
-        running.wait_until("PostgreSQL accepts connections", is_ready)
+        self.process = running.Process([*as_server("postgres"), "-D", "data", f"--port={self.port}", *SETTINGS],
+                                       cwd=self.folder.name)
+        probe = [PROGRAMS / "pg_isready", "--quiet", "--dbname", self.url]
+        self.process.wait_until("PostgreSQL accepts connections", lambda: subprocess.call(probe) == 0)
 
     def signal_backends(self, number: signal.Signals) -> list[int]:
         """Suspends the server, so that it starts no further backends, and signals those that it has."""
         self.process.send_signal(signal.SIGSTOP)
         running.wait_until("the server is suspended", lambda: running.process_status(self.process.pid)[0] == "T")
-        pids = [int(entry.name) for entry in pathlib.Path("/proc").glob("[0-9]*")]
-        children = [pid for pid in pids if running.process_status(pid)[1:2] == [str(self.process.pid)]]
+        children = self.process.children()
         for pid in children:
             with contextlib.suppress(ProcessLookupError):
                 os.kill(pid, number)
@@ -81,8 +74,7 @@ class PostgresServer:
     def kill(self) -> None:
         """Sends SIGKILL to the server and all its backends."""
         children = self.signal_backends(signal.SIGKILL)
-        self.process.kill()
-        self.process.wait()
+        self.process.close()
         running.wait_until("the backends are gone", lambda: not any(map(running.is_alive, children)))
 
     def rows(self, schema: str, query: str) -> list[tuple[typing.Any, ...]]:

@@ -92,16 +92,14 @@ class RealEtcd(WithRegistry, running.EndToEnd):
                        check=True, capture_output=True)
         client_port, peer_port = free_ports(2)
         client, peer = f"https://127.0.0.1:{client_port}", f"http://127.0.0.1:{peer_port}"
-        cls.etcd = subprocess.Popen(
+        cls.etcd = running.Process(
             ["etcd", "--name", "one", "--data-dir", cls.folder.name + "/data", "--listen-client-urls", client,
              "--advertise-client-urls", client, "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
-             "--initial-cluster", "one=" + peer, "--cert-file", certificate, "--key-file", key, "--bcrypt-cost", "4"],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+             "--initial-cluster", "one=" + peer, "--cert-file", certificate, "--key-file", key, "--bcrypt-cost", "4"])
         cls.addClassCleanup(cls.folder.cleanup)
-        cls.addClassCleanup(cls.etcd.wait)
-        cls.addClassCleanup(cls.etcd.kill)
+        cls.addClassCleanup(cls.etcd.close)
         trusting = ("--cacert", certificate)
-        wait_until("etcd answers", lambda: healthy(client, trusting))
+        cls.etcd.wait_until("etcd answers", lambda: healthy(client, trusting))
         for command in SETUP:
             etcdctl(client, *trusting, *command.split())
         cls.CTL_OPTIONS = (*trusting, "--user", "root:secret")

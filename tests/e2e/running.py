@@ -15,37 +15,22 @@ import http.client
 import json
 import os
 import pathlib
-import random
+import re
 import signal
-import socket
 import ssl
 import subprocess
 import sys
 import tempfile
-import threading
-import time
 import unittest
 import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# Ten times what a start may take, and more on a machine that does other things as well.
-LIMIT_SECONDS = 60
-BETWEEN_LOOKS_SECONDS = 0.05
+sys.path.append(str(ROOT / "tests/support"))
+from processes import (BETWEEN_LOOKS_SECONDS, LIMIT_SECONDS, Process, clean_environment,  # noqa: E402, F401
+                       free_address, free_ports, is_alive, process_status, wait_until)
+
 # The exit code that ctest takes for a test that was skipped.
 SKIPPED = 77
-
-
-def wait_until(what, condition, limit=LIMIT_SECONDS):
-    """Gives what `condition` gives as soon as that is true."""
-    never = threading.Event()
-    deadline = time.monotonic() + limit
-    while True:
-        found = condition()
-        if found:
-            return found
-        if time.monotonic() > deadline:
-            raise AssertionError(f"waited {limit} s in vain: {what}")
-        never.wait(BETWEEN_LOOKS_SECONDS)
 
 
 @dataclasses.dataclass
@@ -84,29 +69,6 @@ def request(base, method, path, body=None, headers=None, timeout=LIMIT_SECONDS, 
         connection.close()
 
 
-def process_status(pid: int) -> list[str]:
-    """The fields of /proc/PID/stat after the name (state, parent, ...); empty once the process has been reaped."""
-    try:
-        return pathlib.Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
-    except (FileNotFoundError, ProcessLookupError):
-        return []
-
-
-def is_alive(pid: int) -> bool:
-    return process_status(pid)[:1] not in ([], ["Z"], ["X"])
-
-
-def free_ports(count):
-    """Ports that are free, outside of those that the system itself gives to whoever asks for any."""
-    found = []
-    while len(found) < count:
-        port = random.randrange(20000, 32000)
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
-            if port not in found:
-                found.append(port)
-    return found
-
-
 def etcdctl(endpoint, *words):
     environment = dict(os.environ, ETCDCTL_API="3")
     return subprocess.run(["etcdctl", "--endpoints", endpoint, *words], env=environment, check=True, text=True,
@@ -126,40 +88,28 @@ class Running:
                 self.options += ["--kafka-config", os.environ["SKERRY_KAFKA_CONFIG"]]
         self._own_data = None if data else tempfile.TemporaryDirectory(prefix="skerry-e2e-")
         self.data = pathlib.Path(data or self._own_data.name)
-        self.environment = {k: v for k, v in os.environ.items() if not k.startswith(("SKERRY_", "OTEL_"))}
-        self.environment.update(environment or {})
-        self.lines = []
+        self.environment = clean_environment() | (environment or {})
         self.endpoints = {}
 
     def start(self):
         command = [str(self.binaries / "skerry"), "dev", str(self.project), "--ports", "auto", "--data", str(self.data)]
-        self.process = subprocess.Popen(command + self.options, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                                        text=True, env=self.environment)
-        self._reader = threading.Thread(target=self._read, daemon=True)
-        self._reader.start()
+        self.process = Process(command + self.options, env=self.environment)
         return self
 
-    def _read(self):
-        for line in self.process.stdout:
-            self.lines.append(line.rstrip("\n"))
+    @property
+    def lines(self):
+        return self.process.output().split("\n")[:-1]
 
     def output(self):
-        return "\n".join(self.lines)
+        """Whole lines only."""
+        return self.process.output().rpartition("\n")[0]
 
     def wait_for_line(self, begin):
         """The first line of the output that begins so."""
-
-        def found():
-            for line in list(self.lines):
-                if line.startswith(begin):
-                    return line
-                if begin == "ready" and line.startswith("running without"):
-                    raise AssertionError(f"a service did not start:\n{self.output()}")
-            if self.process.poll() is not None:
-                raise AssertionError(f"skerry dev ended with {self.process.returncode}:\n{self.output()}")
-            return None
-
-        return wait_until(f"a line that begins with '{begin}'; there is:\n{self.output()}", found)
+        wanted = "ready|running without" if begin == "ready" else re.escape(begin)
+        line = self.process.wait_for(f"(?m)^((?:{wanted}).*)\n")[1]
+        assert line.startswith(begin), f"a service did not start:\n{self.output()}"
+        return line
 
     def __enter__(self):
         self.start()
@@ -172,25 +122,16 @@ class Running:
         return self
 
     def __exit__(self, *_):
-        if self.process.poll() is None:
-            self.stop()
-        self._reader.join()
-        self.process.stdout.close()
+        self.process.__exit__()
         if self._own_data:
             self._own_data.cleanup()
 
     def stop(self, by=signal.SIGTERM):
         """Stops it in order; gives the exit code."""
-        self.process.send_signal(by)
-        try:
-            return self.process.wait(LIMIT_SECONDS)
-        except subprocess.TimeoutExpired:
-            self.kill()
-            raise AssertionError(f"skerry dev does not stop:\n{self.output()}") from None
+        return self.process.stop(by)
 
     def kill(self):
         self.process.kill()
-        self.process.wait()
 
     # What runs ---------------------------------------------------------------------------------------------------
 
@@ -209,19 +150,12 @@ class Running:
     def pids(self, service):
         """The processes of a service, by instance id."""
         found = {}
-        for entry in pathlib.Path("/proc").iterdir():
-            if not entry.name.isdigit():
-                continue
-            try:
-                words = (entry / "cmdline").read_bytes().split(b"\0")
-                parent = int((entry / "stat").read_text().rsplit(")", 1)[1].split()[1])
-            except (OSError, ValueError):
-                continue
-            if parent != self.process.pid or b"--instance" not in words:
-                continue
-            instance = words[words.index(b"--instance") + 1].decode()
-            if instance.startswith(service + "-"):
-                found[instance] = int(entry.name)
+        for pid in self.process.children():
+            with contextlib.suppress(OSError, ValueError):
+                words = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
+                instance = words[words.index(b"--instance") + 1].decode()
+                if instance.startswith(service + "-"):
+                    found[instance] = pid
         return found
 
     def trace(self, trace_id, complete):

@@ -70,7 +70,7 @@ class Readiness(Standalone):
         service = self.service("--etcd", etcd.url)
         gateway = self.server("gateway", self.project(), "--etcd", etcd.url)
         wait_until("the gateway finds the service", lambda: gateway.get("/name").status == 200)
-        etcd.process.send_signal(signal.SIGSTOP)
+        etcd.send_signal(signal.SIGSTOP)
         service.wait_for(r'(?s)"message":"registered".*"message":"not registered"')
         self.assertTrue(service.ready())
         self.assertEqual(health(service, ""), "SERVING")
@@ -79,13 +79,13 @@ class Readiness(Standalone):
 
     def test_service_and_gateway_are_unready_until_they_first_reach_the_registry(self) -> None:
         etcd = self.server("etcd")
-        etcd.process.send_signal(signal.SIGSTOP)
+        etcd.send_signal(signal.SIGSTOP)
         service = self.start(binary("e2e-lazy"), "--etcd", etcd.url)
         service.admin = "http://" + service.wait_for(r'"admin":"([^"]+)"')[1]
         gateway = self.server("gateway", self.project(), "--etcd", etcd.url)
         self.assertEqual((service.ready(), gateway.ready()), (False, False))
         gateway.wait_for("the registry is unreachable")
-        etcd.process.send_signal(signal.SIGCONT)
+        etcd.send_signal(signal.SIGCONT)
         wait_until("both are ready", lambda: service.ready() and gateway.ready())
 
     def test_grpc_health_follows_every_condition_under_every_name(self) -> None:
@@ -110,9 +110,9 @@ class DrainDelay(Standalone):
     def test_programs_are_unready_but_accept_connections_until_a_second_signal(self) -> None:
         programs = self.start_all("10m")
         for program in programs:
-            program.process.terminate()
+            program.terminate()
         wait_until("none is ready", lambda: not any(program.ready() for program in programs))
-        self.assertRaises(subprocess.TimeoutExpired, programs[0].process.wait, 0.5)
+        self.assertRaises(subprocess.TimeoutExpired, programs[0].wait, 0.5)
         self.assertEqual(programs[0].get("/name").body, b"lazy")
         wait_until("gRPC health fails", lambda: health(programs[0], "lazy") == "NOT_SERVING")
         for program in programs:
@@ -139,7 +139,7 @@ class StandardStreams(Standalone):
 
     def test_programs_serve_with_closed_or_full_streams_and_do_not_reuse_their_descriptors(self) -> None:
         def ready(program: Program) -> bool:
-            self.assertIsNone(program.process.poll())
+            self.assertIsNone(program.poll())
             try:
                 return program.ready()
             except ConnectionError:
@@ -152,7 +152,7 @@ class StandardStreams(Standalone):
                     program = self.redirected(redirection, *command, "--admin", admin)
                     program.admin = f"http://{admin}"
                     wait_until("the program is ready", lambda program=program: ready(program))
-                    files = {os.readlink(f"/proc/{program.process.pid}/fd/{number}") for number in range(3)}
+                    files = {os.readlink(f"/proc/{program.pid}/fd/{number}") for number in range(3)}
                     self.assertEqual(program.stop(), 0)
                     self.assertLessEqual(files, {"/dev/null", "/dev/full"})
 

@@ -51,7 +51,7 @@ class OnItsOwn(Standalone):
     def get_later(self, sidecar: Program, name: str) -> "concurrent.futures.Future[Answer]":
         """A request that has reached the program, where it waits for SIGUSR1."""
         future = self.enterContext(concurrent.futures.ThreadPoolExecutor()).submit(sidecar.get, f"/wait/{name}")
-        self.addCleanup(sidecar.process.kill)
+        self.addCleanup(sidecar.kill)
         sidecar.wait_for(f"waiting {name}")
         return future
 
@@ -107,7 +107,7 @@ class OnItsOwn(Standalone):
         sidecar = self.sidecar(ON_SIGTERM="7")
         pid = sidecar.get("/").json["pid"]
         running_request = self.get_later(sidecar, "a")
-        sidecar.process.terminate()
+        sidecar.terminate()
         wait_until("the sidecar is stopping", lambda: not sidecar.ready())
         self.assertNotIn("cleaning up", sidecar.output())
         os.kill(pid, signal.SIGUSR1)
@@ -121,7 +121,7 @@ class OnItsOwn(Standalone):
     def test_the_program_does_not_outlive_a_killed_sidecar(self) -> None:
         sidecar = self.sidecar()
         pid = sidecar.get("/").json["pid"]
-        sidecar.process.kill()
+        sidecar.kill()
         wait_until("the program has ended", lambda: not running.is_alive(pid))
 
     def test_requests_to_a_dying_program_get_the_reason(self) -> None:

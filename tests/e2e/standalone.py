@@ -2,15 +2,14 @@
 """Starts single services and servers on free loopback ports, without `skerry dev`."""
 
 import json
-import os
 import pathlib
-import re
+import signal
 import subprocess
 import tempfile
 import unittest
 
 import running
-from running import LIMIT_SECONDS, wait_until
+from running import LIMIT_SECONDS, Process
 
 
 def binary(name: str) -> str:
@@ -19,30 +18,18 @@ def binary(name: str) -> str:
 
 def environment(**variables: str) -> dict[str, str]:
     """No program contacts a default address."""
-    kept = {name: value for name, value in os.environ.items() if not name.startswith(("SKERRY_", "OTEL_", "ETCD"))}
+    kept = {name: value for name, value in running.clean_environment().items() if not name.startswith("ETCD")}
     return kept | {"SKERRY_ETCD": "none", "SKERRY_KAFKA": "none", "OTEL_EXPORTER_OTLP_ENDPOINT": "none"} | variables
 
 
-class Program:
+class Program(Process):
+    """Runs in the folder of its log. Closing it fails if a sanitizer has reported anything."""
+
     def __init__(self, command: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
+        super().__init__(command, log, cwd=log.parent, env=environment(**variables))
         self.log = log
-        with log.open("wb") as output:
-            self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output,
-                                            cwd=log.parent, env=environment(**variables))
         self.url = ""
         self.admin = ""
-
-    def output(self) -> str:
-        return self.log.read_text(errors="replace")
-
-    def wait_for(self, pattern: str) -> re.Match[str]:
-        def search() -> re.Match[str] | None:
-            ended = self.process.poll() is not None
-            match = re.search(pattern, self.output())
-            assert match or not ended, f"exit code {self.process.returncode} without {pattern}:\n{self.output()}"
-            return match
-
-        return wait_until(f"output that matches {pattern}", search)
 
     def get(self, path: str, **headers: str) -> running.Answer:
         return running.request(self.url, "GET", path, headers=headers)
@@ -50,17 +37,45 @@ class Program:
     def ready(self) -> bool:
         return running.request(self.admin, "GET", "/ready").status == 200
 
-    def wait(self) -> int:
-        return self.process.wait(LIMIT_SECONDS)
-
-    def stop(self) -> int:
-        self.process.terminate()
-        return self.wait()
+    def wait(self, timeout: float | None = LIMIT_SECONDS) -> int:
+        return super().wait(timeout)
 
     def close(self) -> None:
-        self.process.kill()
-        self.process.wait()
+        super().close()
         assert "Sanitizer" not in self.output(), self.output()
+
+
+class Restartable:
+    """A program that is started again with the same command line, and appends to one log."""
+
+    def __init__(self, command: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
+        self.command, self.log, self.variables = command, log, variables
+        self.process: Process | None = None
+
+    def start(self) -> None:
+        self.process = Process(self.command, self.log, env=environment(**self.variables))
+
+    def kill(self) -> None:
+        if self.process:
+            self.process.close()
+            self.process = None
+
+    def freeze(self) -> None:
+        if self.process:
+            self.process.send_signal(signal.SIGSTOP)
+
+    def resume(self) -> None:
+        if self.process:
+            self.process.send_signal(signal.SIGCONT)
+
+
+class Broker(Restartable):
+    """`skerry kafka` with the same port and data at each start."""
+
+    def __init__(self, folder: str | pathlib.Path) -> None:
+        self.address = running.free_address()
+        super().__init__([binary("skerry"), "kafka", "--data", f"{folder}/kafka", "--listen", self.address],
+                         pathlib.Path(folder, "broker.log"), {})
 
 
 class Standalone(unittest.TestCase):
@@ -79,7 +94,7 @@ class Standalone(unittest.TestCase):
         program = self.start(binary("e2e-lazy"), *options, **variables)
         match = program.wait_for(r'"address":"([^"]+)","admin":"([^"]+)"')
         program.url, program.admin = f"http://{match[1]}", f"http://{match[2]}"
-        wait_until("the service is ready", program.ready)
+        program.wait_until("the service is ready", program.ready)
         return program
 
     def server(self, *words: str, listen: str = "127.0.0.1:0", **variables: str) -> Program:

@@ -235,7 +235,7 @@ class OwnProject(Standalone):
         etcd = self.server("etcd")
         dev = self.run_dev(app("single"), options=("--etcd", etcd.url))
         pid = dev.request("GET", "/single/a").json["pid"]
-        etcd.process.kill()
+        etcd.kill()
         etcd.wait()
         refused = dev.request("POST", "/api/project/services/single/restart", {}, to="dashboard")
         self.assertEqual(refused.status, 409)

@@ -8,13 +8,12 @@ import pathlib
 import re
 import signal
 import struct
-import subprocess
 import tempfile
 import termios
 import threading
 import unittest
 
-from running import LIMIT_SECONDS, EndToEnd, is_alive, main, wait_until
+from running import EndToEnd, Process, is_alive, main, wait_until
 from supervision import Supervised, app
 
 QUICK_CHECK = {"kind": "http", "path": "/health", "interval_ms": 100, "timeout_ms": 1000, "failures": 2}
@@ -190,13 +189,9 @@ class OnATerminal(unittest.TestCase):
         assert EndToEnd.binaries is not None
         command = [str(EndToEnd.binaries / "skerry"), "dev", str(folder / "skerry.yaml"), "--ports", "auto"]
         environment = {"TZ": "NPT-5:45", "TERM": "xterm", "PATH": os.environ["PATH"]}
-        with subprocess.Popen(command, stdout=terminal, stderr=terminal, env=environment) as dev:
+        with Process(command, stdout=terminal, stderr=terminal, env=environment):
             os.close(terminal)
-            try:
-                wait_until("the record and the ready line", has_shown_all)
-            finally:
-                dev.terminate()
-                dev.wait(LIMIT_SECONDS)
+            wait_until("the record and the ready line", has_shown_all)
         self.assertIn("\x1b[31m08:49:05.678 ERROR", shown.decode())
         text = re.sub("\x1b\\[\\d+m", "", shown.decode())
         self.assertIn("times are in NPT (UTC+05:45)", text)

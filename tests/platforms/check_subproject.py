@@ -2,18 +2,17 @@
 """Builds and runs a service with Skerry's sources inside its own build. tests/install checks that nothing leaks in."""
 
 import shutil
-import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
 
-from programs import request, wait_until
+from programs import request
 from roots import ROOT, run
 
 sys.path.append(str(ROOT / "tests/install"))
 import outside_project  # noqa: E402
-from running import free_ports  # noqa: E402
+from running import Process, free_address  # noqa: E402
 
 
 class Subproject(unittest.TestCase):
@@ -36,13 +35,10 @@ class Subproject(unittest.TestCase):
                 shutil.rmtree(build)
 
     def assert_greets(self, program: Path) -> None:
-        address = f"127.0.0.1:{free_ports(1)[0]}"
+        address = free_address()
         command = [program, "--listen", address, "--etcd", "none", "--otlp", "none"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=program.parent) as process:
-            try:
-                wait_until("the service listens", lambda: "serving" in process.stdout.readline())
-                answer = request(f"http://{address}", "POST", "/consumer.GreeterService/Greet", {"name": "world"})
-                self.assertIn(b"world", answer.body)
-                self.assertEqual(answer.status, 200)
-            finally:
-                process.terminate()
+        with Process(command, stderr=None, cwd=program.parent) as process:
+            process.wait_for("serving")
+            answer = request(f"http://{address}", "POST", "/consumer.GreeterService/Greet", {"name": "world"})
+            self.assertIn(b"world", answer.body)
+            self.assertEqual(answer.status, 200)

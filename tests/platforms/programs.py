@@ -3,8 +3,9 @@
 
 import contextlib
 import json
+import os
 import re
-import subprocess
+import signal
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +13,7 @@ from pathlib import Path
 from roots import ROOT, Root, run
 
 sys.path.append(str(ROOT / "tests/e2e"))
-from running import LIMIT_SECONDS, request, wait_until  # noqa: E402, F401
+from running import LIMIT_SECONDS, Process, request  # noqa: E402, F401
 
 CONSUMER = ROOT / "tests/install/consumer"
 GLIBC_LIBRARIES = re.compile(r"lib[cm]\.so\.6|ld-linux-[\w-]+\.so\.\d")
@@ -30,21 +31,17 @@ def beyond_glibc(program: Path) -> list[str]:
 
 
 @contextlib.contextmanager
-def serving(root: Root, *words: str, user: str = "0:0",
-            limit: float = LIMIT_SECONDS) -> Iterator[subprocess.Popen[bytes]]:
+def serving(root: Root, *words: str, user: str = "0:0", limit: float = LIMIT_SECONDS) -> Iterator[Process]:
     """Runs a command that starts `skerry dev`, yields its process once it is ready, and kills what is left."""
-    log = root.path / "tmp/platform.log"
-    with log.open("wb") as output:
-        process = subprocess.Popen(root.command(*words, user=user), stdout=output, stderr=output, process_group=0)
-    try:
-        wait_until("skerry dev is ready", lambda: process.poll() is not None or b"ready in " in log.read_bytes(), limit)
-        assert process.poll() is None, log.read_text(errors="replace")[-6000:]
-        yield process
-    finally:
-        children = Path(f"/proc/{process.pid}/task/{process.pid}/children")
-        if process.poll() is None:
-            run("sh", "-c", f"kill -KILL {children.read_text()}")
-        process.wait()
+    with Process(root.command(*words, user=user), limit=limit, process_group=0) as process:
+        try:
+            process.wait_for("ready in ")
+            process.assert_running()
+            yield process
+        finally:
+            for child in process.children():
+                os.kill(child, signal.SIGKILL)
+            process.wait()
 
 
 @contextlib.contextmanager

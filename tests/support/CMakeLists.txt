@@ -3,3 +3,9 @@ skerry_library(test_support
   SRCS child_process.cc fault_proxy.cc ports.cc
   DEPS skerry::base skerry::disk
   TESTS support_test.cc)
+
+if(SKERRY_BUILD_TESTS)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  add_test(NAME support.processes_test COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/processes_test.py)
+  set_tests_properties(support.processes_test PROPERTIES TIMEOUT 180)
+endif()

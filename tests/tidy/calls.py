@@ -2,9 +2,10 @@
 """Calls, words and forms that the code does without, each with what to use in their place."""
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 
-from tree import Problem
+from tree import Problem, Tree
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,19 @@ MARKERS = re.compile(r"\b(TO" + r"DO|FIX" + r"ME|X" + r"XX|HA" + r"CK)\b")
 SWITCHED_OFF = re.compile(r"\bDIS" + r"ABLED_\w|\bGTEST_" + r"SKIP\b|@unittest\.sk" + r"ip|\b(it|test|describe)\.sk"
                           + r"ip\(|\bx(it|describe)\(")
 TEST_NAME = re.compile(r"^(TEST|TEST_F|TEST_P|TYPED_TEST)\((\w+),\s*(\w+)")
+
+HARNESS = "tests/support/processes.py"
+PRIVATE_HARNESS = re.compile(r"\b(Popen|posix_spawnp?|create_subprocess_\w+|(os|pty)\.(fork|spawn|popen)\w*)\b"
+                             r"|\bdef (?!test_)\w*(free|unused)_(port|address)\w*\(|\bdef _?(wait_until|eventually)\(")
+MAY_START_PROCESSES = (HARNESS, "tests/tidy/", "tests/e2e/project_file_test.py")
+
+
+def check_one_harness(tree: Tree) -> Iterator[Problem]:
+    for file in tree.ending(".py"):
+        if file.path.startswith(("tests/", "bench/")) and not file.path.startswith(MAY_START_PROCESSES):
+            for number, line in enumerate(file.lines, 1):
+                if PRIVATE_HARNESS.search(line) and not file.allows(number, "harness"):
+                    yield Problem(file.path, number, f"harness: use Process, free_ports or wait_until of {HARNESS}")
 
 
 def check_banned_calls(tree):

@@ -42,7 +42,7 @@ class Registry:
 
     def is_healthy(self) -> bool:
         for program in self.members.values():
-            assert program.process.poll() is None, program.output()[-2000:]
+            program.assert_running()
         try:
             return all(running.request(url, "GET", "/health").status == 200 for url in self.urls)
         except OSError:

@@ -61,7 +61,7 @@ class Registry:
             running.wait_until(f"member {member} works", lambda member=member: self.answers(member))
 
     def answers(self, member: int) -> bool:
-        assert self.members[member].process.poll() is None, self.members[member].output()
+        self.members[member].assert_running()
         with contextlib.suppress(OSError):
             return self.works(member)
         return False

@@ -213,7 +213,7 @@ services:
                     reaches(caller, "/call/ha", "first", f"new-{member}")
                     added.stop()
                     reaches(caller, "/call/ha", "first")
-            frozen = self.registry.members[0].process
+            frozen = self.registry.members[0]
             frozen.send_signal(signal.SIGSTOP)
             try:
                 self.instance("ha", "last")

@@ -76,25 +76,15 @@ class Application(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="skerry-conformance-")))
 
-    def start(self, *command: str) -> subprocess.Popen[bytes]:
+    def start(self, *command: str) -> servers.Process:
         """Starts a program in a process group of its own, which ends with the test."""
-        with (self.folder / "log").open("ab") as log:
-            process = subprocess.Popen(command, stdout=log, stderr=log, cwd=self.folder, start_new_session=True,
-                                       preexec_fn=servers.end_with_parent)
-        self.addCleanup(process.wait)
-        self.addCleanup(self.kill, process)
+        process = servers.Process(command, self.folder / "log", LIMIT_SECONDS, cwd=self.folder, start_new_session=True)
+        self.addCleanup(process.close)
+        self.newest = process
         return process
 
-    @staticmethod
-    def kill(process: subprocess.Popen[bytes]) -> None:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
-
     def wait(self, what: str, condition: typing.Callable[[], object]) -> typing.Any:
-        try:
-            return wait_until(what, condition, LIMIT_SECONDS)
-        except AssertionError as error:
-            raise AssertionError(f"{error}\n{(self.folder / 'log').read_text(errors='replace')[-4000:]}") from None
+        return self.newest.wait_until(what, condition)
 
 
 class Options(unittest.TestCase):
@@ -192,7 +182,7 @@ class Kubernetes(Application):
 
 
 class Patroni(Application):
-    def node(self, name: str, etcd: Etcd) -> tuple[subprocess.Popen[bytes], str]:
+    def node(self, name: str, etcd: Etcd) -> tuple[servers.Process, str]:
         api, port = (f"127.0.0.1:{port}" for port in servers.free_ports(2))
         accounts = {role: {"username": role, "password": "secret"} for role in ("superuser", "replication")}
         settings = {
@@ -226,7 +216,7 @@ class Patroni(Application):
         self.wait("the first node leads", lambda: fetch(f"{first_api}/primary")[0] == 200)
         _, second_api = self.node("second", etcd)
         self.wait("the second node follows", lambda: fetch(f"{second_api}/replica")[0] == 200)
-        self.kill(first)
+        first.kill()
         self.stop_postgres("first")
         self.wait("the second node takes over", lambda: fetch(f"{second_api}/primary")[0] == 200)
         self.assertEqual(etcd.must("get", "/service/shop/leader", "--print-value-only").strip(), "second")

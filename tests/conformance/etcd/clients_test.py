@@ -13,7 +13,7 @@ import os
 import subprocess
 import sys
 
-from servers import Server, end_with_parent, missing_programs
+from servers import END_WITH_PARENT, Server, missing_programs
 
 SKIPPED = 77
 LIMIT_SECONDS = 60
@@ -37,8 +37,8 @@ def command_of(client, folder):
 
 def run(command, environment, program):
     with Server(program) as server:
-        done = subprocess.run([*command, server.endpoint], env={**os.environ, **environment}, capture_output=True,
-                              text=True, timeout=LIMIT_SECONDS, preexec_fn=end_with_parent, check=False)
+        done = subprocess.run([*END_WITH_PARENT, *command, server.endpoint], env={**os.environ, **environment},
+                              capture_output=True, text=True, timeout=LIMIT_SECONDS, check=False)
         if done.returncode != 0:
             print(f"the client failed at {server.name}:\n{done.stdout}{done.stderr}", file=sys.stderr)
         return done.returncode, done.stdout.splitlines()

@@ -33,7 +33,8 @@ def record(scenario, server):
         try:
             scenario(session)
         except Exception as error:
-            print(f"{scenario.__name__} failed on {server.name}: {error!r}\n{server.log_text()}", file=sys.stderr)
+            print(f"{scenario.__name__} failed on {server.name}: {error!r}\n{server.process.report()}",
+                  file=sys.stderr)
             raise
         return session.record
 

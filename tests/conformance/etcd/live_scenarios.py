@@ -17,7 +17,7 @@ def masked(lines):
 def watch_lines(session, count, *arguments, stdin=""):
     """Records the first lines that a watch writes for people."""
     process = session.server.start_etcdctl("watch", *arguments)
-    process.stdin.write(stdin)
+    process.stdin.write(stdin.encode())
     process.stdin.flush()
     session.note(f"watch {' '.join(arguments)}", read_lines(process, count))
     end(process)
@@ -148,9 +148,7 @@ def locking(session):
     key = read_lines(holder, 1)[0]
     session.note("lock", masked([key]))
     waiter = session.server.start_etcdctl("lock", "mutex", "echo", "second")
-    # The second stands in the queue.
-    while session.count("mutex") < 2:
-        pass
+    waiter.wait_until("the second stands in the queue", lambda: session.count("mutex") >= 2)
     end(holder)
     session.note("lock, second", read_lines(waiter, 1))
     waiter.communicate(timeout=COMMAND_LIMIT_SECONDS)
@@ -163,8 +161,7 @@ def electing(session):
     observer = session.server.start_etcdctl("elect", "-l", "post")
     session.note("observe", masked(read_lines(observer, 2)))
     second = session.server.start_etcdctl("elect", "post", "bob")
-    while session.count("post") < 2:
-        pass
+    second.wait_until("the second is a candidate", lambda: session.count("post") >= 2)
     end(first)
     session.note("elect, second", masked(read_lines(second, 2)))
     session.note("observe, second", masked(read_lines(observer, 2)))

@@ -15,7 +15,7 @@ import re
 import subprocess
 import sys
 
-from servers import Server, end_with_parent, missing_programs
+from servers import END_WITH_PARENT, Server, missing_programs
 
 SKIPPED = 77
 LIMIT_SECONDS = 300
@@ -42,9 +42,8 @@ ALWAYS_PASS = {"perf": ("s", "m"), "datascale": ("s", "m", "l")}
 def benchmark(server, folder):
     failed = 0
     for command in COMMANDS:
-        done = subprocess.run([os.path.join(folder, "bin", "benchmark"), "--endpoints", server.endpoint, *AT_ONCE,
-                               *command], capture_output=True, text=True, timeout=LIMIT_SECONDS,
-                              preexec_fn=end_with_parent, check=False)
+        done = subprocess.run([*END_WITH_PARENT, f"{folder}/bin/benchmark", "--endpoints", server.endpoint, *AT_ONCE,
+                               *command], capture_output=True, text=True, timeout=LIMIT_SECONDS, check=False)
         rates = re.findall(r"Requests/sec:\s+([\d.]+)", done.stdout)
         print(f"{' '.join(command)}: {', '.join(rates)} requests a second", flush=True)
         if done.returncode != 0 or "Error distribution" in done.stdout:
@@ -56,7 +55,7 @@ def benchmark(server, folder):
 def check(server, kind, load):
     command = server.etcdctl_command("check", kind, f"--load={load}", f"--prefix=/{kind}/", "--auto-compact",
                                      "--auto-defrag")
-    done = subprocess.run(command, capture_output=True, text=True, timeout=LIMIT_SECONDS, preexec_fn=end_with_parent,
+    done = subprocess.run([*END_WITH_PARENT, *command], capture_output=True, text=True, timeout=LIMIT_SECONDS,
                           env={**os.environ, "ETCDCTL_API": "3"}, check=False)
     verdict = re.findall(r"(?:PASS|FAIL|Slowest|Stddev|Error)[^\r\n]*", done.stdout + done.stderr)
     print(f"check {kind} --load={load}: {', '.join(verdict)}", flush=True)

@@ -38,7 +38,7 @@ def contents(server):
     watch = server.start_etcdctl("watch", "", "--prefix", "--rev=21", "-w", "json")
     events = []
     while len(events) < newest["header"]["revision"] - 20:
-        events += [(event.get("type", 0), event["kv"]) for event in json.loads(watch.stdout.readline())["Events"]]
+        events += [(event.get("type", 0), event["kv"]) for event in json.loads(watch.read_line())["Events"]]
     end(watch)
     leases = [(lease["id"], sorted(server.etcdctl_json("lease", "timetolive", f"{lease['id']:x}", "--keys")["keys"]))
               for lease in server.etcdctl_json("lease", "list")["leases"]]
@@ -89,9 +89,7 @@ def mirrors_follow(source, target):
             from_server.etcdctl("put", f"k{number % 5}", str(number))
         from_server.etcdctl("del", "k1")
         from_server.etcdctl("put", "last", "1")
-        limit = time.monotonic() + COMMAND_LIMIT_SECONDS
-        while to_server.etcdctl("get", "last").stdout == "" and time.monotonic() < limit:
-            pass
+        mirror.wait_until("the last key has arrived", lambda: to_server.etcdctl("get", "last").stdout)
         end(mirror)
         ours, theirs = (server.etcdctl("get", "", "--prefix").stdout for server in (from_server, to_server))
         assert ours == theirs, f"{to_server.name} has\n{theirs}\nand {from_server.name}\n{ours}"

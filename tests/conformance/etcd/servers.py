@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Starts servers of the etcd API for tests, ours and the real one, and talks to them with etcdctl."""
 
-import contextlib
-import ctypes
 import json
 import os
-import random
+import pathlib
 import shutil
-import signal
-import socket
 import subprocess
+import sys
 import tempfile
-import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import END_WITH_PARENT, Process, free_ports, is_listening  # noqa: E402, F401
 
 # The installed ones, or those in this folder (clients/fetch.py).
 PROGRAMS = os.environ.get("ETCD_PROGRAMS")
@@ -23,11 +22,10 @@ START_LIMIT_SECONDS = 30
 COMMAND_LIMIT_SECONDS = 30
 # Somebody else may take a port between our look and etcd's.
 START_ATTEMPTS = 5
-# The system gives the ports above these to outgoing connections.
-PORTS = range(20_000, 32_000)
 # What ours and etcd say of a port that somebody else has.
 PORT_TAKEN = ("the port is in use", "address already in use")
-PR_SET_PDEATHSIG = 1
+# Short, because a benchmark measures the time to the first answer.
+START_POLL_SECONDS = 0.02
 # Every command line that etcdctl was given: commands.py looks for what is missing.
 COMMAND_LINES = []
 
@@ -36,26 +34,6 @@ def missing_programs():
     """What has to be installed before any of this can run."""
     packages = {"etcd (package etcd-server)": ETCD, "etcdctl (package etcd-client)": ETCDCTL}
     return [name for name, path in packages.items() if path is None]
-
-
-def free_ports(count):
-    """Ports that nobody listens on at this moment."""
-    ports = []
-    while len(ports) < count:
-        port = random.choice(PORTS)
-        with socket.socket() as sock, contextlib.suppress(OSError):
-            sock.bind(("127.0.0.1", port))
-            ports.append(port)
-    return ports
-
-
-def end_with_parent():
-    """Runs in a new process: it does not outlive a test that is killed."""
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-
-
-class PortTaken(Exception):
-    """Another process was faster."""
 
 
 class Server:
@@ -69,7 +47,6 @@ class Server:
         self.process = None
         self.port = None
         self.peer_port = None
-        self.log = None
         self.user = None  # "name:password" for etcdctl, once authentication is on
         self.tls = None  # paths: the authority's certificate; a certificate and its key, for both ends
 
@@ -99,59 +76,32 @@ class Server:
             self.port, self.peer_port = free_ports(2)
             try:
                 return self.start_once()
-            except PortTaken:
+            except AssertionError:
+                if self.process.poll() is None or not any(text in self.process.output() for text in PORT_TAKEN):
+                    raise
                 shutil.rmtree(f"{self.directory}/data", ignore_errors=True)
-        raise RuntimeError(f"{self.name} found no free port:\n{self.log_text()}")
+        raise RuntimeError(f"{self.name} found no free port:\n{self.process.report()}")
 
     def start_once(self):
-        self.log = open(f"{self.directory}/log", "w", encoding="utf-8")
-        self.process = subprocess.Popen(self.command(), stdout=self.log, stderr=self.log, stdin=subprocess.DEVNULL,
-                                        preexec_fn=end_with_parent)
-        limit = time.monotonic() + START_LIMIT_SECONDS
-        while not self.is_healthy():
-            if time.monotonic() > limit:
-                raise RuntimeError(f"{self.name} did not become healthy:\n{self.log_text()}")
-            if self.has_ended():
-                if any(text in self.log_text() for text in PORT_TAKEN):
-                    raise PortTaken
-                raise RuntimeError(f"{self.name} ended at its start:\n{self.log_text()}")
+        self.kill()
+        self.process = Process(self.command(), limit=START_LIMIT_SECONDS)
+        self.process.wait_until(f"{self.name} is healthy", self.is_healthy, START_POLL_SECONDS)
         return self
 
-    def has_ended(self):
-        """Whether the process ends within a moment: looking at its port does no good sooner."""
-        try:
-            self.process.wait(timeout=0.02)
-            return True
-        except subprocess.TimeoutExpired:
-            return False
-
     def is_healthy(self):
-        try:
-            socket.create_connection(("127.0.0.1", self.port), timeout=1).close()
-        except OSError:
-            return False
-        return self.etcdctl("endpoint", "health").returncode == 0
-
-    def log_text(self):
-        with open(f"{self.directory}/log", encoding="utf-8", errors="replace") as log:
-            return log.read()[-4000:]
+        return is_listening(self.port) and self.etcdctl("endpoint", "health").returncode == 0
 
     def kill(self):
         """As a crash does: without a word."""
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait()
-        self.log.close()
+        if self.process:
+            self.process.close()
 
     def stop(self):
         """Asks the process to end and returns its exit status."""
-        self.process.send_signal(signal.SIGTERM)
-        status = self.process.wait(timeout=START_LIMIT_SECONDS)
-        self.log.close()
-        return status
+        return self.process.stop()
 
     def close(self):
-        if self.process and self.process.poll() is None:
-            self.kill()
+        self.kill()
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def __enter__(self):
@@ -181,6 +131,5 @@ class Server:
 
     def start_etcdctl(self, *arguments):
         """An etcdctl that goes on running, such as a watch; the caller reads its output and ends it."""
-        return subprocess.Popen(self.etcdctl_command(*arguments), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                                stderr=subprocess.PIPE, text=True, env={**os.environ, "ETCDCTL_API": "3"},
-                                preexec_fn=end_with_parent)
+        return Process(self.etcdctl_command(*arguments), limit=COMMAND_LIMIT_SECONDS, stdin=subprocess.PIPE,
+                       stderr=None, env={**os.environ, "ETCDCTL_API": "3"})

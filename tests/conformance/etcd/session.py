@@ -113,24 +113,16 @@ class Session:
             during()
         events = []
         while len(events) < count:
-            events += json.loads(read_lines(process, 1)[0])["Events"]
+            events += json.loads(process.read_line())["Events"]
         end(process)
         self.note("watch " + " ".join(arguments), [json.dumps(self.mask(event)) for event in events])
 
 
-def too_late(*_):
-    raise TimeoutError("etcdctl did not say what was expected of it")
-
-
 def read_lines(process, count):
-    """The next lines of a running etcdctl; an alarm bounds the wait."""
-    signal.signal(signal.SIGALRM, too_late)
-    signal.alarm(COMMAND_LIMIT_SECONDS)
-    lines = [process.stdout.readline() for _ in range(count)]
-    signal.alarm(0)
-    return [line.rstrip("\n") for line in lines]
+    return [process.read_line() for _ in range(count)]
 
 
 def end(process):
     process.send_signal(signal.SIGINT)
     process.communicate(timeout=COMMAND_LIMIT_SECONDS)
+    process.close()

@@ -58,13 +58,7 @@ class GatewayCase(Standalone):
             path.write_text(settings.replace("@ADDRESS@", f"{host}:{port}"))
             program = self.start(*command, str(path))
             program.url = f"http://{host}:{port}"
-
-            def listens() -> bool:
-                assert program.process.poll() is None, program.output()
-                with socket.socket() as probe:
-                    return probe.connect_ex((host, port)) == 0
-
-            running.wait_until(f"{command[0]} listens", listens)
+            program.wait_for_port(port)
         return program
 
     def python_service(self, handler: type[http.server.BaseHTTPRequestHandler]) -> str:

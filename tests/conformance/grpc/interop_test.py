@@ -14,12 +14,12 @@ import json
 import os
 import pathlib
 import shutil
-import signal
-import socket
 import subprocess
 import sys
 import tempfile
-import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import Process, free_ports, listening  # noqa: E402
 
 HERE = pathlib.Path(__file__).resolve().parent
 CLIENTS = HERE / "clients"
@@ -72,38 +72,18 @@ class Certificate:
             "-keyout", self.key, "-out", self.chain)
 
 
-@contextlib.contextmanager
-def process(*command, **options):
-    with subprocess.Popen([str(word) for word in command], stdin=subprocess.DEVNULL, **options) as started:
-        try:
-            yield started
-        finally:
-            started.send_signal(signal.SIGTERM)
-            started.wait(LIMIT_SECONDS)
-
-
-@contextlib.contextmanager
 def our_server(program, tls):
     """The port of our server, or of grpc++'s, which is used in the same way."""
     files = [tls.chain, tls.key] if tls else []
-    with process(program, "server", *files, stdout=subprocess.PIPE, text=True) as server:
-        line = server.stdout.readline()
-        assert line.startswith("listening on "), line
-        yield int(line.split()[-1])
+    return listening([program, "server", *files], limit=LIMIT_SECONDS)
 
 
 @contextlib.contextmanager
 def go_server(tls):
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    (port,) = free_ports(1)
     options = ["--use_tls", f"--tls_cert_file={tls.chain}", f"--tls_key_file={tls.key}"] if tls else []
-    with process(BIN / "interop_server", f"--port={port}", *options) as server:
-        deadline = time.monotonic() + LIMIT_SECONDS
-        while True:
-            assert server.poll() is None and time.monotonic() < deadline, "grpc-go's server did not start"
-            with contextlib.suppress(ConnectionRefusedError):
-                socket.create_connection(("127.0.0.1", port)).close()
-                break
+    with Process([BIN / "interop_server", f"--port={port}", *options], limit=LIMIT_SECONDS, stderr=None) as server:
+        server.wait_for_port(port)
         yield port
 
 

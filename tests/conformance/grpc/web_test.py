@@ -8,19 +8,18 @@
 Ends with 77, which ctest reports as skipped, where the packages, Node or Chromium are not there.
 """
 
-import contextlib
 import os
 import pathlib
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
-sys.path.insert(0, str(ROOT / "tests" / "e2e"))
+sys.path[:0] = [str(ROOT / "tests/e2e"), str(ROOT / "tests/support")]
 import chromium  # noqa: E402
+from processes import listening  # noqa: E402
 
 FETCHED = ROOT / "build" / "grpc-web"
 SKIPPED = 77
@@ -52,19 +51,6 @@ def bundle(protoc, folder):
     (folder / "index.html").write_text(PAGE, encoding="utf-8")
 
 
-@contextlib.contextmanager
-def serving(program, folder):
-    """The port of our server."""
-    with subprocess.Popen([program, folder], stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True) as process:
-        try:
-            line = process.stdout.readline()
-            assert line.startswith("listening on "), line
-            yield int(line.split()[-1])
-        finally:
-            process.send_signal(signal.SIGTERM)
-            process.wait(LIMIT_SECONDS)
-
-
 def check_browser(port):
     with chromium.Browser(chromium.program()) as browser:
         page = browser.open(f"http://127.0.0.1:{port}/files/index.html")
@@ -85,7 +71,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="grpc-web-") as name:
         folder = pathlib.Path(name)
         bundle(protoc, folder)
-        with serving(program, folder) as port:
+        with listening([program, folder], limit=LIMIT_SECONDS) as port:
             if client == "browser":
                 check_browser(port)
             else:

@@ -8,14 +8,13 @@
 import contextlib
 import pathlib
 import shutil
-import signal
-import socket
 import subprocess
 import sys
-import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import LIMIT_SECONDS, Process, free_ports  # noqa: E402
 
 SKIPPED = 77
-LIMIT_SECONDS = 60
 LARGE_BYTES = 8 << 20
 PAGE = '<!doctype html><link rel="icon" href="data:,"><title>conformance</title><p>ready</p>\n'
 
@@ -25,7 +24,7 @@ worker_processes 1;
 master_process off;
 daemon off;
 pid {folder}/nginx.pid;
-error_log {folder}/nginx.log;
+error_log stderr;
 events {{ worker_connections 1024; }}
 http {{
   access_log off;
@@ -73,23 +72,8 @@ def make_files(folder):
     return folder
 
 
-def free_ports(count):
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
-
-
-class Server:
+class Server(Process):
     """A process from entering to leaving. `port` speaks HTTP/1.1, `http2_port` HTTP/2 at once, `tls_port` both."""
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.send_signal(signal.SIGTERM)
-        self.process.wait(LIMIT_SECONDS)
 
     @property
     def url(self):
@@ -104,10 +88,8 @@ class Ours(Server):
     name = "Skerry"
 
     def __init__(self, program, folder):
-        self.process = subprocess.Popen([program, folder / "files", folder / "server.crt", folder / "server.key"],
-                                        stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True)
-        with self.process.stdout as output:
-            words = output.readline().split()
+        super().__init__([program, folder / "files", folder / "server.crt", folder / "server.key"], stderr=None)
+        words = self.read_line().split()
         assert words[:2] == ["listening", "on"], words
         self.port, self.tls_port = map(int, words[2:])
         self.http2_port = self.port
@@ -121,16 +103,8 @@ class Nginx(Server):
         settings = folder / "nginx.conf"
         settings.write_text(NGINX.format(folder=folder, plain=self.port, http2=self.http2_port, tls=self.tls_port),
                             encoding="utf-8")
-        self.process = subprocess.Popen(["nginx", "-p", folder, "-c", settings, "-e", folder / "nginx.log"],
-                                        stdin=subprocess.DEVNULL)
-        deadline = time.monotonic() + LIMIT_SECONDS
-        while True:
-            try:
-                socket.create_connection(("127.0.0.1", self.port)).close()
-                return
-            except ConnectionRefusedError:
-                assert self.process.poll() is None, (folder / "nginx.log").read_text(encoding="utf-8")
-                assert time.monotonic() < deadline, "nginx does not answer"
+        super().__init__(["nginx", "-p", folder, "-c", settings, "-e", "stderr"])
+        self.wait_for_port(self.port)
 
 
 def compare(program, folder, cases, outcome):

@@ -9,7 +9,6 @@ still hold on, and others are answered meanwhile.
 
 import pathlib
 import re
-import subprocess
 import sys
 import tempfile
 
@@ -39,8 +38,7 @@ HELD_STATES = ("01", "04")
 
 def start(url, options):
     command = [f"{url}{word}" if str(word).startswith("/") else str(word) for word in [*COMMON, *options]]
-    return subprocess.Popen(["slowhttptest", *command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                            stderr=subprocess.STDOUT, text=True, errors="replace")
+    return servers.Process(["slowhttptest", *command])
 
 
 def held_connections(port):
@@ -68,7 +66,8 @@ def main():
                 failed = True
             for what, attack in attacks.items():
                 # Those that look at their connections have found them closed and ended; the slow reader does not look.
-                report = re.sub(r"\x1b\[[0-9;]*[A-Za-z]", "", attack.communicate()[0])
+                attack.wait()
+                report = re.sub(r"\x1b\[[0-9;]*[A-Za-z]", "", attack.output())
                 good = "service available:   YES" in report and "service available:   NO" not in report
                 failed = failed or not good
                 print(f"{what}: {'others were answered' if good else report[-800:]}")

@@ -12,10 +12,10 @@ from typing import Any
 
 import jaeger
 import running
+from log_collector import start_collector
 from running import ROOT, Running, wait_until
 from standalone import Standalone
 
-FREE = "127.0.0.1:0"
 SECOND = 10**9
 START = (int(time.time()) - 600) * SECOND
 
@@ -102,8 +102,8 @@ class Jaeger(Standalone):
         addresses = [f"127.0.0.1:{port}" for port in running.free_ports(3)]
         self.start(jaeger.program(), *addresses).wait_for("ready")
         self.their_grpc, self.their_otlp, self.theirs = (f"http://{address}" for address in addresses)
-        collector = self.server("collector", "--listen-http", FREE, "--listen-query", FREE)
-        self.our_otlp, self.ours = collector.wait_for(r"and (\S+), query (\S+),").groups()
+        collector = start_collector(self)
+        self.our_otlp, self.ours = collector.http, collector.query
 
     def export(self, to: str, resources: list[dict[str, Any]]) -> None:
         answer = running.request(to, "POST", "/v1/traces", {"resourceSpans": resources})

@@ -14,12 +14,11 @@ import hashlib
 import os
 import pathlib
 import shutil
-import socket
 import subprocess
 import sys
 import tempfile
 
-from broker import COMMAND_LIMIT_SECONDS, end_with_parent, wait_until
+from broker import Process, free_ports, is_listening
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -121,14 +120,6 @@ def run_tool(main_class, *arguments, text="", fails=False):
     return done.stdout + done.stderr if fails else done.stdout
 
 
-def free_ports(count):
-    sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(count)]
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
-
-
 class ApacheKafka:
     """One node of Kafka in KRaft mode, without ZooKeeper. `settings` are lines for its configuration, `command` goes
     before its own, to pin it to a processor for one. `listeners` names further listeners, such as SASL_SSL."""
@@ -151,30 +142,14 @@ class ApacheKafka:
             file.write(SETTINGS.format(broker=broker, controller=controller, more=more, directory=self.directory))
             file.writelines(line + "\n" for line in self.settings)
         run_tool("kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", path)
-        self.log = open(os.path.join(self.directory, "log"), "wb")
-        self.process = subprocess.Popen(self.command + java("kafka.Kafka", path, options=["-Xmx512m"]),
-                                        stdout=self.log, stderr=self.log, preexec_fn=end_with_parent)
-        wait_until("Apache Kafka serves", self.serves, START_LIMIT_SECONDS)
+        self.process = Process(self.command + java("kafka.Kafka", path, options=["-Xmx512m"]),
+                               limit=START_LIMIT_SECONDS)
+        self.process.wait_until("Apache Kafka serves", lambda: is_listening(broker) and "127.0.0.1" in run_tool(
+            "kafka.admin.BrokerApiVersionsCommand", "--bootstrap-server", self.address))
         return self
 
-    def serves(self):
-        assert self.process.poll() is None, f"Apache Kafka ended:\n{self.output()}"
-        try:
-            host, port = self.address.split(":")
-            socket.create_connection((host, int(port)), COMMAND_LIMIT_SECONDS).close()
-        except ConnectionRefusedError:
-            return False
-        return "127.0.0.1" in run_tool("kafka.admin.BrokerApiVersionsCommand", "--bootstrap-server",
-                                       self.address)
-
-    def output(self):
-        with open(self.log.name, encoding="utf-8", errors="replace") as file:
-            return file.read()
-
     def __exit__(self, *_):
-        self.process.kill()
-        self.process.wait()
-        self.log.close()
+        self.process.close()
         shutil.rmtree(self.directory, ignore_errors=True)
 
 

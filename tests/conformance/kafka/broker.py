@@ -5,36 +5,20 @@
         run_client("--bootstrap-server", broker.address)
 """
 
-import ctypes
+import pathlib
 import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
-import threading
-import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import END_WITH_PARENT, Process, free_ports, is_listening, wait_until  # noqa: E402, F401
 
 # The exit code that ctest takes for a test that was skipped.
 SKIPPED = 77
 COMMAND_LIMIT_SECONDS = 60
-BETWEEN_LOOKS_SECONDS = 0.05
-PR_SET_PDEATHSIG = 1
 READY = re.compile(r"ready: broker (\S+), ")
-
-
-def end_with_parent():
-    """Runs in a new process: it does not outlive a test that is killed."""
-    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)
-
-
-def wait_until(what, condition, limit=COMMAND_LIMIT_SECONDS, interval=BETWEEN_LOOKS_SECONDS):
-    """Gives what `condition` gives as soon as that is true."""
-    deadline = time.monotonic() + limit
-    while not (found := condition()):
-        assert time.monotonic() < deadline, f"waited {limit} s in vain: {what}"
-        threading.Event().wait(interval)
-    return found
 
 
 class Broker:
@@ -61,18 +45,15 @@ class Broker:
     def start(self, listen="127.0.0.1:0"):
         """Waits until it serves; by default it has another port after a kill."""
         # Tests of groups do not wait for members that never come.
-        self.process = subprocess.Popen([*self.command, self.program, "kafka", "--data", self.directory, "--listen",
-                                         listen, "--group-initial-delay-ms", "0", *self.options],
-                                        stdout=subprocess.PIPE, text=True, preexec_fn=end_with_parent)
-        self.announced = self.process.stdout.readline()
+        self.process = Process([*self.command, self.program, "kafka", "--data", self.directory, "--listen", listen,
+                                "--group-initial-delay-ms", "0", *self.options], stderr=None)
+        self.announced = self.process.read_line()
         ready = READY.match(self.announced)
         assert ready, f"the broker does not start: {self.announced!r}"
         self.address = ready.group(1)
 
     def kill(self):
-        self.process.kill()
-        self.process.wait()
-        self.process.stdout.close()
+        self.process.close()
 
     def restart(self, *options, listen="127.0.0.1:0"):
         """Kills it and starts it again with these further options."""

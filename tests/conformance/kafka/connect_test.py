@@ -19,7 +19,7 @@ from collections.abc import Iterator
 from typing import Any
 
 import apache_kafka
-from broker import COMMAND_LIMIT_SECONDS, SKIPPED, Broker, end_with_parent, wait_until
+from broker import COMMAND_LIMIT_SECONDS, SKIPPED, Broker, Process, wait_until
 
 sys.path.insert(0, str(apache_kafka.ROOT / "tests" / "e2e"))
 import postgres_server  # noqa: E402
@@ -58,27 +58,23 @@ def worker(folder: pathlib.Path, broker: str, rest: str) -> Iterator[None]:
     config.write_text("".join(f"{name}={value}\n" for name, value in worker_settings(broker, rest).items()))
     command = ["java", *apache_kafka.SHORT_LIVED, "-XX:+UseSerialGC", "-cp", f"{apache_kafka.CONNECT_JARS}/*",
                "org.apache.kafka.connect.cli.ConnectDistributed", config]
-    with (folder / "connect.log").open("ab") as log:
-        process = subprocess.Popen(command, stdout=log, stderr=log, preexec_fn=end_with_parent)
+    process = Process(command, limit=TIMEOUT_SECONDS)
 
     def is_healthy() -> bool:
-        assert process.poll() is None, "Connect has ended"
         with contextlib.suppress(OSError):
             return running.request(rest, "GET", "/health").status == 200
         return False
 
     try:
-        wait_until("Connect serves", is_healthy, TIMEOUT_SECONDS, POLL_SECONDS)
+        process.wait_until("Connect serves", is_healthy, POLL_SECONDS)
         yield
         status = running.request(rest, "GET", "/connectors/items/status").json
         assert [task["state"] for task in status["tasks"]] == ["RUNNING"], status
-        process.terminate()
-        process.wait(TIMEOUT_SECONDS)
+        process.stop()
     except AssertionError as error:
-        raise AssertionError(f"Connect's log ends with:\n{(folder / 'connect.log').read_text()[-8000:]}") from error
+        raise AssertionError(process.report()) from error
     finally:
-        process.kill()
-        process.wait()
+        process.close()
 
 
 def execute(database: postgres_server.PostgresServer, *statements: str) -> None:

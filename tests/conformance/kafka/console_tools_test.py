@@ -7,9 +7,9 @@
 Ends with 77, which ctest reports as skipped, where they were not fetched.
 """
 
+import contextlib
 import pathlib
 import re
-import subprocess
 import sys
 
 import apache_kafka
@@ -124,17 +124,13 @@ def members(broker):
     """A consumer that runs is shown as the member with all partitions."""
     broker.create("t", 3)
     command = apache_kafka.java(CONSUMER, "--bootstrap-server", broker.address, "--topic", "t", "--group", "readers")
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-                          preexec_fn=kafka.end_with_parent) as consumer:
-        try:
-            rows = wait_until("the member has its partitions", lambda: [
-                row for row in broker.group("readers", "--describe", "--members", "--verbose")
-                if row.get("#PARTITIONS") == "3"])
-            assert rows[0]["ASSIGNMENT"] == "(0,1,2)" and rows[0]["HOST"] == "/127.0.0.1", rows
-            refused = broker.tool(GROUPS, "--delete", "--group", "readers")
-            assert "GroupNotEmptyException" in refused, refused
-        finally:
-            consumer.kill()
+    with contextlib.closing(kafka.Process(command)) as consumer:
+        rows = consumer.wait_until("the member has its partitions", lambda: [
+            row for row in broker.group("readers", "--describe", "--members", "--verbose")
+            if row.get("#PARTITIONS") == "3"])
+        assert rows[0]["ASSIGNMENT"] == "(0,1,2)" and rows[0]["HOST"] == "/127.0.0.1", rows
+        refused = broker.tool(GROUPS, "--delete", "--group", "readers")
+        assert "GroupNotEmptyException" in refused, refused
 
 
 def configs(broker):

@@ -9,6 +9,7 @@ On Apache Kafka, the service and `skerry ctl` use TLS and SASL, and have only th
 import contextlib
 import datetime
 import json
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -32,9 +33,10 @@ def properties(setup: Setup, **more: str) -> dict[str, str]:
 
 
 @contextlib.contextmanager
-def ledger(setup: Setup, *flags: str, topic: str = "", member: str = "", **more: str) -> Iterator[Service]:
+def ledger(setup: Setup, *flags: str, topic: str = "", member: str = "", exit_code: int = 0,
+           **more: str) -> Iterator[Service]:
     with service_test.service(setup, "--topic", topic or setup.topic, *flags, address=address(setup),
-                              program="e2e-ledger", LEDGER_STATIC_MEMBER=member,
+                              program="e2e-ledger", exit_code=exit_code, LEDGER_STATIC_MEMBER=member,
                               SKERRY_KAFKA_PROPERTIES=as_text(properties(setup, **more))) as one:
         yield one
 
@@ -62,13 +64,12 @@ def values(setup: Setup, topic: str) -> list[str]:
 
 def scheduled_events_survive_a_kill(setup: Setup) -> None:
     """Without static membership, the second instance would wait ten minutes for the first one's session to end."""
-    with ledger(setup, member="ledger-0") as first:
+    with ledger(setup, member="ledger-0", exit_code=-signal.SIGKILL) as first:
         post(first, "key", "now")
         first.wait_for_events(["now"])
         post(first, "key", "never?delay=86400000", "cancelled?delay=86400000", "late?delay=1500")
         assert first.request("DELETE", "/api/entries/cancelled") == "cancelled"
-        first.process.kill()
-        first.process.wait()
+        first.kill()
     with ledger(setup, member="ledger-0") as second:
         second.wait_for_events(["now", "late"])
         assert second.request("DELETE", "/api/entries/late") == "too late"
@@ -94,7 +95,7 @@ def a_topic_that_the_leader_forgot_is_assigned_in_another_rebalance(setup: Setup
         leader.wait_for_rebalance()
         assert leader.lead()
         post(service, "key", "found")
-        service.wait_for_log("no member of the consumer group has these topics")
+        service.wait_for("no member of the consumer group has these topics")
         leader.wait_for_rebalance()
         leader.leave()
         service.wait_for_events(["found"])
@@ -105,7 +106,7 @@ def a_redrive_leaves_the_topic_alone(setup: Setup) -> None:
         service.request("PUT", "/api/health", "ill")
         post(service, "key", "redriven", "discarded")
         setup.wait_for_commit(2)
-        service.wait_for_log('"warning".*became a dead letter')
+        service.wait_for('"warning".*became a dead letter')
         service.heal()
         ctl(setup, "dlq", "discard", setup.topic, setup.topic, "0:1")
         ctl(setup, "dlq", "redrive", setup.topic, setup.topic, "--all")
@@ -185,7 +186,7 @@ def a_service_runs_without_the_optional_permissions(setup: Setup) -> None:
     for name in (f"{setup.topic}.booked", f"{setup.topic}.{setup.topic}.dlq"):
         allow(TOPIC, name, CREATE, WRITE)
     with ledger(setup, **{"sasl.username": "reader"}) as service:
-        service.wait_for_log("cannot use the schema topic")
+        service.wait_for("cannot use the schema topic")
         service.request("PUT", "/api/health", "ill")
         post(service, "key", "dead")
         setup.wait_for_commit(1)

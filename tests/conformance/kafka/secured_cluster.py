@@ -15,7 +15,7 @@ import subprocess
 import typing
 
 import apache_kafka
-from broker import COMMAND_LIMIT_SECONDS, end_with_parent, wait_until
+from broker import COMMAND_LIMIT_SECONDS, Process, wait_until
 from wire_client import WireClient
 
 TIMEOUT_SECONDS = 240
@@ -61,16 +61,16 @@ class Node:
     plain: str
     secured: str
     controller: str
-    process: subprocess.Popen | None = None
+    process: Process | None = None
 
     def start(self) -> None:
         command = apache_kafka.java("kafka.Kafka", str(self.folder / "server.properties"), options=JAVA_OPTIONS)
-        with (self.folder / "log").open("ab") as log:
-            self.process = subprocess.Popen(command, stdout=log, stderr=log, preexec_fn=end_with_parent)
+        self.process = Process(command, limit=TIMEOUT_SECONDS)
 
     def metadata(self) -> dict[str, typing.Any]:
         """Empty while the node does not answer."""
-        assert self.process and self.process.poll() is None, (self.folder / "log").read_text()[-4000:]
+        assert self.process
+        self.process.assert_running()
         done = subprocess.run(["kcat", "-b", self.plain, "-L", "-J", "-m", "5"], capture_output=True,
                               timeout=COMMAND_LIMIT_SECONDS)
         return json.loads(done.stdout) if done.returncode == 0 else {}
@@ -106,8 +106,7 @@ class SecuredCluster:
     def __exit__(self, *_: object) -> None:
         for node in self.nodes:
             if node.process:
-                node.process.kill()
-                node.process.wait()
+                node.process.close()
 
     def wait_until_in_sync(self) -> None:
         def is_in_sync(node: Node) -> bool:
@@ -119,11 +118,11 @@ class SecuredCluster:
         wait_until("all replicas are in sync", lambda: all(map(is_in_sync, self.nodes)), TIMEOUT_SECONDS, POLL_SECONDS)
 
     def restart(self, index: int) -> None:
-        """One step of a rolling restart. The node dies with the calling thread."""
+        """One step of a rolling restart."""
         node = self.nodes[index]
         assert node.process
-        node.process.terminate()
-        node.process.wait(TIMEOUT_SECONDS)
+        node.process.stop()
+        node.process.close()
         node.start()
         self.wait_until_in_sync()
 

@@ -27,7 +27,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import apache_kafka
-from broker import SKIPPED, Broker, end_with_parent, make_certificate, wait_until
+from broker import SKIPPED, Broker, Process, make_certificate, wait_until
 from wire_client import CREATE, GROUP, READ, SASL_AUTHENTICATE, SASL_HANDSHAKE, TOPIC, WRITE, WireClient
 
 TIMEOUT_SECONDS = 120
@@ -60,16 +60,9 @@ class Setup:
                    lambda: self.kafka.committed(self.topic, group or self.topic) == offset, TIMEOUT_SECONDS)
 
 
-class Service:
-    def __init__(self, process: subprocess.Popen, log: pathlib.Path) -> None:
-        self.process = process
-        self.log = log
-
-    def wait_for_log(self, pattern: str) -> re.Match:
-        return wait_until(f"the log has {pattern}", lambda: re.search(pattern, self.log.read_text()), TIMEOUT_SECONDS)
-
+class Service(Process):
     def request(self, method: str, path: str, body: str = "", listener: str = "address") -> str:
-        address = self.wait_for_log(f'"serving".*"{listener}":"([^"]+)"').group(1)
+        address = self.wait_for(f'"serving".*"{listener}":"([^"]+)"').group(1)
         with contextlib.closing(http.client.HTTPConnection(address, timeout=TIMEOUT_SECONDS)) as connection:
             connection.request(method, path, body)
             return connection.getresponse().read().decode()
@@ -90,26 +83,19 @@ class Service:
 
 
 @contextlib.contextmanager
-def service(setup: Setup, *flags: str, address: str = "", program: str = "e2e-clinic",
+def service(setup: Setup, *flags: str, address: str = "", program: str = "e2e-clinic", exit_code: int = 0,
             **variables: str) -> Iterator[Service]:
-    """Runs a service, and checks that it stops cleanly unless the scenario has waited for its exit."""
-    log = setup.folder / f"{setup.topic}.log"
+    """Runs a service, stops it unless it has ended, and checks its exit code."""
     command = [setup.programs / program, "--etcd", "none", "--otlp", "none", "--workers", "2", "--data",
                setup.folder / setup.topic, "--kafka", address or setup.kafka.address, *flags]
     environment = {**os.environ, "CLINIC_TOPIC": setup.topic, "CLINIC_GROUP": setup.topic, **variables}
-    with log.open("w") as output:
-        process = subprocess.Popen(command, env=environment, stdout=output, stderr=output, preexec_fn=end_with_parent)
-    try:
-        yield Service(process, log)
-        if process.returncode is None:
-            process.terminate()
-            assert process.wait(TIMEOUT_SECONDS) == 0
-        assert PASSWORD not in log.read_text()
-    except Exception as error:
-        raise AssertionError(f"the log of {program} ends with:\n{log.read_text()[-4000:]}") from error
-    finally:
-        process.kill()
-        process.wait()
+    with contextlib.closing(Service(command, limit=TIMEOUT_SECONDS, env=environment)) as process:
+        try:
+            yield process
+            assert process.stop() == exit_code
+            assert PASSWORD not in process.output()
+        except Exception as error:
+            raise AssertionError(process.report()) from error
 
 
 def as_text(properties: dict[str, str]) -> str:
@@ -131,17 +117,17 @@ def recreate_topic(setup: Setup, new_events: int) -> None:
         clinic.heal()
         setup.kafka.publish(setup.topic, old)
         setup.wait_for_commit(len(old))
-        clinic.process.send_signal(signal.SIGSTOP)
+        clinic.send_signal(signal.SIGSTOP)
         setup.kafka.delete_topic(setup.topic)
         setup.wait_for_commit(-1)
         setup.kafka.create_topic(setup.topic)
         setup.kafka.publish(setup.topic, new)
-        clinic.process.send_signal(signal.SIGCONT)
+        clinic.send_signal(signal.SIGCONT)
         clinic.wait_for_events(old + new)
         setup.wait_for_commit(len(new))
         # On a very slow machine the group's session expires instead, and the partition is assigned again.
-        clinic.wait_for_log("offsets went backwards|session timed out")
-        assert clinic.metric("skerry_events_rewinds_total") == clinic.log.read_text().count("offsets went backwards")
+        clinic.wait_for("offsets went backwards|session timed out")
+        assert clinic.metric("skerry_events_rewinds_total") == clinic.output().count("offsets went backwards")
 
 
 def recreated_topic_is_shorter(setup: Setup) -> None:
@@ -176,7 +162,7 @@ def stops_after_topic_deletion(setup: Setup) -> None:
         setup.kafka.publish(setup.topic, ["one"])
         setup.wait_for_commit(1)
         setup.kafka.delete_topic(setup.topic)
-        clinic.wait_for_log("partition count changed")
+        clinic.wait_for("partition count changed")
 
 
 def large_dead_letter(setup: Setup) -> None:
@@ -213,7 +199,7 @@ def held_keys(setup: Setup) -> None:
     setup.kafka.delete_records(queue, 1)
     with service(setup, CLINIC_HOLD_KEYS="1") as clinic:
         clinic.heal()
-        clinic.wait_for_log("released held keys")
+        clinic.wait_for("released held keys")
         setup.ctl("release", setup.topic, setup.topic, "released")
         retries = f"{setup.topic}.{setup.topic}.retry"
         wait_until("the key is released", lambda: setup.kafka.committed(retries, setup.topic) == 1, TIMEOUT_SECONDS)
@@ -225,7 +211,7 @@ def held_keys(setup: Setup) -> None:
     wait_until("the topic is gone", lambda: setup.kafka.setting(queue, "retention.ms") is None)
     with service(setup, CLINIC_HOLD_KEYS="1") as clinic:
         clinic.heal()
-        clinic.wait_for_log("released held keys")
+        clinic.wait_for("released held keys")
         setup.kafka.publish(setup.topic, ["free"], "held")
         clinic.wait_for_events(["expired", "released", "free"])
 
@@ -270,12 +256,12 @@ def read_only_user(setup: Setup) -> None:
         clinic.heal()
         setup.kafka.publish(setup.topic, ["read"])
         setup.wait_for_commit(1)
-        assert "producer failed" not in clinic.log.read_text()
+        assert "producer failed" not in clinic.output()
         for _ in range(30):
             answer = clinic.request("POST", "/api/events/refused")
             assert '"INTERNAL"' in answer and "permission" not in answer.lower(), answer
-        clinic.wait_for_log("a request failed.*PERMISSION_DENIED: a Kafka producer needs the Write permission")
-        assert clinic.log.read_text().count("producer failed") < 20
+        clinic.wait_for("a request failed.*PERMISSION_DENIED: a Kafka producer needs the Write permission")
+        assert clinic.output().count("producer failed") < 20
         clinic.request("PUT", "/api/health", "ill")
         setup.kafka.publish(setup.topic, ["first", "second"])
         setup.wait_for_commit(3)
@@ -289,9 +275,9 @@ def read_only_user(setup: Setup) -> None:
 
 def wrong_password(setup: Setup) -> None:
     wrong = as_text({**setup.tls_properties, "sasl.password": PASSWORD + "x"})
-    with service(setup, address=setup.tls_address, SKERRY_KAFKA_PROPERTIES=wrong) as clinic:
-        assert clinic.process.wait(TIMEOUT_SECONDS) == 1
-        clinic.wait_for_log("service failed.*Invalid username or password")
+    with service(setup, address=setup.tls_address, exit_code=1, SKERRY_KAFKA_PROPERTIES=wrong) as clinic:
+        assert clinic.wait(TIMEOUT_SECONDS) == 1
+        clinic.wait_for("service failed.*Invalid username or password")
 
 
 def dropped_logins(setup: Setup) -> None:
@@ -317,7 +303,7 @@ def dropped_logins(setup: Setup) -> None:
         stack.callback(proxy.shutdown)
         with service(setup, address=f"127.0.0.1:{proxy.server_address[1]}",
                      SKERRY_KAFKA_PROPERTIES=properties) as clinic:
-            clinic.wait_for_log("consumer.*SASL.*handshake failed.*transport failure")
+            clinic.wait_for("consumer.*SASL.*handshake failed.*transport failure")
             clinic.heal()
             setup.kafka.publish(setup.topic, ["after"])
             clinic.wait_for_events(["after"])

@@ -23,14 +23,11 @@ import tempfile
 from collections.abc import Callable, Iterator
 
 import apache_kafka
-from broker import SKIPPED, Broker, end_with_parent, make_certificate
+from broker import END_WITH_PARENT, SKIPPED, Broker, free_ports, make_certificate
 from secured_cluster import SecuredCluster
 from wire_client import CREATE, GROUP, READ, TOPIC, WRITE
 
 E2E = apache_kafka.ROOT / "tests" / "e2e"
-sys.path.insert(0, str(E2E))
-import running  # noqa: E402
-
 SUITE_TIMEOUT_SECONDS = 900
 USER, PASSWORD = "service", "suites-secret"
 SHOP_SERVICES = ("order", "participant", "user", "inventory", "payment", "points", "logistics", "risk")
@@ -60,7 +57,7 @@ def embedded(programs: pathlib.Path, folder: pathlib.Path) -> Iterator[RunStage]
 
 @contextlib.contextmanager
 def apache(folder: pathlib.Path, nodes: int) -> Iterator[RunStage]:
-    with SecuredCluster(folder, running.free_ports(3 * nodes), USER, PASSWORD) as cluster:
+    with SecuredCluster(folder, free_ports(3 * nodes), USER, PASSWORD) as cluster:
         cluster.admin.allow(USER, TOPIC, "*", READ, WRITE, CREATE)
         cluster.admin.allow(USER, GROUP, "*", READ)
         restarts = 0
@@ -84,8 +81,8 @@ def passes(suite: str, programs: pathlib.Path, folder: pathlib.Path, address: st
     command = [sys.executable, "-B", E2E / name, programs, *arguments] if name.endswith(".py") else [programs / name]
     environment = dict(os.environ, SKERRY_KAFKA_BROKERS=address, SKERRY_E2E_KAFKA=address,
                        SKERRY_KAFKA_CONFIG=str(folder / "client.properties"))
-    done = subprocess.run(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          errors="replace", timeout=SUITE_TIMEOUT_SECONDS, preexec_fn=end_with_parent)
+    done = subprocess.run([*END_WITH_PARENT, *command], env=environment, stdout=subprocess.PIPE,
+                          stderr=subprocess.STDOUT, text=True, errors="replace", timeout=SUITE_TIMEOUT_SECONDS)
     if done.returncode == 0:
         print(f"{suite}: passed ({', '.join(SUMMARY.findall(done.stdout))})", flush=True)
     else:

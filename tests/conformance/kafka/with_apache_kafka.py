@@ -25,7 +25,7 @@ def main():
         environment = dict(os.environ, SKERRY_KAFKA_BROKERS=kafka.address, SKERRY_E2E_KAFKA=kafka.address)
         code = subprocess.run(sys.argv[1:], env=environment, check=False).returncode
         if code != 0:
-            print(f"what Apache Kafka said:\n{kafka.output()}", file=sys.stderr)
+            print(f"what Apache Kafka said:\n{kafka.process.output()}", file=sys.stderr)
         return code
 
 

@@ -91,7 +91,7 @@ class KnativeRuntime(standalone.Standalone):
                                b"expect: 100-continue\r\ncontent-type: application/json\r\n"
                                b"content-length: %d\r\n\r\n" % len(body))
             self.assertIn(b"100", connection.recv(100))
-            self.program.process.send_signal(signal.SIGTERM)
+            self.program.send_signal(signal.SIGTERM)
             wait_until("the listener closes", lambda: not accepts())
             connection.sendall(body)
             self.assertIn(b"late", connection.makefile("rb").read())

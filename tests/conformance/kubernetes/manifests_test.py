@@ -277,7 +277,7 @@ gateway:
         started.url = f"http://127.0.0.1:{own['8080']}"
 
         def passes(probe: Any) -> bool:
-            self.assertIsNone(started.process.poll(), started.output())
+            started.assert_running()
             try:
                 # The kubelet sends the pod's address as the host.
                 return running.request(f"http://127.0.0.1:{own[str(probe['port'])]}", "GET", probe["path"],

@@ -11,7 +11,6 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 import tempfile
 from typing import Any
 
@@ -28,7 +27,7 @@ JVM_OPTIONS = ["-Xms256m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLeve
                "18-:-Djava.security.manager=allow"]
 
 
-def start_opensearch(folder: pathlib.Path, port: int, transport_port: int) -> subprocess.Popen[bytes]:
+def start_opensearch(folder: pathlib.Path, port: int, transport_port: int) -> running.Process:
     home = pathlib.Path(peers.program("opensearch")).resolve().parents[1]
     (home / "plugins").mkdir(exist_ok=True)
     (folder / "config").mkdir()
@@ -48,9 +47,8 @@ def start_opensearch(folder: pathlib.Path, port: int, transport_port: int) -> su
     java_home = pathlib.Path(shutil.which("java") or "java").resolve().parents[1]
     variables = {"PATH": os.environ["PATH"], "OPENSEARCH_JAVA_HOME": str(java_home),
                  "OPENSEARCH_PATH_CONF": str(folder / "config"), "OPENSEARCH_TMPDIR": str(folder)}
-    with (folder / "output.txt").open("wb") as output:
-        return subprocess.Popen([str(home / "bin" / "opensearch")], env=variables, user=user, group=user, cwd=folder,
-                                stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+    return running.Process([home / "bin" / "opensearch"], limit=START_SECONDS, env=variables, user=user, group=user,
+                           cwd=folder)
 
 
 def numbered(first: int, count: int) -> list[dict[str, Any]]:
@@ -73,16 +71,14 @@ class OpenSearchTest(Standalone):
         port, transport_port = running.free_ports(2)
         cls.url = f"http://127.0.0.1:{port}"
         process = start_opensearch(folder, port, transport_port)
-        cls.addClassCleanup(process.wait)
-        cls.addClassCleanup(process.kill)
+        cls.addClassCleanup(process.close)
 
         def is_up() -> bool:
-            assert process.poll() is None, (folder / "output.txt").read_text()
             with contextlib.suppress(ConnectionError):
                 return bool(running.request(cls.url, "GET", "/_cluster/health?wait_for_status=yellow").status == 200)
             return False
 
-        wait_until("OpenSearch is up", is_up, START_SECONDS)
+        process.wait_until("OpenSearch is up", is_up)
 
     def call(self, method: str, path: str, body: Any = None) -> Any:
         answer = running.request(self.url, method, path, body)

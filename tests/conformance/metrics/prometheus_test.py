@@ -10,7 +10,8 @@ import sys
 import time
 
 import running
-from metrics_test import FREE, api, exemplar_traces, values, wait_for_values
+from log_collector import start_collector
+from metrics_test import api, exemplar_traces, values, wait_for_values
 from running import ROOT, EndToEnd, Running, wait_until
 from standalone import Standalone
 
@@ -34,17 +35,16 @@ class PrometheusTest(Standalone):
                    f"--web.listen-address={address}", "--enable-feature=exemplar-storage").wait_for("Server is ready")
         return f"http://{address}"
 
-    def start_collector(self, target: str) -> str:
+    def scraping_collector(self, target: str) -> str:
         scrape = {"targets": [{"job": "prometheus", "url": target, "interval": "1s"}]}
         (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": {"scrape": scrape}}}))
-        collector = self.server("collector", "skerry.yaml", "--listen-http", FREE, "--listen-query", FREE)
-        return collector.wait_for(r"query (\S+),")[1]
+        return start_collector(self, "skerry.yaml").query
 
     def test_the_shop_in_prometheus_and_prometheus_in_the_collector(self) -> None:
         shop = self.enterContext(Running(ROOT / "examples/shop/skerry.yaml", EndToEnd.binaries))
         embedded = shop.endpoints["trace_query"]
         address = f"127.0.0.1:{running.free_ports(1)[0]}"
-        receiver = self.start_collector(address)
+        receiver = self.scraping_collector(address)
         prometheus = self.start_prometheus(address, f"{embedded}/api/v1/http_sd", f"{receiver}/api/v1/write")
         order = shop.request("POST", "/api/orders", {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]})
         self.assertLess(order.status, 300, order.body)

@@ -6,10 +6,10 @@
 """
 
 import json
+import pathlib
 import re
 import shutil
 import signal
-import subprocess
 import sys
 import tempfile
 import urllib.request
@@ -22,10 +22,13 @@ from opentelemetry.sdk.trace import TracerProvider
 from opentelemetry.sdk.trace.export import BatchSpanProcessor
 from opentelemetry.trace import Link, SpanKind, Status, StatusCode
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import Process  # noqa: E402
+
 ANSWER_LIMIT_SECONDS = 10
 MANY_SPANS = 5000
 FREE = "127.0.0.1:0"
-READY = re.compile(r"ready: OTLP grpc://(\S+) and http://(\S+), query http://(\S+), admin \S+\n")
+READY = re.compile(r"ready: OTLP grpc://(\S+) and http://(\S+), query http://(\S+), admin \S+")
 
 
 class Collector:
@@ -46,17 +49,16 @@ class Collector:
     def start(self):
         command = [self.program, "collector", "--data", f"{self.directory}/data", "--listen", FREE, "--listen-http",
                    FREE, "--listen-query", FREE]
-        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True)
-        line = self.process.stdout.readline()
+        self.process = Process(command, stderr=None)
+        line = self.process.read_line()
         ready = READY.fullmatch(line)
         assert ready, line
         self.grpc, self.http, self.query = ready.groups()
 
     def stop(self, how=signal.SIGTERM):
-        self.process.send_signal(how)
-        code = self.process.wait(ANSWER_LIMIT_SECONDS)
-        self.process.stdout.close()
-        return code
+        with self.process:
+            self.process.limit = ANSWER_LIMIT_SECONDS
+            return self.process.stop(how)
 
     def get(self, path):
         with urllib.request.urlopen(f"http://{self.query}{path}", timeout=ANSWER_LIMIT_SECONDS) as answer:

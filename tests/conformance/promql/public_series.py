@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from loading import Series
+from running import Process
 
 LABEL = re.compile(r'(\w+)=("(?:\\.|[^"\\])*")')
 STEP_SECONDS = 30
@@ -23,12 +24,12 @@ def generate(folder: Path, start_ms: int, seconds: int) -> Iterator[Series]:
     command = [sys.executable, "-B", str(folder / "series.py"), str(folder / "expressions.jsonl"),
                f"--start={start_ms // 1000}", f"--hours={seconds / 3600}", f"--step={STEP_SECONDS}"]
     samples: dict[str, list[tuple[int, float]]] = {}
-    with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as script:
-        for line in script.stdout or ():
+    with Process(command, stdout=subprocess.PIPE, stderr=None) as script:
+        for line in map(bytes.decode, script.stdout or ()):
             if not line.startswith("#"):
                 series, value, time = line.rsplit(" ", 2)
                 samples.setdefault(series, []).append((int(time) * 1000 + start_ms % 1000, float(value)))
-    assert script.returncode == 0, "series.py failed"
+        assert script.wait() == 0, "series.py failed"
     for series, points in samples.items():
         name, _, labels = series.partition("{")
         # Prometheus 2.42 and 3 extrapolate differently if a counter starts slightly above zero inside a range.

@@ -6,41 +6,34 @@
 """
 
 import os
+import pathlib
 import re
 import shutil
-import signal
-import subprocess
 import sys
 import tempfile
-import time
 import unittest
 
 from authority import LIMIT_SECONDS, Authority, run
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "support"))
+from processes import Process  # noqa: E402
+
 FREE = "127.0.0.1:0"
-READY = re.compile(r"ready: registry (\S+), admin http://(\S+)\n")
+READY = re.compile(r"ready: registry (\S+), admin http://(\S+)")
 PROGRAM = sys.argv.pop(1)
 
 
-class Registry:
+class Registry(Process):
     """`skerry etcd` as a process."""
 
     def __init__(self, folder, *options, listen=FREE):
         command = [PROGRAM, "etcd", "--data", f"{folder}/data", "--listen", listen, *options]
-        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True)
-        line = self.process.stdout.readline()
+        super().__init__(command, limit=LIMIT_SECONDS, stderr=None)
+        line = self.read_line()
         ready = READY.fullmatch(line)
         assert ready, line
         self.url, self.admin = ready.groups()
         self.address = self.url.split("://")[1]
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.send_signal(signal.SIGTERM)
-        self.process.wait(LIMIT_SECONDS)
-        self.process.stdout.close()
 
 
 class TlsTest(unittest.TestCase):
@@ -111,9 +104,7 @@ class TlsTest(unittest.TestCase):
             certificate, key = self.authority.issue("next", "second")
             os.replace(key, self.key)
             os.replace(certificate, self.certificate)
-            deadline = time.monotonic() + LIMIT_SECONDS
-            while "CN = second" not in self.s_client(registry):
-                self.assertLess(time.monotonic(), deadline, "the old certificate is still shown")
+            registry.wait_until("the new certificate is shown", lambda: "CN = second" in self.s_client(registry))
 
     def test_etcdctl_speaks_over_mutual_tls(self):
         etcdctl = shutil.which("etcdctl")

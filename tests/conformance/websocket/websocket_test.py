@@ -9,17 +9,16 @@ server with libcurl and with Chromium, which reads server-sent events as well.
 Ends with 77, which ctest reports as skipped, where the other end is not there.
 """
 
-import contextlib
 import os
 import pathlib
 import shutil
-import signal
 import subprocess
 import sys
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parents[1] / "e2e"))
+sys.path[:0] = [str(HERE.parents[1] / "e2e"), str(HERE.parents[1] / "support")]
 import chromium  # noqa: E402
+from processes import listening  # noqa: E402
 
 FETCHED = HERE.parents[2] / "build" / "websocket"
 GO_PEER = FETCHED / "go_peer"
@@ -73,18 +72,8 @@ def environment():
     return dict(os.environ, NODE_PATH=str(FETCHED / "node_modules"), PYTHONPATH=str(PYTHON_MODULES))
 
 
-@contextlib.contextmanager
 def serving(command):
-    """The port of a server that says so in its first line."""
-    with subprocess.Popen([*command, "serve"], stdout=subprocess.PIPE, stdin=subprocess.DEVNULL, text=True,
-                          env=environment()) as process:
-        try:
-            line = process.stdout.readline()
-            assert line.startswith("listening on "), line
-            yield int(line.split()[-1])
-        finally:
-            process.send_signal(signal.SIGTERM)
-            process.wait(LIMIT_SECONDS)
+    return listening([*command, "serve"], limit=LIMIT_SECONDS, env=environment())
 
 
 def call(command, url):
