@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "cmd/skerry/check/check_command.h"
 #include "cmd/skerry/collector/collector_command.h"
 #include "cmd/skerry/commit.h"
 #include "cmd/skerry/ctl/alerting_commands.h"
@@ -22,6 +23,7 @@
 #include "cmd/skerry/mcp/mcp_command.h"
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/rules/rules_command.h"
+#include "cmd/skerry/schema/schema_command.h"
 #include "cmd/skerry/sidecar/sidecar_command.h"
 #include "cmd/skerry/triggers/triggers_command.h"
 
@@ -37,6 +39,7 @@ using namespace skerry::cmd;
 constexpr int kWrongUse = 2;
 constexpr const char* kRestore = "restore";
 constexpr const char* kCheck = "check";
+constexpr const char* kSchema = "schema";
 constexpr const char* kReference = "reference";
 
 void add_server_options(CLI::App& command, ServerCommand& options, const std::string& listen, const std::string& data) {
@@ -95,6 +98,13 @@ CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
   command->add_option("--git-url", options.git_url, "Repository from which to build Skerry if it is not installed");
   command->add_option("--git-tag", options.git_tag, "Tag or commit in that repository");
   return command;
+}
+
+void add_project_file_commands(CLI::App& app, std::string& file) {
+  app.add_subcommand(kCheck, "Report all mistakes in a project file, without starting anything")
+      ->add_option("FILE", file, "The project file")
+      ->capture_default_str();
+  app.add_subcommand(kSchema, "Print the JSON Schema of the project file, for editors");
 }
 
 CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& options) {
@@ -365,6 +375,8 @@ int main(int argc, char** argv) {
 
   NewOptions project;
   CLI::App* new_command = add_new_command(app, project);
+  std::string checked_file = "skerry.yaml";
+  add_project_file_commands(app, checked_file);
 
   skerry::platform::DevOptions dev;
   CLI::App* dev_command = add_dev_command(app, dev);
@@ -405,6 +417,8 @@ int main(int argc, char** argv) {
 
   if (const std::optional<int> exit_code = parse_arguments(app, argc, argv)) return *exit_code;
   if (new_command->parsed()) return run_new(project);
+  if (app.got_subcommand(kCheck)) return run_check(checked_file);
+  if (app.got_subcommand(kSchema)) return print_schema();
   if (deploy_command->parsed()) return run_deploy(deploy);
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);

@@ -7,6 +7,8 @@ Without the paths of the two programs, the pages that come from their output are
 """
 
 import difflib
+import json
+import subprocess
 import sys
 from pathlib import Path
 
@@ -22,9 +24,11 @@ NOTICE = "\n<!-- ./dev docs reference writes this page. -->\n"
 
 def pages(programs: list[Path]) -> dict[str, str]:
     tree = Tree.read(ROOT)
-    made = {"keys.md": key_page.page(tree), "metrics.md": metric_page.page(tree)}
+    made = {"metrics.md": metric_page.page(tree)}
     if programs:
         made |= command_pages.pages(*programs)
+        schema = json.loads(subprocess.check_output([programs[0], "schema"], timeout=60))
+        made["keys.md"] = key_page.page(schema, tree)
     return {f"docs/reference/{name}": text + NOTICE for name, text in made.items()}
 
 

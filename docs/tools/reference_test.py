@@ -28,26 +28,19 @@ class MetricTest(unittest.TestCase):
 
 
 class KeyTest(unittest.TestCase):
-    CODE = """
-struct Item {
-  int for_ = 0;
-};
-BOOST_DESCRIBE_STRUCT(Item, (), (for_))
-struct Top {
-  std::vector<Item> items = {};
-};
-BOOST_DESCRIBE_STRUCT(Top, (), (items))
-"""
-
     def page(self, guide: str) -> str:
-        with mock.patch.object(key_page, "SECTIONS", {"top": key_page.Section("Top", "a.md")}):
-            return key_page.page(Tree({"platform/project/a.h": self.CODE, "docs/a.md": guide}))
+        item = {"properties": {"for": {"title": "duration", "description": "A.", "default": "1s", "anyOf": []}}}
+        items = {"title": "list", "description": "B.", "anyOf": [{"items": {"anyOf": [{"$ref": "#/definitions/i"}]}}]}
+        with mock.patch.object(key_page, "GUIDES", {"": "a.md"}):
+            return key_page.page({"properties": {"items": items}, "definitions": {"i": item}},
+                                 Tree({"docs/a.md": guide}))
 
     def test_nested_keys_are_listed(self) -> None:
-        self.assertIn("| `top.items[]` | `for` |", self.page("# A\n`items`, `for`"))
+        section = self.page("# A\n`items`, `for`").partition("## `items[]`")[2]
+        self.assertIn("| `for` | duration | `1s` | A. |", section)
 
     def test_a_key_that_its_guide_lacks_is_an_error(self) -> None:
-        with self.assertRaisesRegex(SystemExit, r"does not explain top.items\[\].for"):
+        with self.assertRaisesRegex(SystemExit, r"does not explain items\[\].for"):
             self.page("# A\n`items`")
 
 

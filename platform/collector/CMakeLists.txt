@@ -11,7 +11,7 @@ add_subdirectory(traces/requests)
 
 # The settings of the parts that have libraries of their own.
 skerry_library(collector_settings
-  SRCS metrics_settings.cc trace_settings.cc
+  SRCS metrics_settings.cc query_settings.cc trace_settings.cc
   DEPS skerry::base skerry::platform_settings
   PRIVATE_DEPS skerry::config)
 

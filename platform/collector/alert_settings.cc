@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/alert_settings.h"
 
-#include <boost/json/value.hpp>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,8 +8,7 @@
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
-#include "platform/settings/setting_node.h"
-#include "skerry/base/json.h"
+#include "platform/settings/fields.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/proxy.h"
 #include "skerry/http/uri.h"
@@ -65,52 +63,51 @@ Result<> all_valid(std::initializer_list<Result<>> checks) {
 
 }  // namespace
 
-Result<> Slo::validate() const {
+void Slo::declare(Fields& fields) {
+  fields.add("availability", availability, "The percentage of requests that must succeed.");
+  fields.add("latency", latency, "The time within which `latency_target` percent of the requests must end.");
+  fields.add("latency_target", latency_target, "The percentage of requests that must meet `latency`.");
   constexpr std::string_view kPercent = "expected a percentage of at least 50 and below 100, such as 99.9";
   const auto is_percent = [](double value) { return value >= 50 && value < 100; };
-  if (availability && !is_percent(*availability)) return fail(invalid_field("availability", kPercent));
-  if (!is_percent(latency_target)) return fail(invalid_field("latency_target", kPercent));
+  if (availability && !is_percent(*availability)) fields.refuse("availability", kPercent);
+  if (!is_percent(latency_target)) fields.refuse("latency_target", kPercent);
   const double longest = telemetry::default_buckets().back();
   if (latency && (*latency < 1ms || std::chrono::duration<double>(*latency).count() > longest)) {
-    return fail(invalid_field("latency", fmt::format("expected 1ms to {}s, the range of the histograms", longest)));
+    fields.refuse("latency", fmt::format("expected 1ms to {}s, the range of the histograms", longest));
   }
-  return {};
 }
 
-Result<> MonitoredService::validate() const {
-  // The name becomes part of queries and templates.
-  if (!name.empty() && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string::npos) return {};
-  return fail(invalid_field("name", "expected 1 to 63 of the characters a-z, 0-9, - and _"));
-}
-
-Result<std::vector<MonitoredService>> read_monitored_services(const boost::json::value& services,
-                                                              const std::filesystem::path& folder) {
+std::vector<MonitoredService> read_monitored_services(const SettingValue& services) {
   std::vector<MonitoredService> all;
-  if (!services.is_array()) return all;
-  for (const boost::json::value& entry : services.get_array()) {
-    // The other keys may refer to secrets that the collector does not have.
-    boost::json::value own = entry;
-    if (entry.is_object()) {
-      own.emplace_object();
-      for (const std::string_view key : skerry::internal::json_keys<MonitoredService>()) {
-        if (const auto* value = entry.get_object().if_contains(key)) own.get_object()[key] = *value;
-      }
+  if (!services.is_list()) return all;
+  for (const SettingValue& entry : services.elements()) {
+    const SettingValue name = entry["name"];
+    MonitoredService service{.name = entry.is_sound() ? name.required_text() : name.text(),
+                             .release_of = entry["release_of"].text()};
+    // The name becomes part of queries and templates.
+    if (service.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != std::string::npos) {
+      name.refuse("expected 1 to 63 of the characters a-z, 0-9, - and _");
     }
-    auto service = read_described<MonitoredService>(own, fmt::format("services[{}]", all.size()), folder);
-    if (!service) return fail(std::move(service));
-    const auto stable = std::ranges::find(all, service->release_of, &MonitoredService::name);
-    if (stable != all.end() && !own.get_object().contains("slo")) service->slo = stable->slo;
-    all.push_back(*std::move(service));
+    read_setting(entry["slo"], service.slo);
+    const auto stable = std::ranges::find(all, service.release_of, &MonitoredService::name);
+    if (stable != all.end() && !entry["slo"].is_written()) service.slo = stable->slo;
+    all.push_back(std::move(service));
   }
   return all;
 }
 
-Result<> BurnRateWindow::validate() const {
-  if (short_ > long_) return fail(invalid_field("short", "expected at most the length of the long window"));
-  if (!(factor > 0)) return fail(invalid_field("factor", "expected a positive number"));
-  if (severity.contains("{{")) return fail(invalid_field("severity", "expected a word such as critical"));
-  return all_valid({check_alert_interval("long", long_), check_alert_interval("short", short_),
-                    check_alert_interval("for", for_, 0ms)});
+void BurnRateWindow::declare(Fields& fields) {
+  fields.required("long", long_, "The window that shows that much of the error budget is spent.");
+  fields.required("short", short_, "The window that shows that it is still being spent.");
+  fields.required("factor", factor, "How many times too fast both windows must spend the budget.");
+  fields.add("for", for_, "How long they must do so before the alert fires.");
+  fields.add("severity", severity, "The alert's label `severity`.");
+  if (short_ > long_) fields.refuse("short", "expected at most the length of the long window");
+  if (!(factor > 0)) fields.refuse("factor", "expected a positive number");
+  if (severity.contains("{{")) fields.refuse("severity", "expected a word such as critical");
+  fields.check(check_alert_interval("long", long_));
+  fields.check(check_alert_interval("short", short_));
+  fields.check(check_alert_interval("for", for_, 0ms));
 }
 
 std::vector<BurnRateWindow> default_burn_rate_windows() {
@@ -120,26 +117,80 @@ std::vector<BurnRateWindow> default_burn_rate_windows() {
           {72h, 6h, 1, 3h, "warning"}};
 }
 
-Result<> GeneratedRuleSettings::validate() const {
+void GeneratedRuleSettings::declare(Fields& fields) {
+  fields.add("enabled", enabled, "Whether rules are generated for the services.");
+  fields.add("down_for", down_for, "How long a service must be without a reachable instance.");
+  fields.add("absent_for", absent_for, "How long a service with objectives must be without request metrics.");
+  fields.add("rate_window", rate_window, "The range of `rate()`, which must hold at least two scrapes.");
+  fields.add("min_requests", min_requests, "The requests that the long window must hold before an alert fires.");
+  fields.add("min_bad_requests", min_bad_requests, "The failed or slow requests that it must hold.");
+  fields.add("windows", windows, "The burn rates that fire alerts. The default suits a budget of 30 days.");
+  fields.add("platform", platform, "Also alerts on the platform's troubles, such as expiring certificates.");
+  fields.add("max_outbox_age", max_outbox_age, "How long an event may wait in an outbox.");
   std::set<std::chrono::milliseconds> lengths;
   for (const BurnRateWindow& window : windows) {
-    if (!lengths.insert(window.long_).second) return fail(invalid_field("windows", "two have the same `long`"));
+    if (!lengths.insert(window.long_).second) fields.refuse("windows", "two have the same `long`");
   }
-  return all_valid({check_alert_interval("down_for", down_for, 0ms),
-                    check_alert_interval("absent_for", absent_for, 0ms),
-                    check_alert_interval("rate_window", rate_window)});
+  fields.check(check_alert_interval("down_for", down_for, 0ms));
+  fields.check(check_alert_interval("absent_for", absent_for, 0ms));
+  fields.check(check_alert_interval("rate_window", rate_window));
 }
 
-Result<> AlertRoute::validate() const {
-  return all_valid({check_alert_matchers("matchers", matchers),
-                    check_alert_interval("group_wait", group_wait.value_or(0ms), 0ms),
-                    check_alert_interval("group_interval", group_interval.value_or(1s)),
-                    check_alert_interval("repeat_interval", repeat_interval.value_or(1s))});
+void AlertRoute::declare(Fields& fields) {
+  fields.name("alert_route");
+  fields.add("receiver", receiver, "The name of the receiver that gets the alerts.");
+  fields.add("matchers", matchers, "The conditions on an alert's labels, such as `severity=critical`.");
+  fields.add("group_by", group_by, "The labels that the alerts of one notification share; `...` stands for all.");
+  fields.add("group_wait", group_wait, "How long a new group waits for further alerts.");
+  fields.add("group_interval", group_interval, "The time between notifications about a group that changes.");
+  fields.add("repeat_interval", repeat_interval, "The time between notifications about a group that stays the same.");
+  fields.add("continue", continue_, "Whether a matching alert also tries the following routes.");
+  const SettingValue inner =
+      fields.custom("routes", "Routes for some of these alerts. They inherit what they do not set.");
+  if (inner.is_set()) read_setting(inner, routes);
+  if (SettingShape* shape = fields.described()) {
+    shape->kind = SettingShape::Kind::kList;
+    shape->parts.push_back({.name = "alert_route"});
+    shape->is_switch = true;
+  }
+  fields.check(check_alert_matchers("matchers", matchers));
+  fields.check(check_alert_interval("group_wait", group_wait.value_or(0ms), 0ms));
+  fields.check(check_alert_interval("group_interval", group_interval.value_or(1s)));
+  fields.check(check_alert_interval("repeat_interval", repeat_interval.value_or(1s)));
 }
 
-Result<> InhibitRule::validate() const {
-  return all_valid({check_alert_matchers("source_matchers", source_matchers),
-                    check_alert_matchers("target_matchers", target_matchers)});
+void InhibitRule::declare(Fields& fields) {
+  fields.required("source_matchers", source_matchers, "The alerts that mute others while they fire.");
+  fields.required("target_matchers", target_matchers, "The alerts that are muted.");
+  fields.add("equal", equal, "The labels that must be the same in both.");
+  fields.check(check_alert_matchers("source_matchers", source_matchers));
+  fields.check(check_alert_matchers("target_matchers", target_matchers));
+}
+
+void ReceiverTls::declare(Fields& fields) {
+  fields.name("tls_config");
+  fields.add("ca_file", ca_file, "The CAs to trust instead of the system's.");
+  fields.add("cert_file", cert_file, "A client certificate.");
+  fields.add("key_file", key_file, "The private key of `cert_file`.");
+  fields.add("server_name", server_name, "The name in the server's certificate, if it is not the host's.");
+}
+
+void ReceiverBasicAuth::declare(Fields& fields) {
+  fields.add("username", username, "The user for basic authentication.");
+  fields.add("password", password, "That user's password.");
+}
+
+void ReceiverAuthorization::declare(Fields& fields) {
+  fields.add("type", type, "The scheme in the header.");
+  fields.add("credentials", credentials, "The token that follows it.");
+}
+
+void ReceiverHttp::declare(Fields& fields) {
+  fields.name("http_config");
+  fields.add("basic_auth", basic_auth, "A user and a password.");
+  fields.add("authorization", authorization, "Instead of `basic_auth`: the header `Authorization`.");
+  fields.add("tls_config", tls_config, "The certificates for the connection.");
+  fields.add("proxy_url", proxy_url, "An HTTP proxy.");
 }
 
 Result<> ReceiverHttp::validate() const {
@@ -155,14 +206,66 @@ Result<> ReceiverHttp::validate() const {
   return {};
 }
 
+void WebhookSettings::declare(Fields& fields) {
+  fields.required("url", url, "The endpoint that gets the notifications.");
+  fields.add("max_alerts", max_alerts, "The most alerts in one notification; 0 sends all.");
+  fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
+  fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
+}
+
 Result<> WebhookSettings::validate() const { return check_receiver_url("url", url.value); }
+
+void SlackSettings::declare(Fields& fields) {
+  fields.required("api_url", api_url, "The URL of the incoming webhook.");
+  fields.add("channel", channel, "A channel other than the webhook's own.");
+  fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
+  fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
+}
+
 Result<> SlackSettings::validate() const { return check_receiver_url("api_url", api_url.value); }
+
+void ChatBotSettings::declare(Fields& fields) {
+  fields.name("chat_bot");
+  fields.required("url", url, "The URL of the bot's webhook.");
+  fields.add("secret", secret, "The key for signatures. WeCom has none.");
+  fields.add("mention", mention, "Who is mentioned: `all`, or user IDs (for DingTalk, mobile numbers).");
+  fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
+  fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
+}
+
 Result<> ChatBotSettings::validate() const { return check_receiver_url("url", url.value); }
+
+void AlertmanagerSettings::declare(Fields& fields) {
+  fields.required("url", url, "The URL of the Alertmanager.");
+  fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
+}
+
 Result<> AlertmanagerSettings::validate() const { return check_receiver_url("url", url.value); }
+
+void PagerDutySettings::declare(Fields& fields) {
+  fields.required("url", url, "The URL of the Events API.");
+  fields.required("routing_key", routing_key, "The key of the integration.");
+  fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
+  fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
+}
 
 Result<> PagerDutySettings::validate() const {
   if (routing_key.value.empty()) return fail(invalid_field("routing_key", "this field is required"));
   return check_receiver_url("url", url.value);
+}
+
+void EmailSettings::declare(Fields& fields) {
+  fields.required("to", to, "The addresses of the recipients.");
+  fields.required("from", from, "The sender's address.");
+  fields.required("smarthost", smarthost, "The SMTP server, as `host:port`.");
+  fields.add("hello", hello, "The host name that the collector gives to that server.");
+  fields.add("auth_username", auth_username, "The user to log in as.");
+  fields.add("auth_password", auth_password, "That user's password.");
+  fields.add("require_tls", require_tls, "Whether to use STARTTLS.");
+  fields.add("force_implicit_tls", force_implicit_tls,
+             "Whether the connection begins with TLS. By default, it does on port 465.");
+  fields.add("tls_config", tls_config, "The certificates for the connection.");
+  fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
 }
 
 Result<> EmailSettings::validate() const {
@@ -184,12 +287,35 @@ Result<> EmailSettings::validate() const {
   return {};
 }
 
-Result<> AlertReceiver::validate() const {
-  if (name.empty()) return fail(invalid_field("name", "this field is required"));
+void AlertReceiver::declare(Fields& fields) {
+  fields.required("name", name, "The name that routes use.");
+  fields.add("webhook_configs", webhook_configs, "Endpoints that take Alertmanager's webhook format.");
+  fields.add("email_configs", email_configs, "Recipients of mail.");
+  fields.add("slack_configs", slack_configs, "Channels in Slack.");
+  fields.add("pagerduty_configs", pagerduty_configs, "Services in PagerDuty.");
+  fields.add("dingtalk_configs", dingtalk_configs, "Group bots of DingTalk.");
+  fields.add("feishu_configs", feishu_configs, "Group bots of Feishu.");
+  fields.add("wecom_configs", wecom_configs, "Group bots of WeCom.");
+  if (name.empty()) fields.refuse("name", "this field is required");
   if (std::ranges::any_of(wecom_configs, [](const ChatBotSettings& bot) { return !bot.secret.value.empty(); })) {
-    return fail(invalid_field("wecom_configs", "WeCom's bots have no secret; the key is part of the url"));
+    fields.refuse("wecom_configs", "WeCom's bots have no secret; the key is part of the url");
   }
-  return {};
+}
+
+void AlertSettings::declare(Fields& fields) {
+  fields.add("rule_files", rule_files, "Prometheus rule files, as paths or shell patterns.");
+  fields.add("evaluation_interval", evaluation_interval, "How often rules are evaluated.");
+  fields.add("external_labels", external_labels, "Labels that are added to every alert.");
+  fields.add("external_url", external_url, "The query port as the readers of notifications reach it.");
+  fields.add("trace_url", trace_url, "A link to a trace is this text followed by the trace ID.");
+  fields.add("generated_rules", generated_rules, "The rules that are generated for the services.");
+  fields.add("route", route, "Which receiver gets which alerts, and how they are grouped.");
+  fields.add("inhibit_rules", inhibit_rules, "Mute some alerts while others fire.");
+  fields.add("receivers", receivers, "Where notifications go.");
+  fields.add("alertmanagers", alertmanagers, "External Alertmanagers, which get every alert.");
+  fields.add("max_alerts", max_alerts, "The most firing and recently resolved alerts.");
+  fields.add("max_concurrent_groups", max_concurrent_groups,
+             "The groups of the rule files that are evaluated at once.");
 }
 
 Result<> AlertSettings::validate() const {

@@ -5,16 +5,12 @@
 #pragma once
 
 #include <boost/describe/class.hpp>
-#include <boost/json/fwd.hpp>
 
-#include <array>
 #include <chrono>
 #include <cstddef>
-#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "platform/settings/setting_types.h"
@@ -30,9 +26,8 @@ struct Slo {
   std::optional<std::chrono::milliseconds> latency = {};
   double latency_target = 99;
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(Slo, (), (availability, latency, latency_target))
 
 /// A service of the project file.
 struct MonitoredService {
@@ -40,16 +35,11 @@ struct MonitoredService {
   Slo slo = {};
   /// For a release, the service under whose name it reports traces and logs.
   std::string release_of = {};
-
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
-  Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(MonitoredService, (), (name, slo, release_of))
 
-/// Reads the names and objectives in the `services` section, in which every scalar is a string. A release without
-/// objectives gets those of its service. INVALID_ARGUMENT names the field.
-Result<std::vector<MonitoredService>> read_monitored_services(const boost::json::value& services,
-                                                              const std::filesystem::path& folder);
+/// Reads the names and objectives in the `services` section, and no other key, since those may refer to secrets that
+/// the collector does not have. A release without objectives gets those of its service.
+std::vector<MonitoredService> read_monitored_services(const SettingValue& services);
 
 /// An alert fires once both windows have used the error budget `factor` times too fast for the time `for`.
 struct BurnRateWindow {
@@ -59,10 +49,8 @@ struct BurnRateWindow {
   std::chrono::milliseconds for_{0};
   std::string severity = "critical";
 
-  static constexpr std::array<std::string_view, 3> kRequiredFields{"long", "short", "factor"};
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(BurnRateWindow, (), (long_, short_, factor, for_, severity))
 
 /// The windows for a budget of 30 days: 2%, 5%, 10% and 10% of it are spent when they fire.
 std::vector<BurnRateWindow> default_burn_rate_windows();
@@ -85,11 +73,8 @@ struct GeneratedRuleSettings {
   /// How long an event may wait in an outbox.
   std::chrono::milliseconds max_outbox_age = std::chrono::minutes(5);
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(GeneratedRuleSettings, (),
-                      (enabled, down_for, absent_for, rate_window, min_requests, min_bad_requests, windows, platform,
-                       max_outbox_age))
 
 /// Unset fields are inherited from the parent route.
 struct AlertRoute {
@@ -104,38 +89,40 @@ struct AlertRoute {
   bool continue_ = false;
   std::vector<AlertRoute> routes = {};
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(AlertRoute, (),
-                      (receiver, matchers, group_by, group_wait, group_interval, repeat_interval, continue_, routes))
 
 struct InhibitRule {
   std::vector<std::string> source_matchers;
   std::vector<std::string> target_matchers;
   std::vector<std::string> equal = {};
 
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"source_matchers", "target_matchers"};
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(InhibitRule, (), (source_matchers, target_matchers, equal))
 
 struct ReceiverTls {
   FilePath ca_file = {};
   FilePath cert_file = {};
   FilePath key_file = {};
   std::string server_name = {};
-};
-BOOST_DESCRIBE_STRUCT(ReceiverTls, (), (ca_file, cert_file, key_file, server_name))
 
+  void declare(Fields& fields);
+};
+
+// The structs that lead to secrets are also described, so that reread_secrets() finds them.
 struct ReceiverBasicAuth {
   std::string username = {};
   Secret password = {};
+
+  void declare(Fields& fields);
 };
 BOOST_DESCRIBE_STRUCT(ReceiverBasicAuth, (), (username, password))
 
 struct ReceiverAuthorization {
   std::string type = "Bearer";
   Secret credentials = {};
+
+  void declare(Fields& fields);
 };
 BOOST_DESCRIBE_STRUCT(ReceiverAuthorization, (), (type, credentials))
 
@@ -145,6 +132,7 @@ struct ReceiverHttp {
   ReceiverTls tls_config = {};
   Secret proxy_url = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ReceiverHttp, (), (basic_auth, authorization, tls_config, proxy_url))
@@ -156,6 +144,7 @@ struct WebhookSettings {
   bool send_resolved = true;
   ReceiverHttp http_config = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(WebhookSettings, (), (url, max_alerts, send_resolved, http_config))
@@ -166,6 +155,7 @@ struct SlackSettings {
   bool send_resolved = true;
   ReceiverHttp http_config = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(SlackSettings, (), (api_url, channel, send_resolved, http_config))
@@ -176,6 +166,7 @@ struct PagerDutySettings {
   bool send_resolved = true;
   ReceiverHttp http_config = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(PagerDutySettings, (), (url, routing_key, send_resolved, http_config))
@@ -190,6 +181,7 @@ struct ChatBotSettings {
   bool send_resolved = true;
   ReceiverHttp http_config = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ChatBotSettings, (), (url, secret, mention, send_resolved, http_config))
@@ -210,7 +202,7 @@ struct EmailSettings {
   ReceiverTls tls_config = {};
   bool send_resolved = true;
 
-  static constexpr std::array<std::string_view, 3> kRequiredFields{"to", "from", "smarthost"};
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(EmailSettings, (),
@@ -228,18 +220,15 @@ struct AlertReceiver {
   std::vector<ChatBotSettings> feishu_configs = {};
   std::vector<ChatBotSettings> wecom_configs = {};
 
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"name"};
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(AlertReceiver, (),
-                      (name, webhook_configs, email_configs, slack_configs, pagerduty_configs, dingtalk_configs,
-                       feishu_configs, wecom_configs))
 
 /// An external Alertmanager, which gets every alert.
 struct AlertmanagerSettings {
   Secret url;
   ReceiverHttp http_config = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(AlertmanagerSettings, (), (url, http_config))
@@ -267,10 +256,8 @@ struct AlertSettings {
   /// From the `services` section.
   std::vector<MonitoredService> services = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(AlertSettings, (),
-                      (rule_files, evaluation_interval, external_labels, external_url, trace_url, generated_rules,
-                       route, inhibit_rules, receivers, alertmanagers, max_alerts, max_concurrent_groups))
 
 }  // namespace skerry::platform::collector

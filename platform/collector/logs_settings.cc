@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs_settings.h"
 
-#include "skerry/base/json.h"
+#include "platform/settings/fields.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::collector {
@@ -32,7 +32,20 @@ bool is_index_name(std::string_view name) {
 
 }  // namespace
 
+void ServiceLogsLimits::declare(Fields& fields) {
+  fields.required("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+}
+
 Result<> ServiceLogsLimits::validate() const { return check_logs_quota("quota", quota); }
+
+void ElasticsearchSettings::declare(Fields& fields) {
+  fields.required("url", url, "The URL of the cluster.");
+  fields.add("index", index, "An index or data stream. `%Y`, `%m` and `%d` stand for the line's date in UTC.");
+  fields.add("username", username, "The user for basic authentication.");
+  fields.add("password", password, "That user's password.");
+  fields.add("api_key", api_key, "Instead of `username`: an API key in its encoded form.");
+  fields.add("ca", ca, "The CAs to trust instead of the system's.");
+}
 
 Result<> ElasticsearchSettings::validate() const {
   // The URL is never quoted, because it may contain a password.
@@ -51,14 +64,22 @@ Result<> ElasticsearchSettings::validate() const {
   return {};
 }
 
-Result<> LogsSettings::validate() const {
+void LogsSettings::declare(Fields& fields) {
+  fields.add("retention", retention, "How long data is kept.");
+  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("total_quota", total_quota,
+             "The disk space of all services. Beyond it, the largest loses its oldest data.");
+  fields.add("services", services, "Other limits for single services.");
+  fields.add("elasticsearch", elasticsearch, "An Elasticsearch or OpenSearch cluster that gets a copy of every line.");
+  fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
+  fields.add("max_query_series", max_query_series, "The most series of a LogQL metric query.");
   if (retention < std::chrono::minutes(1) || retention > kMaxLogsRetention) {
-    return fail(invalid_field("retention", "expected 1m to 100y"));
+    fields.refuse("retention", "expected 1m to 100y");
   }
-  if (max_query_series == 0) return fail(invalid_field("max_query_series", "expected at least 1"));
-  if (max_services == 0) return fail(invalid_field("max_services", "expected at least 1"));
-  if (Result<> valid = check_logs_quota("quota", quota); !valid) return valid;
-  return check_logs_quota("total_quota", total_quota);
+  if (max_query_series == 0) fields.refuse("max_query_series", "expected at least 1");
+  if (max_services == 0) fields.refuse("max_services", "expected at least 1");
+  fields.check(check_logs_quota("quota", quota));
+  fields.check(check_logs_quota("total_quota", total_quota));
 }
 
 }  // namespace skerry::platform::collector

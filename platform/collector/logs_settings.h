@@ -4,15 +4,11 @@
 // docs/operate/observability/logs.md is the reference.
 #pragma once
 
-#include <boost/describe/class.hpp>
-
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
@@ -23,10 +19,9 @@ namespace skerry::platform::collector {
 struct ServiceLogsLimits {
   ByteSize quota = {};
 
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"quota"};
+  void declare(Fields& fields);
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(ServiceLogsLimits, (), (quota))
 
 /// An Elasticsearch or OpenSearch cluster that receives a copy of every line.
 struct ElasticsearchSettings {
@@ -40,10 +35,9 @@ struct ElasticsearchSettings {
   /// Empty: the system's certificate authorities.
   FilePath ca = {};
 
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"url"};
+  void declare(Fields& fields);
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(ElasticsearchSettings, (), (url, index, username, password, api_key, ca))
 
 /// As in Loki.
 inline constexpr std::size_t kDefaultLogQuerySeries = 500;
@@ -63,9 +57,7 @@ struct LogsSettings {
   /// The series of a LogQL metric query.
   std::size_t max_query_series = kDefaultLogQuerySeries;
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(LogsSettings, (),
-                      (retention, quota, total_quota, services, elasticsearch, max_services, max_query_series))
 
 }  // namespace skerry::platform::collector

@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "skerry/base/json.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -21,33 +21,49 @@ Result<> check_metrics_quota(const std::string& field, ByteSize quota) {
 
 }  // namespace
 
-Result<> StaticTarget::validate() const {
-  if (job.empty()) return fail(invalid_field("job", "expected a name"));
-  if (url.empty() || url.contains('@') ||
-      (url.contains("://") && !url.starts_with("http://") && !url.starts_with("https://"))) {
-    return fail(invalid_field("url", "expected host:port, or an http or https URL without credentials"));
-  }
-  if (interval && *interval < kMinScrapeInterval) return fail(invalid_field("interval", "expected at least 100ms"));
-  for (const auto& [name, value] : labels) {
-    if (name.empty() || name.starts_with("__")) {
-      return fail(invalid_field("labels", "a label name must not be empty or start with __"));
-    }
-  }
-  return {};
+void ServiceMetricsLimits::declare(Fields& fields) {
+  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("max_series", max_series, "The most active series of one service.");
 }
 
-Result<> ScrapeSettings::validate() const {
-  if (interval < kMinScrapeInterval) return fail(invalid_field("interval", "expected at least 100ms"));
-  if (timeout.count() == 0) return fail(invalid_field("timeout", "expected more than 0"));
-  if (max_samples == 0) return fail(invalid_field("max_samples", "expected at least 1"));
-  if (max_targets == 0) return fail(invalid_field("max_targets", "expected at least 1"));
-  if (max_body_size.value == 0) return fail(invalid_field("max_body_size", "expected more than 0"));
+void StaticTarget::declare(Fields& fields) {
+  fields.required("job", job, "The label `job` of the target's series.");
+  fields.required("url", url, "`host:port`, or a URL. The default path is `/metrics`.");
+  fields.add("labels", labels, "Labels that are added to the target's series.");
+  fields.add("interval", interval, "The time between scrapes of this target.");
+  fields.add("bearer_token", bearer_token, "The token that the target asks for.");
+  if (job.empty()) fields.refuse("job", "expected a name");
+  if (url.empty() || url.contains('@') ||
+      (url.contains("://") && !url.starts_with("http://") && !url.starts_with("https://"))) {
+    fields.refuse("url", "expected host:port, or an http or https URL without credentials");
+  }
+  if (interval && *interval < kMinScrapeInterval) fields.refuse("interval", "expected at least 100ms");
+  for (const auto& [name, value] : labels) {
+    if (name.empty() || name.starts_with("__")) {
+      fields.refuse("labels", "a label name must not be empty or start with __");
+    }
+  }
+}
+
+void ScrapeSettings::declare(Fields& fields) {
+  fields.add("enabled", enabled, "Whether the collector scrapes.");
+  fields.add("interval", interval, "The time between scrapes.");
+  fields.add("timeout", timeout, "How long a scrape may take, but never longer than its interval.");
+  fields.add("max_body_size", max_body_size, "A scrape with a larger response fails.");
+  fields.add("max_samples", max_samples, "A scrape with more samples fails.");
+  fields.add("keep_down_for", keep_down_for, "How long `up` is 0 for a service that has lost all its instances.");
+  fields.add("targets", targets, "Targets that are not in the registry.");
+  fields.add("max_targets", max_targets, "The most targets that are scraped.");
+  if (interval < kMinScrapeInterval) fields.refuse("interval", "expected at least 100ms");
+  if (timeout.count() == 0) fields.refuse("timeout", "expected more than 0");
+  if (max_samples == 0) fields.refuse("max_samples", "expected at least 1");
+  if (max_targets == 0) fields.refuse("max_targets", "expected at least 1");
+  if (max_body_size.value == 0) fields.refuse("max_body_size", "expected more than 0");
   std::set<std::pair<std::string_view, std::string_view>> seen;
   for (std::size_t i = 0; i < targets.size(); ++i) {
     if (seen.emplace(targets[i].job, targets[i].url).second) continue;
-    return fail(invalid_field(fmt::format("targets[{}]", i), "duplicate target"));
+    fields.refuse(fmt::format("targets[{}]", i), "duplicate target");
   }
-  return {};
 }
 
 ByteSize MetricsSettings::quota_of(const std::string& service) const {
@@ -60,17 +76,36 @@ std::size_t MetricsSettings::max_series_of(const std::string& service) const {
   return found == services.end() ? max_series : found->second.max_series.value_or(max_series);
 }
 
-Result<> MetricsSettings::validate() const {
-  if (retention < std::chrono::minutes(1)) return fail(invalid_field("retention", "expected at least 1m"));
-  if (max_series == 0) return fail(invalid_field("max_series", "expected at least 1"));
-  if (max_total_series == 0) return fail(invalid_field("max_total_series", "expected at least 1"));
-  if (max_services == 0) return fail(invalid_field("max_services", "expected at least 1"));
+void OtlpMetricsSettings::declare(Fields& fields) {
+  fields.add("derive_instance", derive_instance, "Gives each sender without an instance ID series of its own.");
+  fields.add("promote_resource_attributes", promote_resource_attributes, "The resource attributes that become labels.");
+  fields.add("promote_scope_name", promote_scope_name, "Adds the label `otel_scope_name`.");
+  fields.add("zero_at_start", zero_at_start, "Gives a new cumulative series a 0 at its start time.");
+  fields.add("keep_clashing_attributes", keep_clashing_attributes,
+             "Keeps attributes named `job` and `instance`, with the prefix `exported_`.");
+}
+
+void MetricsSettings::declare(Fields& fields) {
+  fields.add("retention", retention, "How long data is kept.");
+  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("total_quota", total_quota,
+             "The disk space of all services. Beyond it, the largest loses its oldest data.");
+  fields.add("max_series", max_series, "The most active series of one service.");
+  fields.add("max_total_series", max_total_series, "The most active series of all services.");
+  fields.add("services", services, "Other limits for single services.");
+  fields.add("scrape", scrape, "How the collector fetches metrics.");
+  fields.add("max_services", max_services, "The services with limits of their own. Further ones share those of one.");
+  fields.add("max_unsaved_size", max_unsaved_size, "The memory for samples while the disk cannot be written.");
+  fields.add("otlp", otlp, "How metrics from OTLP become series.");
+  if (retention < std::chrono::minutes(1)) fields.refuse("retention", "expected at least 1m");
+  if (max_series == 0) fields.refuse("max_series", "expected at least 1");
+  if (max_total_series == 0) fields.refuse("max_total_series", "expected at least 1");
+  if (max_services == 0) fields.refuse("max_services", "expected at least 1");
   for (const auto& [name, limits] : services) {
-    Result<> valid = check_metrics_quota("services." + name + ".quota", limits.quota.value_or(quota));
-    if (limits.quota && !valid) return valid;
+    if (limits.quota) fields.check(check_metrics_quota("services." + name + ".quota", *limits.quota));
   }
-  if (Result<> valid = check_metrics_quota("quota", quota); !valid) return valid;
-  return check_metrics_quota("total_quota", total_quota);
+  fields.check(check_metrics_quota("quota", quota));
+  fields.check(check_metrics_quota("total_quota", total_quota));
 }
 
 }  // namespace skerry::platform::collector

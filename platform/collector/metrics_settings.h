@@ -4,15 +4,11 @@
 // docs/operate/observability/metrics.md is the reference.
 #pragma once
 
-#include <boost/describe/class.hpp>
-
-#include <array>
 #include <chrono>
 #include <cstddef>
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "platform/settings/setting_types.h"
@@ -24,8 +20,9 @@ namespace skerry::platform::collector {
 struct ServiceMetricsLimits {
   std::optional<ByteSize> quota = {};
   std::optional<std::size_t> max_series = {};
+
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(ServiceMetricsLimits, (), (quota, max_series))
 
 /// A target that is not in the registry.
 struct StaticTarget {
@@ -36,10 +33,8 @@ struct StaticTarget {
   std::optional<std::chrono::milliseconds> interval = {};
   Secret bearer_token = {};
 
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"job", "url"};
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(StaticTarget, (), (job, url, labels, interval, bearer_token))
 
 struct ScrapeSettings {
   bool enabled = true;
@@ -55,10 +50,8 @@ struct ScrapeSettings {
   /// Further targets are not scraped.
   std::size_t max_targets = 5000;
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(ScrapeSettings, (),
-                      (enabled, interval, timeout, max_body_size, max_samples, keep_down_for, targets, max_targets))
 
 /// Which of an OTLP sender's attributes become labels of its series.
 struct OtlpMetricsSettings {
@@ -73,10 +66,9 @@ struct OtlpMetricsSettings {
   bool zero_at_start = false;
   /// A point's attributes `job` and `instance` get the prefix exported_ instead of being overwritten.
   bool keep_clashing_attributes = false;
+
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(OtlpMetricsSettings, (),
-                      (derive_instance, promote_resource_attributes, promote_scope_name, zero_at_start,
-                       keep_clashing_attributes))
 
 struct MetricsSettings {
   std::chrono::milliseconds retention = std::chrono::days(15);
@@ -99,10 +91,7 @@ struct MetricsSettings {
   std::size_t max_series_of(const std::string& service) const;
   /// The series that a service may have even if the others have used up max_total_series.
   std::size_t guaranteed_series() const { return max_total_series / max_services; }
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(MetricsSettings, (),
-                      (retention, quota, total_quota, max_series, max_total_series, services, scrape, max_services,
-                       max_unsaved_size, otlp))
 
 }  // namespace skerry::platform::collector

@@ -4,8 +4,6 @@
 // reference.
 #pragma once
 
-#include <boost/describe/class.hpp>
-
 #include <chrono>
 #include <cstddef>
 
@@ -27,14 +25,7 @@ struct QuerySettings {
   /// The memory of one query. Also applies to rules and to trace queries.
   ByteSize max_memory{kDefaultQueryBytes};
 
-  Result<> validate() const {
-    if (max_memory.value < 1024 * 1024) {
-      return fail(Error::invalid_argument("max_memory must be at least 1MiB; write the unit, as in 512MiB"));
-    }
-    if (timeout.count() > 0 && lookback_delta.count() > 0 && max_samples > 0 && max_concurrent > 0) return {};
-    return fail(Error::invalid_argument("timeout, lookback_delta, max_samples and max_concurrent must be above 0"));
-  }
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(QuerySettings, (), (timeout, lookback_delta, max_samples, max_concurrent, max_queued, max_memory))
 
 }  // namespace skerry::platform::collector

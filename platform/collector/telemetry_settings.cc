@@ -1,22 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/telemetry_settings.h"
 
-#include "platform/settings/setting_node.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::collector {
 
-Result<> TelemetrySettings::validate() const {
+void TelemetrySettings::declare(Fields& fields) {
+  fields.add("metrics", metrics, "What the series store keeps, and what is scraped.");
+  fields.add("queries", queries, "The limits of queries.");
+  fields.add("logs", logs, "What the log store keeps, and where else the lines go.");
+  fields.add("traces", traces, "What the trace store keeps.");
+  fields.add("analysis", analysis, "What the collector derives from spans.");
+  fields.add("alerts", alerts, "Rules, routes and receivers of alerts.");
+  fields.add("min_free_space", min_free_space, "While the disk has less free space, no store grows.");
+  fields.add("max_concurrent_exports", max_concurrent_exports, "The most OTLP exports that are stored at once.");
+  fields.add("max_export_size", max_export_size, "The largest OTLP export, after decompression.");
   // The OTLP server buffers 512 MiB for all senders together.
   if (max_export_size && (max_export_size->value < (1U << 20U) || max_export_size->value > (256U << 20U))) {
-    return fail(invalid_field("max_export_size", "expected 1MiB to 256MiB"));
+    fields.refuse("max_export_size", "expected 1MiB to 256MiB");
   }
-  if (max_concurrent_exports.value_or(1) > 0) return {};
-  return fail(invalid_field("max_concurrent_exports", "expected at least 1"));
+  if (max_concurrent_exports == 0U) fields.refuse("max_concurrent_exports", "expected at least 1");
 }
 
 Result<TelemetrySettings> read_telemetry_settings(const boost::json::value& section,
                                                   const std::filesystem::path& folder) {
-  return read_described<TelemetrySettings>(section, "telemetry", folder);
+  const SettingsDocument document(section);
+  TelemetrySettings settings;
+  read_setting(document.root("telemetry", {.folder = folder, .references = References::kExpanded}), settings);
+  if (Result<> valid = document.check(); !valid) return fail(std::move(valid));
+  return settings;
 }
 
 }  // namespace skerry::platform::collector

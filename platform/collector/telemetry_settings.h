@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TelemetrySettings is the `telemetry` section of the project file. Each member is a described struct whose initial
-// values are the defaults; settings/setting_node.h lists the types that it may use.
+// TelemetrySettings is the `telemetry` section of the project file. The initial values are the defaults.
 #pragma once
 
-#include <boost/describe/class.hpp>
 #include <boost/json/fwd.hpp>
 
 #include <cstddef>
@@ -34,11 +32,8 @@ struct TelemetrySettings {
   /// The size of an OTLP export after decompression.
   std::optional<ByteSize> max_export_size = {};
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(TelemetrySettings, (),
-                      (metrics, queries, logs, traces, analysis, alerts, min_free_space, max_concurrent_exports,
-                       max_export_size))
 
 /// Reads the section, in which every scalar is a string, and expands its references. Files are relative to `folder`.
 /// INVALID_ARGUMENT names the field; an unknown key is an error.

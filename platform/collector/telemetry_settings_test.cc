@@ -42,7 +42,7 @@ metrics:
 
 TEST(TelemetrySettings, an_error_names_the_field) {
   const std::pair<std::string_view, std::string_view> cases[] = {
-      {"metric: {}", "telemetry.metric: unknown field; the keys here are "},
+      {"metric: {}", "telemetry.metric: unknown field (did you mean metrics?); the keys here are "},
       {"max_export_size: 16", "telemetry.max_export_size: expected 1MiB to 256MiB"},
       {"max_export_size: 1GiB", "telemetry.max_export_size: expected 1MiB to 256MiB"},
       {"metrics: {retention: 15}", "telemetry.metrics.retention: expected a duration"},

@@ -5,7 +5,7 @@
 
 #include <string_view>
 
-#include "skerry/base/json.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -15,18 +15,32 @@ Result<> check_trace_quota(std::string_view field, std::optional<ByteSize> quota
   return fail(invalid_field(field, "expected at least 64KiB; write the unit, as in 512MiB"));
 }
 
-}  // namespace
-
-Result<> ServiceTraceSettings::validate() const {
-  if (retention && *retention < std::chrono::minutes(1))
-    return fail(invalid_field("retention", "expected at least 1m"));
-  return check_trace_quota("quota", quota);
+Result<> check_trace_retention(std::optional<std::chrono::milliseconds> retention) {
+  if (!retention || *retention >= std::chrono::minutes(1)) return {};
+  return fail(invalid_field("retention", "expected at least 1m"));
 }
 
-Result<> TraceSettings::validate() const {
-  if (Result<> valid = ServiceTraceSettings{retention, quota}.validate(); !valid) return valid;
-  if (max_services == 0U) return fail(invalid_field("max_services", "expected at least 1"));
-  return check_trace_quota("total_quota", total_quota);
+}  // namespace
+
+void ServiceTraceSettings::declare(Fields& fields) {
+  fields.add("retention", retention, "How long data is kept.");
+  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.check(check_trace_retention(retention));
+  fields.check(check_trace_quota("quota", quota));
+}
+
+void TraceSettings::declare(Fields& fields) {
+  fields.add("retention", retention, "How long data is kept.");
+  fields.add("quota", quota, "The disk space of one service. Beyond it, the service loses its oldest data.");
+  fields.add("total_quota", total_quota,
+             "The disk space of all services. Beyond it, the largest loses its oldest data.");
+  fields.add("min_free_space", min_free_space, "While the disk has less free space, new spans replace old ones.");
+  fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
+  fields.add("services", services, "Other limits for single services.");
+  fields.check(check_trace_retention(retention));
+  fields.check(check_trace_quota("quota", quota));
+  if (max_services == 0U) fields.refuse("max_services", "expected at least 1");
+  fields.check(check_trace_quota("total_quota", total_quota));
 }
 
 TraceStoreOptions TraceSettings::applied_to(TraceStoreOptions options) const {
@@ -42,6 +56,15 @@ TraceStoreOptions TraceSettings::applied_to(TraceStoreOptions options) const {
   return options;
 }
 
+void SpanMetricsSettings::declare(Fields& fields) {
+  fields.add("enabled", enabled, "Whether metrics are derived from spans.");
+  fields.add("interval", interval, "The time between their samples.");
+  fields.add("idle_timeout", idle_timeout, "The series of an operation end after this long without a span.");
+  fields.add("max_operations", max_operations, "The most operations of one service. Further ones count as `other`.");
+  fields.add("max_total_operations", max_total_operations, "The most operations of all services.");
+  fields.add("max_edges", max_edges, "The most edges in the service graph.");
+}
+
 Result<> SpanMetricsSettings::validate() const {
   // Queries look back five minutes for a sample.
   if (interval < std::chrono::milliseconds(100) || interval > std::chrono::minutes(2)) {
@@ -54,6 +77,12 @@ Result<> SpanMetricsSettings::validate() const {
   return {};
 }
 
+void AnomalySettings::declare(Fields& fields) {
+  fields.add("annotate", annotate, "Whether the highest scores of each window are recorded as annotations.");
+  fields.add("window", window, "The period that is compared with the baseline.");
+  fields.add("baseline", baseline, "The time before the window that counts as normal. Defaults to 30 windows.");
+}
+
 Result<> AnomalySettings::validate() const {
   if (window < std::chrono::seconds(1) || window > std::chrono::hours(6)) {
     return fail(invalid_field("window", "expected 1s to 6h"));
@@ -63,6 +92,11 @@ Result<> AnomalySettings::validate() const {
         "baseline", fmt::format("expected {} to {} times the window", kMinBaselineWindows, kMaxBaselineWindows)));
   }
   return {};
+}
+
+void AnalysisSettings::declare(Fields& fields) {
+  fields.add("span_metrics", span_metrics, "Request metrics and the service graph.");
+  fields.add("anomalies", anomalies, "The ranking of unusual behaviour.");
 }
 
 }  // namespace skerry::platform::collector

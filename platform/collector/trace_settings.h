@@ -4,8 +4,6 @@
 // are the reference.
 #pragma once
 
-#include <boost/describe/class.hpp>
-
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -25,9 +23,8 @@ struct ServiceTraceSettings {
   std::optional<std::chrono::milliseconds> retention = {};
   std::optional<ByteSize> quota = {};
 
-  Result<> validate() const;
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(ServiceTraceSettings, (), (retention, quota))
 
 /// What is not set keeps its value in TraceStoreOptions.
 struct TraceSettings {
@@ -38,10 +35,9 @@ struct TraceSettings {
   std::optional<std::size_t> max_services = {};
   std::map<std::string, ServiceTraceSettings> services = {};
 
-  Result<> validate() const;
+  void declare(Fields& fields);
   TraceStoreOptions applied_to(TraceStoreOptions options) const;
 };
-BOOST_DESCRIBE_STRUCT(TraceSettings, (), (retention, quota, total_quota, min_free_space, max_services, services))
 
 struct SpanMetricsSettings {
   bool enabled = true;
@@ -56,10 +52,9 @@ struct SpanMetricsSettings {
   /// From the `services` section.
   std::set<std::string, std::less<>> kept_services = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(SpanMetricsSettings, (),
-                      (enabled, interval, idle_timeout, max_operations, max_total_operations, max_edges))
 
 struct AnomalySettings {
   /// Whether the highest scores of each window are recorded as annotations.
@@ -68,15 +63,16 @@ struct AnomalySettings {
   std::chrono::milliseconds window = std::chrono::minutes(2);
   std::optional<std::chrono::milliseconds> baseline = {};
 
+  void declare(Fields& fields);
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(AnomalySettings, (), (annotate, window, baseline))
 
 struct AnalysisSettings {
   SpanMetricsSettings span_metrics = {};
   AnomalySettings anomalies = {};
+
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(AnalysisSettings, (), (span_metrics, anomalies))
 
 /// The lengths of a baseline, in windows.
 inline constexpr int kMinBaselineWindows = 5;

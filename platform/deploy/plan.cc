@@ -9,7 +9,6 @@
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/storage.h"
 #include "platform/project/sidecar_entry.h"
-#include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::deploy {
@@ -29,33 +28,10 @@ json::array* services_in(json::value& project) {
   return services != nullptr ? services->if_array() : nullptr;
 }
 
-// Removes what the containers expand for themselves.
-json::value without_secrets(json::value project) {
-  if (!project.is_object()) return project;
-  json::object& root = project.get_object();
-  root.erase("gateway");
-  root.erase("telemetry");
-  root.erase("triggers");
-  if (json::value* platform = root.if_contains("platform"); platform != nullptr && platform->is_object()) {
-    for (const char* key : {"etcd", "kafka", "database", "redis", "amqp", "otlp", "registry"}) {
-      platform->get_object().erase(key);
-    }
-  }
-  if (json::array* services = services_in(project)) {
-    for (json::value& service : *services) {
-      if (!service.is_object()) continue;
-      for (const char* key : {"env", "config"}) service.get_object().erase(key);
-    }
-  }
-  return project;
-}
-
-Result<json::value> read_as_written(const std::string& path) {
-  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
-  if (!text) return fail(text.error());
-  Result<json::value> typed = config::parse_yaml(*text);
-  if (!typed) return fail(std::move(typed).error().annotate(path));
-  Result<json::value> strings = config::parse_yaml_as_strings(*text);
+Result<json::value> read_as_written(const std::string& text) {
+  Result<json::value> typed = config::parse_yaml(text);
+  if (!typed) return typed;
+  Result<json::value> strings = config::parse_yaml_as_strings(text);
   json::array* services = strings ? services_in(*strings) : nullptr;
   for (std::size_t i = 0; services != nullptr && i < services->size(); ++i) {
     const json::object* entry = (*services_in(*typed))[i].if_object();
@@ -88,26 +64,16 @@ Result<> check_deployable(const Plan& plan) {
 }  // namespace
 
 Result<Plan> Plan::read(const DeployOptions& options) {
-  Result<json::value> written = read_as_written(options.project_file);
+  Result<ProjectFile> project = read_project_file(options.project_file, ProjectUse::kManifests);
+  if (!project) return fail(std::move(project));
+  Result<json::value> written = read_as_written(project->text);
   if (!written) return fail(std::move(written));
-  Result<ProjectFile> project = parse_project_file(yaml_text(without_secrets(*written)));
-  if (!project) return fail(std::move(project).error().annotate(options.project_file));
   Plan plan;
   plan.options = options;
   plan.folder = std::filesystem::absolute(options.project_file).parent_path();
   plan.project = *std::move(project);
   plan.written = *std::move(written);
-  json::value triggers = plan.at("/triggers");
-  if (json::array* list = triggers.if_array()) {
-    // Headers may refer to secrets.
-    for (json::value& trigger : *list) {
-      if (trigger.is_object()) trigger.get_object().erase("headers");
-    }
-  }
-  auto read = read_triggers(triggers, plan.folder);
-  if (!read) return fail(std::move(read).error().annotate(options.project_file));
-  plan.triggers = *std::move(read);
-  plan.project.triggers = plan.triggers;
+  plan.triggers = plan.project.triggers;
   json::array pairs;
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);

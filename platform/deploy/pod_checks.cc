@@ -4,15 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <filesystem>
-#include <system_error>
 
-#include "platform/collector/telemetry_settings.h"
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
-#include "platform/gateway/route_table.h"
 #include "platform/gateway/settings.h"
+#include "platform/settings/settings_document.h"
 #include "platform/sidecar/option_checks.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/connect.h"
@@ -20,9 +16,6 @@
 
 namespace skerry::platform::deploy {
 namespace {
-
-// A folder in which no file exists, so that no secret is read.
-constexpr const char* kNoFolder = "/proc/self/none";
 
 // What `skerry dev` passes on from its own environment, and the pods get only on request.
 struct Credential {
@@ -63,51 +56,6 @@ Result<> check_registry_url(Plan& plan, const std::string& url) {
   return opened ? Result<>() : fail(opened.error());
 }
 
-// Returns whether there was a reference.
-bool replace_references(json::value& value) {
-  bool found = false;
-  if (json::object* mapping = value.if_object()) {
-    for (auto& member : *mapping) found |= replace_references(member.value());
-  } else if (json::array* list = value.if_array()) {
-    for (json::value& element : *list) found |= replace_references(element);
-  }
-  if (!value.is_string()) return found;
-  std::string text = as_reference(std::string(std::string_view(value.get_string())));
-  while (const std::optional<SecretReference> reference = find_reference(text)) {
-    const bool has_default = reference->fallback.starts_with(":-");
-    // Long enough for a key.
-    text.replace(
-        reference->begin, reference->end - reference->begin,
-        has_default && !reference->fallback.contains('$') ? reference->fallback.substr(2) : std::string(64, 'x'));
-    found = true;
-  }
-  value = json::string(text);
-  return found;
-}
-
-Result<> read_gateway_part(const json::value& section) {
-  auto options = gateway::read_settings(section, {.folder = kNoFolder});
-  if (!options) return fail(std::move(options));
-  const auto table = gateway::RouteTable::make(std::move(options->routes));
-  return table ? Result<>() : fail(invalid_field("gateway.routes", table.error().message()));
-}
-
-Result<> read_telemetry_part(const json::value& section) {
-  const auto settings = collector::read_telemetry_settings(section, kNoFolder);
-  return settings ? Result<>() : fail(settings.error());
-}
-
-// An error counts unless a stand-in for a secret, or a file that only the pod has, may be its cause.
-Result<> check_section(json::value section, Result<> (*read)(const json::value&)) {
-  if (section.is_null()) return {};
-  const bool has_stand_ins = replace_references(section);
-  Result<> checked = read(section);
-  if (checked || checked.error().message().contains("unknown field")) return checked;
-  const std::string& message = checked.error().message();
-  const bool names_file = message.contains(kNoFolder) || message.contains(std::generic_category().message(ENOENT));
-  return has_stand_ins || names_file ? Result<>() : checked;
-}
-
 // Reads the variables as the library does, apart from those that may hold secrets or name files.
 Result<> check_library_variables(const Plan& plan, const ServiceEntry& service) {
   const ReadEnvironment known = [&](const std::string& name) -> std::optional<std::string> {
@@ -131,12 +79,6 @@ Result<> check_library_variables(const Plan& plan, const ServiceEntry& service) 
 
 Result<> check_own_options(const Plan& plan, const ServiceEntry& service) {
   if (!Plan::uses_library(service)) return {};
-  for (const std::string& word : service.sidecar.value_or(std::vector<std::string>())) {
-    if (find_reference(word)) continue;
-    if (Result<> checked = check_sidecar_option(word); !checked) {
-      return fail(std::move(checked).error().annotate("the sidecar of " + service.name));
-    }
-  }
   Result<> checked = check_library_variables(plan, service);
   if (!checked) return fail(std::move(checked).error().annotate("the environment of " + service.name));
   return {};
@@ -206,12 +148,10 @@ Result<> check_pods_can_start(Plan& plan) {
       return fail(std::move(checked).error().annotate("the registry"));
     }
   }
-  if (Result<> checked = check_section(plan.at("/gateway"), &read_gateway_part); !checked) return checked;
-  if (Result<> checked = check_section(gateway_section(plan), &read_gateway_part); !checked) {
+  const SettingsDocument rewritten(gateway_section(plan));
+  gateway::check_section(rewritten.root("gateway", {.references = References::kDeferred}));
+  if (Result<> checked = rewritten.check(); !checked) {
     return fail(std::move(checked).error().annotate("with URLs in place of Knative services and plain commands"));
-  }
-  if (plan.text_at("/platform/otlp").empty()) {
-    if (Result<> checked = check_section(plan.at("/telemetry"), &read_telemetry_part); !checked) return checked;
   }
   warn_of_missing_credentials(plan);
   return {};

@@ -11,6 +11,7 @@
 #include "platform/gateway/route_summary.h"
 #include "platform/hosting/drain_timeout.h"
 #include "platform/project/supervision.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::platform::deploy {
@@ -42,8 +43,12 @@ void collect_deadlines(const json::value& value, std::vector<gateway::RouteSumma
   if (!value.is_object()) return;
   for (const auto& member : value.get_object()) {
     collect_deadlines(member.value(), found);
-    if (member.key() != "deadline_ms" || !member.value().is_string()) continue;
+    if ((member.key() != "deadline" && member.key() != "deadline_ms") || !member.value().is_string()) continue;
     const std::string text = known_part(std::string(std::string_view(member.value().get_string())));
+    if (member.key() == "deadline") {
+      if (const auto duration = parse_duration_setting(text)) found.emplace_back().deadline_ms = duration->count();
+      continue;
+    }
     std::int32_t deadline = 0;
     std::from_chars(text.data(), text.data() + text.size(), deadline);
     found.emplace_back().deadline_ms = deadline;

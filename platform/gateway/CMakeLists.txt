@@ -20,11 +20,12 @@ skerry_library(platform_gateway
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
        transcoding/transcoding.cc
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
-       settings/documents.cc settings/fields.cc
+       settings/documents.cc
        request_gate.cc activation/activation_stage.cc
        routing/publish.cc headers/forwarding_headers.cc
        load_balancing/dns_instances.cc settings/referenced_files.cc
-  DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::telemetry
+  DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
+       skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_subscription skerry::grpc skerry::grpc_services skerry::redis
                skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc

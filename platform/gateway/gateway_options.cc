@@ -15,13 +15,6 @@
 namespace skerry::platform::gateway {
 namespace {
 
-void add_milliseconds(Fields& fields, std::string_view key, std::chrono::milliseconds& value, std::string_view text) {
-  auto count = static_cast<std::uint32_t>(value.count());
-  if (!fields.add(key, count, text)) return;
-  if (count == 0) fields.check(fail(invalid_field(key, "expected at least 1")));
-  value = std::chrono::milliseconds(count);
-}
-
 void add_bytes(Fields& fields, std::string_view key, std::size_t& value, std::int64_t max, std::string_view text) {
   ByteSize size{value};
   if (fields.add(key, size, text)) fields.check(check_range(key, static_cast<std::int64_t>(size.value), 1024, max));
@@ -98,8 +91,8 @@ void declare_listener_limits(Fields& fields, http::ServerOptions& server) {
             "The memory for all clients that send or read slowly.");
   add_positive(fields, "header_timeout", server.header_timeout, "How long a client may take to send its headers.");
   add_positive(fields, "body_timeout", server.body_timeout, "How long a request body may be silent.");
-  fields.add("min_body_bytes_per_second", server.min_body_bytes_per_second,
-             "The slowest upload that is accepted; 0 accepts any.");
+  fields.add_size("min_body_bytes_per_second", server.min_body_bytes_per_second,
+                  "The slowest upload that is accepted; 0 accepts any.");
   add_positive(fields, "write_timeout", server.write_timeout, "How long a client may read nothing of a response.");
 }
 
@@ -117,23 +110,28 @@ void declare_upstream_limits(Fields& fields, ForwarderLimits& limits) {
 }  // namespace
 
 void GatewayOptions::declare(Fields& fields) {
-  fields.add("routes", routes, "The routes. The most specific one that matches a request handles it.");
+  // Unlike other keys, this one causes no warning without a value: a gateway without routes leaves nothing open.
+  const SettingValue list = fields.custom<std::vector<Route>>(
+      "routes", "The routes. The most specific one that matches a request handles it.");
+  if (list.is_set()) read_setting(list, routes);
   std::set<std::string> advertised;
   for (std::size_t i = 0; i < routes.size(); ++i) {
     if (!routes[i].pattern().empty() || advertised.insert(routes[i].service + routes[i].conditions()).second) continue;
     fields.warn(fmt::format("routes[{}] is shadowed by an earlier route to the same service; remove one", i));
   }
-  fields.allow("defaults", "Route keys for every route that does not set them. A route opts out with `null`.");
-  fields.add("max_body_bytes", server.max_body_bytes,
-             "The maximum size of a request body, or of each message in a gRPC call.");
+  fields.custom("defaults", "Route keys for every route that does not set them. A route opts out with `null`.");
+  if (SettingShape* shape = fields.described()) shape->name = "route";
+  fields.add_size("max_body_bytes", server.max_body_bytes,
+                  "The maximum size of a request body, or of each message in a gRPC call.");
   if (server.max_body_bytes == 0)
     fields.warn("max_body_bytes: 0 does not mean unlimited; every request body is refused");
   fields.add("openapi", openapi, "Whether `GET /openapi.json` describes the routed services.");
   declare_trust(fields, *this);
-  add_milliseconds(fields, "idle_timeout_ms", server.idle_timeout,
-                   "How long a client's connection stays open without a request.");
-  add_milliseconds(fields, "stream_idle_timeout_ms", limits.max_response_silence,
-                   "How long a WebSocket or a response body may be silent.");
+  server.idle_timeout = *fields.duration_or("idle_timeout", "idle_timeout_ms", server.idle_timeout,
+                                            "How long a client's connection stays open without a request.");
+  limits.max_response_silence =
+      *fields.duration_or("stream_idle_timeout", "stream_idle_timeout_ms", limits.max_response_silence,
+                          "How long a WebSocket or a response body may be silent.");
   declare_listener_limits(fields, server);
   declare_upstream_limits(fields, limits);
   section<RegistryConfigKeys>(fields, settings);

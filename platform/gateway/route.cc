@@ -12,6 +12,13 @@
 namespace skerry::platform::gateway {
 namespace {
 
+/// For the keys of nginx, Traefik, Envoy, Spring and Kong.
+constexpr KeyAdvice kRouteAdvice[] = {
+    {" paths prefix pathPrefix location match rule predicates ", "a route matches by path or path_prefix"},
+    {" proxy_pass upstream uri target backend cluster ", "a route leads to a service or a url"},
+    {" strip_prefix stripPrefix strip_path prefix_rewrite filters ",
+     "paths are forwarded unchanged unless you add rewrite: {prefix: /}"}};
+
 bool is_common_method(std::string_view method) {
   constexpr std::string_view kMethods[] = {"GET",     "HEAD",  "POST",  "PUT",      "PATCH",     "DELETE",
                                            "OPTIONS", "QUERY", "PURGE", "PROPFIND", "PROPPATCH", "MKCOL",
@@ -40,7 +47,6 @@ Result<> check_written_route(const Route& route) {
   if (route.pattern().empty() && route.service.empty()) {
     return fail(invalid_field("path_prefix", "a route without a service needs one, or a path; / matches every path"));
   }
-  if (route.deadline && route.deadline->count() == 0) return fail(invalid_field("deadline_ms", "expected at least 1"));
   return {};
 }
 
@@ -63,7 +69,9 @@ std::string Route::conditions() const {
 }
 
 void Route::declare(Fields& fields) {
-  fields.use_route_defaults();
+  fields.name("route");
+  fields.use_defaults();
+  fields.advise(kRouteAdvice);
   fields.add("name", name, "A unique name for metrics, logs and `skerry ctl gateway`. Defaults to the path.");
   add_condition(fields, "hosts", hosts,
                 "Host names such as `shop.example` or `*.shop.example`. Defaults to every host.");
@@ -82,11 +90,8 @@ void Route::declare(Fields& fields) {
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");
-  std::optional<std::uint32_t> deadline_ms;
-  if (fields.add("deadline_ms", deadline_ms,
-                 "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.")) {
-    deadline = std::chrono::milliseconds(*deadline_ms);
-  }
+  deadline = fields.duration_or("deadline", "deadline_ms", deadline,
+                                "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.");
   fields.check(check_written_route(*this));
   for (const std::string& method : methods) {
     if (!is_common_method(method))
@@ -100,7 +105,7 @@ void Route::declare(Fields& fields) {
   }
   const std::optional<TimeoutSettings>& timeouts = settings.get<ProtectionKeys>().timeouts;
   if (timeouts && timeouts->first_byte > deadline.value_or(kDefaultDeadline))
-    fields.warn("the deadline expires before timeouts.first_byte; raise deadline_ms");
+    fields.warn("the deadline expires before timeouts.first_byte; raise deadline_ms or deadline");
 }
 
 }  // namespace skerry::platform::gateway

@@ -11,11 +11,10 @@
 #include <vector>
 
 #include "platform/gateway/sections.h"
+#include "platform/settings/setting_types.h"
 #include "skerry/http/client_options.h"
 
 namespace skerry::platform::gateway {
-
-class Fields;
 
 struct Route {
   /// Matches whole path segments: "/api/orders" covers "/api/orders/1" but not "/api/orders2". "/" covers every path. A

@@ -5,11 +5,33 @@
 
 #include <utility>
 
-#include "platform/gateway/settings/reading.h"
+#include "platform/gateway/route_table.h"
 #include "platform/gateway/stage/features.h"
 
 namespace skerry::platform::gateway {
 namespace {
+
+struct SettingDescription {
+  /// Such as "routes[].mirror.timeout".
+  std::string path;
+  std::string type;
+  std::string default_value;
+  std::string text;
+};
+
+void add_rows(const SettingShape& shape, const std::string& path, std::vector<SettingDescription>& rows) {
+  for (const SettingShape& part : shape.parts) {
+    std::string below = path;
+    if (shape.kind == SettingShape::Kind::kList) below += "[]";
+    if (shape.kind == SettingShape::Kind::kNames) below += ".NAME";
+    if (shape.kind == SettingShape::Kind::kMapping) {
+      below.append(path.empty() ? "" : ".").append(part.key);
+      const std::string usual = part.default_value.empty() ? "" : "`" + part.default_value + "`";
+      rows.push_back({below, part.type_text(), part.is_required ? "required" : usual, part.text});
+    }
+    add_rows(part, below, rows);
+  }
+}
 
 std::string table_cell(std::string_view text) {
   std::string cell;
@@ -32,45 +54,65 @@ std::string reference_tables(const std::vector<SettingDescription>& rows) {
   return simple + nested;
 }
 
+void read_section(const SettingValue& written, GatewayOptions& options) {
+  const SettingValue section = written.with(&ReadingRules::guards_access, true);
+  if (!section.is_set()) return;
+  if (!section.is_mapping()) return read_setting(section, options);
+  const SettingValue defaults = section["defaults"];
+  if (defaults.is_set() && !defaults.is_mapping()) defaults.refuse("expected a mapping of route keys");
+  ReadingRules rules = section.rules();
+  rules.defaults = &defaults;
+  read_setting(section.with(std::move(rules)), options);
+}
+
 }  // namespace
 
 Result<GatewayOptions> read_settings(const boost::json::value& section, const SettingsSource& source,
                                      GatewayOptions base) {
-  if (section.is_null()) return base;
-  SettingsReading reading{.source = &source};
-  const boost::json::value* defaults = section.is_object() ? section.get_object().if_contains("defaults") : nullptr;
-  if (defaults != nullptr && !defaults->is_null()) {
-    reading.defaults = defaults->if_object();
-    if (reading.defaults == nullptr) return fail(invalid_field("gateway.defaults", "expected a mapping of route keys"));
+  const SettingsDocument document(section);
+  const ReadingRules rules{
+      .folder = source.folder, .references = References::kExpanded, .remote_keys = source.remote_keys};
+  read_section(document.root("gateway", rules), base);
+  if (source.warnings != nullptr) {
+    source.warnings->insert(source.warnings->end(), document.warnings().begin(), document.warnings().end());
   }
-  SettingValue(&reading, &section, "gateway").read(base);
-  if (reading.error) return fail(*std::move(reading.error));
+  if (Result<> valid = document.check(); !valid) return fail(std::move(valid));
   return base;
 }
 
+void check_section(const SettingValue& section) {
+  GatewayOptions options;
+  read_section(section, options);
+  if (options.routes.empty() || !section["defaults"].is_sound()) return;
+  const std::vector<SettingValue> written = section["routes"].one_or_more();
+  std::vector<Route> valid;
+  for (std::size_t i = 0; i < options.routes.size(); ++i) {
+    Route& route = options.routes[i];
+    if (written[i].is_sound() && written[i].take(RouteTable::make({route}))) valid.push_back(std::move(route));
+  }
+  section["routes"].take(RouteTable::make(std::move(valid)));
+}
+
 std::vector<std::string> keys_that_need_a_restart() {
-  std::vector<SettingDescription> rows;
-  Fields fields(rows, "");
+  SettingShape of_listener;
+  Fields fields(of_listener);
   Sections unused;
   for (const Feature& feature : all_features()) {
     if (feature.listener != nullptr) feature.gateway_settings(fields, unused);
   }
   std::vector<std::string> keys{
-      "max_body_bytes",   "idle_timeout_ms",           "max_connections",    "max_concurrent_streams",
-      "max_header_bytes", "max_request_line_bytes",    "max_buffered_bytes", "header_timeout",
-      "body_timeout",     "min_body_bytes_per_second", "write_timeout",      "max_header_count",
-      "registry_config"};
-  for (SettingDescription& row : rows) {
-    if (!row.path.contains('.')) keys.push_back(std::move(row.path));
-  }
+      "max_body_bytes",         "idle_timeout",     "idle_timeout_ms",           "max_connections",
+      "max_concurrent_streams", "max_header_bytes", "max_request_line_bytes",    "max_buffered_bytes",
+      "header_timeout",         "body_timeout",     "min_body_bytes_per_second", "write_timeout",
+      "max_header_count",       "registry_config"};
+  for (const SettingShape& part : of_listener.parts) keys.push_back(part.key);
   return keys;
 }
 
 std::string settings_reference() {
   constexpr std::string_view kInRoute = "routes[].";
   std::vector<SettingDescription> rows;
-  GatewayOptions options;
-  Fields(rows, "").include(options);
+  add_rows(shape_of<GatewayOptions>(), "", rows);
   std::vector<SettingDescription> of_gateway;
   std::vector<SettingDescription> of_route;
   for (SettingDescription& row : rows) {
@@ -84,7 +126,7 @@ std::string settings_reference() {
 
 `skerry gateway reference` prints this page. [The gateway](../gateway.md) explains how the keys work together.
 
-A duration has a unit: `250ms`, `1.5s`, `2m`, `1h`, `7d`. A size is a number of bytes, or `64KiB`, `8MiB`, `1GiB`. A
+[Durations and sizes](../../reference/project-file.md#durations-and-sizes) have units, as in `1h30m` and `8MiB`. A
 path is relative to the project file. Any value may contain `${{NAME}}` or `${{file:PATH}}`, and a secret may also be
 `file:PATH`. An optional mapping accepts `true` for its defaults and `false` for none. Unknown keys are errors.
 

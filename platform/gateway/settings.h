@@ -26,6 +26,9 @@ struct SettingsSource {
 Result<GatewayOptions> read_settings(const boost::json::value& section, const SettingsSource& source,
                                      GatewayOptions base = {});
 
+/// Records all mistakes of the section in its document, also those that RouteTable finds. Blocks.
+void check_section(const SettingValue& section);
+
 /// The section's keys that a running gateway cannot change.
 std::vector<std::string> keys_that_need_a_restart();
 

@@ -1,5 +1,6 @@
 skerry_library(platform_project
-  SRCS mtls_settings.cc project_file.cc scale_entry.cc sidecar_entry.cc supervision.cc triggers.cc
+  SRCS check_entry.cc mtls_settings.cc name_pairs.cc platform_entry.cc project_file.cc scale_entry.cc service_entry.cc
+       sidecar_entry.cc supervision.cc triggers.cc
   DEPS skerry::platform_collector skerry::platform_gateway skerry::platform_hosting skerry::platform_scaling
        skerry::platform_settings skerry::config skerry::discovery skerry::events_triggers skerry::kafka_properties
        skerry::process

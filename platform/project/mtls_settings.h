@@ -3,17 +3,16 @@
 // The project file's `platform.mtls` and `policies`. docs/operate/mtls.md is the reference.
 #pragma once
 
-#include <boost/json/fwd.hpp>
-
 #include <chrono>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "skerry/base/json.h"
-
 namespace skerry::platform {
+
+class Fields;
+class SettingValue;
 
 /// The identity of the gateway, and of the platform's other calls to services.
 inline constexpr const char* kPlatformIdentity = "gateway";
@@ -25,10 +24,9 @@ struct Policy {
   std::vector<std::string> to;
   std::string path_prefix = {};
   std::vector<std::string> methods = {};
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"from", "to"};
-  Result<> validate() const;
+
+  void declare(Fields& fields);
 };
-BOOST_DESCRIBE_STRUCT(Policy, (), (from, to, path_prefix, methods))
 
 struct MtlsSettings {
   std::string trust_domain = "skerry.local";
@@ -40,12 +38,12 @@ struct MtlsSettings {
   std::string spiffe_id(const std::string& service) const;
   /// The value of SKERRY_ALLOWED_CALLERS for a service; empty if no policy names it.
   std::string caller_rules(const std::string& service) const;
-  /// Fails for a policy that names something other than `services`.
-  Result<> check_names(const std::vector<std::string>& services) const;
+  /// Refuses, in the file at `root`, each policy that names something other than `services`.
+  void check_names(const SettingValue& root, const std::vector<std::string>& services) const;
+  void declare(Fields& fields);
 };
 
-/// Removes both keys from a project file whose scalars are all strings. Returns nothing if mutual TLS is off.
-Result<std::optional<MtlsSettings>> take_mtls_settings(boost::json::value& project,
-                                                       const std::filesystem::path& folder);
+/// Reads both keys of the project file at `root`. Returns nothing if mutual TLS is off.
+std::optional<MtlsSettings> read_mtls_settings(const SettingValue& root);
 
 }  // namespace skerry::platform

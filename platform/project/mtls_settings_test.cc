@@ -1,19 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/project/mtls_settings.h"
 
-#include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
-#include "skerry/config/yaml.h"
+#include "platform/settings/settings_document.h"
 
 namespace skerry::platform {
 namespace {
 
 Result<std::optional<MtlsSettings>> mtls_of(std::string_view text) {
-  boost::json::value project = *config::parse_yaml_as_strings(text);
-  Result<std::optional<MtlsSettings>> settings = take_mtls_settings(project, "/project");
-  if (!settings || !*settings) return settings;
-  if (Result<> named = (*settings)->check_names({"order", "payment", "user"}); !named) return fail(std::move(named));
+  const SettingsDocument document = SettingsDocument::from_yaml(text).value();
+  std::optional<MtlsSettings> settings = read_mtls_settings(document.root({}, {.folder = "/project"}));
+  if (settings) settings->check_names(document.root(), {"order", "payment", "user"});
+  if (Result<> valid = document.check(); !valid) return fail(std::move(valid));
   return settings;
 }
 

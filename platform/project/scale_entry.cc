@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/project/scale_entry.h"
 
-#include <utility>
-
-#include "platform/settings/setting_types.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform {
 namespace {
@@ -13,64 +11,67 @@ constexpr std::size_t kMaxLagTopics = 100;
 constexpr std::chrono::milliseconds kMinScaleDuration{10};
 constexpr std::chrono::hours kMaxScaleDuration{24};
 
-Result<> check_count(std::string_view key, std::uint32_t value, std::uint32_t least, std::uint32_t most) {
-  if (value >= least && value <= most) return {};
-  return fail(invalid_field(key, fmt::format("expected {} to {}", least, most)));
+void add_count(Fields& fields, std::string_view key, std::uint32_t& value, std::uint32_t most, std::string_view text) {
+  fields.add(key, value, text);
+  if (value < 1 || value > most) fields.refuse(key, fmt::format("expected 1 to {}", most));
 }
 
-Result<> check_scale_duration(std::string_view key, const std::string& text) {
-  if (text.empty()) return {};
-  const Result<std::chrono::milliseconds> duration = parse_duration_setting(text);
-  if (duration && *duration >= kMinScaleDuration && *duration <= kMaxScaleDuration) return {};
-  return fail(invalid_field(key, "expected a duration with a unit, from 10ms to 24h, such as 30s"));
-}
-
-void take_duration(const std::string& text, std::chrono::milliseconds& duration) {
-  if (!text.empty()) duration = parse_duration_setting(text).value_or(duration);
+void add_scale_duration(Fields& fields, std::string_view key, std::chrono::milliseconds& value, std::string_view text) {
+  fields.add(key, value, text);
+  if (value >= kMinScaleDuration && value <= kMaxScaleDuration) return;
+  fields.refuse(key, "expected a duration with a unit, from 10ms to 24h, such as 30s");
 }
 
 }  // namespace
 
-Result<> LagEntry::validate() const {
+void LagEntry::declare(Fields& fields) {
+  const bool has_topics = fields.add("topics", topics, "The topics whose waiting events count.");
+  if (fields.add("topic", topics, "Another name for `topics`.") && has_topics) {
+    fields.refuse("topic", "conflicts with `topics`; keep one of them");
+  }
   if (topics.empty() || topics.size() > kMaxLagTopics) {
-    return fail(invalid_field("topics", fmt::format("expected 1 to {} topics", kMaxLagTopics)));
+    fields.refuse("topics", fmt::format("expected 1 to {} topics", kMaxLagTopics));
   }
   for (const std::string& topic : topics) {
     constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
     if (!topic.empty() && topic.find_first_not_of(kAllowed) == std::string::npos) continue;
-    return fail(invalid_field("topics", "expected names of letters, digits, ., _ and -; write several as [a, b]"));
+    fields.refuse("topics", "expected names of letters, digits, ., _ and -; write several as [a, b]");
   }
-  if (Result<> valid = check_count("threshold", threshold, 1, kMaxScaleCount); !valid) return valid;
-  return check_scale_duration("interval", interval);
+  const SettingValue name = fields.custom<std::string>("group", "The consumer group. Defaults to the service's name.");
+  // Anything but a text leaves the default in place.
+  group = name.with(&ReadingRules::is_unused, !name.is_text()).text();
+  add_count(fields, "threshold", threshold, kMaxScaleCount, "The waiting events that one instance is meant to handle.");
+  fields.skip_empty_texts();
+  add_scale_duration(fields, "interval", interval, "How often the waiting events are counted.");
 }
 
-Result<> ScaleEntry::validate() const {
-  for (const Result<>& valid :
-       {check_count("max", max, 1, kMaxInstances), check_count("concurrency", concurrency, 1, kMaxScaleCount),
-        check_count("target_utilization", target_utilization, 1, 100),
-        check_count("max_waiting", max_waiting, 1, kMaxScaleCount),
-        check_scale_duration("start_timeout", start_timeout), check_scale_duration("idle_timeout", idle_timeout),
-        check_scale_duration("window", window)}) {
-    if (!valid) return valid;
-  }
-  if (min > max) return fail(invalid_field("min", fmt::format("expected at most max, which is {}", max)));
-  return {};
+void ScaleEntry::declare(Fields& fields) {
+  fields.add("min", min, "The fewest instances; with 0, an idle service stops.");
+  add_count(fields, "max", max, kMaxInstances, "The most instances.");
+  if (min > max) fields.refuse("min", fmt::format("expected at most max, which is {}", max));
+  add_count(fields, "concurrency", concurrency, kMaxScaleCount, "The most requests in flight per instance.");
+  add_count(fields, "target_utilization", target_utilization, 100, "The percentage of `concurrency` to aim for.");
+  add_count(fields, "max_waiting", max_waiting, kMaxScaleCount, "The most requests that wait for an instance.");
+  fields.skip_empty_texts();
+  add_scale_duration(fields, "start_timeout", start_timeout, "How long a request waits for an instance.");
+  add_scale_duration(fields, "idle_timeout", idle_timeout, "How long the last instance runs without work.");
+  add_scale_duration(fields, "window", window, "The time over which the load is averaged.");
+  const SettingValue events = fields.custom<LagEntry>("lag", "Also scales by the events that wait for the service.");
+  if (events.is_written()) read_setting(events, lag.emplace());
 }
 
 ScalePolicy ScaleEntry::policy() const {
-  ScalePolicy policy{.min = min,
-                     .max = max,
-                     .concurrency = concurrency,
-                     .target_utilization = target_utilization,
-                     .max_waiting = max_waiting};
-  take_duration(start_timeout, policy.start_timeout);
-  take_duration(idle_timeout, policy.idle_timeout);
-  take_duration(window, policy.window);
-  if (lag) {
-    policy.lag_threshold = lag->threshold;
-    take_duration(lag->interval, policy.lag_interval);
-  }
-  return policy;
+  const LagEntry events = lag.value_or(LagEntry());
+  return {.min = min,
+          .max = max,
+          .concurrency = concurrency,
+          .target_utilization = target_utilization,
+          .lag_threshold = events.threshold,
+          .max_waiting = max_waiting,
+          .start_timeout = start_timeout,
+          .idle_timeout = idle_timeout,
+          .window = window,
+          .lag_interval = events.interval};
 }
 
 }  // namespace skerry::platform

@@ -2,60 +2,127 @@
 #include "platform/project/sidecar_entry.h"
 
 #include <boost/json/value.hpp>
-#include <fmt/ranges.h>
+#include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
+#include <charconv>
 #include <sstream>
 
-#include "platform/project/project_file.h"
+#include "platform/project/name_pairs.h"
+#include "platform/project/service_entry.h"
+#include "platform/project/sidecar_settings.h"
 #include "platform/project/triggers.h"
+#include "platform/settings/fields.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform {
 namespace {
 
-// The options of sidecar/sidecar_settings.cc that a service has no key of its own for.
-constexpr std::array<std::string_view, 14> kSidecarKeys{
-    "subscribe",         "api_port",          "http_proxy",        "start_timeout",           "stop_timeout",
-    "unhealthy_timeout", "request_timeout",   "call_timeout",      "max_concurrent_requests", "max_concurrent_calls",
-    "call_attempts",     "breaker_min_calls", "breaker_open_time", "auth_headers_from"};
+Result<boost::json::value> parse_subscription_list(const std::string& text) {
+  if (text.starts_with('[')) return config::parse_yaml_as_strings(text);
+  boost::json::array list;
+  std::istringstream entries(text);
+  for (std::string entry; std::getline(entries >> std::ws, entry, ',');) {
+    const std::size_t equals = std::min(entry.find('='), entry.size());
+    boost::json::object subscription;
+    subscription["topic"] = entry.substr(0, equals);
+    subscription["path"] = entry.substr(std::min(equals + 1, entry.size()));
+    list.push_back(std::move(subscription));
+  }
+  return boost::json::value(std::move(list));
+}
 
 // Returns the list as text, with paths that work in any working directory.
-Result<std::string> subscriptions_text(boost::json::value list, const std::filesystem::path& folder) {
-  if (auto valid = read_subscriptions(list, folder, "service"); !valid) return fail(std::move(valid));
-  if (list.is_null()) return std::string();
+std::string subscriptions_text(const SettingValue& value) {
+  if (value.is_text()) {
+    std::string text = value.text();
+    // In this form, the sidecar finds files in its own working directory.
+    if (!text.contains("descriptors") && !text.contains("${")) value.take(parse_subscriptions(text, "service"));
+    return text;
+  }
+  read_subscriptions(value, "service");
+  if (!value.is_list()) return {};
+  boost::json::value list = value.json();
   for (boost::json::value& entry : list.get_array()) {
-    boost::json::value* file = entry.get_object().if_contains("descriptors");
-    if (file == nullptr || file->get_string().empty()) continue;
-    *file = boost::json::string((folder / std::string_view(file->get_string())).string());
+    boost::json::value* file = entry.is_object() ? entry.get_object().if_contains("descriptors") : nullptr;
+    if (file == nullptr || !file->is_string() || file->get_string().empty()) continue;
+    *file = boost::json::string((value.rules().folder / std::string_view(file->get_string())).string());
   }
   return json_text(list);
 }
 
+// A flag takes one number with one of fewer units, up to 100 years.
+bool is_flag_duration(std::string_view text) {
+  double number = -1;
+  const std::string_view unit(std::from_chars(text.begin(), text.end(), number).ptr, text.end());
+  if (unit != "ms" && unit != "s" && unit != "m" && unit != "h") return text == "0";
+  return number >= 0 && number * parse_duration_setting(fmt::format("1{}", unit)).value() <= std::chrono::days(36'500);
+}
+
+/// The options of `skerry sidecar` that a service has no key of its own for.
+struct SidecarKeys {
+  /// The value of each key, as its flag takes it.
+  TextsByName flags;
+
+  template <class T>
+  void add(Fields& fields, const char* key, T value, std::string_view meaning, std::int64_t least = 0) {
+    const SettingValue written = fields.custom(key, meaning);
+    if (SettingShape* shape = fields.described()) describe_setting(*shape, value);
+    if (!written.is_written()) return;
+    std::string& text = flags[key];
+    written.read(text);
+    // $${NAME} leaves a reference for a pod to resolve.
+    if (text.contains("${")) return;
+    if constexpr (std::same_as<T, bool>) {
+      if (text != "0" && text != "1") text = fmt::to_string(written.flag(value));
+    } else if constexpr (std::integral<T>) {
+      text = std::to_string(written.integer(least, std::numeric_limits<T>::max()).value_or(0));
+    } else if (!is_flag_duration(text)) {
+      written.read(value);
+      text = fmt::format("{}ms", value.count());
+    }
+  }
+
+  void declare(Fields& fields) {
+    const SidecarSettings usual;
+    flags["subscribe"] = subscriptions_text(
+        declare_subscriptions(fields, "subscribe", "The events for the program; as a string, `TOPIC=PATH,...`."));
+    add(fields, "api_port", usual.api_port, "The port of the loopback API; 0 picks a free one.");
+    add(fields, "http_proxy", usual.http_proxy, "Whether the program gets `HTTP_PROXY`.");
+    add(fields, "start_timeout", usual.start_timeout, "How long the program may take to become healthy.");
+    add(fields, "stop_timeout", usual.stop_timeout, "The time between SIGTERM and SIGKILL.");
+    add(fields, "unhealthy_timeout", usual.unhealthy_timeout, "How long the program may be unhealthy; 0 is for ever.");
+    add(fields, "request_timeout", usual.request_timeout, "How long the program may take to respond.");
+    add(fields, "call_timeout", usual.call_timeout, "How long a called service may take to respond.");
+    add(fields, "max_concurrent_requests", usual.max_concurrent_requests,
+        "The most requests that wait for the program.", 1);
+    add(fields, "max_concurrent_calls", usual.max_concurrent_calls, "The most calls that wait for one service.", 1);
+    add(fields, "call_attempts", usual.call_attempts, "The attempts of a call that is safe to repeat.", 1);
+    add(fields, "breaker_min_calls", usual.breaker_min_calls,
+        "The calls in 10 seconds before a breaker can open; 0 turns breakers off.");
+    add(fields, "breaker_open_time", usual.breaker_open_time, "How long an open breaker rejects calls.");
+    flags["auth_headers_from"] = read_comma_list(fields.custom<TextList>(
+        "auth_headers_from", "The callers whose `x-skerry-auth-*` headers are passed on. Defaults to `gateway`."));
+  }
+};
+
 }  // namespace
 
-Result<boost::json::value> read_sidecar_options(const boost::json::value& setting,
-                                                const std::filesystem::path& folder) {
-  const std::string_view text = setting.is_string() ? std::string_view(setting.get_string()) : std::string_view();
-  if (setting.is_null() || text == "false") return boost::json::value();
-  boost::json::array options;
-  if (text == "true") return boost::json::value(std::move(options));
-  if (!setting.is_object()) return fail(invalid_field("sidecar", "expected true, false or a mapping"));
-  for (const auto& member : setting.get_object()) {
-    std::string key(std::string_view(member.key()));
-    if (std::ranges::find(kSidecarKeys, key) == kSidecarKeys.end()) {
-      return fail(invalid_field("sidecar." + key,
-                                fmt::format("unknown field; the keys here are {}", fmt::join(kSidecarKeys, ", "))));
-    }
-    const Result<std::string> value = key == "subscribe" && !member.value().is_string()
-                                          ? subscriptions_text(member.value(), folder)
-                                          : from_json<std::string>(member.value());
-    if (!value) return fail(invalid_field("sidecar." + key, value.error().message()));
+std::optional<std::vector<std::string>> declare_sidecar(Fields& fields) {
+  const SettingValue value =
+      fields.custom<std::optional<SidecarKeys>>("sidecar", "Runs the `command` behind a sidecar.");
+  if (!value.is_set() || value.as_switch() == false) return std::nullopt;
+  std::vector<std::string> options;
+  if (value.as_switch() == true) return options;
+  if (!value.is_mapping()) value.refuse("expected true, false or a mapping");
+  SidecarKeys keys;
+  read_setting(value, keys);
+  for (std::string key : value.keys()) {
+    const std::string& text = keys.flags[key];
     std::ranges::replace(key, '_', '-');
-    options.emplace_back(boost::json::string(fmt::format("--{}={}", key, *value)));
+    options.push_back(fmt::format("--{}={}", key, text));
   }
-  return boost::json::value(std::move(options));
+  return options;
 }
 
 std::vector<std::string> sidecar_arguments(const ServiceEntry& service) {
@@ -77,24 +144,18 @@ std::string sidecar_option(const ServiceEntry& service, std::string_view option)
   return {};
 }
 
-Result<boost::json::value> parse_subscription_list(const std::string& text) {
-  if (text.starts_with('[')) return config::parse_yaml_as_strings(text);
-  boost::json::array list;
-  std::istringstream entries(text);
-  for (std::string entry; std::getline(entries >> std::ws, entry, ',');) {
-    const std::size_t equals = std::min(entry.find('='), entry.size());
-    boost::json::object subscription;
-    subscription["topic"] = entry.substr(0, equals);
-    subscription["path"] = entry.substr(std::min(equals + 1, entry.size()));
-    list.push_back(std::move(subscription));
-  }
-  return boost::json::value(std::move(list));
+Result<std::vector<events::internal::Trigger>> parse_subscriptions(const std::string& text, const std::string& group) {
+  Result<boost::json::value> list = parse_subscription_list(text);
+  if (!list) return fail(std::move(list).error().annotate("--subscribe"));
+  const SettingsDocument document(*list);
+  std::vector<events::internal::Trigger> subscriptions = read_subscriptions(document.root("subscribe"), group);
+  if (Result<> valid = document.check(); !valid) return fail(std::move(valid));
+  return subscriptions;
 }
 
 std::vector<events::internal::Trigger> sidecar_subscriptions(const ServiceEntry& service) {
-  const Result<boost::json::value> list = parse_subscription_list(sidecar_option(service, "--subscribe"));
-  if (!list) return {};
-  return read_subscriptions(*list, {}, service.name).value_or(std::vector<events::internal::Trigger>());
+  return parse_subscriptions(sidecar_option(service, "--subscribe"), service.name)
+      .value_or(std::vector<events::internal::Trigger>());
 }
 
 void wake_for_subscriptions(ServiceEntry& service) {

@@ -3,9 +3,7 @@
 // A service's `sidecar` setting, which becomes the command line of `skerry sidecar`.
 #pragma once
 
-#include <boost/json/fwd.hpp>
-
-#include <filesystem>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,11 +13,11 @@
 
 namespace skerry::platform {
 
+class Fields;
 struct ServiceEntry;
 
-/// Turns `true` or a mapping into a list of options, and `false` into null. Every scalar is a string. Fails with
-/// INVALID_ARGUMENT that names the key.
-Result<boost::json::value> read_sidecar_options(const boost::json::value& setting, const std::filesystem::path& folder);
+/// Declares the key `sidecar`, and returns its options; nothing for a service without one.
+std::optional<std::vector<std::string>> declare_sidecar(Fields& fields);
 
 /// The arguments of `skerry` that run the service's command behind a sidecar. Precondition: the service has one.
 std::vector<std::string> sidecar_arguments(const ServiceEntry& service);
@@ -28,7 +26,7 @@ std::vector<std::string> sidecar_arguments(const ServiceEntry& service);
 std::string sidecar_option(const ServiceEntry& service, std::string_view option);
 
 /// Reads the value of --subscribe: "TOPIC=PATH,TOPIC=PATH" or a YAML list.
-Result<boost::json::value> parse_subscription_list(const std::string& text);
+Result<std::vector<events::internal::Trigger>> parse_subscriptions(const std::string& text, const std::string& group);
 
 /// Empty if the service has no sidecar, or subscriptions that its sidecar will refuse.
 std::vector<events::internal::Trigger> sidecar_subscriptions(const ServiceEntry& service);

@@ -6,14 +6,13 @@
 #include "platform/project/project_file.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
-#include "platform/settings/setting_types.h"
+#include "platform/settings/fields.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::platform {
 namespace {
 
 std::optional<std::chrono::milliseconds> supervision_duration(const std::string& text) {
-  if (text == "0") return std::chrono::milliseconds(0);
   const Result<std::chrono::milliseconds> duration = parse_duration_setting(text);
   if (!duration || *duration > kMaxDrainDelay) return std::nullopt;
   return *duration;
@@ -32,6 +31,27 @@ bool has_fixed_port(const ServiceEntry& service) {
   return service.port != 0 || (!api_port.empty() && api_port != "0");
 }
 
+/// `choose` gets each key with its value in this mapping, and returns the value to read.
+template <class Choose>
+void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choose) {
+  const SettingValue order = choose(
+      "restart_order",
+      fields.custom<std::string>(
+          "restart_order", "`stop_first`, or `start_first` to stop an instance only when its replacement is ready."));
+  if (order.is_written()) order.read(service.restart_order);
+  if (!service.restart_order.empty()) order.one_of({"start_first", "stop_first"});
+  const auto add_timeout = [&](std::string_view key, std::string& out, std::string_view text) {
+    const SettingValue value = choose(key, fields.custom<std::chrono::milliseconds>(key, text));
+    if (value.is_written()) value.read(out);
+    if (out.empty() || supervision_duration(out)) return;
+    value.refuse("expected 0 or a duration with a unit, up to 1h, such as 30s");
+  };
+  add_timeout("unresponsive_timeout", service.unresponsive_timeout,
+              "Restarts a process that has not answered for this long. By default, it is left alone.");
+  add_timeout("drain_timeout", service.drain_timeout,
+              "How long an instance may finish its requests. Defaults to what their deadlines need.");
+}
+
 }  // namespace
 
 // Any route may lead to the service, through other services.
@@ -39,22 +59,24 @@ std::chrono::milliseconds Supervision::drain_timeout_behind(std::chrono::millise
   return drain_timeout.value_or(std::min<std::chrono::milliseconds>(std::max(gateway, longest_call), kMaxDrainDelay));
 }
 
-Result<> check_supervision(const ServiceEntry& service) {
-  const std::string& order = service.restart_order;
-  if (!order.empty() && order != "start_first" && order != "stop_first") {
-    return fail(invalid_field("restart_order", "expected start_first or stop_first"));
+void ServiceDefaults::declare(Fields& fields) {
+  ServiceEntry unused;
+  declare_supervision_keys(fields, unused, [](std::string_view, const SettingValue& value) {
+    return value.with(&ReadingRules::is_unused, true);
+  });
+}
+
+void declare_supervision(Fields& fields, ServiceEntry& service) {
+  const bool names_port = fields.lookup("port").is_set() || !sidecar_option(service, "--api-port").empty();
+  declare_supervision_keys(fields, service, [&](std::string_view key, const SettingValue& own) {
+    const SettingValue* defaults = fields.rules().defaults;
+    return own.is_written() || defaults == nullptr || (key == "restart_order" && names_port) ? own : (*defaults)[key];
+  });
+  if (service.restart_order == "start_first" && has_fixed_port(service)) {
+    fields.refuse("restart_order",
+                  "two instances cannot share a fixed port; give this service "
+                  "restart_order: stop_first, or let it listen on $PORT");
   }
-  if (order == "start_first" && has_fixed_port(service)) {
-    return fail(invalid_field("restart_order",
-                              "two instances cannot share a fixed port; give this service "
-                              "restart_order: stop_first, or let it listen on $PORT"));
-  }
-  for (const auto& [key, text] : {std::pair("unresponsive_timeout", &service.unresponsive_timeout),
-                                  std::pair("drain_timeout", &service.drain_timeout)}) {
-    if (text->empty() || supervision_duration(*text)) continue;
-    return fail(invalid_field(key, "expected 0 or a duration with a unit, up to 1h, such as 30s"));
-  }
-  return {};
 }
 
 Supervision supervision_of(const ProjectFile& project, const ServiceEntry& service) {

@@ -4,21 +4,19 @@
 // form that the supervisor uses. See docs/operate/dev.md.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <optional>
-#include <string_view>
-
-#include "skerry/base/result.h"
 
 namespace skerry::platform {
 
+class Fields;
 struct ProjectFile;
 struct ServiceEntry;
 
-/// The keys of a service that the section `service_defaults` may set for all services.
-inline constexpr std::array<std::string_view, 3> kSupervisionKeys{"restart_order", "unresponsive_timeout",
-                                                                  "drain_timeout"};
+/// The section `service_defaults`. Each service reads the values that it uses.
+struct ServiceDefaults {
+  static void declare(Fields& fields);
+};
 
 /// What a program needs after its requests, for its hooks and its last telemetry.
 inline constexpr std::chrono::seconds kTimeAfterDrain{5};
@@ -39,8 +37,8 @@ struct Supervision {
   std::chrono::milliseconds drain_timeout_behind(std::chrono::milliseconds gateway) const;
 };
 
-/// INVALID_ARGUMENT names the key.
-Result<> check_supervision(const ServiceEntry& service);
+/// Takes missing keys from ReadingRules::defaults. Precondition: `port` and `sidecar` have been read.
+void declare_supervision(Fields& fields, ServiceEntry& service);
 
 /// Precondition: the project is valid.
 Supervision supervision_of(const ProjectFile& project, const ServiceEntry& service);

@@ -6,27 +6,28 @@
 //     - {name: greet, topic: users, filter: {type: user.created}, service: greeter, path: /, reply: greetings}
 #pragma once
 
-#include <boost/json/fwd.hpp>
-
 #include <cstddef>
-#include <filesystem>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "platform/settings/setting_value.h"
 #include "skerry/events/internal/trigger.h"
 
 namespace skerry::platform {
 
+class Fields;
+
 inline constexpr std::size_t kMaxTriggers = 200;
 
-/// `list` has every scalar as a string, and may be null. Relative paths start at `folder`. Fails with INVALID_ARGUMENT
-/// that names the key. Blocks while it reads descriptor sets.
-Result<std::vector<events::internal::Trigger>> read_triggers(const boost::json::value& list,
-                                                             const std::filesystem::path& folder);
+/// These declare a key whose value is for the functions below.
+SettingValue declare_triggers(Fields& fields, std::string_view key, std::string_view text);
+SettingValue declare_subscriptions(Fields& fields, std::string_view key, std::string_view text);
+
+/// Blocks while it reads descriptor sets.
+std::vector<events::internal::Trigger> read_triggers(const SettingValue& list);
 
 /// Like read_triggers, for entries without `name`, `service` and `url`. The caller sets the host and the port.
-Result<std::vector<events::internal::Trigger>> read_subscriptions(const boost::json::value& list,
-                                                                  const std::filesystem::path& folder,
-                                                                  const std::string& group);
+std::vector<events::internal::Trigger> read_subscriptions(const SettingValue& list, const std::string& group);
 
 }  // namespace skerry::platform

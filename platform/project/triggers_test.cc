@@ -47,7 +47,7 @@ TEST(ProjectTriggers, names_the_key_that_is_wrong) {
   const std::string service = "services: [{name: a, command: [node], ";
   const std::pair<std::string, std::string> cases[] = {
       {"triggers: {a: b}", "triggers: expected a list"},
-      {"triggers: [{topic: t, service: s}]", "triggers[0]: name"},
+      {"triggers: [{topic: t, service: s}]", "triggers[0].name"},
       {"triggers: [{name: a, topic: 'a b', service: s}]", "topic: invalid topic name"},
       {trigger + "}]", "exactly one of service and url"},
       {trigger + "url: 'http://user:hunter2@host'}]", "url: expected"},

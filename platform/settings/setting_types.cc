@@ -20,7 +20,7 @@ struct QuantityUnit {
 };
 constexpr QuantityUnit kTimeUnits[] = {{"ms", 1},    {"s", 1e3},    {"m", 6e4},    {"h", 36e5},
                                        {"d", 864e5}, {"w", 6048e5}, {"y", 31536e6}};
-constexpr QuantityUnit kByteUnits[] = {{"", 1},         {"B", 1},        {"KiB", 0x1p10}, {"MiB", 0x1p20},
+constexpr QuantityUnit kByteUnits[] = {{"B", 1},        {"", 1},         {"KiB", 0x1p10}, {"MiB", 0x1p20},
                                        {"GiB", 0x1p30}, {"TiB", 0x1p40}, {"Ki", 0x1p10},  {"Mi", 0x1p20},
                                        {"Gi", 0x1p30},  {"Ti", 0x1p40},  {"kB", 1e3},     {"KB", 1e3},
                                        {"MB", 1e6},     {"GB", 1e9},     {"TB", 1e12}};
@@ -42,7 +42,33 @@ std::optional<double> take_quantity(std::string_view& text, std::span<const Quan
   return number * unit->factor;
 }
 
+/// `units` ascend.
+std::string quantity_text(std::uint64_t value, std::span<const QuantityUnit> units) {
+  std::string text = "0";
+  for (const QuantityUnit& unit : units) {
+    const auto factor = static_cast<std::uint64_t>(unit.factor);
+    if (value > 0 && value % factor == 0) text = std::to_string(value / factor).append(unit.name);
+  }
+  return text;
+}
+
+std::string quantity_pattern(std::span<const QuantityUnit> units) {
+  std::string pattern = "[0-9.]+ ?(";
+  for (const QuantityUnit& unit : units) pattern.append(unit.name).append(&unit == &units.back() ? ")" : "|");
+  return pattern;
+}
+
 }  // namespace
+
+std::string ByteSize::text() const { return quantity_text(value, std::span(kByteUnits).first(6)); }
+
+std::string duration_setting_text(std::chrono::milliseconds duration) {
+  return quantity_text(static_cast<std::uint64_t>(duration.count()), std::span(kTimeUnits).first(5));
+}
+
+std::string duration_pattern() { return "0|(" + quantity_pattern(kTimeUnits) + ")+"; }
+
+std::string size_pattern() { return quantity_pattern(kByteUnits); }
 
 Result<ByteSize> ByteSize::parse(std::string_view text) {
   const std::optional<double> bytes = take_quantity(text, kByteUnits);

@@ -14,11 +14,17 @@
 
 namespace skerry::platform {
 
+/// Declares the keys of a struct of settings; see fields.h.
+class Fields;
+class SettingValue;
+
 struct ByteSize {
   std::uint64_t value = 0;
 
   /// Reads a number of bytes, or "64KiB", "512MiB", "1.5GiB", "500MB". Fails with INVALID_ARGUMENT.
   static Result<ByteSize> parse(std::string_view text);
+  /// In the largest binary unit that needs no fraction.
+  std::string text() const;
   bool operator==(const ByteSize&) const = default;
 };
 
@@ -34,7 +40,8 @@ struct Secret {
   auto operator<=>(const Secret&) const = default;
 };
 
-/// Resolved relative to the project file.
+/// Resolved relative to the project file. PEM text is kept as it is. Every setting of the gateway that names a local
+/// file must have this type, which keeps a document from the registry away from such files.
 struct FilePath {
   std::string value;
   bool operator==(const FilePath&) const = default;
@@ -42,5 +49,11 @@ struct FilePath {
 
 /// Reads "0", "250ms", "1.5s", "1h30m", "15d", "2w" or "1y". Fails with INVALID_ARGUMENT.
 Result<std::chrono::milliseconds> parse_duration_setting(std::string_view text);
+/// In the largest unit, up to days, that needs no fraction.
+std::string duration_setting_text(std::chrono::milliseconds duration);
+
+/// Regular expressions for what the two parsers read.
+std::string duration_pattern();
+std::string size_pattern();
 
 }  // namespace skerry::platform

@@ -19,7 +19,4 @@ struct ServiceAddresses {
 /// Reads the variables that every Service takes. A wildcard address is accepted without an address to advertise.
 Result<ServiceAddresses> check_service_variables(const std::string& service, const ReadEnvironment& environment);
 
-/// `word` is an option from a service's `sidecar`, such as "--call-timeout=2s".
-Result<> check_sidecar_option(const std::string& word);
-
 }  // namespace skerry::platform

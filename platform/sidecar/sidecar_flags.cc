@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/sidecar/sidecar_flags.h"
 
-#include <boost/json/value.hpp>
-
+#include <sstream>
 #include <utility>
 
 #include "platform/project/mtls_settings.h"
 #include "platform/project/sidecar_entry.h"
-#include "platform/project/triggers.h"
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/service/service.h"
 
@@ -65,9 +63,7 @@ Result<> read_sidecar_flags(Service& app, SidecarSettings& settings) {
   Result<discovery::HealthCheck> health_check = parse_program_check(check);
   if (!health_check) return fail(std::move(health_check));
   settings.health_check = *std::move(health_check);
-  Result<boost::json::value> list = parse_subscription_list(subscriptions);
-  if (!list) return fail(std::move(list).error().annotate("--subscribe"));
-  Result<std::vector<events::internal::Trigger>> triggers = read_subscriptions(*list, {}, app.name());
+  Result<std::vector<events::internal::Trigger>> triggers = parse_subscriptions(subscriptions, app.name());
   if (!triggers) return fail(std::move(triggers));
   settings.subscriptions = *std::move(triggers);
   return {};

@@ -32,26 +32,6 @@ std::string absolute_if_file(const std::string& text) {
   return std::filesystem::exists(text, ignored) ? std::filesystem::absolute(text, ignored).string() : text;
 }
 
-// Why the entry cannot take effect; empty if it can.
-std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
-                              const std::string& value) {
-  if (name.empty() || name.contains('=') || name.contains('\0') || value.contains('\0')) {
-    return "expected NAME: value, without = in the name and without NUL characters";
-  }
-  if (name == "SKERRY_INSTANCE") return "skerry dev gives every process its own instance id; remove this entry";
-  if (name == "PORT" && !service.command.empty())
-    return "skerry dev gives each instance a free port; use `port` to fix it";
-  if (name == "SKERRY_ETCD" && value != platform.etcd) {
-    return "services must use the same registry as the gateway; set platform.etcd instead";
-  }
-  if (name == "SKERRY_REGISTRY" && value != platform.registry) {
-    return "services must use the same registry as the gateway; set platform.registry instead";
-  }
-  if (name == "SKERRY_DRAIN_TIMEOUT") return "skerry dev must know this limit too; set the service's drain_timeout";
-  if (name == "SKERRY_SERVICE_CONFIG" && service.config.is_object()) return "conflicts with `config`; keep one of them";
-  return {};
-}
-
 Result<skerry::kafka::Properties> properties_from(const Environment& environment,
                                                   skerry::kafka::PropertySources sources) {
   sources.environment = [&environment](const std::string& name) { return variable_in(environment, name); };
@@ -170,6 +150,25 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
 }
 
 }  // namespace
+
+std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
+                              const std::string& value) {
+  if (name.empty() || name.contains('=') || name.contains('\0') || value.contains('\0')) {
+    return "expected NAME: value, without = in the name and without NUL characters";
+  }
+  if (name == "SKERRY_INSTANCE") return "skerry dev gives every process its own instance id; remove this entry";
+  if (name == "PORT" && !service.command.empty())
+    return "skerry dev gives each instance a free port; use `port` to fix it";
+  if (name == "SKERRY_ETCD" && value != platform.etcd) {
+    return "services must use the same registry as the gateway; set platform.etcd instead";
+  }
+  if (name == "SKERRY_REGISTRY" && value != platform.registry) {
+    return "services must use the same registry as the gateway; set platform.registry instead";
+  }
+  if (name == "SKERRY_DRAIN_TIMEOUT") return "skerry dev must know this limit too; set the service's drain_timeout";
+  if (name == "SKERRY_SERVICE_CONFIG" && service.config.is_object()) return "conflicts with `config`; keep one of them";
+  return {};
+}
 
 Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited) {
   return combine_settings(read_project_file(options.project_file), options, inherited);

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "platform/hosting/endpoints_file.h"
 #include "platform/project/project_file.h"
@@ -35,6 +36,10 @@ struct DevSettings {
   std::vector<std::string> allowed_hosts = {};
   DevOptions options = {};
 };
+
+/// Why an entry of the service's `env` cannot take effect under `skerry dev`; empty if it can.
+std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
+                              const std::string& value);
 
 /// Reads the project file and the Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.
 Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited);

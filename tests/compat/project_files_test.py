@@ -64,7 +64,6 @@ class ProjectFiles(Standalone):
         if "release_of:" in text and "platform" not in sections:
             text += "platform: {database: 'postgres://db/shop'}\n"
         manifests = self.accepts(text, "deploy", "--image", "registry.example/{name}:1")
-        # `skerry deploy` ignores unknown keys of platform.kafka.
         for broker in re.findall(r"b-\d:9096", text):
             self.assertRegex(manifests, rf"SKERRY_KAFKA\W+value: .*{broker}")
 

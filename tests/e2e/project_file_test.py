@@ -108,6 +108,84 @@ services:
             self.assertIn(cause, done.stderr)
 
 
+class Check(unittest.TestCase):
+    DEPLOY = ("deploy", "--image", "registry.example/{name}:1")
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def skerry(self, text: str, *words: str, encoding: str = "utf-8") -> subprocess.CompletedProcess[str]:
+        (self.folder / "skerry.yaml").write_bytes(text.encode(encoding))
+        return subprocess.run([(EndToEnd.binaries / "skerry").resolve(), *words, "skerry.yaml"], cwd=self.folder,
+                              text=True, capture_output=True, timeout=LIMIT_SECONDS, check=False)
+
+    def assert_mistakes(self, done: subprocess.CompletedProcess[str], *expected: str) -> None:
+        found = re.findall(r"(?<!warning: )skerry.yaml: line (\d+), column (.*)", done.stderr)
+        self.assertEqual((done.returncode, done.stdout, len(found)), (2, "", len(expected)), done.stderr)
+        for (line, rest), start in zip(found, expected, strict=True):
+            self.assertEqual(f"{line}:{rest}"[:len(start)], start)
+        self.assertNotIn("hunter2", done.stderr)
+
+    def test_check_dev_and_deploy_report_the_mistakes_of_all_sections(self) -> None:
+        text = textwrap.dedent("""\
+            x-shared: &shared {program: a, instanses: 2}
+            platform:
+              kafka: {hosts: a}
+              database: mysql://a:hunter2@db
+            gateway:
+              idle_timeout: 30
+              routes: [{path: /**/a, service: a}]
+            services:
+              - {<<: *shared, name: a, depends_on: c}
+              - {name: b, command: b, sidecar: {call_timeout: soon}}
+            telemetry: {metrics: {retention: 1s, quota: 5}}
+            triggers: [{name: t, topic: t, service: a, retry: {maxDelay: 1s}}]
+            """)
+        for words in (("check",), ("dev", "--ports", "auto"), self.DEPLOY):
+            for ending, encoding in (("\n", "utf-8"), ("\r\n", "utf-8-sig"), ("\r\n", "utf-16")):
+                with self.subTest(words[0], encoding=encoding):
+                    self.assert_mistakes(
+                        self.skerry(text.replace("\n", ending), *words, encoding=encoding),
+                        "1:32: services[0].instanses: unknown field (did you mean instances?)",
+                        "3:11: platform.kafka.hosts: unknown field; use brokers", "4:3: platform.database: expected",
+                        "6:3: gateway.idle_timeout: expected a duration", "7:12: gateway.routes[0]: route /**/a",
+                        "9:28: services[0].depends_on", "10:37: services[1].sidecar.call_timeout",
+                        "11:23: telemetry.metrics.retention", "11:38: telemetry.metrics.quota",
+                        "12:52: triggers[0].retry.maxDelay: unknown field (did you mean max_delay?)")
+
+    def test_check_also_builds_the_routes_and_reads_the_rule_files(self) -> None:
+        (self.folder / "a.rules").write_text("groups: 3")
+        done = self.skerry(textwrap.dedent("""\
+            gateway:
+              routes:
+                - {path: /a, service: a, auth: nobody}
+                - {path: /b, service: a}
+                - {path: /c, redirect: '/{id}'}
+            telemetry: {alerts: {rule_files: a.rules}}
+            """), "check")
+        self.assert_mistakes(done, "3:7: gateway.routes[0]", "5:7: gateway.routes[2]", "6:22: telemetry.alerts")
+
+    def test_a_file_with_warnings_is_valid_and_nothing_is_written(self) -> None:
+        done = self.skerry("gateway: {access_log: {path: a.log}}\nservices: [{name: a, command: a, env: {PORT: 1}}]",
+                           "check")
+        self.assertEqual((done.returncode, done.stdout), (0, "skerry.yaml is valid\n"), done.stderr)
+        self.assertIn("warning: skerry.yaml: line 2, column 40: services[0].env.PORT", done.stderr)
+        self.assertEqual([path.name for path in self.folder.iterdir()], ["skerry.yaml"])
+
+    def test_durations_with_units_reach_the_pods(self) -> None:
+        def services(deadline: str, interval: str, timeout: str) -> list[str]:
+            done = self.skerry(f"""
+                gateway: {{routes: [{{path: /, service: a, {deadline}}}]}}
+                services:
+                  - {{name: a, command: a, health_check: {{kind: tcp, {interval}}}, sidecar: {{{timeout}}}}}
+                """, *self.DEPLOY)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            return [manifest for manifest in done.stdout.split("---\n") if "--call-timeout" in manifest]
+
+        (plain,) = services("deadline_ms: 150000", "interval_ms: 1500", "call_timeout: 90000ms")
+        self.assertEqual(services("deadline: 2m30s", "interval: 1.5s", "call_timeout: 1m30s"), [plain])
+
+
 class Documents(EndToEnd):
     def test_reads_configuration_saved_on_windows(self) -> None:
         key = base64.b64encode(b"/skerry/config/public/shop/user").decode()

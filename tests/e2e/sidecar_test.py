@@ -141,7 +141,7 @@ class OnItsOwn(Standalone):
                 (["--port", str(taken), "--", *APP], 1, "the port is in use"),
                 ([], 2, "Usage: skerry sidecar"),
                 (["--health-check", "ping", "--", *APP], 2, "--health-check: expected"),
-                (["--subscribe", "a=b", "--", *APP], 2, "subscribe[0]: path"),
+                (["--subscribe", "a=b", "--", *APP], 2, "subscribe[0].path"),
                 (["--subscribe", "a=/b", "--", *APP], 2, "needs an event broker")):
             with self.subTest(words=words):
                 sidecar = self.launch(*words)

@@ -4,7 +4,7 @@ foreach(check layers whole_classes sizes banned_calls coroutines markers tests_r
     header_samples)
   add_test(NAME tidy.${check} COMMAND ${python} ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py ${PROJECT_SOURCE_DIR} ${check})
 endforeach()
-# The reference pages that are written from the source. The second test also covers those that come from --help.
+# The reference pages that are written from the source. The second test also covers those that the programs print.
 set(check_reference ${python} ${PROJECT_SOURCE_DIR}/docs/tools/reference.py check)
 add_test(NAME tidy.reference COMMAND ${check_reference})
 if(SKERRY_BUILD_EXAMPLES)

@@ -44,7 +44,7 @@ PLATFORM: dict[str, set[str]] = {
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},
     "sidecar": {"project", "supervisor"},
-    "deploy": {"collector", "gateway", "hosting", "project", "supervisor", "sidecar"},
+    "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
 }
 # The parts of the program that are a Service.

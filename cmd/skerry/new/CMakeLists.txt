@@ -15,6 +15,7 @@ embed(common/clang-tidy.in .clang-tidy)
 embed(common/clangd.in .clangd)
 embed(common/gitignore.in .gitignore)
 embed(common/skerry.yaml.in skerry.yaml)
+embed(common/skerry.schema.json.in skerry.schema.json)
 embed(common/main.cc.in src/main.cc)
 embed(common/service.h.in src/service.h)
 embed(events/events.h.in src/events.h)
@@ -28,6 +29,7 @@ file(CONFIGURE OUTPUT project_templates.inc CONTENT "@table@" @ONLY)
 skerry_library(cmd_new
   SRCS new_command.cc
   DEPS skerry::base
+  PRIVATE_DEPS skerry::platform_project
   TESTS new_command_test.cc
   TEST_DEPS skerry::disk)
 target_include_directories(skerry_cmd_new PRIVATE ${CMAKE_CURRENT_BINARY_DIR})

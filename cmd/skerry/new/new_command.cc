@@ -9,6 +9,7 @@
 #include <set>
 #include <string_view>
 
+#include "platform/project/project_file.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
 
@@ -92,6 +93,7 @@ Placeholders placeholders_of(const NewOptions& options) {
                       {"VERSION", std::string(kVersion)},
                       {"GIT_URL", options.git_url},
                       {"GIT_TAG", options.git_tag},
+                      {"SCHEMA", platform::project_file_schema()},
                       {"PACKAGE", package},
                       {"INTERFACE", interface_name(name)},
                       {"LINK", link("skerry::service")},

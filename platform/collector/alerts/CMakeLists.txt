@@ -5,7 +5,7 @@ skerry_library(collector_alerts
     templates/template_parser.cc
     templates/template_value.cc
     alert.cc
-    document.cc
+    prometheus_values.cc
     rules/rule_file.cc
     rules/rule_group.cc
     rules/generated_rules.cc
@@ -30,7 +30,7 @@ skerry_library(collector_alerts
     api/rules_api.cc
     alerting.cc
   DEPS skerry::collector_promql skerry::collector_settings skerry::disk skerry::http
-  PRIVATE_DEPS skerry::auth_crypto skerry::config skerry_re2 yaml-cpp
+  PRIVATE_DEPS skerry::auth_crypto skerry::config skerry_re2
   TESTS
     notify/dispatcher_test.cc
     notify/silences_test.cc

@@ -28,13 +28,13 @@ void check_template(const std::string& text) {
 }
 
 void check_silence(std::string_view text) {
-  const Result<Document> document = Document::from_json(text, kMaxSilenceBytes);
+  const Result<SettingsDocument> document = SettingsDocument::from_json(text, kMaxSilenceBytes);
   if (!document) return;
   const Silence silence = read_silence(document->root());
   if (!document->check()) return;
   JsonWriter json;
   write_silence(json, silence, 0);
-  const Result<Document> stored = Document::from_json(std::move(json).text(), kMaxStateFileBytes);
+  const Result<SettingsDocument> stored = SettingsDocument::from_json(std::move(json).text(), kMaxStateFileBytes);
   SKERRY_CHECK(stored.has_value(), "a stored silence is JSON");
   const Silence again = read_silence(stored->root());
   SKERRY_CHECK(stored->check() && again.ends_at == silence.ends_at, "and is read again");

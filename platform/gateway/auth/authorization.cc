@@ -52,8 +52,12 @@ struct AllowKeys {
 
   void declare(Fields& fields) {
     constexpr std::string_view kText = "The caller must satisfy one of these rules. `any` removes the default's rules.";
-    if (fields.has_word("allow", "any")) return fields.allow("allow", kText);
+    if (fields.has_word("allow", "any")) {
+      fields.custom("allow", kText);
+      return;
+    }
     add_restriction(fields, "allow", allow, kText);
+    if (SettingShape* shape = fields.described()) shape->words = {"any"};
     if (fields.removes_default("allow"))
       fields.warn("allow has no value, which removes the default's rules; add a rule, or write `allow: any`");
   }

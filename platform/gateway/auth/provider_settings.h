@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/gateway/settings/fields.h"
+#include "platform/settings/fields.h"
 #include "skerry/auth/identity_provider.h"
 #include "skerry/auth/jwt.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/gateway/settings/fields.h"
+#include "platform/settings/fields.h"
 #include "skerry/http/headers.h"
 
 namespace skerry::platform::gateway {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "platform/gateway/limits/limit_rule.h"
-#include "platform/gateway/settings/fields.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::gateway {
 

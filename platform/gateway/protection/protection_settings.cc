@@ -126,7 +126,7 @@ void BreakerSettings::declare(Fields& fields) {
 
 void ProtectionKeys::declare(Fields& fields) {
   fields.add("retry", retry, "Which requests are sent again. On unless set to false.");
-  fields.add("timeouts", timeouts, "Upstream timeouts, besides `deadline_ms`.");
+  fields.add("timeouts", timeouts, "Upstream timeouts, besides `deadline`.");
   fields.add("circuit_breaker", circuit_breaker, "Stops sending this route's requests where most of them fail.");
 }
 

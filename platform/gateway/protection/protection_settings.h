@@ -11,11 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "platform/settings/setting_types.h"
 #include "skerry/net/address.h"
 
 namespace skerry::platform::gateway {
-
-class Fields;
 
 struct HealthCheckSettings {
   std::string path = "/health";

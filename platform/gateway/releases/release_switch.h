@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
-#include "platform/gateway/settings/fields.h"
 #include "platform/gateway/stage/setup.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::gateway {
 

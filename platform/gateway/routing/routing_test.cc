@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/settings.h"
 #include "platform/gateway/settings/documents.h"
-#include "platform/gateway/settings/fields.h"
-#include "platform/gateway/settings/reading.h"
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "platform/settings/fields.h"
 #include "skerry/config/yaml.h"
 #include "skerry/testing/certificate_authority.h"
 
@@ -212,7 +211,7 @@ TEST(GatewaySettings, explains_invalid_routes) {
       {"service: a, sticky: user", "cookie:NAME"},
       {"service: a, mirror: {}", "mirror: the service name"},
       {"service: a, fault: {delay: 5}", "fault.delay: expected a duration"},
-      {"service: a, fault: {delay: 99999999d}", "expected a duration"}};
+      {"service: a, fault: {delay: 99999999d}", "fault.delay: expected at most 34y"}};
   for (const auto& [route, cause] : causes) {
     const std::string refusal = refusal_of("routes: [{" + route + "}]");
     EXPECT_TRUE(refusal.contains(cause)) << route << ": " << refusal;
@@ -223,12 +222,13 @@ TEST(GatewaySettings, explains_invalid_routes) {
 
 template <class T>
 Result<T> setting_from(const char* text, std::vector<std::string> remote_keys = {}) {
-  const SettingsSource source{.folder = "/no/such", .remote_keys = std::move(remote_keys)};
-  SettingsReading reading{.source = &source};
-  const boost::json::value value(text);
+  const SettingsDocument document((boost::json::value(text)));
+  const ReadingRules rules{
+      .folder = "/no/such", .references = References::kExpanded, .remote_keys = std::move(remote_keys)};
   T out{};
-  SettingValue(&reading, &value, "gateway.key").read(out);
-  return reading.error ? Result<T>(fail(*reading.error)) : out;
+  read_setting(document.root("gateway.key", rules), out);
+  if (Result<> valid = document.check(); !valid) return fail(std::move(valid));
+  return out;
 }
 
 TEST(GatewaySettings, reads_units_references_and_paths) {
@@ -239,6 +239,23 @@ TEST(GatewaySettings, reads_units_references_and_paths) {
   EXPECT_TRUE(setting_from<Secret>("file:key").error().message().contains("/no/such/key"));
   EXPECT_TRUE(setting_from<Secret>("file:key", {"key"}).error().message().contains("allow_local_references"));
   EXPECT_FALSE(setting_from<std::uint8_t>("256"));
+}
+
+TEST(GatewaySettings, either_spelling_of_a_duration_overrides_the_other_in_a_lower_layer) {
+  const auto yaml = [](const char* text) { return config::parse_yaml_as_strings(text).value(); };
+  const auto file =
+      yaml("{idle_timeout: 1m30s, max_body_bytes: 10MB, stream_idle_timeout_ms: 5, defaults: {deadline_ms: 7}}");
+  const auto document =
+      yaml("{stream_idle_timeout: 1h, routes: [{path: /a}, {path: /b, deadline: 2s}, {path: /c, deadline: }]}");
+  const GatewayOptions options = read_layered_settings(file, document, {}, {}).value();
+  EXPECT_EQ(options.server.idle_timeout, std::chrono::seconds(90));
+  EXPECT_EQ(options.server.max_body_bytes, 10'000'000U);
+  EXPECT_EQ(options.limits.max_response_silence, std::chrono::hours(1));
+  EXPECT_EQ(options.routes.at(0).deadline, std::chrono::milliseconds(7));
+  EXPECT_EQ(options.routes.at(1).deadline, std::chrono::seconds(2));
+  EXPECT_EQ(options.routes.at(2).deadline, std::nullopt);
+  EXPECT_FALSE(read_layered_settings(file, yaml("idle_timeout: 1s"), {}, {}));
+  EXPECT_FALSE(read_layered_settings(file, yaml("{stream_idle_timeout: 1s, stream_idle_timeout_ms: 1}"), {}, {}));
 }
 
 TEST(GatewaySettings, a_registry_document_reads_local_files_and_variables_only_if_allowed) {

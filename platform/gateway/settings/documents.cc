@@ -37,6 +37,11 @@ Result<GatewayOptions> read_layered_settings(boost::json::value section, const b
   }
   if (!section.is_object()) section.emplace_object();
   const auto& registry = of_file->settings.get<RegistryConfigKeys>().registry_config;
+  // Either spelling in the document replaces both in the file.
+  for (const auto& member : document.get_object()) {
+    const std::string key(std::string_view(member.key()));
+    section.as_object().erase(key.ends_with("_ms") ? key.substr(0, key.size() - 3) : key + "_ms");
+  }
   for (const auto& member : document.get_object()) {
     const std::string_view key = member.key();
     section.as_object()[key] = member.value();

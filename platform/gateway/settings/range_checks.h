@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "platform/gateway/settings/fields.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::gateway {
 

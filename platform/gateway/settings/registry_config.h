@@ -3,7 +3,7 @@
 // The settings that make a gateway follow a document in the registry (live_gateway.h).
 #pragma once
 
-#include "platform/gateway/settings/fields.h"
+#include "platform/settings/fields.h"
 #include "skerry/config/config_key.h"
 
 namespace skerry::platform::gateway {

@@ -8,9 +8,9 @@
 
 #include <utility>
 
-#include "platform/gateway/settings/fields.h"
 #include "platform/gateway/stage/setup.h"
 #include "platform/gateway/stage/stage.h"
+#include "platform/settings/fields.h"
 
 namespace skerry::platform::gateway {
 

@@ -7,6 +7,7 @@
 
 #include "platform/collector/alerts/api/rules_api.h"
 #include "platform/collector/alerts/notify/alert_matchers.h"
+#include "platform/collector/alerts/prometheus_values.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/version.h"
 #include "skerry/http/http_error.h"
@@ -71,11 +72,11 @@ void write_alert_status(JsonWriter& json, const AlertStatus& status, const Alert
   json.end_array().end_object().end_object();
 }
 
-Alert read_posted_alert(const Field& field, Timestamp now) {
-  const Timestamp ends_at = field["endsAt"].time(now + kResolveMilliseconds);
-  Alert alert{.labels = field["labels"].labels(),
-              .annotations = field["annotations"].labels(),
-              .starts_at = field["startsAt"].time(std::min(now, ends_at)),
+Alert read_posted_alert(const SettingValue& field, Timestamp now) {
+  const Timestamp ends_at = read_time(field["endsAt"], now + kResolveMilliseconds);
+  Alert alert{.labels = read_labels(field["labels"]),
+              .annotations = read_labels(field["annotations"]),
+              .starts_at = read_time(field["startsAt"], std::min(now, ends_at)),
               .resolved_at = ends_at <= now ? ends_at : 0,
               .expires_at = ends_at,
               .generator_url = field["generatorURL"].text()};
@@ -177,14 +178,14 @@ Task<std::string> AlertmanagerApi::list_alerts(http::Request request) const {
 
 Task<std::string> AlertmanagerApi::post_alerts(http::Request request) const {
   const std::string body = co_await request.body.read_all(kMaxPostedAlertsBytes);
-  Document document = co_await Document::from_json(body, kMaxPostedAlertsBytes);
+  SettingsDocument document = co_await SettingsDocument::from_json(body, kMaxPostedAlertsBytes);
   const Timestamp now = current_timestamp();
   std::vector<Alert> posted;
-  const std::vector<Field> fields = document.root().elements();
+  const std::vector<SettingValue> fields = document.root().elements();
   co_await document.check();
   // As in Alertmanager, the valid alerts are kept even if the answer is an error.
   Result<> checked;
-  for (const Field& field : fields) {
+  for (const SettingValue& field : fields) {
     Alert alert = read_posted_alert(field, now);
     Result<> valid = document.take_error();
     if (valid) posted.push_back(std::move(alert));
@@ -220,7 +221,7 @@ Task<std::string> AlertmanagerApi::list_silences(http::Request request) const {
 
 Task<std::string> AlertmanagerApi::post_silence(http::Request request) const {
   const std::string body = co_await request.body.read_all(kMaxSilenceBytes);
-  const Document document = co_await Document::from_json(body, kMaxSilenceBytes);
+  const SettingsDocument document = co_await SettingsDocument::from_json(body, kMaxSilenceBytes);
   const Silence silence = read_silence(document.root());
   co_await document.check();
   const std::string id = co_await blocking([&] { return silences_.put(silence, current_timestamp()); });

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
+#include "platform/collector/alerts/prometheus_values.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -265,18 +266,18 @@ std::string Dispatcher::save() const {
 }
 
 Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of) {
-  const Result<Document> document = Document::from_json(saved, kMaxStateFileBytes);
+  const Result<SettingsDocument> document = SettingsDocument::from_json(saved, kMaxStateFileBytes);
   if (!document) return fail(document.error());
-  for (const Field& record : document->root().elements()) {
-    for (const Field& field : record["alerts"].elements()) {
-      const Labels labels = field["labels"].labels();
+  for (const SettingValue& record : document->root().elements()) {
+    for (const SettingValue& field : record["alerts"].elements()) {
+      const Labels labels = read_labels(field["labels"]);
       const Timestamp delay = delay_of ? span_of(delay_of(labels.get(kAlertNameLabel))) : 0;
       const Timestamp timeout = std::max(span_of(kRestoredAlertTimeout), delay);
       const Alert alert{.labels = labels,
-                        .annotations = field["annotations"].labels(),
-                        .starts_at = field["startsAt"].time(now),
-                        .resolved_at = field["endsAt"].time(),
-                        .expires_at = std::max(now + timeout, field["expiresAt"].time()),
+                        .annotations = read_labels(field["annotations"]),
+                        .starts_at = read_time(field["startsAt"], now),
+                        .resolved_at = read_time(field["endsAt"]),
+                        .expires_at = std::max(now + timeout, read_time(field["expiresAt"])),
                         .generator_url = field["generatorURL"].text()};
       if (Result<> valid = document->check(); !valid) return valid;
       if (put(alert, now)) alerts_.at(fingerprint_of(labels)).is_restored = true;
@@ -287,7 +288,7 @@ Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const Report
         if (destination_id(i) != record["destination"].text()) continue;
         if (destinations_[i].receiver != group->second.route->receiver) continue;
         group->second.sent[i].firing.insert(fingerprint_of(alert.labels));
-        group->second.sent[i].time = record["time"].time();
+        group->second.sent[i].time = read_time(record["time"]);
       }
     }
   }

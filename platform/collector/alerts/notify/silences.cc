@@ -8,6 +8,7 @@
 
 #include "platform/collector/alerts/alert.h"
 #include "platform/collector/alerts/notify/alert_matchers.h"
+#include "platform/collector/alerts/prometheus_values.h"
 #include "skerry/base/ids.h"
 
 namespace skerry::platform::collector::alerts {
@@ -45,16 +46,16 @@ std::string_view Silence::state(Timestamp now) const {
   return now < starts_at ? "pending" : "active";
 }
 
-Silence read_silence(const Field& field) {
+Silence read_silence(const SettingValue& field) {
   using Type = Matcher::Type;
   Silence silence{.id = field["id"].text(),
-                  .starts_at = field["startsAt"].time(),
-                  .ends_at = field["endsAt"].time(),
-                  .updated_at = field["updatedAt"].time(),
+                  .starts_at = read_time(field["startsAt"]),
+                  .ends_at = read_time(field["endsAt"]),
+                  .updated_at = read_time(field["updatedAt"]),
                   .created_by = field["createdBy"].text(),
                   .comment = field["comment"].text()};
   if (silence.ends_at == 0) field["endsAt"].refuse("this field is required");
-  for (const Field& entry : field["matchers"].elements()) {
+  for (const SettingValue& entry : field["matchers"].elements()) {
     const bool equal = entry["isEqual"].flag(true);
     const Type plain = equal ? Type::kEqual : Type::kNotEqual;
     const Type type = entry["isRegex"].flag(false) ? (equal ? Type::kRegex : Type::kNotRegex) : plain;
@@ -91,10 +92,11 @@ std::vector<std::string> silenced_by(const Silences& silences, const Labels& lab
 Result<std::unique_ptr<SilenceStore>> SilenceStore::open(StateFile file) {
   const Result<std::string> text = file.read();
   if (!text) return fail(text.error());
-  const Result<Document> document = Document::from_json(text->empty() ? "[]" : *text, kMaxStateFileBytes);
+  const Result<SettingsDocument> document =
+      SettingsDocument::from_json(text->empty() ? "[]" : *text, kMaxStateFileBytes);
   Silences silences;
   if (document) {
-    for (const Field& field : document->root().elements()) silences.push_back(read_silence(field));
+    for (const SettingValue& field : document->root().elements()) silences.push_back(read_silence(field));
   }
   if (const Result<> valid = document ? document->check() : fail(document.error()); !valid) {
     return fail(Error::data_loss("{} is damaged ({}); repair it, or remove it to start without silences", file.path(),

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "platform/collector/alerts/document.h"
 #include "platform/collector/alerts/notify/state_file.h"
+#include "platform/settings/settings_document.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector::alerts {
@@ -37,7 +37,7 @@ struct Silence {
 
 using Silences = std::vector<Silence>;
 
-Silence read_silence(const Field& field);
+Silence read_silence(const SettingValue& field);
 void write_silence(JsonWriter& json, const Silence& silence, Timestamp now);
 /// The IDs of the active silences that match.
 std::vector<std::string> silenced_by(const Silences& silences, const Labels& labels, Timestamp now);

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "platform/collector/alerts/document.h"
+#include "platform/settings/settings_document.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json.h"
@@ -278,11 +278,11 @@ JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notif
 }
 
 Result<> check_chat_bot_response(ChatBot bot, std::string_view body) {
-  const Result<Document> document = Document::from_json(body, kMaxJsonBytes);
+  const Result<SettingsDocument> document = SettingsDocument::from_json(body, kMaxJsonBytes);
   std::string code;
   std::string message;
   if (document) {
-    const Field root = document->root();
+    const SettingValue root = document->root();
     code = root[bot == ChatBot::kFeishu ? "code" : "errcode"].text();
     message = root[bot == ChatBot::kFeishu ? "msg" : "errmsg"].text();
     if (bot == ChatBot::kFeishu && code.empty()) code = root["StatusCode"].text();

@@ -6,9 +6,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "platform/collector/alerts/document.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
 #include "platform/collector/alerts/receivers/smtp.h"
+#include "platform/settings/settings_document.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::alerts {
@@ -25,7 +25,7 @@ TEST(MessageFormats, cuts_a_long_text_between_characters) {
   std::string summary;
   for (int i = 0; i < 2000; ++i) summary += "故障";
   const JsonPost post = chat_bot_post(ChatBot::kWeCom, {}, notification_about(summary), 0);
-  const std::string text = Document::from_json(post.body, 1 << 20).value().root()["markdown"]["content"].text();
+  const std::string text = SettingsDocument::from_json(post.body, 1 << 20).value().root()["markdown"]["content"].text();
   EXPECT_LE(text.size(), kMaxWeComTextBytes);
   EXPECT_TRUE(text.ends_with("故...") || text.ends_with("障...")) << text;
 }
@@ -38,7 +38,7 @@ TEST(MessageFormats, text_from_outside_is_not_markdown) {
   const Notification notification = notification_about("![a](b) *c* _d_ order_id `e` \\ <@f>\n # g (h)");
   for (const auto& [bot, key] : {std::pair(ChatBot::kDingTalk, "text"), std::pair(ChatBot::kWeCom, "content")}) {
     const JsonPost post = chat_bot_post(bot, {}, notification, 0);
-    const std::string text = Document::from_json(post.body, 1 << 20).value().root()["markdown"][key].text();
+    const std::string text = SettingsDocument::from_json(post.body, 1 << 20).value().root()["markdown"][key].text();
     EXPECT_TRUE(text.starts_with("### [FIRING:1] A")) << text;
     EXPECT_THAT(text, HasSubstr(R"(!\[a\]\(b) \*c\* \_d\_ order_id \`e\` \\ &lt;@f&gt;)"));
     EXPECT_THAT(text, HasSubstr("\n \\# g (h)"));

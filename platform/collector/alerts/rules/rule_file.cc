@@ -9,22 +9,22 @@
 #include <set>
 #include <utility>
 
-#include "platform/collector/alerts/document.h"
+#include "platform/collector/alerts/prometheus_values.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
 
-void read_templates(const Field& mapping, RuleTemplates& templates) {
+void read_templates(const SettingValue& mapping, RuleTemplates& templates) {
   for (const std::string& name : mapping.keys()) {
-    const Field field = mapping[name];
+    const SettingValue field = mapping[name];
     if (name.empty() || name == kMetricNameLabel) field.refuse("this name is not allowed");
     if (auto parsed = field.take(RuleTemplate::parse(field.text()))) templates.insert_or_assign(name, *parsed);
   }
 }
 
-std::optional<Rule> read_rule(const Field& field, const RuleTemplates& group_labels) {
+std::optional<Rule> read_rule(const SettingValue& field, const RuleTemplates& group_labels) {
   field.expect_keys({"alert", "record", "expr", "for", "keep_firing_for", "labels", "annotations"});
   const bool is_alert = field["alert"].is_set();
   if (is_alert == field["record"].is_set()) field.refuse("expected either `alert` or `record`");
@@ -41,20 +41,20 @@ std::optional<Rule> read_rule(const Field& field, const RuleTemplates& group_lab
   Rule rule{.name = std::move(name),
             .is_alert = is_alert,
             .expression = *std::move(expression),
-            .pending_for = field["for"].duration(),
-            .keep_firing_for = field["keep_firing_for"].duration(),
+            .pending_for = read_duration(field["for"]),
+            .keep_firing_for = read_duration(field["keep_firing_for"]),
             .labels = group_labels};
   read_templates(field["labels"], rule.labels);
   read_templates(field["annotations"], rule.annotations);
   return rule;
 }
 
-RuleGroupDefinition read_rule_group(const Field& field) {
+RuleGroupDefinition read_rule_group(const SettingValue& field) {
   field.expect_keys({"name", "interval", "query_offset", "limit", "labels", "rules"});
   RuleGroupDefinition group{.name = field["name"].required_text(),
-                            .interval = field["interval"].duration(),
-                            .query_offset = field["query_offset"].duration()};
-  const double limit = field["limit"].number();
+                            .interval = read_duration(field["interval"]),
+                            .query_offset = read_duration(field["query_offset"])};
+  const double limit = read_number(field["limit"]);
   if (limit >= 0 && limit < 1e15 && std::floor(limit) == limit) {
     group.limit = static_cast<std::size_t>(limit);
   } else {
@@ -62,7 +62,7 @@ RuleGroupDefinition read_rule_group(const Field& field) {
   }
   RuleTemplates labels;
   read_templates(field["labels"], labels);
-  for (const Field& element : field["rules"].elements()) {
+  for (const SettingValue& element : field["rules"].elements()) {
     if (std::optional<Rule> rule = read_rule(element, labels)) group.rules.push_back(*std::move(rule));
   }
   return group;
@@ -71,14 +71,14 @@ RuleGroupDefinition read_rule_group(const Field& field) {
 }  // namespace
 
 Result<std::vector<RuleGroupDefinition>> parse_rule_file(std::string_view text) {
-  const Result<Document> document = Document::from_yaml(text);
+  const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
-  const Field root = document->root();
+  const SettingValue root = document->root();
   if (root["spec"].is_set()) root["spec"].refuse("this is a Kubernetes resource; a rule file is the content of `spec`");
   root.expect_keys({"groups"});
   std::vector<RuleGroupDefinition> groups;
   std::set<std::string> names;
-  for (const Field& field : root["groups"].elements()) {
+  for (const SettingValue& field : root["groups"].elements()) {
     groups.push_back(read_rule_group(field));
     if (!names.insert(groups.back().name).second) field["name"].refuse("another group in this file has this name");
   }

@@ -9,7 +9,7 @@
 #include <map>
 #include <utility>
 
-#include "platform/collector/alerts/document.h"
+#include "platform/collector/alerts/prometheus_values.h"
 #include "platform/collector/alerts/rules/rule_group.h"
 #include "platform/collector/metrics/promql/literals.h"
 #include "platform/collector/metrics/promql/memory_storage.h"
@@ -42,7 +42,7 @@ Result<> expand_series_term(const std::string& term, std::vector<std::optional<d
   return {};
 }
 
-Labels read_series_name(const Field& field) {
+Labels read_series_name(const SettingValue& field) {
   std::string text = field.text();
   Labels labels;
   if (text.find_first_not_of("{} ") == std::string::npos) return labels;
@@ -67,23 +67,24 @@ std::string listed(std::vector<std::string> lines) {
 /// One entry of `tests`.
 class RuleUnitTest {
  public:
-  RuleUnitTest(Field test, std::string name, const std::vector<RuleGroupDefinition>& groups, milliseconds interval)
+  RuleUnitTest(SettingValue test, std::string name, const std::vector<RuleGroupDefinition>& groups,
+               milliseconds interval)
       : test_(std::move(test)), name_(std::move(name)), groups_(groups.begin(), groups.end()), interval_(interval) {
     test_.expect_keys({"name", "interval", "start_timestamp", "input_series", "alert_rule_test", "promql_expr_test",
                        "external_labels", "external_url"});
-    start_ = test_["start_timestamp"].time();
-    environment_ = {test_["external_labels"].labels(), test_["external_url"].text(), {.subquery_step = interval}};
+    start_ = read_time(test_["start_timestamp"]);
+    environment_ = {read_labels(test_["external_labels"]), test_["external_url"].text(), {.subquery_step = interval}};
   }
 
   std::vector<std::string> run() {
     load_series();
-    std::multimap<milliseconds, Field> alert_tests;
+    std::multimap<milliseconds, SettingValue> alert_tests;
     milliseconds last{0};
-    for (const Field& test : test_["alert_rule_test"].elements()) {
-      last = std::max(last, alert_tests.emplace(test["eval_time"].duration(), test)->first);
+    for (const SettingValue& test : test_["alert_rule_test"].elements()) {
+      last = std::max(last, alert_tests.emplace(read_duration(test["eval_time"]), test)->first);
     }
-    const std::vector<Field> query_tests = test_["promql_expr_test"].elements();
-    for (const Field& test : query_tests) last = std::max(last, test["eval_time"].duration());
+    const std::vector<SettingValue> query_tests = test_["promql_expr_test"].elements();
+    for (const SettingValue& test : query_tests) last = std::max(last, read_duration(test["eval_time"]));
     if (std::cmp_greater(last / interval_, kMaxTestSteps)) {
       test_.refuse(fmt::format("more than {} evaluations; raise evaluation_interval", kMaxTestSteps));
       return {};
@@ -93,18 +94,18 @@ class RuleUnitTest {
       if (!evaluate(time)) return failures_;
       for (; next != alert_tests.end() && next->first < time + interval_; ++next) check_alerts(next->second);
     }
-    for (const Field& test : query_tests) check_query(test);
+    for (const SettingValue& test : query_tests) check_query(test);
     return failures_;
   }
 
  private:
   void load_series() {
-    const milliseconds spacing = test_["interval"].duration(interval_);
+    const milliseconds spacing = read_duration(test_["interval"], interval_);
     if (spacing <= milliseconds(0) || spacing > std::chrono::years(1)) {
       return test_["interval"].refuse("expected 1ms to 1y");
     }
     std::size_t total = 0;
-    for (const Field& series : test_["input_series"].elements()) {
+    for (const SettingValue& series : test_["input_series"].elements()) {
       series.expect_keys({"series", "values"});
       const Labels labels = read_series_name(series["series"]);
       const auto values = series["values"].take(expand_series_values(series["values"].text()));
@@ -132,23 +133,23 @@ class RuleUnitTest {
     return true;
   }
 
-  void report(const Field& test, std::string_view subject, std::string_view expected, std::string_view got) {
+  void report(const SettingValue& test, std::string_view subject, std::string_view expected, std::string_view got) {
     failures_.push_back(fmt::format("{}: {} at {}\n  expected:{}\n  got:{}", name_, subject,
-                                    promql::format_duration(test["eval_time"].duration()), expected, got));
+                                    promql::format_duration(read_duration(test["eval_time"])), expected, got));
   }
 
-  void check_alerts(const Field& test) {
+  void check_alerts(const SettingValue& test) {
     test.expect_keys({"eval_time", "alertname", "exp_alerts"});
     const std::string name = test["alertname"].required_text();
     const auto describe = [](const Labels& labels, const Labels& annotations) {
       return labels.to_string() + " with the annotations " + annotations.to_string();
     };
     std::vector<std::string> expected;
-    for (const Field& alert : test["exp_alerts"].elements()) {
+    for (const SettingValue& alert : test["exp_alerts"].elements()) {
       alert.expect_keys({"exp_labels", "exp_annotations"});
-      Labels labels = alert["exp_labels"].labels();
+      Labels labels = read_labels(alert["exp_labels"]);
       labels.set(kAlertNameLabel, name);
-      expected.push_back(describe(labels, alert["exp_annotations"].labels()));
+      expected.push_back(describe(labels, read_labels(alert["exp_annotations"])));
     }
     std::vector<std::string> firing;
     for (const RuleGroup& group : groups_) {
@@ -161,7 +162,7 @@ class RuleUnitTest {
     if (listed(expected) != listed(firing)) report(test, name, listed(expected), listed(firing));
   }
 
-  void check_query(const Field& test) {
+  void check_query(const SettingValue& test) {
     test.expect_keys({"expr", "eval_time", "exp_samples"});
     const auto expression = test["expr"].take(promql::Expression::parse(test["expr"].required_text()));
     if (!expression) return;
@@ -170,9 +171,9 @@ class RuleUnitTest {
     }
     using Samples = std::multimap<Labels, double>;
     Samples expected;
-    for (const Field& sample : test["exp_samples"].elements()) {
+    for (const SettingValue& sample : test["exp_samples"].elements()) {
       sample.expect_keys({"labels", "value"});
-      expected.emplace(read_series_name(sample["labels"]), sample["value"].number());
+      expected.emplace(read_series_name(sample["labels"]), read_number(sample["value"]));
     }
     const auto describe = [](const Samples& samples) {
       std::vector<std::string> lines;
@@ -181,8 +182,8 @@ class RuleUnitTest {
       }
       return listed(std::move(lines));
     };
-    const Result<promql::QueryResult> result =
-        promql::instant_query(storage_, *expression, start_ + test["eval_time"].duration().count(), environment_.query);
+    const Result<promql::QueryResult> result = promql::instant_query(
+        storage_, *expression, start_ + read_duration(test["eval_time"]).count(), environment_.query);
     if (!result) return report(test, expression->text(), describe(expected), " " + result.error().message());
     Samples got;
     for (const promql::Series& series : result->series) got.emplace(series.labels, series.samples.front().value);
@@ -193,7 +194,7 @@ class RuleUnitTest {
       report(test, expression->text(), describe(expected), describe(got));
   }
 
-  const Field test_;
+  const SettingValue test_;
   const std::string name_;
   std::vector<RuleGroup> groups_;
   const milliseconds interval_;
@@ -203,12 +204,12 @@ class RuleUnitTest {
   std::vector<std::string> failures_;
 };
 
-std::vector<RuleGroupDefinition> read_tested_groups(const Field& root, const std::filesystem::path& folder) {
+std::vector<RuleGroupDefinition> read_tested_groups(const SettingValue& root, const std::filesystem::path& folder) {
   std::vector<std::string> order;
-  for (const Field& name : root["group_eval_order"].elements()) order.push_back(name.text());
+  for (const SettingValue& name : root["group_eval_order"].elements()) order.push_back(name.text());
   // A group that is not listed comes first, as in promtool.
   std::multimap<std::ptrdiff_t, RuleGroupDefinition> ordered;
-  for (const Field& pattern : root["rule_files"].elements()) {
+  for (const SettingValue& pattern : root["rule_files"].elements()) {
     const auto paths = pattern.take(match_rule_files((folder / pattern.required_text()).string()));
     if (paths && paths->empty()) pattern.refuse("no file matches");
     for (const std::string& path : paths.value_or(std::vector<std::string>())) {
@@ -239,14 +240,14 @@ Result<std::vector<std::optional<double>>> expand_series_values(std::string_view
 }
 
 Result<std::vector<std::string>> run_rule_unit_tests(std::string_view text, const std::filesystem::path& folder) {
-  const Result<Document> document = Document::from_yaml(text);
+  const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
-  const Field root = document->root();
+  const SettingValue root = document->root();
   root.expect_keys({"rule_files", "evaluation_interval", "group_eval_order", "fuzzy_compare", "tests"});
-  milliseconds interval = root["evaluation_interval"].duration();
+  milliseconds interval = read_duration(root["evaluation_interval"]);
   if (interval == milliseconds(0)) interval = std::chrono::minutes(1);
   const std::vector<RuleGroupDefinition> groups = read_tested_groups(root, folder);
-  const std::vector<Field> tests = root["tests"].elements();
+  const std::vector<SettingValue> tests = root["tests"].elements();
   std::vector<std::string> failures;
   for (std::size_t i = 0; i < tests.size() && document->check(); ++i) {
     std::string name = tests[i]["name"].is_set() ? tests[i]["name"].text() : fmt::format("tests[{}]", i);

@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/project/service_entry.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "platform/collector/alert_settings.h"
+#include "platform/project/check_entry.h"
+#include "platform/project/name_pairs.h"
+#include "platform/project/sidecar_entry.h"
+#include "platform/project/supervision.h"
+#include "platform/settings/fields.h"
+#include "skerry/config/internal/references.h"
+#include "skerry/discovery/instance_traits.h"
+#include "skerry/process/options.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr KeyAdvice kComposeAdvice[] = {
+    {" args entrypoint image ", "use command for a program with arguments"},
+    {" ports expose ", "a program registers a free port, and a command gets one in PORT"},
+    {" healthcheck ", "use health_check"},
+    {" working_dir ", "use working_directory"},
+    {" environment env_file secrets ", "use env, with ${NAME} or ${file:PATH} for secrets"},
+    {" replicas deploy ", "use instances or scale"}};
+
+template <class T>
+void add_verbatim(Fields& fields, std::string_view key, T& out, std::string_view text) {
+  const SettingValue value = fields.custom<T>(key, text);
+  if (value.is_written()) read_setting(value.with(References::kVerbatim), out);
+}
+
+/// The shell expands the variables of a string, and so also sees the service's own.
+TextList read_command(const SettingValue& command) {
+  if (!command.is_written()) return {};
+  TextList words;
+  for (const SettingValue& value : command.with(References::kVerbatim).one_or_more()) {
+    std::string& word = words.emplace_back();
+    value.read(word);
+    if (!command.is_list()) return word.empty() ? TextList() : TextList{"/bin/sh", "-c", word};
+    if (word == "$PORT") word = kPortReference;
+    if (!word.contains(kPortReference)) word = value.with(References::kForService).text();
+  }
+  return words;
+}
+
+std::string read_metadata(const SettingValue& metadata) {
+  if (!metadata.is_written() || metadata.is_text()) return metadata.text();
+  if (!metadata.is_list()) return json_text(metadata.json());
+  boost::json::object mapping;
+  for (const auto& [name, value] : read_name_pairs(metadata.holding(metadata.json()).with(References::kVerbatim))) {
+    mapping[name] = value.json();
+  }
+  return json_text(mapping);
+}
+
+void check_traits(Fields& fields, std::string_view key, const discovery::TraitTexts& texts) {
+  const auto traits = discovery::parse_traits(texts);
+  if (traits) return;
+  // The message may begin with the option, as in "--weight: ".
+  const std::string& message = traits.error().message();
+  fields.refuse(key, message.substr(message.starts_with("--") ? message.find(": ") + 2 : 0));
+}
+
+void declare_traits(Fields& fields, ServiceEntry& service) {
+  fields.add("version", service.version, "The version that the instances register.");
+  fields.add("zone", service.zone, "The zone that they register.");
+  fields.add("weight", service.weight, "Their share of the requests, relative to other instances. Defaults to 1.");
+  service.tags = read_comma_list(fields.custom<TextList>("tags", "The tags that they register."));
+  service.metadata =
+      read_metadata(fields.custom<TextsByName, TextList>("metadata", "Further values that they register."));
+  service.check = declare_check(fields, "check", "The health check that they register, such as `http:/ready`.");
+  check_traits(fields, "weight", {.weight = service.weight});
+  check_traits(fields, "metadata",
+               {.version = service.version, .zone = service.zone, .tags = service.tags, .metadata = service.metadata});
+  check_traits(fields, "check", {.check = service.check});
+}
+
+void declare_scale(Fields& fields, ServiceEntry& service) {
+  const bool is_fixed = fields.add("instances", service.instances, "The number of processes.");
+  if (service.instances < 1 || service.instances > kMaxInstances) {
+    fields.refuse("instances", fmt::format("expected 1 to {}", kMaxInstances));
+  }
+  const SettingValue scale = fields.custom<ScaleEntry>("scale", "Instead of `instances`: scales on demand.");
+  if (!scale.is_written()) return;
+  if (scale.is_text()) return scale.refuse("expected a mapping such as {min: 0, max: 10}; or use instances");
+  if (is_fixed) fields.refuse("instances", "conflicts with `scale`; use its min and max");
+  read_setting(scale, service.scale.emplace());
+  if (service.scale->lag && service.scale->lag->group.empty()) service.scale->lag->group = service.name;
+}
+
+void check_launch(Fields& fields, const ServiceEntry& service) {
+  if (service.program.empty() == service.command.empty()) {
+    return fields.refuse("program", "expected either a program, which uses the Skerry library, or a command");
+  }
+  if (service.port != 0 && service.command.empty()) {
+    fields.refuse("port", "applies only to a command; a program registers a free port");
+  }
+  if (service.port != 0 && (service.scale ? service.scale->max : service.instances) > 1) {
+    fields.refuse("port", "only one instance can listen on it; run one, or listen on $PORT instead");
+  }
+  if (!service.protocol.empty() && service.protocol != "http1" && service.protocol != "http2") {
+    fields.refuse("protocol", "expected http1 or http2");
+  }
+  if (service.sidecar && service.command.empty()) fields.refuse("sidecar", "applies only to a command");
+  if (service.sidecar && service.health_check == kNoHealthCheck) {
+    fields.refuse("health_check", "a sidecar needs a program that listens; remove `none`");
+  }
+  if (service.health_check.empty()) return;
+  if (service.health_check == kNoHealthCheck) {
+    if (service.command.empty()) return fields.refuse("health_check", "none applies only to a command");
+    if (!service.scale || service.scale->lag) return;
+    return fields.refuse("scale", "a command without a health check gets no requests, so scale it by lag");
+  }
+  const auto traits = discovery::parse_traits({.check = service.health_check});
+  if (traits && traits->check->kind != discovery::CheckKind::kTtl) return;
+  fields.refuse("health_check",
+                "expected tcp, http:/PATH, grpc, grpc:SERVICE, none, or a mapping with kind, path, port, "
+                "tls, interval, timeout and failures");
+}
+
+std::string read_variable(const std::string& name, const SettingValue& variable) {
+  if (!variable.is_set()) {
+    // As in Compose, a name without a value passes the variable on.
+    const std::optional<std::string> inherited = process_variable(name);
+    if (!inherited) variable.refuse("no value here or in the environment; quote a value that is empty or has , or #");
+    return inherited.value_or("");
+  }
+  const bool is_secret =
+      name.contains("PASSWORD") || name.contains("SECRET") || name.contains("TOKEN") || name.ends_with("KEY");
+  if (is_secret && variable.with(References::kVerbatim).text().starts_with(config::internal::kFileReference)) {
+    variable.warn("the service gets file:PATH as written; ${file:PATH} reads the file");
+  }
+  std::string text = variable.text();
+  if (text.contains('\0')) variable.refuse("an environment variable cannot hold a NUL byte");
+  return text;
+}
+
+}  // namespace
+
+Result<> check_service_name(std::string_view key, std::string_view name) {
+  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyz0123456789-_";
+  if (!name.empty() && name.size() <= 63 && name.find_first_not_of(kAllowed) == std::string_view::npos) return {};
+  return fail(invalid_field(key, "expected 1 to 63 of the characters a-z, 0-9, - and _"));
+}
+
+void ServiceEntry::declare(Fields& fields) {
+  fields.advise(kComposeAdvice);
+  fields.required("name", name, "The name that the service registers under.");
+  fields.check(check_service_name("name", name));
+  fields.add("program", program, "An executable that uses the Skerry library, next to the file or next to `skerry`.");
+  command = read_command(
+      fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));
+  declare_scale(fields, *this);
+  fields.custom<TextsByName, TextList>("env", "Environment variables. A list holds `NAME=value`.");
+  fields.custom("config", "The service's configuration, as the layer above its defaults.");
+  fields.add("release_of", release_of, "An earlier service whose data this one shares.");
+  add_verbatim(fields, "build", build, "A shell command that `skerry dev --watch` runs.");
+  add_verbatim(fields, "watch", watch, "The paths whose changes run `build`. Defaults to the file's directory.");
+  if (!watch.empty() && build.empty()) fields.refuse("watch", "needs a `build` command to run");
+  declare_traits(fields, *this);
+  fields.add("working_directory", working_directory, "Where the processes run, relative to the project file.");
+  fields.add("port", port, "The port of a command that ignores `PORT`; 0 gives each instance a free one.");
+  health_check =
+      declare_check(fields, "health_check", "When an instance is ready: `tcp`, `http:/PATH`, `grpc` or `none`.");
+  fields.add("protocol", protocol, "How the gateway calls a command: `http1` or `http2`.");
+  fields.add("depends_on", depends_on, "The services that must be ready before this one starts.");
+  sidecar = declare_sidecar(fields);
+  declare_supervision(fields, *this);
+  fields.custom<collector::Slo>("slo", "The objectives from which alerts are generated.");
+  check_launch(fields, *this);
+}
+
+ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods) {
+  ServiceEntry service;
+  read_setting(entry, service);
+  const SettingValue own = entry.with(for_pods ? References::kVerbatim : References::kForService);
+  for (const auto& [name, value] : read_name_pairs(own["env"])) {
+    if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value);
+  }
+  if (for_pods) service.env.clear();
+  const SettingValue settings = own["config"];
+  if (settings.is_set() && !settings.is_mapping()) settings.refuse("expected a mapping");
+  if (settings.is_mapping() && !for_pods) service.config = settings.holding(typed.at("config")).json();
+  return service;
+}
+
+}  // namespace skerry::platform
