@@ -10,6 +10,7 @@ A wait that fails raises AssertionError. No process outlives the script, even if
 
 import atexit
 import codecs
+import collections
 import concurrent.futures
 import contextlib
 import fcntl
@@ -36,12 +37,14 @@ BETWEEN_LOOKS_SECONDS = 0.05
 SHOWN_CHARACTERS = 8000
 # The kernel gives the ports above these to outgoing connections and to whoever binds port 0.
 PORTS = range(20_000, 32_000)
+MAX_RESERVED_PORTS = 200
 # The start of a command line that is killed when the thread that has started it ends.
 END_WITH_PARENT = (shutil.which("setpriv") or "setpriv", "--pdeathsig=KILL")
 
 # This thread lives as long as the script, so a process survives the thread that asked for it.
 _parent = concurrent.futures.ThreadPoolExecutor(1)
 _untried_ports = list(PORTS)
+_reservations: collections.deque[socket.socket] = collections.deque()
 
 
 def wait_until(what: str, condition: Callable[[], Found | None], limit: float = LIMIT_SECONDS,
@@ -55,6 +58,15 @@ def wait_until(what: str, condition: Callable[[], Found | None], limit: float = 
     return found
 
 
+def _reserve(port: int) -> None:
+    """Keeps other scripts from choosing the port while its server is down. Raises OSError if one has chosen it."""
+    with socket.socket(socket.AF_UNIX) as claim:
+        claim.bind(f"\0skerry-test-port-{port}")
+        _reservations.append(claim.dup())
+    if len(_reservations) > MAX_RESERVED_PORTS:
+        _reservations.popleft().close()
+
+
 def free_ports(count: int) -> list[int]:
     """Loopback ports that no earlier call has returned. They are free for UDP too, with which ports.cc reserves one."""
     found: list[int] = []
@@ -63,6 +75,7 @@ def free_ports(count: int) -> list[int]:
         with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp, contextlib.suppress(OSError):
             udp.bind(("127.0.0.1", port))
             tcp.bind(("127.0.0.1", port))
+            _reserve(port)
             found.append(port)
     return found
 

@@ -88,12 +88,15 @@ class ProcessesTest(unittest.TestCase):
         wait_until("the child has ended", lambda: not is_alive(child))
 
     def test_free_ports_are_neither_in_use_nor_reserved_nor_repeated(self) -> None:
-        used, reserved, *free = free_ports(12)
+        chosen_elsewhere, = free_ports(1)
+        with unittest.mock.patch("processes._reserve"):
+            used, reserved, *free = free_ports(12)
         self.enterContext(socket.create_server(("127.0.0.1", used)))
         self.enterContext(socket.socket(type=socket.SOCK_DGRAM)).bind(("127.0.0.1", reserved))
         self.shell(f"exec {IDLE}").wait_for_port(used)
         found = []
-        with unittest.mock.patch("processes._untried_ports", [used, reserved, *free]), self.assertRaises(ValueError):
+        candidates = [chosen_elsewhere, used, reserved, *free]
+        with unittest.mock.patch("processes._untried_ports", candidates), self.assertRaises(ValueError):
             for _ in range(len(free) + 1):
                 found += free_ports(1)
         self.assertTrue(found and set(found) <= set(free), found)
