@@ -14,7 +14,7 @@ import textwrap
 import unittest
 
 from gateway_test import project, self_signed
-from running import LIMIT_SECONDS, EndToEnd, main, request, wait_until
+from running import LIMIT_SECONDS, EndToEnd, Process, main, request, wait_until
 
 
 class ProjectFiles(unittest.TestCase):
@@ -73,14 +73,10 @@ services:
                 "platform": {"etcd": running.endpoints["etcd"], "database": "file:missing"},
                 "gateway": {"routes": [{"path_prefix": "/", "service": "hello"}]},
                 "services": [{"name": "hello", "program": "hello", "env": {"A": "${file:missing}"}}]}))
-            log = pathlib.Path(self.folder, "log")
             command = [EndToEnd.binaries / "skerry", "gateway", file, "--listen", "127.0.0.1:0", "--otlp", "none"]
-            with log.open("w") as out, subprocess.Popen(command, stdout=out, env=running.environment) as gateway:
-                try:
-                    url = wait_until("the address", lambda: re.search(r"gateway (http://[\d.:]+)", log.read_text()))[1]
-                    wait_until("a greeting", lambda: request(url, "GET", "/hello/you").status == 200)
-                finally:
-                    gateway.terminate()
+            with Process(command, env=running.environment) as gateway:
+                url = gateway.wait_for(r"gateway (http://[\d.:]+)")[1]
+                wait_until("a greeting", lambda: request(url, "GET", "/hello/you").status == 200)
 
     def test_reads_pem_files_however_they_were_saved(self) -> None:
         cert, key = self_signed(self.folder, "gateway")

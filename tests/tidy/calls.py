@@ -50,7 +50,7 @@ TEST_NAME = re.compile(r"^(TEST|TEST_F|TEST_P|TYPED_TEST)\((\w+),\s*(\w+)")
 HARNESS = "tests/support/processes.py"
 PRIVATE_HARNESS = re.compile(r"\b(Popen|posix_spawnp?|create_subprocess_\w+|(os|pty)\.(fork|spawn|popen)\w*)\b"
                              r"|\bdef (?!test_)\w*(free|unused)_(port|address)\w*\(|\bdef _?(wait_until|eventually)\(")
-MAY_START_PROCESSES = (HARNESS, "tests/tidy/", "tests/e2e/project_file_test.py")
+MAY_START_PROCESSES = (HARNESS, "tests/tidy/")
 
 
 def check_one_harness(tree: Tree) -> Iterator[Problem]:
