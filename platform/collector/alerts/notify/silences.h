@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "platform/collector/alerts/notify/state_file.h"
+#include "platform/collector/metrics/series_storage.h"
 #include "platform/settings/settings_document.h"
 #include "skerry/base/json_writer.h"
 
