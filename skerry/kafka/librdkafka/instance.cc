@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/kafka/librdkafka/instance.h"
 
+#include <fmt/format.h>
 #include <librdkafka/rdkafka.h>
 #include <sys/prctl.h>
 
