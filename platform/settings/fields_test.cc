@@ -79,6 +79,7 @@ TEST(Fields, keeps_a_limited_number_of_mistakes) {
   std::string yaml = "tags:\n";
   for (std::size_t i = 0; i <= kMaxMistakes; ++i) yaml += "- []\n";
   EXPECT_EQ(ReadPool(yaml).mistakes.size(), kMaxMistakes);
+  EXPECT_FALSE(ReadPool(yaml).document.root()["tags"].elements().back().is_sound());
 }
 
 TEST(Fields, describes_the_keys_that_it_reads) {

@@ -19,8 +19,8 @@ std::string letters_of(std::string_view key) {
   return letters;
 }
 
-/// Counts the letters that are added, missing, wrong, or swapped with their neighbour.
-std::size_t typing_errors(std::string_view a, std::string_view b) {
+/// The restricted Damerau-Levenshtein distance: insertions, deletions, substitutions and adjacent transpositions.
+std::size_t edit_distance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> table((a.size() + 1) * (b.size() + 1));
   const auto at = [&](std::size_t i, std::size_t j) -> std::size_t& { return table[(i * (b.size() + 1)) + j]; };
   for (std::size_t i = 0; i <= a.size(); ++i) {
@@ -48,7 +48,7 @@ std::string_view nearest_key(std::string_view written, std::span<const std::stri
   std::size_t too_many = letters.size() < 6 ? 2 : 3;
   std::vector<std::string_view> related;
   for (const std::string_view key : known) {
-    if (const std::size_t errors = typing_errors(letters, letters_of(key)); errors < too_many) {
+    if (const std::size_t errors = edit_distance(letters, letters_of(key)); errors < too_many) {
       too_many = errors;
       nearest = key;
     }

@@ -83,6 +83,8 @@ bool SettingValue::is_list() const { return is_written() && value_->is_array(); 
 bool SettingValue::is_mapping() const { return is_written() && value_->is_object(); }
 
 bool SettingValue::is_sound() const {
+  // Beyond the limit, refusals are not recorded, so any value may have been refused.
+  if (document_->mistakes.size() >= kMaxMistakes) return false;
   const std::set<std::string>& unsound = document_->unsound;
   const auto has_below = [&](const std::string& prefix) {
     const auto next = unsound.lower_bound(prefix);
