@@ -108,6 +108,8 @@ TEST_F(MigrationsTest, a_start_waits_beyond_the_busy_limit_for_the_fill_of_anoth
     co_await first->migrate({steps()[0]});
     co_await with_scope([&](Scope& scope) -> Task<> {
       co_await first->fill_once("users", [&](Transaction& tx) -> Task<> {
+        const auto late = co_await with_timeout(std::chrono::milliseconds(50), second->migrate(steps())).result();
+        EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
         scope.go([&] { return second->migrate(steps()); });
         // These take turns with the migration, and each uses up the limit.
         for (int i = 0; i < 5; ++i) {

@@ -12,7 +12,6 @@
 namespace skerry::sql::internal {
 namespace {
 
-constexpr std::chrono::hours kSchemaLockLimit{1};
 constexpr std::chrono::milliseconds kSchemaLockPause{20};
 
 class SqliteBackend final : public Backend {
@@ -40,7 +39,9 @@ class SqliteBackend final : public Backend {
   }
 
   Task<> transaction(TransactionOptions options, TransactionBody body) override {
-    if (kind_of(options) == TransactionKind::kExclusive) co_return co_await change_schema(std::move(body));
+    if (kind_of(options) == TransactionKind::kExclusive) {
+      co_return co_await change_schema(std::move(body), options.statement_timeout.value_or(std::chrono::seconds(0)));
+    }
     Writer::Turn turn(pool_.writer(), TransactionKind::kShared, co_await pool_.writer().wait_for_turn());
     co_await turn.run_body(std::move(body));
   }
@@ -60,8 +61,8 @@ class SqliteBackend final : public Backend {
   }
 
   // Instances that start together wait for each other's migrations, which may take much longer than busy_limit.
-  Task<> change_schema(TransactionBody body) {
-    const auto end = steady_now() + kSchemaLockLimit;
+  Task<> change_schema(TransactionBody body, std::chrono::milliseconds lock_timeout) {
+    const auto end = steady_now() + lock_timeout;
     for (bool first = true;; first = false) {
       bool locked = false;
       const Result<> done = co_await try_schema_change(body, locked).result();
