@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The fields of a filter form.
-import { useEffect, useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 
 interface ChoiceProps {
   label: string;
@@ -63,6 +63,7 @@ export function TermsField(props: { value: string; placeholder: string; onInput:
 /** What is being typed. It starts over whenever `value` changes. */
 export function useDraft(value: string): [string, (typed: string) => void] {
   const [draft, setDraft] = useState(value);
-  useEffect(() => setDraft(value), [value]);
+  // A plain effect runs after the paint, and would discard what was typed by then.
+  useLayoutEffect(() => setDraft(value), [value]);
   return [draft, setDraft];
 }

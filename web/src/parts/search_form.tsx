@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { fetchOperations } from "../api";
 import { normalizeDuration } from "../model/format";
 import { kLimits, kLookbacks, type Query } from "../model/route";
@@ -18,14 +18,11 @@ interface SearchFormProps {
 
 /** Choices take effect at once; what is typed does when the form is sent. */
 export function SearchForm({ query, services, onSearch, live, onLive, busy }: SearchFormProps) {
-  const [typed, setTyped] = useState(query.minDuration);
+  const [typed, setTyped] = useDraft(query.minDuration);
   const [text, setText] = useDraft(query.text);
   const [wrong, setWrong] = useState(false);
   const operations = useOperations(query.service);
-  useEffect(() => {
-    setTyped(query.minDuration);
-    setWrong(false);
-  }, [query.minDuration]);
+  useLayoutEffect(() => setWrong(false), [query.minDuration]);
   const search = (change: Partial<Query>) => {
     const minDuration = normalizeDuration(typed);
     setWrong(minDuration === null);

@@ -134,6 +134,20 @@ describe("traces", () => {
     await page.untilText("Enter a duration such as 500us, 5ms or 1.5s.");
   });
 
+  test("keep what is typed as soon as the form appears", async () => {
+    await open("#/services");
+    await page.untilText("inventory");
+    await page.evaluate(`new MutationObserver((_, observer) => {
+      const input = document.querySelector(".search input[name=duration]");
+      if (!input) return;
+      observer.disconnect();
+      input.value = "5ms";
+      input.dispatchEvent(new Event("input"));
+    }).observe(document.body, { childList: true, subtree: true }), location.hash = "#/traces"`);
+    await page.until(`document.querySelector(".traces tbody tr")`);
+    expect(await page.evaluate(`document.querySelector(".search input[name=duration]").value`)).toBe("5ms");
+  });
+
   test("are sorted by a click on a column", async () => {
     await open("#/traces?limit=100&internal=1");
     await page.until(`document.querySelector(".traces tbody tr")`);
