@@ -28,6 +28,13 @@ constexpr const char* kFindOwnTable =
     "and pg_get_userbyid(c.relowner) = current_user "
     "and (select source from pg_settings where name = 'search_path') not in ('client', 'session'))) limit 1";
 
+// The user's records of migrations that the server's default search path does not reach.
+constexpr const char* kFindHiddenRecords =
+    "select relnamespace::regnamespace::text from pg_class where relname = 'skerry_migrations' and relkind = 'r' "
+    "and not pg_table_is_visible(oid) and pg_get_userbyid(relowner) = current_user "
+    "and has_schema_privilege(relnamespace, 'usage') "
+    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session')";
+
 template <class T>
 Task<T> refused(Error error) {
   co_return co_await Result<T>(fail(std::move(error).as_server_fault()));
@@ -85,6 +92,26 @@ Task<> check_order(Transaction& tx, std::span<const Migration> steps, bool stric
         strict, fmt::format("migration {} ({}) is new, but migration {} ({}) has already been applied; give a new "
                             "migration the highest version",
                             pending->version, pending->name, step.version, step.name));
+  }
+}
+
+// If the default search path has lost the service's schema, a fresh start would put empty tables in place of its data.
+Task<> check_fresh_start(Transaction& tx, const Migration* first, bool strict) {
+  const auto begun = co_await tx.one("select 1 from skerry_migrations limit 1");
+  if (begun) co_return;
+  const std::int64_t checksum = crc32c(first->postgres_script.empty() ? first->script : first->postgres_script);
+  const std::vector<std::string> schemas = co_await tx.query<std::string>(kFindHiddenRecords);
+  for (const std::string& schema : schemas) {
+    const auto applied =
+        co_await tx.one(fmt::format("select 1 from {}.skerry_migrations where version = ? and checksum = ?", schema),
+                        first->version, checksum);
+    if (!applied) continue;
+    co_return co_await internal::report_hazard(
+        strict,
+        fmt::format("migration {} ({}) starts with empty tables, but has already been applied in the schema {}, "
+                    "which is not on the search path; name the schema that you mean in DatabaseOptions::schema "
+                    "or in the URL's search_path",
+                    first->version, first->name, schema));
   }
 }
 
@@ -218,6 +245,8 @@ Task<> Database::migrate(std::vector<Migration> steps) {
           tx, "skerry_migrations",
           fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
                       tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
+      if (tx.engine() == Engine::kPostgres && !steps.empty())
+        co_await check_fresh_start(tx, &steps.front(), options_.strict);
       co_await check_order(tx, steps, options_.strict);
       for (const Migration& step : steps) co_await apply_step(tx, step, options_.strict);
     });

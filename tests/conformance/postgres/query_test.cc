@@ -512,6 +512,24 @@ TEST_F(Postgres, a_new_schema_at_the_start_of_the_search_path_repeats_no_migrati
   EXPECT_EQ(counter(open({.url = url_ + "?password=x&user=" + user})), 0);
 }
 
+TEST_F(Postgres, a_search_path_that_has_lost_the_record_of_migrations_is_a_hazard) {
+  const std::vector<Migration> steps{{1, "kept", "create table kept ()"}};
+  const auto connect = [this](std::string schema) -> Database& {
+    DatabaseOptions options{.url = url_, .schema = std::move(schema)};
+    options.strict = true;
+    return *databases_.emplace_back(await(Database::open(std::move(options))));
+  };
+  await(connect("").migrate(steps));
+  psql(R"(alter schema public rename to "Old"; create schema public)");
+  const Error refusal = expect_error(Code::kFailedPrecondition, connect("").migrate(steps));
+  EXPECT_TRUE(refusal.message().contains("\"Old\"")) << refusal.message();
+  EXPECT_EQ(psql("select count(*) from pg_tables where schemaname = 'public'"), "0");
+
+  // A named schema is meant, and other migrations are another service's.
+  await(connect("copy").migrate(steps));
+  await(connect("").migrate({{1, "other", "create table other ()"}}));
+}
+
 TEST_F(Postgres, errors_say_what_a_client_may_learn) {
   Database& db = open({.postgres = {.max_connections = 1}});
   EXPECT_EQ(mark_of(expect_error(Code::kFailedPrecondition, db.execute("insert into t values ('a', -1)"))), "private");
