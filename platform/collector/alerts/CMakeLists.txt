@@ -33,6 +33,7 @@ skerry_library(collector_alerts
   PRIVATE_DEPS skerry::auth_crypto skerry::config skerry_re2
   TESTS
     notify/dispatcher_test.cc
+    notify/notifier_test.cc
     notify/silences_test.cc
     receivers/message_formats_test.cc
     rules/rule_group_test.cc

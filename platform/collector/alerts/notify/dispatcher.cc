@@ -145,15 +145,16 @@ void Dispatcher::flush(const std::string& key, Group& group, const Silences& sil
       for (const std::string& fingerprint : audible) news.push_back(alerts_.at(fingerprint).alert);
     }
     if (news.empty()) continue;
-    if (pending_[i] >= kMaxPendingNotifications) {
+    Notification notification{i, group.route->receiver, key, group.labels, std::move(news)};
+    if (pending_[i].count(notification.rule()) >= kMaxPendingNotifications - pending_[i].size()) {
       congested = true;
       continue;
     }
-    ++pending_[i];
+    pending_[i].insert(notification.rule());
     group.sent[i].pending = true;
-    notifications.push_back({i, group.route->receiver, key, group.labels, std::move(news)});
-    notifications.back().is_catch_up = is_catch_up;
-    if (is_catch_up) notifications.back().reached = group.sent[i].reached;
+    notification.is_catch_up = is_catch_up;
+    if (is_catch_up) notification.reached = group.sent[i].reached;
+    notifications.push_back(std::move(notification));
   }
   const auto any_destination = [&](const auto& condition) {
     return std::ranges::any_of(group.sent, [&](const auto& element) { return condition(element.second); });
@@ -171,6 +172,7 @@ void Dispatcher::flush(const std::string& key, Group& group, const Silences& sil
   const Route& route = *group.route;
   group.next_flush =
       now + span_of(known && !congested ? route.group_interval : std::min(route.group_wait, route.group_interval));
+  if (congested) group.next_flush = std::min(group.next_flush, now + span_of(kCongestionDelay));
 }
 
 std::vector<SharedAlert> Dispatcher::news_for(std::size_t destination, Group& group,
@@ -197,7 +199,8 @@ std::vector<SharedAlert> Dispatcher::news_for(std::size_t destination, Group& gr
 }
 
 void Dispatcher::finish(const Notification& notification, bool delivered, Timestamp now) {
-  --pending_[notification.destination];
+  auto& pending = pending_[notification.destination];
+  pending.erase(pending.find(notification.rule()));
   Sent& sent = groups_.at(notification.group_key).sent[notification.destination];
   sent.pending = false;
   if (!delivered && notification.reached.empty()) return;

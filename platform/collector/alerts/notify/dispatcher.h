@@ -24,8 +24,10 @@ namespace skerry::platform::collector::alerts {
 /// Beyond AlertSettings::max_alerts, a reserve takes the alerts of each name that has fewer than kFewAlerts.
 inline constexpr std::size_t kReservedAlerts = 2000;
 inline constexpr std::size_t kFewAlerts = 100;
-/// The number of notifications that are handed out for one destination and not yet finished. Further groups wait.
+/// The number of notifications that are handed out for one destination and not yet finished. A rule gets another
+/// place only while it has fewer than are free. Further groups wait, and are looked at again after kCongestionDelay.
 inline constexpr std::size_t kMaxPendingNotifications = 100;
+inline constexpr std::chrono::milliseconds kCongestionDelay{10'000};
 /// How long a resolved alert is kept, and how long its resolution is tried at a destination that fails.
 inline constexpr std::chrono::minutes kResolvedRetention{15};
 inline constexpr std::chrono::hours kMaxResolvedDelay{24};
@@ -123,7 +125,8 @@ class Dispatcher {
 
   const std::vector<Destination> destinations_;
   const std::size_t max_alerts_;
-  std::vector<std::size_t> pending_;
+  /// For each destination, the rules of its pending notifications.
+  std::vector<std::multiset<std::string>> pending_;
   Route root_;
   Inhibitor inhibitor_;
   /// By fingerprint.

@@ -32,6 +32,8 @@ struct Notification {
   /// Whether it holds no news, and is only for the recipients that the previous one did not reach.
   bool is_catch_up = false;
 
+  /// Rules share a destination fairly by this name.
+  std::string rule() const { return std::string(alerts.front()->labels.get(kAlertNameLabel)); }
   bool is_firing() const { return alerts.front()->is_firing(); }
   const AlertContext* context(std::size_t index) const { return contexts.empty() ? nullptr : contexts[index].get(); }
 };

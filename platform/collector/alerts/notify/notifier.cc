@@ -98,7 +98,11 @@ Task<> Notifier::deliver(Notification notification) {
   bool delivered = false;
   const Defer report([&] { finish(notification, delivered); });
   const Destination& destination = options_.destinations[notification.destination];
-  const Mutex::Guard turn = co_await lanes_[notification.destination].turn.lock();
+  Lane& lane = lanes_[notification.destination];
+  std::erase_if(lane.rule_turns, [](const auto& element) { return element.second.use_count() == 1; });
+  const auto rule = lane.rule_turns.try_emplace(notification.rule(), std::make_shared<Mutex>()).first->second;
+  const Mutex::Guard rule_turn = co_await rule->lock();
+  const Mutex::Guard turn = co_await lane.turn.lock();
   notification.contexts = co_await options_.contexts->of(notification.alerts, kMaxSearchesPerNotification);
   Backoff backoff(kDeliveryBackoff);
   for (int attempts = 1;; ++attempts) {

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -58,9 +59,11 @@ class Notifier {
   std::vector<AlertStatus> statuses();
 
  private:
-  /// Keeps a destination's notifications in order, and within its rate limit.
+  /// Sends a destination's notifications one at a time, and within its rate limit.
   struct Lane {
     Mutex turn;
+    /// Only one notification of each rule waits for `turn`, so the rules alternate.
+    std::map<std::string, std::shared_ptr<Mutex>> rule_turns;
     std::deque<std::chrono::steady_clock::time_point> attempts;
   };
 
