@@ -98,6 +98,23 @@ class NewTest(Projects):
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
 
+    def test_the_optimised_library_reports_a_blocking_call_of_a_debug_build(self) -> None:
+        if "CMAKE_BUILD_TYPE:STRING=Debug" in (Path(BUILD) / "CMakeCache.txt").read_text():
+            self.skipTest("a debug library aborts")  # tidy: allow(skip) debug_checks_test.cc covers that
+        self.command(self.folder, "skerry", "new", "blocked")
+        project = self.folder / "blocked"
+        source = project / "src/service.cc"
+        call = "for (int i = 0; i < 100; ++i) ::usleep(5'000);"  # tidy: allow(sleep) under test
+        source.write_text("#include <unistd.h>\n" + source.read_text().replace("co_return", f"{call} co_return"))
+        self.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+        self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1", "--target", "blocked")
+        with Running(project / "skerry.yaml", self.folder / "prefix/bin", environment=self.environment) as dev:
+            def is_reported():
+                self.assertEqual(dev.request("GET", "/hello/world").json, {"text": "Hello, world!"})
+                return "holds worker" in dev.output()
+
+            wait_until("the watchdog's report", is_reported)
+
     def test_without_the_package_the_build_says_what_to_do_or_fetches_the_tag(self) -> None:
         repository = self.folder / "repository"
         repository.mkdir()
