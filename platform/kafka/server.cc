@@ -50,7 +50,7 @@ Server::Server(disk::DirectoryLock lock, ServerOptions options)
             Connection connection(*broker_, std::move(stream));
             co_await connection.run(draining);
           },
-          options_.tls)) {}
+          options_.max_connections, options_.tls)) {}
 
 Server::~Server() = default;
 

@@ -64,6 +64,8 @@ struct ServerOptions {
   telemetry::Metrics* metrics = nullptr;
   /// By default no login is required.
   SaslOptions sasl = {};
+  /// Further connections are closed at once, with a warning in the log.
+  std::size_t max_connections = 10'000;
 };
 
 class Server {

@@ -17,6 +17,8 @@
 namespace skerry::platform::kafka {
 namespace {
 
+constexpr std::chrono::seconds kRefusalLogInterval{10};
+
 using Opened = Channel<Result<>>;
 
 // The connections of one worker.
@@ -30,7 +32,8 @@ struct OpenConnections {
 
 class Acceptor::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(Serve serve, std::shared_ptr<net::TlsServer> tls) : serve_(std::move(serve)), tls_(std::move(tls)) {}
+  Impl(Serve serve, std::size_t max_connections, std::shared_ptr<net::TlsServer> tls)
+      : serve_(std::move(serve)), max_connections_(max_connections), tls_(std::move(tls)) {}
 
   Task<net::Address> listen(net::Address address);
   Task<> stop(std::chrono::nanoseconds limit);
@@ -41,11 +44,14 @@ class Acceptor::Impl : public std::enable_shared_from_this<Impl> {
   Task<> accept_until_stopped(Scope& connections, net::Listener* listener, OpenConnections* open);
   Task<> accept_all(Scope& connections, net::Listener* listener, OpenConnections* open);
   Task<> serve_one(std::unique_ptr<net::Stream> stream, OpenConnections* open);
+  void report_refusal();
 
   const Serve serve_;
+  const std::size_t max_connections_;
   const std::shared_ptr<net::TlsServer> tls_;
   std::atomic<std::size_t> open_connections_{0};
   std::atomic<std::size_t> workers_running_{0};
+  std::atomic<std::chrono::steady_clock::time_point> next_refusal_log_{};
   Event stopping_;
   Event stopped_;
   std::chrono::steady_clock::time_point stop_deadline_{};
@@ -109,11 +115,24 @@ Task<> Acceptor::Impl::accept_all(Scope& connections, net::Listener* listener, O
       co_await yield();
       continue;
     }
-    if (open_connections_.load() >= kMaxConnections) continue;
+    if (open_connections_.load() >= max_connections_) {
+      report_refusal();
+      continue;
+    }
     if (tls_) *stream = tls_->accept(std::move(*stream));
     connections.go([this, open](std::unique_ptr<net::Stream> accepted) { return serve_one(std::move(accepted), open); },
                    *std::move(stream));
   }
+}
+
+void Acceptor::Impl::report_refusal() {
+  const auto now = steady_now();
+  auto due = next_refusal_log_.load();
+  if (now < due || !next_refusal_log_.compare_exchange_strong(due, now + kRefusalLogInterval)) return;
+  skerry::log::warning(
+      "the broker refuses new connections because its limit is reached; if this is normal load, run "
+      "`skerry kafka` with a higher --max-connections",
+      {{"max_connections", max_connections_}});
 }
 
 Task<> Acceptor::Impl::serve_one(std::unique_ptr<net::Stream> stream, OpenConnections* open) {
@@ -146,8 +165,8 @@ Task<> Acceptor::Impl::stop(std::chrono::nanoseconds limit) {
   if (workers_running_.load() > 0) co_await stopped_.wait();
 }
 
-Acceptor::Acceptor(Serve serve, std::shared_ptr<net::TlsServer> tls)
-    : impl_(std::make_shared<Impl>(std::move(serve), std::move(tls))) {}
+Acceptor::Acceptor(Serve serve, std::size_t max_connections, std::shared_ptr<net::TlsServer> tls)
+    : impl_(std::make_shared<Impl>(std::move(serve), max_connections, std::move(tls))) {}
 Acceptor::~Acceptor() = default;
 Task<net::Address> Acceptor::listen(net::Address address) { return impl_->listen(address); }
 Task<> Acceptor::stop(std::chrono::nanoseconds limit) { return impl_->stop(limit); }

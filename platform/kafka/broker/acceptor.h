@@ -3,7 +3,7 @@
 // Acceptor accepts connections on one port, on every worker, and serves each connection in its own task on the
 // accepting worker.
 //
-//   Acceptor acceptor([&](std::unique_ptr<net::Stream> stream, Event& draining) { return serve(...); });
+//   Acceptor acceptor([&](std::unique_ptr<net::Stream> stream, Event& draining) { return serve(...); }, 100);
 //   net::Address address = co_await acceptor.listen(address);
 //   ...
 //   co_await acceptor.stop(10s);
@@ -21,17 +21,14 @@
 
 namespace skerry::platform::kafka {
 
-/// Maximum concurrent connections across all workers. Excess connections are closed right after accept.
-inline constexpr std::size_t kMaxConnections = 10'000;
-
 class Acceptor {
  public:
   /// Serves one connection; called on every worker. The event, which outlives the task, is set when the connection
   /// should close after its in-flight requests. A failure affects only this connection.
   using Serve = std::function<Task<>(std::unique_ptr<net::Stream>, Event& draining)>;
 
-  /// `tls` null: no encryption.
-  explicit Acceptor(Serve serve, std::shared_ptr<net::TlsServer> tls = nullptr);
+  /// `max_connections` counts across all workers. `tls` null: no encryption.
+  Acceptor(Serve serve, std::size_t max_connections, std::shared_ptr<net::TlsServer> tls = nullptr);
   /// Precondition: stopped, or never listened, or the runtime has ended.
   ~Acceptor();
   Acceptor(const Acceptor&) = delete;

@@ -13,7 +13,8 @@ function(kafka_client_tests client script)
 endfunction()
 
 kafka_client_tests(kcat kcat_test.py
-  metadata records compression idempotence offsets groups large_messages restart page_cache compaction logins)
+  metadata records compression idempotence offsets groups large_messages restart page_cache compaction logins
+  connection_limit)
 kafka_client_tests(console console_tools_test.py
   topics records compression groups members configs offsets performance restart topic_ids compaction users)
 kafka_client_tests(kafkajs kafkajs_test.py

@@ -10,6 +10,7 @@ Ends with 77, which ctest reports as skipped, where kcat is not installed.
 import json
 import pathlib
 import shutil
+import socket
 import subprocess
 import sys
 
@@ -179,8 +180,23 @@ def logins(broker):
     wait_until("the removed user is refused", lambda: not is_accepted("rotated"))
 
 
+def connection_limit(broker):
+    broker.kill()
+    with kafka.Process([broker.program, "kafka", "--data", broker.directory, "--listen", "127.0.0.1:0",
+                        "--max-connections", "1"]) as limited:
+        port = int(limited.wait_for(r"ready: broker \S+:(\d+), ")[1])
+
+        def is_served():
+            command = [KCAT, "-b", f"127.0.0.1:{port}", "-L", "-m", "1"]
+            return subprocess.run(command, capture_output=True, timeout=COMMAND_LIMIT_SECONDS).returncode == 0
+
+        with socket.create_connection(("127.0.0.1", port)):
+            wait_until("a refusal", lambda: not is_served() and "a higher --max-connections" in limited.output())
+        wait_until("the connection is free again", is_served)
+
+
 SCENARIOS = [metadata, records, compression, idempotence, offsets, groups, large_messages, restart, page_cache,
-             compaction, logins]
+             compaction, logins, connection_limit]
 
 
 def main():
