@@ -16,10 +16,24 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/async/internal/awaitable.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/scope.h"
 
 namespace skerry {
+
+namespace internal {
+
+template <class T>
+SKERRY_COPIES_ARGUMENTS Task<T> as_racer(Task<T> task) {
+  return task;
+}
+template <class A>
+SKERRY_COPIES_ARGUMENTS auto as_racer(A wait) {
+  return as_task(std::move(wait));
+}
+
+}  // namespace internal
 
 /// Returns the outcome of the first task to finish. Panics if `tasks` is empty.
 template <class T>
@@ -63,6 +77,14 @@ Task<T> race(Task<T> first, Task<Others>... others) {
   tasks.push_back(std::move(first));
   (tasks.push_back(std::move(others)), ...);
   return race(std::move(tasks));
+}
+
+/// `race` for tasks mixed with waits of the same result type, such as `stopped.wait()`. The event, lock or channel of a
+/// wait must outlive the race.
+template <internal::Movable... A>
+  requires(requires(A racer) { racer.await_ready(); } || ...)
+SKERRY_COPIES_ARGUMENTS auto race(A... racers) {
+  return race(internal::as_racer(std::move(racers))...);
 }
 
 }  // namespace skerry

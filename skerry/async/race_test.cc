@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "skerry/async/channel.h"
+#include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
 
 namespace skerry {
@@ -42,6 +43,27 @@ TEST(Race, the_first_error_wins_over_values_that_would_come_later) {
     Result<int> raced = co_await race(never(Counted(live)), failing(Error::not_found("first"))).result();
     EXPECT_EQ(raced.error(), Error::not_found("first"));
     EXPECT_EQ(live, 0);
+  });
+  EXPECT_TRUE(result);
+}
+
+TEST(Race, takes_waits_beside_tasks_and_owns_them) {
+  Result<> result = run_on(1, []() -> Task<> {
+    Event stopped;
+    Event unset;
+    const auto refuse = []() -> Task<> { co_await Error::not_found("first"); };
+    const Result<> refused = co_await race(stopped.wait(), refuse()).result();
+    EXPECT_EQ(refused.error(), Error::not_found("first"));
+
+    Task<> stored = race(unset.wait(), stopped.wait());
+    stopped.set();
+    co_await std::move(stored);
+
+    Channel<int> empty(1);
+    Channel<int> filled(1);
+    co_await filled.send(7);
+    const std::optional<int> received = co_await race(empty.receive(), filled.receive());
+    EXPECT_EQ(received, 7);
   });
   EXPECT_TRUE(result);
 }
