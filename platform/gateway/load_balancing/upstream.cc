@@ -11,6 +11,7 @@
 #include "platform/gateway/request_gate.h"
 #include "platform/gateway/stage/setup.h"
 #include "skerry/async/scope.h"
+#include "skerry/http/http_error.h"
 #include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/uri.h"
 
@@ -225,8 +226,8 @@ void Upstream::record(UpstreamInstance& instance, const AttemptOutcome& outcome,
     instance.failed_for.store(kNoClient, std::memory_order_relaxed);
     return;
   }
-  // A client can provoke a status with its request. An instance that does not respond at all is away for everybody.
-  ClientKey affected = outcome.error == nullptr ? client : kEveryClient;
+  // A request can provoke a status, a timeout or a reset. Only an instance that it never reached is away for everybody.
+  ClientKey affected = outcome.error != nullptr && http::is_retry_safe(*outcome.error) ? kEveryClient : client;
   const ClientKey earlier = (instance.ejection->is_tripped(now) ? instance.ejected_for : instance.failed_for).load();
   if (earlier != kNoClient && earlier != affected) affected = kEveryClient;
   instance.failed_for = affected;

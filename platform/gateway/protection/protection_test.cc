@@ -184,6 +184,27 @@ TEST(GatewayOutliers, one_client_ejects_an_instance_only_for_itself) {
   });
 }
 
+TEST(GatewayOutliers, the_timeouts_of_one_client_take_no_instance_from_the_others) {
+  for (const char* route : {"deadline_ms: 100", "timeouts: {first_byte: 100ms}"}) {
+    with_two_instances(route, "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+      a->status = b->status = kHang;
+      EXPECT_EQ(co_await successes_of("192.0.2.1", f, "/", 20), 0);
+      a->seen = b->seen = 0;
+      EXPECT_EQ(co_await successes_of("192.0.2.2", f, "/good", 100), 100);
+      EXPECT_GT(std::min(a->seen, b->seen), 20);
+    });
+  }
+}
+
+TEST(GatewayOutliers, an_instance_that_hangs_for_a_second_client_is_ejected_for_all) {
+  with_two_instances("deadline_ms: 100", "", [](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+    a->status = kHang;
+    EXPECT_EQ(co_await successes_of("192.0.2.1", f, "/", 40), 35);
+    EXPECT_EQ(co_await successes_of("192.0.2.2", f, "/", 40), 39);
+    EXPECT_EQ(co_await successes_of("192.0.2.3", f, "/", 40), 40);
+  });
+}
+
 TEST(GatewayOutliers, an_ejection_for_one_client_does_not_keep_a_broken_instance_in_use) {
   with_two_instances("", "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
     a->status = 503;
