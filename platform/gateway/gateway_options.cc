@@ -7,6 +7,8 @@
 
 #include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/limits/address_header.h"
+#include "platform/gateway/limits/limit_settings.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "platform/gateway/settings/registry_config.h"
 #include "platform/gateway/stage/features.h"
@@ -43,6 +45,28 @@ void warn_of_rules_on_forwarding_headers(Fields& fields, const std::vector<Route
   }
 }
 
+void warn_of_limits_by_untrusted_headers(Fields& fields, const GatewayOptions& options) {
+  std::set<std::string_view> headers;
+  for (const Route& route : options.routes) {
+    for (const LimitSettings& limit : route.settings.get<LimitKeys>().limits)
+      headers.insert(address_header_of(limit.by));
+  }
+  headers.erase("");
+  for (const std::string_view header : headers) {
+    if (options.trusted_proxies.empty() && !options.trust_forwarded) {
+      fields.warn(
+          fmt::format("a limit by {0} counts all clients of a load balancer as one; set trusted_proxies to its "
+                      "addresses and list {0} in trusted_headers, or write `by: address` if there is none",
+                      header));
+    } else if (options.trusted_headers && std::ranges::count(*options.trusted_headers, header) == 0) {
+      fields.warn(
+          fmt::format("a limit by {} ignores that header; list it in trusted_headers if the load balancer sets it, or "
+                      "write `by: address`",
+                      header));
+    }
+  }
+}
+
 bool names_the_client(std::string_view header) { return header == "x-forwarded-for" || header == "x-real-ip"; }
 
 void declare_trust(Fields& fields, GatewayOptions& options) {
@@ -67,6 +91,7 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
         "list those that it sets, as in trusted_headers: [x-forwarded-for, x-forwarded-proto]");
   }
   if (proxies.empty() && !options.trust_forwarded) warn_of_rules_on_forwarding_headers(fields, options.routes);
+  warn_of_limits_by_untrusted_headers(fields, options);
 }
 
 /// An HTTP/2 header block cannot be much larger, because its CONTINUATION frames are limited.

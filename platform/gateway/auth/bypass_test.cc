@@ -210,6 +210,11 @@ TEST(GatewayBypass, a_value_that_came_out_empty_gets_a_warning) {
       {"routes: [{path: /, timeouts: {first_byte: 1m}}]", "raise deadline_ms"},
       {"routes: [{path: /, timeouts: {first_byte: 1m}, deadline_ms: 90000}]", ""},
       {"routes: [{path: /, quota: {requests: 1, by: 'header:X-Forwarded-For'}}]", "by: address"},
+      {"routes: [{path: /, quota: {requests: 1, by: 'header:X-Real-IP'}}]", "set trusted_proxies to its addresses"},
+      {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [x-forwarded-for]\n"
+       "routes: [{path: /, quota: [{requests: 1, by: 'header:Forwarded'}, {requests: 1, by: "
+       "'header:X-Forwarded-For'}]}]",
+       "a limit by forwarded ignores that header"},
       {"max_request_line_bytes: 40KiB", "includes the request line"},
       {"routes: [{path: /, allow: {claims: {email: ['*@a.example']}}}]", "compared literally"},
       {"routes: [{path: '/{id}', allow: {subjects: ['user:{id}', '{id}']}}]", "compared literally"},

@@ -11,6 +11,7 @@
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/limits/address_header.h"
 #include "platform/gateway/limits/siphash.h"
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
@@ -37,7 +38,13 @@ const std::array<std::uint64_t, 2>& limit_hash_secret() {
 /// The bytes that tell one client of a limit from another.
 class LimitedClient {
  public:
-  LimitedClient(const LimitBy& by, const RequestContext& context) : bytes_(named_by(by, context)) {
+  LimitedClient(const LimitBy& by, const RequestContext& context, const GatewayOptions& options) {
+    if (const std::string_view header = address_header_of(by); !header.empty()) {
+      reported_address_ = address_in(header, context, options);
+      use_address(reported_address_);
+      return;
+    }
+    bytes_ = named_by(by, context);
     // Leaving out the header or the credentials must not lift the limit.
     if (bytes_.empty()) use_address(context.client_address);
   }
@@ -65,6 +72,7 @@ class LimitedClient {
     bytes_ = network_->bytes();
   }
 
+  std::string reported_address_;
   std::string_view bytes_;
   unsigned form_ = 0;
   std::optional<ClientNetwork> network_;
@@ -106,7 +114,10 @@ std::string policy_parameters(const LimitRule& rule) {
 }  // namespace
 
 Limit::Limit(Setup& setup, const Route& route, LimitSettings settings, int ordinal)
-    : settings_(std::move(settings)), policy_name_(settings_.name), rejection_(rejection_by(settings_.rule)) {
+    : options_(&setup.options()),
+      settings_(std::move(settings)),
+      policy_name_(settings_.name),
+      rejection_(rejection_by(settings_.rule)) {
   const LimitRule& rule = settings_.rule;
   const std::string kind(limit_kind_name(rule.kind));
   const std::string by = settings_.by.to_string();
@@ -131,7 +142,7 @@ Limit::Limit(Setup& setup, const Route& route, LimitSettings settings, int ordin
 }
 
 LimitCharge Limit::charge(const RequestContext& context) const {
-  const LimitedClient client(settings_.by, context);
+  const LimitedClient client(settings_.by, context, *options_);
   const std::uint64_t key = siphash(hash_key_, limit_hash_secret()[1] + client.form(), client.bytes());
   const LimitRule& rule = settings_.rule;
   // The clock is read under the lock, so that time never runs backwards for a counter.
@@ -147,7 +158,7 @@ void Limit::refund(const LimitCharge& charge) const {
 }
 
 std::string Limit::shared_key(const RequestContext& context) const {
-  const LimitedClient client(settings_.by, context);
+  const LimitedClient client(settings_.by, context, *options_);
   const std::string text = fmt::format("{}\n{}{}", identity_, client.form(), client.bytes());
   std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
   SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());

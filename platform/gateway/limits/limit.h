@@ -15,6 +15,7 @@
 
 namespace skerry::platform::gateway {
 
+struct GatewayOptions;
 class Limit;
 class Setup;
 
@@ -45,6 +46,8 @@ class Limit {
   Error reject() const;
 
  private:
+  /// Of the chain that owns this limit.
+  const GatewayOptions* options_;
   LimitSettings settings_;
   std::string policy_name_;
   std::string policy_;

@@ -5,7 +5,6 @@
 #include <array>
 #include <utility>
 
-#include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/settings/range_checks.h"
 #include "skerry/http/headers.h"
 
@@ -64,8 +63,6 @@ void LimitSettings::declare(Fields& fields) {
   fields.check(check_positive("requests", rule.requests));
   if (rule.kind != LimitKind::kConcurrency) add_period(fields, rule);
   fields.add("by", by, "`address` (the default), `subject`, `key`, `route`, `header:NAME` or `claim:NAME`.");
-  if (by.source == LimitBy::Source::kHeader && reads_as_header(by.name, "x-forwarded-for"))
-    fields.warn("a client can choose how X-Forwarded-For begins; write `by: address`, and set trusted_proxies");
   if (fields.add("name", name, "Routes whose limits have the same name and settings share their counters.") &&
       !http::is_valid_field_name(name)) {
     fields.check(fail(invalid_field("name", "use letters, digits, '-', '_' and '.'")));

@@ -100,6 +100,41 @@ TEST(GatewayLimits, tell_callers_apart_by_identity) {
   EXPECT_FALSE(counted_together("claim:tenant", first, second_key));
 }
 
+TEST(GatewayLimits, by_a_forwarding_header_count_the_address_that_the_proxy_reports) {
+  struct Case {
+    std::string header, first, same_client, other_client;
+  };
+  const Case cases[] = {
+      {"X-Forwarded-For", "192.0.2.1", "10.0.0.1, 192.0.2.1, 127.0.0.1", "192.0.2.1, 192.0.2.2"},
+      {"X-Real-IP", "2001:db8::1", "2001:db8::2", "2001:db8:2::1"},
+      {"Forwarded", "for=192.0.2.1", R"(for="10.0.0.1, For="192.0.2.1:7";host="a,b;for=10.0.0.2", for=127.0.0.1)",
+       R"(for=192.0.2.1, for="[2001:db8::1]:7")"}};
+  for (const Case& one : cases) {
+    with_limits("quota: {requests: 1, by: 'header:" + one.header + "'}", [&](Fixture* f) -> Task<> {
+      EXPECT_EQ(co_await successes(f, "/", 2, one.header, one.first), 1) << one.header;
+      EXPECT_EQ(co_await successes(f, "/", 2, one.header, one.same_client), 0) << one.header;
+      EXPECT_EQ(co_await successes(f, "/", 2, one.header, one.other_client), 1) << one.header;
+    });
+  }
+}
+
+Task<int> status_with(Fixture* f, const char* real_ip, const char* forwarded_for) {
+  co_return (co_await f->get("/", {{"x-real-ip", real_ip}, {"x-forwarded-for", forwarded_for}})).status;
+}
+
+TEST(GatewayLimits, by_a_forwarding_header_give_no_new_counter_for_a_contradicting_one) {
+  constexpr std::string_view kQuota = "quota: {requests: 1, by: 'header:X-Real-IP'}";
+  with_limits(kQuota, [&](Fixture* f) -> Task<> {
+    EXPECT_EQ(co_await status_with(f, "10.0.0.1", "192.0.2.1"), 200);
+    EXPECT_EQ(co_await status_with(f, "10.0.0.2", "192.0.2.1"), 429);
+    EXPECT_EQ(co_await status_with(f, "192.0.2.1", "10.0.0.3"), 429);
+    EXPECT_EQ(co_await status_with(f, "192.0.2.2", "192.0.2.2"), 200);
+    co_await f->reload_yaml("trusted_headers: [x-real-ip, x-forwarded-for]" + limited_yaml(kQuota));
+    EXPECT_EQ(co_await status_with(f, "192.0.2.3", "10.0.0.4"), 200);
+    EXPECT_EQ(co_await status_with(f, "192.0.2.3", "10.0.0.5"), 429);
+  });
+}
+
 TEST(GatewayLimits, allow_a_burst_and_then_the_rate) {
   with_limits("rate_limit: {requests: 6, per: 1m, burst: 3}", [](Fixture* f) -> Task<> {
     const Answer first = co_await f->get("/");
