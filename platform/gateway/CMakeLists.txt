@@ -24,6 +24,7 @@ skerry_library(platform_gateway
        request_gate.cc activation/activation_stage.cc
        routing/publish.cc headers/forwarding_headers.cc
        load_balancing/dns_instances.cc settings/referenced_files.cc limits/address_header.cc
+       sampling_threshold.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_subscription skerry::grpc skerry::grpc_services skerry::redis

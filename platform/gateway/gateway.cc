@@ -7,11 +7,13 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
 #include "platform/gateway/load_balancing/upstream.h"
 #include "platform/gateway/stage/features.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
+#include "skerry/http/internal/screened_handler.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -89,7 +91,12 @@ Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
 Gateway::Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics)
     : metrics_(metrics),
       chain_(std::move(first)),
-      server_([this](http::Request&& request) { return Chain::handle(chain(), std::move(request)); },
+      server_(http::internal::ScreenedHandler{
+                  .screen =
+                      [this](http::Request& request) {
+                        if (request.headers.contains("tracestate")) screen_trace_state(request, chain()->options());
+                      },
+                  .handler = [this](http::Request&& request) { return Chain::handle(chain(), std::move(request)); }},
               chain()->options().server) {}
 
 Gateway::~Gateway() { stopping_->set(); }

@@ -2,16 +2,28 @@
 #include "platform/hosting/gateway_events.h"
 
 #include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "platform/gateway/request_gate.h"
+#include "platform/gateway/sampling_threshold.h"
 #include "skerry/async/sync.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/resolver.h"
+#include "skerry/events/http_binding.h"
 #include "skerry/events/internal/event_publisher.h"
 
 namespace skerry::platform {
 namespace {
+
+/// An event carries a trace state of its own, which no proxy has checked.
+void drop_sampling_threshold(events::Envelope& event) {
+  const auto state = event.attributes.find("tracestate");
+  if (state == event.attributes.end()) return;
+  state->second = gateway::without_sampling_threshold(state->second);
+  if (state->second.empty()) event.attributes.erase(state);
+}
 
 class GatewayPublisher {
  public:
@@ -23,7 +35,13 @@ class GatewayPublisher {
                                              .source = std::move(target.source),
                                              .max_body_bytes = target.max_body_bytes};
     const std::shared_ptr<events::internal::EventPublisher> publisher = co_await open();
-    co_return co_await publisher->accept(std::move(request), std::move(options));
+    if (!events::is_http_event(request.headers))
+      co_return co_await publisher->accept(std::move(request), std::move(options));
+    std::string body = co_await request.body.read_all(options.max_body_bytes);
+    std::vector<events::Envelope> batch = co_await events::decode_http(request.headers, std::move(body));
+    for (events::Envelope& event : batch) drop_sampling_threshold(event);
+    co_await publisher->publish(std::move(options.topic), std::move(batch));
+    co_return http::Response(202);
   }
 
  private:

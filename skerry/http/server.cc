@@ -89,6 +89,7 @@ void Server::Impl::make_workers() {
     workers_[i]->all = workers_;
     workers_[i]->handler = &handler_;
     workers_[i]->options = &options_;
+    workers_[i]->screened = handler_.target<internal::ScreenedHandler>();
   }
 }
 

@@ -33,6 +33,7 @@ TRIGGERS: dict[str, dict[str, Any]] = {
     "empty": {},
     "loop": {"reply": "loop"},
     "plain": {},
+    "weighted": {},
     "protobuf": {"descriptors": "note.protoset"},
     "original": {"topic": "protobuf", "data": "original"},
 }
@@ -130,6 +131,19 @@ class Triggers(unittest.TestCase):
         self.assertEqual({name: document[name] for name in sent}, sent)
         self.dev.trace(trace, lambda spans: {("gateway", "publish modes"), ("gateway", "process modes")} <= {
             (span["service"], span["operationName"]) for span in spans})
+
+    def test_a_client_cannot_weight_the_spans_of_its_event(self) -> None:
+        trace = "4bf92f3577b34da6a3ce929d0e0e4736"
+        parent = f"00-{trace}-00f067aa0ba902b7-01"
+        sent = event("w1", traceparent=parent, tracestate="ot=th:ff,a=b")
+        self.dev.request("POST", "/weighted", json.dumps(sent), {
+            "content-type": "application/cloudevents+json", "traceparent": parent, "tracestate": "ot=th:ff"})
+        [delivery] = self.endpoint.wait_for(1, "/weighted")
+        self.assertEqual(delivery.headers["tracestate"], "a=b")
+        names = {"POST /weighted", "publish weighted", "process weighted"}
+        spans = self.dev.trace(trace, lambda found: names <= {span["operationName"] for span in found})
+        self.assertIn("a=b", str(spans))
+        self.assertNotIn("th:ff", str(spans))
 
     def test_an_event_without_data_is_not_taken_for_a_tombstone(self) -> None:
         record = ["kcat", "-P", "-Z", "-K:", "-b", self.dev.endpoints["kafka"], "-t", "empty"]

@@ -5,6 +5,7 @@
 
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/sampling_threshold.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
@@ -55,7 +56,26 @@ void adopt_forwarded_host(http::Request& request) {
   request.headers.remove("x-forwarded-host");
 }
 
+bool is_from_trusted_proxy(const http::Request& request, const GatewayOptions& options) {
+  const TrustedProxies& proxies = options.trusted_proxies;
+  return options.trust_forwarded ||
+         (!proxies.empty() && request.connection && proxies.contains(request.connection->peer));
+}
+
 }  // namespace
+
+void screen_trace_state(http::Request& request, const GatewayOptions& options) {
+  constexpr std::string_view kName = "tracestate";
+  if (may_be_set_by_proxy(kName, options)) {
+    if (!is_from_trusted_proxy(request, options)) request.headers.remove(kName);
+    return;
+  }
+  std::string state;
+  for (const std::string_view line : request.headers.get_all(kName)) state.append(line).append(",");
+  state = without_sampling_threshold(state);
+  request.headers.remove(kName);
+  if (!state.empty()) request.headers.add_validated(kName, state);
+}
 
 void note_arrival(RequestContext& context, const GatewayOptions& options) {
   http::Request& request = context.request;
@@ -64,7 +84,7 @@ void note_arrival(RequestContext& context, const GatewayOptions& options) {
   context.is_grpc = request.method == "POST" && request.version == http::Version::kHttp2 && is_grpc(request.headers);
   const std::string_view peer = request.connection ? request.connection->peer : std::string_view();
   const TrustedProxies& proxies = options.trusted_proxies;
-  context.from_trusted_proxy = options.trust_forwarded || (!proxies.empty() && proxies.contains(peer));
+  context.from_trusted_proxy = is_from_trusted_proxy(request, options);
   if (options.trusted_headers) {
     remove_untrusted_headers(request.headers, context.from_trusted_proxy, *options.trusted_headers);
     adopt_forwarded_host(request);

@@ -102,6 +102,32 @@ TEST_P(GatewayTelemetry, propagates_client_trace_to_service) {
   });
 }
 
+TEST_P(GatewayTelemetry, believes_a_sampling_threshold_only_from_a_proxy_that_is_trusted_with_it) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"", "a=th:1,ot=rv:1"},
+      {"trusted_proxies: [127.0.0.1]", "a=th:1,ot=rv:1"},
+      {"trusted_proxies: [192.0.2.1]\ntrusted_headers: [tracestate]", ""},
+      {"trusted_proxies: [127.0.0.1]\ntrusted_headers: [tracestate]", "a=th:1,ot=th:ff;rv:1; th:f"}};
+  for (const auto& one : cases) {
+    with_gateway([&](Fixture* fixture) -> Task<> {
+      co_await fixture->serve("order", echo_fields);
+      co_await fixture->start_yaml(one.first + "\nroutes: [{path: /api, service: order}]");
+      http::Client client({.protocol = GetParam().in});
+      for (const char* type : {"text/plain", "application/grpc"}) {
+        http::Request request = fixture->request("POST", "/api");
+        co_await request.headers.add("content-type", type);
+        co_await request.headers.add("traceparent", kParentHeader);
+        co_await request.headers.add("tracestate", "a=th:1, ot=th:ff;rv:1; th:f");
+        const telemetry::AttachTelemetry none(telemetry::Telemetry::none());
+        const Answer answer = co_await fixture->ask(&client, std::move(request));
+        EXPECT_EQ(answer.header("got-tracestate"), one.second.empty() ? "none" : one.second) << one.first;
+        const auto own = co_await finished_span(fixture, [](const SpanData& span) { return span.name == "POST /api"; });
+        EXPECT_EQ(own->context.state.header(), one.second) << one.first;
+      }
+    });
+  }
+}
+
 TEST(GatewayRecords, returns_trace_id_even_for_malformed_requests) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("order", echo_fields);

@@ -13,6 +13,7 @@
 #include <unordered_set>
 
 #include "skerry/async/sync.h"
+#include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/message.h"
 #include "skerry/http/server.h"
 #include "skerry/http/server/telemetry.h"
@@ -43,6 +44,8 @@ struct alignas(64) ServerWorker final : MemoryBudget {
   std::span<const std::shared_ptr<ServerWorker>> all;
   const Handler* handler = nullptr;
   const ServerOptions* options = nullptr;
+  /// `handler`, if it is of this type.
+  const ScreenedHandler* screened = nullptr;
   /// The listening task's telemetry. Created on the worker before the first connection.
   std::optional<ServerTelemetry> telemetry;
   std::unordered_set<Connection*> connections;

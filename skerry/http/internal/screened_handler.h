@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A server starts a request's span from its headers before the handler runs. A server that does not believe every peer
+// passes a ScreenedHandler, itself and unwrapped, as its Handler, and can then change the headers first.
+#pragma once
+
+#include <functional>
+#include <utility>
+
+#include "skerry/http/message.h"
+
+namespace skerry::http::internal {
+
+struct ScreenedHandler {
+  /// Called on all workers. Must not throw.
+  std::function<void(Request&)> screen;
+  Handler handler;
+
+  Task<Response> operator()(Request&& request) const { return handler(std::move(request)); }
+};
+
+}  // namespace skerry::http::internal
