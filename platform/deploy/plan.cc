@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "platform/deploy/local_urls.h"
 #include "platform/deploy/pod_checks.h"
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/storage.h"
@@ -79,6 +80,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   plan.shared_env = pairs_of(pairs);
   Result<> checked = check_deployable(plan);
   if (checked) checked = check_storage(plan);
+  if (checked) checked = adapt_local_urls(plan);
   if (checked) checked = check_pods_can_start(plan);
   if (!checked) return fail(std::move(checked));
   return plan;

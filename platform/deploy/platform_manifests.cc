@@ -62,11 +62,15 @@ void route_by_url(const Plan& plan, json::value& value, std::vector<const Servic
     if (json::value* other = target->if_contains(key)) route_by_url(plan, *other, reached);
   }
   for (const ServiceEntry& service : plan.project.services) {
+    const std::string origin = "http://" + plan.host_of(service.name);
+    const json::value* url = target->if_contains("url");
+    if (url != nullptr && (*url == json::value(origin) || *url == json::value(origin + "/")))
+      reached.push_back(&service);
     const json::value* name = target->if_contains("service");
     if (name == nullptr || *name != json::value(service.name) || plan.registers(service)) continue;
     reached.push_back(&service);
     target->erase("service");
-    (*target)["url"] = "http://" + plan.host_of(service.name);
+    (*target)["url"] = origin;
     if (Plan::speaks_http2(service)) target->emplace("protocol", "http2");
   }
 }
@@ -75,7 +79,7 @@ void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
   if (!route.is_object()) return;
   json::value adapted = route;
   json::object& keys = adapted.get_object();
-  for (const char* key : {"service", "split", "mirror"}) {
+  for (const char* key : {"service", "url", "split", "mirror"}) {
     if (defaults.contains(key)) keys.emplace(key, defaults.at(key));
   }
   std::vector<const ServiceEntry*> reached;

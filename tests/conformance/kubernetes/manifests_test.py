@@ -37,6 +37,9 @@ class Deployed:
         assert self.done.returncode == 0, self.done.stderr
         return next((one for one in self.objects if (one["kind"], one["metadata"]["name"]) == (kind, name)), None)
 
+    def project(self, name: str) -> Any:
+        return yaml.safe_load(self.find("ConfigMap", name)["data"]["skerry.yaml"])
+
     def container(self, kind: str, name: str) -> Any:
         return self.find(kind, name)["spec"]["template"]["spec"]["containers"][0]
 
@@ -204,6 +207,54 @@ gateway:
         check = self.start(standalone.binary("skerry"), "gateway", "check", "pod.yaml", "--etcd", "http://etcd:2379")
         self.assertEqual(check.wait(), 0, check.output())
         self.assert_refused("gateway: {routes: [{service: a}]}" + services, "path_prefix", "--knative")
+
+    LOCAL_SERVICES = """
+services: [{name: sso, command: x, port: 3000}, {name: user, program: x}, {name: idle, command: x, health_check: none},
+           {name: scaled, command: x, port: 3001, scale: {max: 1}},
+           {name: side, command: x, port: 3002, sidecar: true}]"""
+
+    def test_the_urls_of_authentication_providers_lead_to_their_services(self) -> None:
+        for written, expected in (("http://sso/a?b=${C}", "http://sso.default.svc/a?b=${C}"),
+                                  ("http://localhost:3000/a", "http://sso.default.svc/a"),
+                                  ("http://[::1]:3002/a", "http://side/a"),
+                                  ("http://scaled", "http://scaled.default.svc"), ("http://user/a", None),
+                                  ("https://sso.example/a", None), ("http://127.0.0.1:8080/a", None), ("${URL}", None)):
+            auth = """{a: {jwt: {issuer: 'http://sso', jwks_url: 'HERE'}}, b: {forward: {url: 'HERE'}},
+                       c: {introspection: {url: 'HERE', client_id: a, client_secret: b}}}"""
+            deployed = self.deploy(f"gateway: {{auth: {auth.replace('HERE', written)}}}" + self.LOCAL_SERVICES,
+                                   "--knative")
+            self.assertEqual(deployed.project("skerry-gateway")["gateway"]["auth"],
+                             yaml.safe_load(auth.replace("HERE", expected or written)))
+
+    def test_an_authentication_provider_that_no_pod_can_reach_is_refused(self) -> None:
+        login = "client_id: a, redirect_url: 'https://a.example/back', cookie_secret: '${COOKIE}'"
+        for provider, expected in (
+                ("forward: {url: 'http://127.0.0.1:4000/hunter2'}", "gateway.auth.a.forward.url: in a pod, a loopback"),
+                ("forward: {url: 'https://localhost:3000'}", "sso is at sso.default.svc:80"),
+                ("forward: {url: 'http://idle'}", "give it a health_check"),
+                ("jwt: {issuer: 'http://sso'}", "set jwks_url"),
+                (f"oidc: {{issuer: 'http://localhost:3000', {login}}}", "use its public URL")):
+            self.assert_refused(f"gateway: {{auth: {{a: {{{provider}}}}}}}" + self.LOCAL_SERVICES, expected)
+
+    def test_other_loopback_addresses_lead_to_their_service_or_cause_a_warning(self) -> None:
+        text = """
+platform: {redis: 'redis://:hunter2@localhost'}
+gateway:
+  upstreams: {'http://127.0.0.1:3001': {connect_timeout: 1s}}
+  routes: [{path: /a, url: 'http://127.0.0.1:3001', preserve_host: true}, {path: /b, url: 'http://127.0.0.1:4000'}]
+telemetry: {alerts: {route: {receiver: a}, receivers: [{name: a, webhook_configs: [{url: 'http://localhost:3000/a'}]}]}}
+triggers: [{name: t, topic: t, url: 'http://localhost:3000/t'}]""" + self.LOCAL_SERVICES
+        self.assertEqual(self.deploy(text).project("skerry-triggers")["triggers"][0]["url"], "http://sso.default.svc/t")
+        deployed = self.deploy(text, "--knative")
+        gateway = deployed.project("skerry-gateway")["gateway"]
+        self.assertEqual(gateway["routes"][0],
+                         {"path": "/a", "url": "http://scaled.default.svc", "preserve_host": "false"})
+        self.assertEqual(list(gateway["upstreams"]), ["http://scaled.default.svc"])
+        self.assertIn("http://sso.default.svc/a", str(deployed.project("skerry-collector")))
+        self.assertIn("http://sso.default.svc/t", deployed.done.stdout)
+        self.assertEqual(re.findall(r"warning: (\S+): in a pod", deployed.done.stderr),
+                         ["gateway.routes[1].url", "platform.redis"])
+        self.assertNotIn("hunter2", deployed.done.stderr)
 
     def test_the_pods_get_the_time_that_their_requests_need(self) -> None:
         deployed = self.deploy("""
