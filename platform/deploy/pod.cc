@@ -69,6 +69,13 @@ void Pod::set_verbatim(const std::string& name, const std::string& value) {
   if (defined_.insert(name).second) variables_.push_back(from_pattern("{name: $0, value: $1}", name, value));
 }
 
+void Pod::unset(const std::string& name) {
+  defined_.erase(name);
+  const auto found =
+      std::ranges::find_if(variables_, [&](const json::value& one) { return one.at("name") == json::value(name); });
+  if (found != variables_.end()) variables_.erase(found);
+}
+
 void Pod::set_from_secret(const std::string& name) { set(name, "${" + name + "}"); }
 
 void Pod::set_from_optional_secret(const std::string& name) {
@@ -116,11 +123,16 @@ void Pod::set_collector() {
   set_platform("OTEL_EXPORTER_OTLP_ENDPOINT", "otlp", fmt::format("http://{}:4317", plan_.host_of(kCollectorName)));
 }
 
-void Pod::set_kafka() {
+void Pod::set_kafka(const std::string& own) {
   // The platform's credentials are not sent to other brokers.
   if (defined_.contains("SKERRY_KAFKA")) return;
   set("SKERRY_KAFKA", plan_.kafka_brokers());
   std::map<std::string, std::string> properties = kafka_properties(plan_);
+  // A reference to the whole text hides its keys, so it replaces all of the platform's.
+  if (const auto overriding = skerry::kafka::parse_properties(own); overriding && !overriding->empty()) {
+    for (const auto& [name, value] : *overriding) properties.erase(name);
+    unset(skerry::kafka::kPropertiesVariable);
+  }
   json::array files;
   for (auto& [name, value] : properties) {
     const std::optional<SecretReference> reference = find_reference(value);
@@ -130,7 +142,7 @@ void Pod::set_kafka() {
   }
   if (!files.empty())
     mount("kafka", "/etc/kafka", from_pattern("{secret: {secretName: $0, items: $1}}", plan_.options.secret, files));
-  set(skerry::kafka::kPropertiesVariable, skerry::kafka::format_properties(properties));
+  set(skerry::kafka::kPropertiesVariable, skerry::kafka::format_properties(properties) + own);
 }
 
 void Pod::define_pod_ip() {

@@ -38,8 +38,8 @@ class Pod {
   /// Sets the variables for the registry, and for the collector.
   void set_registry();
   void set_collector();
-  /// Sets the brokers and the client properties.
-  void set_kafka();
+  /// Sets the brokers and the client properties. A service's `own` properties, as written, override the platform's.
+  void set_kafka(const std::string& own = {});
   void define_pod_ip();
 
   /// Turns a value from the project file into one for Kubernetes, and defines the variables that it needs.
@@ -65,6 +65,7 @@ class Pod {
   void add_service(const json::value& ports) const;
 
  private:
+  void unset(const std::string& name);
   void note_references(const json::value& value, json::array& files);
 
   Plan& plan_;

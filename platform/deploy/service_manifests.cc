@@ -10,6 +10,7 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/supervision.h"
 #include "skerry/discovery/instance_traits.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
 
 namespace skerry::platform::deploy {
@@ -158,14 +159,15 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
 
 void add_service(Plan& plan, const ServiceEntry& service) {
   Pod pod(plan, service.name, plan.image_of(service.name));
-  pod.set_all(plan.at(plan.pointer_to(service) + "/env"));
+  const json::value& env = plan.at(plan.pointer_to(service) + "/env");
+  pod.set_all(env);
   if (!service.command.empty()) set_command(plan, service, pod);
   if (Plan::uses_library(service)) {
     set_library_variables(plan, service, pod);
   } else {
     probe_command(plan, service, pod);
   }
-  pod.set_kafka();
+  pod.set_kafka(pairs_of(env)[skerry::kafka::kPropertiesVariable]);
   pod.set_collector();
   pod.set_platform("SKERRY_DATABASE", "database");
   pod.set_platform("SKERRY_REDIS", "redis");

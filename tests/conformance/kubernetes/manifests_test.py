@@ -80,6 +80,17 @@ class Manifests(standalone.Standalone):
         self.assertEqual([found.get(name) for name in ("TOKEN", "OWN", "HOME")], ["<TOKEN>", "x", None])
         self.assertTrue(found["PORT"].isdigit())
 
+    def test_a_service_with_its_own_broker_login_keeps_the_other_properties(self) -> None:
+        deployed = self.deploy(r"""
+platform: {kafka: {brokers: 'b:9096', properties: {security.protocol: '${HOW}', sasl.password: '${SHARED}'}}}
+services: [{name: a, program: x, env: {SKERRY_KAFKA_PROPERTIES: "sasl.username=a\nsasl.password=${OWN}"}},
+           {name: b, program: x, env: {SKERRY_KAFKA_PROPERTIES: '${ALL}'}}]""")
+        found = deployed.environment("Deployment", "a")
+        self.assertEqual(found["SKERRY_KAFKA_PROPERTIES"].splitlines(),
+                         ["security.protocol=<HOW>", "sasl.username=a", "sasl.password=<OWN>"])
+        self.assertNotIn("SHARED", str(found))
+        self.assertEqual(deployed.environment("Deployment", "b")["SKERRY_KAFKA_PROPERTIES"], "<ALL>")
+
     def test_keda_scales_by_lag_and_by_requests(self) -> None:
         deployed = Deployed(PROJECT, MTLS="false")
         risk = deployed.find("ScaledObject", "risk")["spec"]
