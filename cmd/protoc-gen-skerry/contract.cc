@@ -7,6 +7,8 @@
 #include <map>
 #include <string_view>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::protoc_gen {
 namespace {
 
@@ -62,9 +64,7 @@ std::string type_text(const FieldDescriptorProto& field) {
   std::string type(without_dot(field.type_name()));
   if (type.empty()) {
     type = FieldDescriptorProto::Type_Name(field.type()).substr(kPrefix.size());
-    for (char& c : type) {
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    }
+    make_lower_case(type);
   }
   return field.label() == FieldDescriptorProto::LABEL_REPEATED ? "repeated " + type : type;
 }

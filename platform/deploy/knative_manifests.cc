@@ -6,6 +6,7 @@
 
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::deploy {
 namespace {
@@ -29,7 +30,7 @@ std::string unique_name(std::string_view wanted, std::set<std::string>& taken) {
   std::string stem;
   for (const char c : wanted.substr(0, kMaxNameStemBytes)) {
     const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0) stem += static_cast<char>(std::tolower(byte));
+    if (std::isalnum(byte) != 0) stem += to_lower(c);
     if (std::isalnum(byte) == 0 && !stem.empty() && !stem.ends_with('-')) stem += '-';
   }
   if (stem.ends_with('-')) stem.pop_back();

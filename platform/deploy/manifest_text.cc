@@ -2,9 +2,9 @@
 #include "platform/deploy/manifest_text.h"
 
 #include <algorithm>
-#include <cctype>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/config/yaml.h"
 
@@ -39,8 +39,7 @@ json::value filled(const json::value& pattern, std::span<const json::value> valu
 }
 
 bool is_plain_scalar(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string lower = lower_case(text);
   static constexpr std::array<std::string_view, 9> kWords{"y", "n", "yes", "no", "on", "off", "true", "false", "null"};
   return !lower.empty() && (lower[0] == '/' || (lower[0] >= 'a' && lower[0] <= 'z')) &&
          lower.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789./_-") == std::string::npos &&

@@ -3,8 +3,7 @@
 
 #include <fmt/format.h>
 
-#include <cctype>
-
+#include "skerry/base/internal/text.h"
 #include "skerry/config/internal/references.h"
 
 namespace skerry::platform::deploy {
@@ -83,11 +82,7 @@ std::map<std::string, std::string> kafka_properties(const Plan& plan) {
 
 KafkaSecurity kafka_security(const Plan& plan) {
   std::map<std::string, std::string> properties = kafka_properties(plan);
-  const auto capitals = [&properties](const char* name) {
-    std::string text = properties[name];
-    for (char& c : text) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    return text;
-  };
+  const auto capitals = [&properties](const char* name) { return upper_case(properties[name]); };
   const std::string protocol = capitals("security.protocol");
   KafkaSecurity security{.tls = protocol.ends_with("SSL")};
   if (!protocol.starts_with("SASL")) return security;

@@ -10,7 +10,7 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/route_tree.h"
 #include "platform/gateway/routing/upstream.h"
-#include "skerry/http/internal/characters.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kMaxHostNameBytes = 255;
 
 Result<> normalize_method(std::string& method) {
-  for (char& c : method) c = c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  method = upper_case(method);
   if (method == "*" || method == "ANY" || method == "ALL") {
     return fail(Error::invalid_argument("{} is not a method; leave methods out to allow all", method));
   }
@@ -45,7 +45,7 @@ Result<> normalize_conditions(Route& route) {
   }
   for (auto& [written, value] : std::exchange(route.match_headers, {})) {
     std::string name = written;
-    std::ranges::transform(name, name.begin(), http::internal::to_lower);
+    make_lower_case(name);
     if (name == "host") return fail(Error::invalid_argument("match_headers: use hosts to match the host"));
     if (!http::is_valid_field_name(name))
       return fail(Error::invalid_argument("match_headers: \"{}\" is not a header name", written));

@@ -2,9 +2,10 @@
 #include "platform/settings/nearest_key.h"
 
 #include <algorithm>
-#include <cctype>
 #include <string>
 #include <vector>
+
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform {
 namespace {
@@ -13,8 +14,8 @@ constexpr std::size_t kMaxGuessedKeyBytes = 64;
 
 std::string letters_of(std::string_view key) {
   std::string letters;
-  for (const unsigned char c : key) {
-    if (c != '_' && c != '-') letters += static_cast<char>(std::tolower(c));
+  for (const char c : key) {
+    if (c != '_' && c != '-') letters += to_lower(c);
   }
   return letters;
 }

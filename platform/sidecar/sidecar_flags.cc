@@ -6,6 +6,7 @@
 
 #include "platform/project/mtls_settings.h"
 #include "platform/project/sidecar_entry.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/service/service.h"
 
@@ -16,7 +17,7 @@ namespace {
 template <class T>
 void read_flag(Service& app, const std::string& name, T& value, std::string help) {
   std::string variable = "SKERRY_SIDECAR_";
-  for (const char c : name.substr(2)) variable += c == '-' ? '_' : static_cast<char>(c - 'a' + 'A');
+  for (const char c : name.substr(2)) variable += c == '-' ? '_' : to_upper(c);
   value = app.flag(name, value, std::move(help), std::move(variable));
 }
 

@@ -17,6 +17,7 @@
 #include <utility>
 
 #include "platform/terminal/terminal.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/trace_id.h"
 
@@ -44,8 +45,7 @@ constexpr std::size_t kMaxPrintedKeyBytes = 256;
 
 bool set_level(OtlpLogRecord& record, std::string_view name) {
   for (const auto& [known, number] : kPrintedLevels) {
-    if (!std::ranges::equal(name, known, [](unsigned char a, unsigned char b) { return std::tolower(a) == b; }))
-      continue;
+    if (!equals_ignoring_case(name, known)) continue;
     record.set_severity_number(static_cast<opentelemetry::proto::logs::v1::SeverityNumber>(number));
     record.set_severity_text(std::string(known));
     return true;

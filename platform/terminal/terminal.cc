@@ -10,12 +10,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <charconv>
 #include <cstdlib>
 #include <ctime>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/process/options.h"
 
@@ -133,8 +133,7 @@ std::string readable_line(std::string_view line, std::chrono::minutes utc_offset
   const json::value parsed = json::parse(json::string_view(line.data(), line.size()), failed);
   const json::object* entry = failed ? nullptr : parsed.if_object();
   if (entry == nullptr || !is_log_record(*entry)) return last_drawn(line);
-  std::string level(text_of(*entry, "level"));
-  std::ranges::transform(level, level.begin(), [](unsigned char letter) { return std::toupper(letter); });
+  const std::string level = upper_case(text_of(*entry, "level"));
   std::string shown =
       fmt::format("{} {:<7} {}", clock_of(text_of(*entry, "time"), utc_offset), level, text_of(*entry, "message"));
   if (const json::value* fields = entry->if_contains("fields"); fields != nullptr && fields->is_object()) {

@@ -9,8 +9,8 @@
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
-#include "skerry/http/internal/characters.h"
 
 namespace skerry::auth {
 namespace {
@@ -45,7 +45,7 @@ constexpr std::string_view kLogoutEvent = "http://schemas.openid.net/event/backc
 /// RFC 7515 section 4.1.9.
 std::string normalized_type(std::string type) {
   constexpr std::string_view kApplication = "application/";
-  std::ranges::transform(type, type.begin(), http::internal::to_lower);
+  make_lower_case(type);
   if (type.starts_with(kApplication)) type.erase(0, kApplication.size());
   return type;
 }

@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json/tape.h"
 
@@ -91,7 +92,7 @@ std::string snake_case(std::string_view name) {
   for (const char c : name.substr(1)) {
     const bool upper = c >= 'A' && c <= 'Z';
     if (upper && !snake.empty()) snake += '_';
-    snake += upper ? static_cast<char>(c - 'A' + 'a') : c;
+    snake += to_lower(c);
   }
   return snake;
 }

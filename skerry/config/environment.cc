@@ -6,16 +6,16 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::config {
 namespace {
 
 namespace json = boost::json;
 
-char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
-
 bool names_field(std::string_view variable_part, std::string_view key) {
   return std::equal(variable_part.begin(), variable_part.end(), key.begin(), key.end(),
-                    [](char part, char letter) { return part == upper(letter); });
+                    [](char part, char letter) { return part == to_upper(letter); });
 }
 
 json::value value_of(const std::string& text, internal::Schema::Kind kind) {

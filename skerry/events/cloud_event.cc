@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::events {
@@ -89,10 +90,7 @@ Result<> check_fixed(std::string_view name, std::optional<std::string_view> valu
 Result<DataFormat> parse_format(std::optional<std::string_view> content_type) {
   if (!content_type) return DataFormat::kJson;
   content_type->remove_prefix(std::min(content_type->find_first_not_of(" \t"), content_type->size()));
-  std::string media_type(content_type->substr(0, content_type->find_first_of("; \t")));
-  for (char& c : media_type) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
+  const std::string media_type = lower_case(content_type->substr(0, content_type->find_first_of("; \t")));
   if (!media_type.starts_with("application/cloudevents")) {
     if (media_type == kProtobufContentType || media_type == "application/x-protobuf") return DataFormat::kProtobuf;
     if (media_type.ends_with("/json") || media_type.ends_with("+json")) return DataFormat::kJson;

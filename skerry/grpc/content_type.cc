@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::grpc {
 namespace {
@@ -24,8 +25,6 @@ constexpr std::array<std::pair<std::string_view, ContentType>, 11> kContentTypes
     {"application/proto", {Protocol::kMessage}},
 }};
 
-char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 }  // namespace
 
 ContentType parse_content_type(std::string_view value) {
@@ -33,7 +32,7 @@ ContentType parse_content_type(std::string_view value) {
   value = value.substr(0, value.find(';'));
   while (value.ends_with(' ') || value.ends_with('\t')) value.remove_suffix(1);
   for (const auto& [name, type] : kContentTypes) {
-    if (std::ranges::equal(value, name, {}, ascii_lower)) return type;
+    if (equals_ignoring_case(value, name)) return type;
   }
   return {};
 }

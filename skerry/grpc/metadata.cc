@@ -5,6 +5,7 @@
 #include <array>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::grpc {
 namespace {
@@ -12,8 +13,6 @@ namespace {
 constexpr std::array<std::string_view, 12> kReservedNames{
     "connection", "content-length",    "content-type", "host",    "http2-settings", "keep-alive", "proxy-connection",
     "te",         "transfer-encoding", "trailer",      "upgrade", "user-agent"};
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 bool is_key_character(char c) {
   return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-' || c == '.';
@@ -34,11 +33,7 @@ Metadata::Metadata(std::initializer_list<Entry> entries) {
   for (const Entry& entry : entries) add(entry.key, entry.value);
 }
 
-void Metadata::add(std::string_view key, std::string value) {
-  std::string lower_key(key);
-  std::ranges::transform(lower_key, lower_key.begin(), lower);
-  entries_.push_back({std::move(lower_key), std::move(value)});
-}
+void Metadata::add(std::string_view key, std::string value) { entries_.push_back({lower_case(key), std::move(value)}); }
 
 void Metadata::append(const Metadata& other) {
   entries_.insert(entries_.end(), other.entries_.begin(), other.entries_.end());

@@ -10,6 +10,7 @@
 #include <span>
 #include <unordered_map>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/grpc/rest/json_schema.h"
 #include "skerry/grpc/rest/routes.h"
@@ -195,9 +196,7 @@ class Document {
 
   /// For duplicate operations on a path, the first wins.
   void add_operation(std::string_view method, std::string_view path, object operation) {
-    std::string name(method == "*" ? "post" : method);
-    std::ranges::transform(name, name.begin(),
-                           [](char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c); });
+    const std::string name = lower_case(method == "*" ? "post" : method);
     if (std::ranges::find(kMethods, name) == kMethods.end()) return;
     // Paths that differ only in parameter names are the same path; the first one's names win.
     const std::string& known = path_of_shape_.try_emplace(shape_of(path), path).first->second;

@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
 namespace {
 
 using internal::is_token;
-using internal::to_lower;
 using internal::trim;
 
 struct FileType {
@@ -67,12 +67,6 @@ constexpr std::array<std::string_view, 10> kCompressible{
     "application/x-ndjson",   "application/xml",  "application/yaml",          "image/bmp",
     "image/svg+xml",          "image/x-icon"};
 
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::ranges::transform(result, result.begin(), to_lower);
-  return result;
-}
-
 /// Consumes a leading quoted string (RFC 9110 section 5.6.4). Returns nullopt if it is invalid.
 std::optional<std::string> take_quoted(std::string_view& text) {
   std::string value;
@@ -104,7 +98,7 @@ std::optional<std::string> take_value(std::string_view& text) {
 Result<ParameterizedValue> ParameterizedValue::parse(std::string_view text) {
   const auto malformed = [] { return fail(Error::invalid_argument("malformed header parameters")); };
   const std::size_t semicolon = std::min(text.find(';'), text.size());
-  ParameterizedValue result{.value = lower(trim(text.substr(0, semicolon)))};
+  ParameterizedValue result{.value = lower_case(trim(text.substr(0, semicolon)))};
   text.remove_prefix(semicolon);
   while (!text.empty()) {
     if (text.front() != ';') return malformed();
@@ -112,7 +106,7 @@ Result<ParameterizedValue> ParameterizedValue::parse(std::string_view text) {
     if (text.empty() || text.front() == ';') continue;
     const std::size_t equals = text.find('=');
     if (equals == std::string_view::npos || !is_token(text.substr(0, equals))) return malformed();
-    std::string name = lower(text.substr(0, equals));
+    std::string name = lower_case(text.substr(0, equals));
     text.remove_prefix(equals + 1);
     std::optional<std::string> value = take_value(text);
     if (!value || result.get(name)) return malformed();
@@ -131,7 +125,7 @@ std::optional<std::string_view> ParameterizedValue::get(std::string_view name) c
 
 std::string media_type_of(const Headers& headers) {
   const std::string_view field = headers.get("content-type").value_or("");
-  return lower(trim(field.substr(0, field.find(';'))));
+  return lower_case(trim(field.substr(0, field.find(';'))));
 }
 
 bool is_json(std::string_view media_type) {
@@ -142,7 +136,7 @@ std::string_view content_type_for(std::string_view file_name) {
   constexpr std::string_view kUnknown = "application/octet-stream";
   const std::size_t dot = file_name.rfind('.');
   if (dot == std::string_view::npos) return kUnknown;
-  const std::string extension = lower(file_name.substr(dot + 1));
+  const std::string extension = lower_case(file_name.substr(dot + 1));
   const auto* const found = std::ranges::lower_bound(kFileTypes, std::string_view(extension), {}, &FileType::extension);
   return found != kFileTypes.end() && found->extension == extension ? found->type : kUnknown;
 }

@@ -3,6 +3,7 @@
 
 #include <charconv>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 
@@ -11,15 +12,8 @@ namespace {
 
 using internal::has_class;
 using internal::hex_value;
-using internal::to_lower;
 
 constexpr std::size_t kMaxPortDigits = 5;
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& character : result) character = to_lower(character);
-  return result;
-}
 
 /// The raw parts of an authority. An IPv6 host excludes its brackets.
 struct AuthorityParts {
@@ -125,7 +119,7 @@ Result<std::string_view> dot_meaning(std::string_view segment) {
 Result<Authority> Authority::parse(std::string_view text) {
   const std::optional<AuthorityParts> parts = split_authority(text);
   if (!parts) return fail(Error::invalid_argument("invalid host or port"));
-  Authority authority{.host = lower(parts->host), .port = std::nullopt};
+  Authority authority{.host = lower_case(parts->host), .port = std::nullopt};
   if (parts->has_port) authority.port = parse_port(parts->port);
   return authority;
 }
@@ -137,7 +131,7 @@ Result<Uri> Uri::parse(std::string_view text) {
   const std::size_t mark = text.find("://");
   if (mark == std::string_view::npos) return fail(Error::invalid_argument("the URI has no scheme"));
   Uri uri;
-  uri.scheme = lower(text.substr(0, mark));
+  uri.scheme = lower_case(text.substr(0, mark));
   if (uri.scheme != "http" && uri.scheme != "https") {
     return fail(Error::invalid_argument("unsupported URI scheme; expected http or https"));
   }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/service/lifecycle/state.h"
 
 namespace skerry {
@@ -21,7 +22,7 @@ std::string service_of_interface(std::string_view full_name) {
   for (std::size_t i = 0; i < name.size(); ++i) {
     const bool upper = name[i] >= 'A' && name[i] <= 'Z';
     if (upper && i > 0) service += '-';
-    service += static_cast<char>(upper ? name[i] - 'A' + 'a' : name[i]);
+    service += to_lower(name[i]);
   }
   return service;
 }

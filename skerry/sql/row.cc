@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/row.h"
 
-#include <algorithm>
 #include <array>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
-#include "skerry/sql/backend/tokens.h"
 
 namespace skerry::sql {
 namespace internal {
@@ -68,7 +67,7 @@ const Value* Row::find(std::string_view column) const {
   }
   // PostgreSQL turns an unquoted name into lower case.
   for (std::size_t i = 0; i < values_.size(); ++i) {
-    if (std::ranges::equal((*columns_)[i], column, {}, internal::to_upper, internal::to_upper)) return &values_[i];
+    if (equals_ignoring_case((*columns_)[i], column)) return &values_[i];
   }
   return nullptr;
 }

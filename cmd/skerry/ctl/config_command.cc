@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <cerrno>
 #include <cstdio>
 
@@ -15,6 +14,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/archive.h"
 #include "skerry/process/options.h"
@@ -52,8 +52,7 @@ Result<config::ConfigKey> parse_document_name(const std::string& name) {
 
 Result<config::Format> format_of_file(const std::string& file, std::optional<config::Format> current,
                                       std::string_view text) {
-  std::string extension = std::filesystem::path(file).extension().string();
-  for (char& letter : extension) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  const std::string extension = lower_case(std::filesystem::path(file).extension().string());
   if (extension == ".json") return config::Format::kJson;
   if (extension == ".yaml" || extension == ".yml") return config::Format::kYaml;
   if (extension == ".toml") return config::Format::kToml;

@@ -6,12 +6,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <cerrno>
 #include <utility>
 
 #include "platform/terminal/terminal.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/http/json_client.h"
 
@@ -61,7 +61,7 @@ std::string log_line_text(const boost::json::value& value) {
   constexpr std::size_t kMillisecondsEnd = std::string_view("2026-01-02T03:04:05.678").size();
   Result<ShownLogLine> line = from_json<ShownLogLine>(value, {.depth_max = kMaxLogResponseDepth});
   if (!line) return platform::readable_line(json_text(value));
-  std::ranges::transform(line->level, line->level.begin(), [](unsigned char c) { return std::toupper(c); });
+  line->level = upper_case(line->level);
   std::string text = fmt::format("{}Z {:<{}} {:<7} {}", line->time.substr(0, kMillisecondsEnd), line->service,
                                  platform::kLabelWidth, line->level == "UNKNOWN" ? "-" : line->level, line->message);
   if (line->fields.is_object()) {

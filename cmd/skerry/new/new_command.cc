@@ -11,6 +11,7 @@
 
 #include "platform/project/project_file.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/version.h"
 
 namespace skerry::cmd {
@@ -70,7 +71,7 @@ Result<> check_options(const NewOptions& options) {
 std::string interface_name(std::string_view name) {
   std::string words;
   for (bool starts_word = true; const char c : name) {
-    if (c != '-') words += starts_word && is_lower(c) ? static_cast<char>(c - 'a' + 'A') : c;
+    if (c != '-') words += starts_word ? to_upper(c) : c;
     starts_word = c == '-';
   }
   return words + "Service";

@@ -4,10 +4,10 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cctype>
 
 #include "platform/collector/logs/log_parameters.h"
 #include "platform/collector/logs/log_time.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector {
@@ -19,7 +19,7 @@ constexpr std::int64_t kMaxFollowWait = 30 * kLogTicksPerSecond;
 
 // Jaeger shows trace IDs without their leading zeros.
 std::optional<telemetry::TraceId> lenient_trace_id(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  make_lower_case(text);
   if (text.size() < telemetry::TraceId::kHexDigits) text.insert(0, telemetry::TraceId::kHexDigits - text.size(), '0');
   return telemetry::TraceId::from_hex(text);
 }

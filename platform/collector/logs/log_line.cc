@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs/log_line.h"
 
-#include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -37,14 +36,11 @@ constexpr std::size_t kFieldOverheadBytes = 8;
 std::string_view severity_name(Severity severity) { return kSeverityNames[static_cast<std::size_t>(severity)]; }
 
 std::optional<Severity> parse_severity(std::string_view name) {
-  const auto is = [name](std::string_view lower) {
-    return std::ranges::equal(name, lower, [](unsigned char a, unsigned char b) { return std::tolower(a) == b; });
-  };
   for (std::size_t i = 0; i < kSeverityNames.size(); ++i) {
-    if (is(kSeverityNames[i])) return static_cast<Severity>(i);
+    if (equals_ignoring_case(name, kSeverityNames[i])) return static_cast<Severity>(i);
   }
   for (const auto& [alias, severity] : kSeverityAliases) {
-    if (is(alias)) return severity;
+    if (equals_ignoring_case(name, alias)) return severity;
   }
   return std::nullopt;
 }

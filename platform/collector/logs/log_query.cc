@@ -3,19 +3,19 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::platform::collector {
 namespace {
-
-char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 bool contains_ignoring_case(std::string_view text, std::string_view part) {
   if (part.empty()) return true;
   if (text.size() < part.size()) return false;
-  const char first = ascii_lower(part.front());
+  const char first = to_lower(part.front());
   for (std::size_t at = 0; at + part.size() <= text.size(); ++at) {
-    if (ascii_lower(text[at]) != first) continue;
+    if (to_lower(text[at]) != first) continue;
     std::size_t same = 1;
-    while (same < part.size() && ascii_lower(text[at + same]) == ascii_lower(part[same])) ++same;
+    while (same < part.size() && to_lower(text[at + same]) == to_lower(part[same])) ++same;
     if (same == part.size()) return true;
   }
   return false;

@@ -5,11 +5,9 @@
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.skerry.h>
 #include <opentelemetry/proto/collector/trace/v1/trace_service.skerry.h>
 
-#include <algorithm>
-#include <cctype>
-
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/compression.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/attribute.h"
@@ -33,7 +31,7 @@ std::string media_type(const http::Headers& headers) {
   const std::string_view whole = headers.get("content-type").value_or("");
   std::string type(whole.substr(0, whole.find(';')));
   while (type.ends_with(' ')) type.pop_back();
-  std::ranges::transform(type, type.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  make_lower_case(type);
   return type;
 }
 

@@ -8,6 +8,7 @@
 #include "platform/dashboard/api/registry_view.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::dashboard {
@@ -18,13 +19,8 @@ struct SearchFilter {
 };
 BOOST_DESCRIBE_STRUCT(SearchFilter, (), (q))
 
-std::string folded(std::string text) {
-  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return text;
-}
-
 void match_service(const std::string& name, std::string detail, const std::string& text, std::vector<SearchHit>& hits) {
-  if (!folded(name).contains(folded(text))) return;
+  if (!lower_case(name).contains(lower_case(text))) return;
   hits.push_back(
       {"service", name, std::move(detail), "#/services/" + http::percent_encode(name), name.size() == text.size()});
 }

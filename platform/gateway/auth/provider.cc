@@ -8,7 +8,7 @@
 #include "skerry/auth/api_keys.h"
 #include "skerry/auth/basic_authenticator.h"
 #include "skerry/auth/introspection.h"
-#include "skerry/http/internal/characters.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::platform::gateway {
@@ -123,7 +123,7 @@ MadeProvider make_auth_provider(const GatewayOptions& options, const std::string
   if (settings.forward) return std::make_shared<ForwardAuth>(*settings.forward, connection);
   if (settings.api_key) {
     std::string header = settings.api_key->header;
-    for (char& character : header) character = http::internal::to_lower(character);
+    make_lower_case(header);
     return std::make_shared<ApiKeyProvider>(std::make_shared<auth::ApiKeyAuthenticator>(header), header,
                                             options.registry);
   }

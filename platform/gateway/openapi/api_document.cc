@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::gateway {
@@ -23,13 +24,6 @@ object& make_object_at(object& parent, std::string_view key) {
   boost::json::value& value = parent[key];
   if (!value.is_object()) value = object();
   return value.as_object();
-}
-
-std::string upper_case(std::string_view text) {
-  std::string upper(text);
-  std::ranges::transform(upper, upper.begin(),
-                         [](char c) { return static_cast<char>(c >= 'a' && c <= 'z' ? c - 'a' + 'A' : c); });
-  return upper;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -69,10 +70,6 @@ Result<std::string> canonical_segment(std::string_view raw) {
   const std::string_view name = std::string_view(segment).substr(0, segment.find(';'));
   if (name == "." || name == "..") return fail(ambiguous("a dot segment"));
   return segment;
-}
-
-bool equals_lower_case(std::string_view text, std::string_view lower) {
-  return std::ranges::equal(text, lower, [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a | 0x20 : a) == b; });
 }
 
 Result<> check_request_path(std::string_view path) {
@@ -198,7 +195,8 @@ Result<std::string> canonical_path(std::string_view path) {
 bool is_internal_path(std::string_view canonical) {
   std::string_view first = canonical.substr(1);
   first = first.substr(0, first.find_first_of("/;"));
-  return std::ranges::any_of(kInternalSegments, [&](std::string_view name) { return equals_lower_case(first, name); });
+  return std::ranges::any_of(kInternalSegments,
+                             [&](std::string_view name) { return equals_ignoring_case(first, name); });
 }
 
 }  // namespace skerry::platform::gateway

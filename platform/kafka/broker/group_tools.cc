@@ -3,13 +3,13 @@
 // Group admin requests. A group's members are held in memory by the coordinator, and its offsets are in the log. A
 // group with only offsets is empty.
 #include <algorithm>
-#include <cctype>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "platform/kafka/broker/handlers.h"
 #include "platform/kafka/protocol/errors.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::kafka {
 namespace {
@@ -44,10 +44,8 @@ DescribeGroupsResponse::Group describe(Broker& broker, const std::string& name) 
 
 // Kafka matches states and types without regard to case.
 bool is_among(const std::vector<std::string>& wanted, std::string_view name) {
-  const auto same_letter = [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); };
-  return wanted.empty() || std::ranges::any_of(wanted, [&](const std::string& one) {
-           return std::ranges::equal(one, name, same_letter);
-         });
+  return wanted.empty() ||
+         std::ranges::any_of(wanted, [&](const std::string& one) { return equals_ignoring_case(one, name); });
 }
 
 Task<> forget(Broker& broker, std::string group) {

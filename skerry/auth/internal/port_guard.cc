@@ -7,6 +7,7 @@
 
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
@@ -14,17 +15,11 @@
 namespace skerry::auth::internal {
 namespace {
 
-std::string ascii_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return lower;
-}
-
 std::string presented_port_token(const http::Request& request) {
   const std::string_view header = request.headers.get("authorization").value_or("");
   const std::size_t space = header.find(' ');
   if (space == std::string_view::npos) return {};
-  const std::string scheme = ascii_lower_case(header.substr(0, space));
+  const std::string scheme = lower_case(header.substr(0, space));
   const std::string_view credentials = header.substr(space + 1);
   if (scheme == "bearer") return std::string(credentials);
   const std::optional<std::string> pair = scheme == "basic" ? base64_decode(credentials) : std::nullopt;
@@ -55,7 +50,7 @@ Result<> store_port_token(disk::Disk& disk, const std::filesystem::path& file, c
 
 PortGuard::PortGuard(std::string token, std::vector<std::string> allowed_hosts)
     : token_(std::move(token)), allowed_hosts_(std::move(allowed_hosts)) {
-  for (std::string& host : allowed_hosts_) host = ascii_lower_case(host);
+  for (std::string& host : allowed_hosts_) host = lower_case(host);
 }
 
 bool PortGuard::is_allowed(std::string_view host) const {
@@ -75,7 +70,7 @@ Result<> PortGuard::check_site(const http::Request& request) const {
   }
   if (const std::optional<std::string_view> origin = request.headers.get("origin")) {
     const Result<http::Uri> page = http::Uri::parse(*origin);
-    const bool is_own = page && page->authority() == ascii_lower_case(request.authority);
+    const bool is_own = page && page->authority() == lower_case(request.authority);
     // A reverse proxy may have replaced Host. If it has not, another port of that host is another origin.
     const auto is_proxied = [&] {
       const Result<http::Authority> server = http::Authority::parse(request.authority);

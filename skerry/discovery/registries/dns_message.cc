@@ -5,9 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <optional>
 #include <utility>
+
+#include "skerry/base/internal/text.h"
 
 namespace skerry::discovery {
 namespace {
@@ -57,7 +58,7 @@ class DnsReader {
         continue;
       }
       if (!text.empty()) text += '.';
-      for (const char c : bytes(length)) text += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      text += lower_case(bytes(length));
       broken_ = broken_ || length > kMaxLabelBytes || text.size() > kMaxDomainBytes;
     }
     at_ = resume.value_or(at_);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/grpc/json.h"
 #include "skerry/grpc/wire/status_details.h"
@@ -54,10 +55,7 @@ BOOST_DESCRIBE_STRUCT(EndOfStream, (), (error, metadata))
 /// "not_found".
 std::string connect_code(Code code) {
   if (code == Code::kCancelled) return "canceled";
-  std::string name(code_name(code));
-  std::ranges::transform(name, name.begin(),
-                         [](char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c); });
-  return name;
+  return lower_case(code_name(code));
 }
 
 ConnectError connect_error(const Error& error) {

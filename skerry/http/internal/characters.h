@@ -10,7 +10,12 @@
 #include <cstring>
 #include <string_view>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::http::internal {
+
+using skerry::equals_ignoring_case;
+using skerry::to_lower;
 
 enum CharacterClass : std::uint8_t {
   kTokenCharacter = 1,       ///< tchar, RFC 9110 section 5.6.2
@@ -60,10 +65,6 @@ constexpr bool is_token(std::string_view text) { return !text.empty() && all_of_
 
 constexpr bool is_digit(char character) { return character >= '0' && character <= '9'; }
 
-constexpr char to_lower(char character) {
-  return character >= 'A' && character <= 'Z' ? static_cast<char>(character + ('a' - 'A')) : character;
-}
-
 /// Lowercases eight characters at a time.
 constexpr std::uint64_t to_lower_word(std::uint64_t characters) {
   constexpr std::uint64_t kEach = 0x0101'0101'0101'0101;
@@ -92,15 +93,6 @@ inline void copy_lower(char* to, std::string_view text) {
   for (std::size_t at = 0; at + kWord < text.size(); at += kWord) copy_word(at);
   // The last word may overlap the previous one.
   copy_word(text.size() - kWord);
-}
-
-/// Case-insensitive ASCII comparison.
-constexpr bool equals_ignoring_case(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    if (to_lower(a[i]) != to_lower(b[i])) return false;
-  }
-  return true;
 }
 
 /// The value of a hexadecimal digit, or -1.

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <charconv>
 #include <chrono>
 #include <cstdint>
@@ -12,6 +11,7 @@
 #include <ranges>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/metadata.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/uri.h"
@@ -126,7 +126,7 @@ class SettingsReader {
 
   // The value in lower case if it is allowed, else empty.
   std::string one_of(std::string_view variable, std::string value, std::initializer_list<std::string_view> allowed) {
-    for (char& letter : value) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+    make_lower_case(value);
     if (value.empty() || std::ranges::count(allowed, std::string_view(value)) > 0) return value;
     warn(fmt::format("{}: expected one of {}, got '{}'", variable, fmt::join(allowed, ", "), value));
     return {};

@@ -3,6 +3,7 @@
 
 #include <boost/crc.hpp>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/redis/protocol/number.h"
 
 namespace skerry::redis::internal {
@@ -55,14 +56,6 @@ std::uint16_t slot_of(std::string_view key) {
   boost::crc_optimal<16, 0x1021> xmodem;
   xmodem.process_bytes(key.data(), key.size());
   return static_cast<std::uint16_t>(xmodem.checksum() % kSlotCount);
-}
-
-std::string upper_case(std::string_view word) {
-  std::string upper(word);
-  for (char& letter : upper) {
-    if (letter >= 'a' && letter <= 'z') letter = static_cast<char>(letter - 'a' + 'A');
-  }
-  return upper;
 }
 
 CommandTraits::CommandTraits(std::string_view name) : read_only_(is_listed(name, kReadOnlyCommands)) {

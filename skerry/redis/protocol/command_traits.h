@@ -7,9 +7,9 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <string_view>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/redis/command.h"
 
 namespace skerry::redis::internal {
@@ -20,8 +20,6 @@ inline constexpr std::chrono::milliseconds kBlocksForever = std::chrono::years(1
 
 /// The cluster slot of a key, or of its {hash tag}.
 std::uint16_t slot_of(std::string_view key);
-
-std::string upper_case(std::string_view word);
 
 class CommandTraits {
  public:

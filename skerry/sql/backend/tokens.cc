@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal {

@@ -16,7 +16,6 @@
 
 namespace skerry::sql::internal {
 
-inline char to_upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c; }
 bool continues_word(char c);
 
 struct Token {

@@ -8,6 +8,7 @@
 #include <span>
 #include <vector>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/tokens.h"
 
@@ -29,7 +30,7 @@ bool has_word(std::span<const Token> tokens, std::string_view word) {
   return std::ranges::any_of(tokens, [word](const Token& token) {
     std::string_view text = token.text;
     if (!token.is_word() && text.size() > 2) text = text.substr(1, text.size() - 2);  // in quotes
-    return std::ranges::equal(text, word, {}, to_upper, to_upper);
+    return equals_ignoring_case(text, word);
   });
 }
 

@@ -4,10 +4,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::collector::alerts {
@@ -34,8 +34,7 @@ void annotate_with(Labels& annotations, std::string_view name, const std::vector
 }
 
 bool is_about_latency(const Labels& labels) {
-  std::string name(labels.get(kAlertNameLabel));
-  for (char& letter : name) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
+  const std::string name = lower_case(labels.get(kAlertNameLabel));
   return name.contains("slow") || name.contains("latency") || name.contains("duration");
 }
 

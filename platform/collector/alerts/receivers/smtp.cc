@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 #include <vector>
 
@@ -11,6 +10,7 @@
 #include "platform/collector/alerts/receivers/mail_message.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/net/stream.h"
 #include "skerry/telemetry/log.h"
 
@@ -103,8 +103,7 @@ class SmtpSession {
 
   Task<> greet() {
     const SmtpReply reply = co_await expect("EHLO " + settings_.hello, "EHLO", 250);
-    extensions_ = reply.text;
-    for (char& letter : extensions_) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+    extensions_ = upper_case(reply.text);
   }
 
   Task<> authenticate() {

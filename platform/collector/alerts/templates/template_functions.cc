@@ -15,6 +15,7 @@
 
 #include "platform/collector/alerts/alert.h"
 #include "platform/collector/metrics/promql/literals.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/http/uri.h"
 
@@ -123,9 +124,7 @@ Returned with_case(const Call& call, bool upper, bool initials_only = false) {
   bool in_word = false;
   for (char& byte : text) {
     const auto code = static_cast<unsigned char>(byte);
-    if (code < 0x80 && !(initials_only && in_word)) {
-      byte = static_cast<char>(upper ? std::toupper(code) : std::tolower(code));
-    }
+    if (!initials_only || !in_word) byte = upper ? to_upper(byte) : to_lower(byte);
     in_word = code >= 0x80 || is_word_byte(byte);
   }
   return returned(std::move(text));

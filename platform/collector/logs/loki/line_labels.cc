@@ -7,7 +7,8 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cctype>
+
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -15,17 +16,12 @@ namespace {
 constexpr std::size_t kMaxParsedNameBytes = 256;
 constexpr std::size_t kMaxLevelBytes = 64;
 
-std::string in_capitals(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-  return text;
-}
-
 // The store keeps only the range of a severity, which these labels give as OpenTelemetry names and numbers it.
 std::string severity_label(std::string_view name, Severity severity) {
   if (severity == Severity::kUnknown) return {};
   if (name == "severity_number") return std::to_string(4 * static_cast<int>(severity) - 3);
   if (name != "severity_text") return {};
-  return severity == Severity::kWarning ? "WARN" : in_capitals(std::string(severity_name(severity)));
+  return severity == Severity::kWarning ? "WARN" : upper_case(severity_name(severity));
 }
 
 char label_character(char c) {
@@ -120,7 +116,7 @@ std::vector<std::string> LineLabels::level_spellings(std::string_view name) cons
   if (severity == Severity::kUnknown) return {};
   std::vector<std::string> spellings{std::string(severity_name(severity))};
   if (severity == Severity::kWarning) spellings.emplace_back("warn");
-  for (std::size_t i = spellings.size(); i > 0; --i) spellings.push_back(in_capitals(spellings[i - 1]));
+  for (std::size_t i = spellings.size(); i > 0; --i) spellings.push_back(upper_case(spellings[i - 1]));
   for (const std::string& written : {field_value("level"), get("level_extracted")}) {
     if (parse_severity(written) == severity) spellings.push_back(written);
   }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/collector/metrics/promql/literals.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::promql {
@@ -18,8 +19,7 @@ constexpr std::array<std::string_view, 24> kSymbols = {"=~", "!~", "==", "!=", "
                                                        ")",  "{",  "}",  "[",  "]",  ",",  ":", "@"};
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
-char lower_case(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-bool is_word_character(char c) { return is_digit(c) || c == '_' || (lower_case(c) >= 'a' && lower_case(c) <= 'z'); }
+bool is_word_character(char c) { return is_digit(c) || c == '_' || (to_lower(c) >= 'a' && to_lower(c) <= 'z'); }
 
 std::optional<std::uint64_t> parse_unsigned(std::string_view digits, int base) {
   std::uint64_t number = 0;
@@ -32,7 +32,7 @@ std::optional<double> number_value(std::string text) {
   if (text.ends_with('_') || text.contains("__")) return std::nullopt;
   std::erase(text, '_');
   if (text.size() > 1 && text.front() == '0') {
-    const bool hexadecimal = lower_case(text[1]) == 'x';
+    const bool hexadecimal = to_lower(text[1]) == 'x';
     const auto integer = parse_unsigned(std::string_view(text).substr(hexadecimal ? 2 : 1), hexadecimal ? 16 : 8);
     if (integer) return static_cast<double>(*integer);
   }
@@ -47,7 +47,7 @@ Result<Token> read_number(std::string_view rest) {
   std::size_t length = 1;
   for (; length < rest.size(); ++length) {
     const char c = rest[length];
-    const bool exponent_sign = (c == '+' || c == '-') && !hexadecimal && lower_case(rest[length - 1]) == 'e';
+    const bool exponent_sign = (c == '+' || c == '-') && !hexadecimal && to_lower(rest[length - 1]) == 'e';
     if (!is_word_character(c) && c != '.' && !exponent_sign) break;
   }
   const std::string_view text = rest.substr(0, length);
@@ -68,7 +68,7 @@ std::size_t append_escaped(std::string& out, std::string_view rest, char quote) 
   }
   const bool octal = is_digit(first);
   const bool byte = octal || first == 'x';
-  if (!byte && lower_case(first) != 'u') return 0;
+  if (!byte && to_lower(first) != 'u') return 0;
   const std::size_t length = byte ? 3 : (first == 'u' ? 5 : 9);
   if (rest.size() < length) return 0;
   const auto code = octal ? parse_unsigned(rest.substr(0, length), 8) : parse_unsigned(rest.substr(1, length - 1), 16);
@@ -112,7 +112,7 @@ Result<Token> read_token(std::string_view rest, bool in_brackets) {
   std::string word;
   for (const char c : rest) {
     if (!is_word_character(c) && (c != ':' || in_brackets)) break;
-    word += lower_case(c);
+    word += to_lower(c);
   }
   if (!word.empty()) return Token{.kind = Token::Kind::kIdentifier, .text = rest.substr(0, word.size()), .value = word};
   for (const std::string_view symbol : kSymbols) {

@@ -12,6 +12,7 @@
 
 #include "platform/collector/traces/store/trace_search.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -42,16 +43,16 @@ std::vector<std::string> needles_for(std::string_view key, const std::string& va
 
 bool any_string_has(const OtlpAttributes& attributes, const std::string& lower_text) {
   return std::ranges::any_of(attributes, [&](const OtlpAttribute& attribute) {
-    return fold_case(attribute.value().string_value()).contains(lower_text);
+    return lower_case(attribute.value().string_value()).contains(lower_text);
   });
 }
 
 bool span_has_text(const StoredSpan& stored, const std::string& lower_text) {
   const OtlpSpan& span = stored.span;
-  return fold_case(span.name()).contains(lower_text) || fold_case(stored.origin->service).contains(lower_text) ||
-         fold_case(span.status().message()).contains(lower_text) || any_string_has(span.attributes(), lower_text) ||
+  return lower_case(span.name()).contains(lower_text) || lower_case(stored.origin->service).contains(lower_text) ||
+         lower_case(span.status().message()).contains(lower_text) || any_string_has(span.attributes(), lower_text) ||
          std::ranges::any_of(span.events(), [&](const OtlpSpan::Event& event) {
-           return fold_case(event.name()).contains(lower_text) || any_string_has(event.attributes(), lower_text);
+           return lower_case(event.name()).contains(lower_text) || any_string_has(event.attributes(), lower_text);
          });
 }
 
@@ -122,7 +123,7 @@ std::vector<TraceQuery> conditions_of(const RequestQuery& query) {
   for (const auto& [key, value] : query.attributes) all.push_back(attribute_condition(key, value));
   for (const std::string& text : query.texts) {
     all.push_back(needle_condition(
-        {text}, [lower = fold_case(text)](const StoredSpan& stored) { return span_has_text(stored, lower); }));
+        {text}, [lower = lower_case(text)](const StoredSpan& stored) { return span_has_text(stored, lower); }));
   }
   if (!query.outcome.empty()) all.push_back(attribute_condition(std::string(kOutcomeKey), query.outcome));
   // The semantic conventions mark every span with a 5xx status as failed.

@@ -9,6 +9,7 @@
 #include <cmath>
 #include <optional>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::collector {
@@ -159,7 +160,7 @@ class RequestReader {
 std::optional<telemetry::TraceId> parse_trace_id(std::string_view text) {
   if (text.empty() || text.size() > telemetry::TraceId::kHexDigits) return std::nullopt;
   std::string digits(telemetry::TraceId::kHexDigits - text.size(), '0');
-  for (const char c : text) digits += c >= 'A' && c <= 'F' ? static_cast<char>(c - 'A' + 'a') : c;
+  for (const char c : text) digits += to_lower(c);
   return telemetry::TraceId::from_hex(digits);
 }
 

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/base/internal/text.h"
+
+#include <gtest/gtest.h>
+
+namespace skerry {
+namespace {
+
+TEST(Text, only_ascii_letters_change_their_case) {
+  EXPECT_EQ(lower_case("@AZ[`az{0É"), "@az[`az{0É");
+  EXPECT_EQ(upper_case("@AZ[`az{0€"), "@AZ[`AZ{0€");
+}
+
+TEST(Text, a_comparison_ignores_the_case_of_both_sides_and_nothing_else) {
+  EXPECT_TRUE(equals_ignoring_case("Keep-alive", "keep-Alive"));
+  EXPECT_TRUE(equals_ignoring_case("", ""));
+  EXPECT_FALSE(equals_ignoring_case("keep", "keeps"));
+  EXPECT_FALSE(equals_ignoring_case("a[", "a{"));
+  EXPECT_FALSE(equals_ignoring_case("É", "é"));
+}
+
+}  // namespace
+}  // namespace skerry
