@@ -5,6 +5,8 @@
 
 #include "cmd/protoc-gen-skerry/names.h"
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::protoc_gen {
 namespace {
 
@@ -13,7 +15,7 @@ using google::protobuf::SourceLocation;
 
 // Formats one comment line: strips the space after "//" and keeps further indentation.
 std::string comment_line(std::string_view line, std::string_view indent) {
-  while (line.ends_with(' ') || line.ends_with('\t') || line.ends_with('\r')) line.remove_suffix(1);
+  line = trim_end(line, " \t\r");
   if (line.starts_with(' ')) line.remove_prefix(1);
   if (line.empty()) return fmt::format("{}///\n", indent);
   // A backslash at the end would join the next line of code to the comment.

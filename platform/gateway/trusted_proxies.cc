@@ -8,6 +8,8 @@
 #include <charconv>
 #include <optional>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::platform::gateway {
 namespace {
 
@@ -25,8 +27,7 @@ std::optional<std::bitset<128>> bits_of(std::string_view ip) {
 
 /// Removes surrounding white space, brackets and the port.
 std::string_view bare_ip(std::string_view address) {
-  address.remove_prefix(std::min(address.find_first_not_of(" \t"), address.size()));
-  address = address.substr(0, address.find_last_not_of(" \t") + 1);
+  address = trim(address);
   if (address.starts_with('[')) return address.substr(1, address.find(']') - 1);
   return std::ranges::count(address, ':') == 1 ? address.substr(0, address.find(':')) : address;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/discovery/internal/settings.h"
 
@@ -13,11 +14,10 @@ namespace {
 std::vector<std::string> comma_separated(std::string_view text) {
   std::vector<std::string> items;
   while (!text.empty()) {
-    std::string item(text.substr(0, text.find(',')));
+    std::string_view item = text.substr(0, text.find(','));
     text.remove_prefix(std::min(text.size(), item.size() + 1));
-    item.erase(item.find_last_not_of(' ') + 1);
-    item.erase(0, item.find_first_not_of(' '));
-    if (!item.empty()) items.push_back(std::move(item));
+    item = trim(item, " ");
+    if (!item.empty()) items.emplace_back(item);
   }
   return items;
 }

@@ -4,17 +4,12 @@
 #include <utility>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/client.h"
 #include "skerry/net/address.h"
 
 namespace skerry::etcd {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  const std::size_t begin = text.find_first_not_of(" \t");
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
-}
 
 constexpr std::string_view kHttp = "http://";
 constexpr std::string_view kHttps = "https://";
@@ -39,7 +34,7 @@ Result<std::vector<EndpointAddress>> parse_endpoints(std::string_view list) {
   std::vector<EndpointAddress> endpoints;
   while (true) {
     const std::size_t comma = list.find(',');
-    Result<EndpointAddress> endpoint = parse_endpoint(trimmed(list.substr(0, comma)));
+    Result<EndpointAddress> endpoint = parse_endpoint(trim(list.substr(0, comma)));
     // The parser's error would quote the password.
     if (!endpoint && list.contains('@')) {
       return fail(Error::invalid_argument("an etcd URL cannot hold credentials; use --etcd-user or SKERRY_ETCD_USER"));

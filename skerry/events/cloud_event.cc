@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 
-#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -89,7 +88,7 @@ Result<> check_fixed(std::string_view name, std::optional<std::string_view> valu
 // The content type is optional in CloudEvents, and media types are case-insensitive (RFC 2045).
 Result<DataFormat> parse_format(std::optional<std::string_view> content_type) {
   if (!content_type) return DataFormat::kJson;
-  content_type->remove_prefix(std::min(content_type->find_first_not_of(" \t"), content_type->size()));
+  content_type = trim_start(*content_type, " \t");
   const std::string media_type = lower_case(content_type->substr(0, content_type->find_first_of("; \t")));
   if (!media_type.starts_with("application/cloudevents")) {
     if (media_type == kProtobufContentType || media_type == "application/x-protobuf") return DataFormat::kProtobuf;

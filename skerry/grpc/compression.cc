@@ -8,6 +8,7 @@
 
 #include "skerry/base/check.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/framing.h"
 #include "skerry/http/limit.h"
 
@@ -25,12 +26,6 @@ int window_bits(Compression compression) { return compression == Compression::kG
 // zlib takes its input through a pointer to non-const bytes and never writes to it.
 Bytef* zlib_input(std::string_view data) {
   return const_cast<Bytef*>(reinterpret_cast<const Bytef*>(data.data()));  // NOLINT
-}
-
-bool names_equal(std::string_view text, std::string_view name) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text == name;
 }
 
 // Inflates one step into `out`, which may exceed the limit by one byte so that oversized data is detected.
@@ -70,7 +65,7 @@ bool accepts_compression(std::string_view accept_encoding, Compression compressi
   if (compression == Compression::kIdentity) return true;
   while (!accept_encoding.empty()) {
     const std::size_t comma = accept_encoding.find(',');
-    if (names_equal(accept_encoding.substr(0, comma), compression_name(compression))) return true;
+    if (trim(accept_encoding.substr(0, comma)) == compression_name(compression)) return true;
     if (comma == std::string_view::npos) return false;
     accept_encoding.remove_prefix(comma + 1);
   }

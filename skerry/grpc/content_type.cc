@@ -29,8 +29,7 @@ constexpr std::array<std::pair<std::string_view, ContentType>, 11> kContentTypes
 
 ContentType parse_content_type(std::string_view value) {
   if (value == kContentTypes.front().first) return kContentTypes.front().second;
-  value = value.substr(0, value.find(';'));
-  while (value.ends_with(' ') || value.ends_with('\t')) value.remove_suffix(1);
+  value = trim_end(value.substr(0, value.find(';')), " \t");
   for (const auto& [name, type] : kContentTypes) {
     if (equals_ignoring_case(value, name)) return type;
   }

@@ -20,12 +20,6 @@ bool is_key_character(char c) {
 
 bool is_printable(char c) { return c >= ' ' && c <= '~'; }
 
-std::string_view trim(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
 }  // namespace
 
 Metadata::Metadata(std::initializer_list<Entry> entries) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/http/http1/framing.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
@@ -20,9 +21,7 @@ constexpr std::string_view kForbiddenTrailers[] = {
     "keep-alive",    "max-forwards",      "range",      "set-cookie",       "te",
     "trailer",       "transfer-encoding", "upgrade",    "www-authenticate"};
 
-void skip_spaces(std::string_view& text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-}
+void skip_spaces(std::string_view& text) { text = trim_start(text, " \t"); }
 
 bool skip_token(std::string_view& text) {
   std::size_t size = 0;

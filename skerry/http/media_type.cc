@@ -11,7 +11,6 @@ namespace skerry::http {
 namespace {
 
 using internal::is_token;
-using internal::trim;
 
 struct FileType {
   std::string_view extension;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/kafka/consumer/core.h"
 
 namespace skerry::kafka {
@@ -14,7 +15,7 @@ std::chrono::milliseconds usual_session_timeout(std::string_view brokers) {
   while (!brokers.empty()) {
     std::string_view host = brokers.substr(0, brokers.find(','));
     brokers.remove_prefix(std::min(host.size() + 1, brokers.size()));
-    host.remove_prefix(std::min(host.find_first_not_of(' '), host.size()));
+    host = trim_start(host, " ");
     if (!host.starts_with("127.") && !host.starts_with("localhost:") && !host.starts_with("[::1]")) {
       return std::chrono::seconds(45);
     }

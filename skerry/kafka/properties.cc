@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/kafka/internal/properties_file.h"
 
 namespace skerry::kafka {
@@ -22,13 +23,7 @@ constexpr std::string_view kKeyCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHI
 // Inside quotes, a backslash and kEscapeLetters[i] stand for kEscaped[i].
 constexpr std::string_view kEscapeLetters = "nr\"\\";
 constexpr std::string_view kEscaped = "\n\r\"\\";
-
-std::string_view trim(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r";
-  const std::size_t first = text.find_first_not_of(kSpace);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
-}
+constexpr std::string_view kPropertyBlanks = " \t\r";
 
 bool is_quoted(std::string_view value) { return value.size() >= 2 && value.front() == '"' && value.back() == '"'; }
 
@@ -43,7 +38,7 @@ std::string unquote(std::string_view value) {
 }
 
 std::string quote_if_needed(std::string_view value) {
-  if (value == trim(value) && !is_quoted(value) && !value.contains('\n') && !value.contains('\r'))
+  if (value == trim(value, kPropertyBlanks) && !is_quoted(value) && !value.contains('\n') && !value.contains('\r'))
     return std::string(value);
   std::string text = "\"";
   for (const char character : value) {
@@ -57,7 +52,7 @@ std::string quote_if_needed(std::string_view value) {
 std::optional<std::pair<std::string, std::string_view>> split_assignment(std::string_view text) {
   const std::size_t equals = text.find('=');
   if (equals == std::string_view::npos) return std::nullopt;
-  const std::string_view key = trim(text.substr(0, equals));
+  const std::string_view key = trim(text.substr(0, equals), kPropertyBlanks);
   if (key.empty() || key.find_first_not_of(kKeyCharacters) != std::string_view::npos) return std::nullopt;
   return std::pair(std::string(key), text.substr(equals + 1));
 }
@@ -151,13 +146,13 @@ Result<Properties> parse_properties(std::string_view text) {
   for (int number = 1; !text.empty(); ++number) {
     const std::string_view whole_line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(whole_line.size() + 1, text.size()));
-    const std::string_view line = trim(whole_line);
+    const std::string_view line = trim(whole_line, kPropertyBlanks);
     if (line.empty() || line.front() == '#' || line.front() == '!') continue;
     const auto assignment = split_assignment(line);
     if (!assignment) {
       return fail(Error::invalid_argument("line {}: expected KEY=VALUE, such as security.protocol=SSL", number));
     }
-    properties[assignment->first] = unquote(trim(assignment->second));
+    properties[assignment->first] = unquote(trim(assignment->second, kPropertyBlanks));
   }
   return properties;
 }

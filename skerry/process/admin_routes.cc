@@ -8,6 +8,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/media_type.h"
 #include "skerry/process/reports/call_report.h"
 #include "skerry/process/reports/task_report.h"
@@ -38,7 +39,7 @@ double accept_weight(std::string_view accept, std::string_view media_type) {
   while (!accept.empty()) {
     std::string_view entry = accept.substr(0, accept.find(','));
     accept.remove_prefix(std::min(entry.size() + 1, accept.size()));
-    entry.remove_prefix(std::min(entry.find_first_not_of(' '), entry.size()));
+    entry = trim_start(entry, " ");
     const Result<http::ParameterizedValue> parsed = http::ParameterizedValue::parse(entry);
     if (!parsed || parsed->value != media_type) continue;
     const std::string_view text = parsed->get("q").value_or("1");

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
-#include "skerry/telemetry/internal/trim.h"
 
 namespace skerry::telemetry {
 namespace {
@@ -75,8 +75,8 @@ void append_percent_encoded(std::string& out, std::string_view text) {
 
 bool is_property(std::string_view property) {
   const std::size_t equals = property.find('=');
-  if (!is_token(internal::trim(property.substr(0, equals)))) return false;
-  return equals == std::string_view::npos || is_baggage_value(internal::trim(property.substr(equals + 1)));
+  if (!is_token(trim(property.substr(0, equals)))) return false;
+  return equals == std::string_view::npos || is_baggage_value(trim(property.substr(equals + 1)));
 }
 
 std::optional<Baggage::Entry> parse_member(std::string_view member) {
@@ -84,12 +84,12 @@ std::optional<Baggage::Entry> parse_member(std::string_view member) {
   const std::string_view pair = cut(rest, ';');
   const std::size_t equals = pair.find('=');
   if (equals == std::string_view::npos) return std::nullopt;
-  const std::string_view key = internal::trim(pair.substr(0, equals));
-  const std::string_view value = internal::trim(pair.substr(equals + 1));
+  const std::string_view key = trim(pair.substr(0, equals));
+  const std::string_view value = trim(pair.substr(equals + 1));
   if (!is_token(key) || !is_baggage_value(value)) return std::nullopt;
   Baggage::Entry entry{std::string(key), percent_decode(value), {}};
   while (rest) {
-    const std::string_view property = internal::trim(cut(rest, ';'));
+    const std::string_view property = trim(cut(rest, ';'));
     if (!is_property(property)) return std::nullopt;
     if (!entry.properties.empty()) entry.properties += ';';
     entry.properties += property;
@@ -140,7 +140,7 @@ std::optional<Baggage> Baggage::parse(std::string_view header) {
   std::optional<std::string_view> rest = header;
   std::size_t members = 0;
   while (rest) {
-    const std::string_view member = internal::trim(cut(rest, ','));
+    const std::string_view member = trim(cut(rest, ','));
     if (member.empty()) continue;
     // Members beyond the limit are dropped anyway, so do not spend time on parsing them.
     if (++members > kMaxBaggageMembers) break;

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "skerry/base/check.h"
-#include "skerry/telemetry/internal/trim.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::telemetry {
 namespace {
@@ -44,7 +44,7 @@ std::optional<TraceState> TraceState::parse(std::string_view header) {
   std::size_t count = 0;
   std::string text;
   while (!header.empty()) {
-    const std::string_view member = internal::trim(take_member(header));
+    const std::string_view member = trim(take_member(header));
     if (member.empty()) continue;
     const std::size_t equals = member.find('=');
     if (equals == std::string_view::npos || count == kMaxTraceStateMembers) return std::nullopt;
@@ -71,7 +71,7 @@ std::optional<std::string_view> TraceState::find(std::string_view key) const {
 }
 
 std::optional<SpanContext> parse_traceparent(std::string_view header) {
-  header = internal::trim(header);
+  header = trim(header);
   std::uint8_t version = 0;
   if (header.size() < kTraceparentBytes) return std::nullopt;
   if (!internal::read_lower_hex(header.substr(0, 2), &version, 1) || version == 0xff) return std::nullopt;

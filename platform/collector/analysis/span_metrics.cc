@@ -11,6 +11,7 @@
 
 #include "platform/collector/storage/clock_jumps.h"
 #include "platform/collector/traces/store/segment_format.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
@@ -51,7 +52,7 @@ double sampling_weight(std::string_view state) {
     while (!list.empty()) {
       std::string_view item = list.substr(0, list.find(separator));
       list.remove_prefix(std::min(item.size() + 1, list.size()));
-      while (item.starts_with(' ')) item.remove_prefix(1);
+      item = trim_start(item, " ");
       if (item.starts_with(prefix)) return item.substr(prefix.size());
     }
     return std::string_view();

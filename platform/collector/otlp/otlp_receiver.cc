@@ -29,10 +29,7 @@ constexpr std::size_t kMaxLoggedCauseBytes = 300;
 // The media type without its parameters, in lower case.
 std::string media_type(const http::Headers& headers) {
   const std::string_view whole = headers.get("content-type").value_or("");
-  std::string type(whole.substr(0, whole.find(';')));
-  while (type.ends_with(' ')) type.pop_back();
-  make_lower_case(type);
-  return type;
+  return lower_case(trim_end(whole.substr(0, whole.find(';')), " "));
 }
 
 std::optional<OtlpEncoding> encoding_of(const http::Headers& headers) {

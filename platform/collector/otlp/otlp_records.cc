@@ -5,7 +5,6 @@
 #include <google/protobuf/message.h>
 #include <google/protobuf/wire_format_lite.h>
 
-#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -14,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector {
@@ -158,7 +158,7 @@ std::string without_huge_integers(std::string_view text) {
   for (std::size_t at = text.find(kKey); at != std::string_view::npos; at = text.find(kKey)) {
     out += text.substr(0, at);
     text.remove_prefix(at + kKey.size());
-    const std::string_view number = text.substr(std::min(text.find_first_not_of(" \t\r\n:\""), text.size()));
+    const std::string_view number = trim_start(text, " \t\r\n:\"");
     double real = 0;
     std::int64_t integer = 0;
     const char* const end = std::from_chars(number.begin(), number.end(), real).ptr;

@@ -58,8 +58,7 @@ void SearchRoutes::add_routes(http::Routes& routes) {
 Task<SearchResults> SearchRoutes::search_everywhere(std::string text) const {
   // IDs are often copied from JSON, with their quotes.
   constexpr std::string_view kAround = " \t\r\n\"'";
-  text.erase(0, text.find_first_not_of(kAround));
-  text.erase(text.find_last_not_of(kAround) + 1);
+  text = std::string(trim(text, kAround));
   if (text.empty() || text.size() > kMaxSearchTextBytes || !is_utf8(text)) {
     co_return invalid_field("q", fmt::format("expected an ID or a name of up to {} bytes", kMaxSearchTextBytes));
   }

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <memory>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/grpc/framing.h"
 #include "skerry/grpc/status.h"
@@ -111,7 +111,7 @@ std::string_view take_object(std::string_view& text) {
   }
   const std::string_view object = text.substr(0, end);
   text.remove_prefix(std::min(end, text.size()));
-  while (!text.empty() && std::isspace(static_cast<unsigned char>(text.front())) != 0) text.remove_prefix(1);
+  text = trim_start(text, " \t\n\v\f\r");
   return object;
 }
 

@@ -11,6 +11,7 @@
 #include <string_view>
 
 #include "platform/kafka/log/errors.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::kafka::log {
 namespace {
@@ -131,9 +132,7 @@ std::optional<CleanupPolicy> parse_policy(std::string_view list) {
   CleanupPolicy policy;
   while (true) {
     const std::size_t comma = list.find(',');
-    std::string_view word = list.substr(0, comma);
-    while (word.starts_with(' ')) word.remove_prefix(1);
-    while (word.ends_with(' ')) word.remove_suffix(1);
+    const std::string_view word = trim(list.substr(0, comma), " ");
     if (word != "delete" && word != "compact") return std::nullopt;
     (word == "delete" ? policy.deletes : policy.compacts) = true;
     if (comma == std::string_view::npos) return policy;

@@ -106,8 +106,7 @@ Result<std::string> parse_port_token(std::string_view text, std::string_view sou
   constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
   constexpr std::string_view kSpace = " \t\r\n";
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  text = text.substr(0, text.find_last_not_of(kSpace) + 1);
+  text = trim(text, kSpace);
   const bool is_printable = std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
   if (is_printable && text.size() >= kMinPortTokenBytes && text.size() <= kMaxPortTokenBytes) return std::string(text);
   return fail(Error::invalid_argument("{}: a token must have {} to {} printable ASCII characters and no spaces", source,

@@ -36,4 +36,26 @@ constexpr bool equals_ignoring_case(std::string_view a, std::string_view b) {
   return true;
 }
 
+/// Removes any of `characters` from the start of `text`.
+[[nodiscard]] constexpr std::string_view trim_start(std::string_view text, std::string_view characters) {
+  while (!text.empty() && characters.contains(text.front())) text.remove_prefix(1);
+  return text;
+}
+
+[[nodiscard]] constexpr std::string_view trim_end(std::string_view text, std::string_view characters) {
+  while (!text.empty() && characters.contains(text.back())) text.remove_suffix(1);
+  return text;
+}
+
+[[nodiscard]] constexpr std::string_view trim(std::string_view text, std::string_view characters) {
+  return trim_end(trim_start(text, characters), characters);
+}
+
+/// Removes spaces and tabs, the optional whitespace of HTTP. It runs for every header, so it does not search a set.
+[[nodiscard]] constexpr std::string_view trim(std::string_view text) {
+  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
+  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
+  return text;
+}
+
 }  // namespace skerry

@@ -19,5 +19,20 @@ TEST(Text, a_comparison_ignores_the_case_of_both_sides_and_nothing_else) {
   EXPECT_FALSE(equals_ignoring_case("É", "é"));
 }
 
+TEST(Text, trim_removes_spaces_and_tabs_but_no_line_ends) {
+  EXPECT_EQ(trim(" \t a b\t "), "a b");
+  EXPECT_EQ(trim(" \na\r "), "\na\r");
+  EXPECT_EQ(trim(" \t"), "");
+  EXPECT_EQ(trim({}), "");
+}
+
+TEST(Text, trim_removes_only_the_given_characters) {
+  EXPECT_EQ(trim("\r\n a\t\n", "\r\n"), " a\t");
+  EXPECT_EQ(trim_start("//a//", "/"), "a//");
+  EXPECT_EQ(trim_end("//a//", "/"), "//a");
+  EXPECT_EQ(trim_start("//", "/"), "");
+  EXPECT_EQ(trim_end("//", "/"), "");
+}
+
 }  // namespace
 }  // namespace skerry

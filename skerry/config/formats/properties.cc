@@ -8,6 +8,7 @@
 #include <string>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::config::internal {
@@ -15,9 +16,7 @@ namespace {
 
 constexpr std::string_view kPropertyBlanks = " \t\f";
 
-std::string_view skip_blanks(std::string_view text) {
-  return text.substr(std::min(text.find_first_not_of(kPropertyBlanks), text.size()));
-}
+std::string_view skip_blanks(std::string_view text) { return trim_start(text, kPropertyBlanks); }
 
 bool ends_with_escape(std::string_view text) { return (text.size() - (text.find_last_not_of('\\') + 1)) % 2 == 1; }
 
@@ -107,10 +106,7 @@ Result<> add_property(boost::json::value& root, std::string_view line) {
 
 }  // namespace
 
-std::string_view without_blanks(std::string_view text) {
-  text = skip_blanks(text);
-  return text.substr(0, text.find_last_not_of(kPropertyBlanks) + 1);
-}
+std::string_view without_blanks(std::string_view text) { return trim(text, kPropertyBlanks); }
 
 Result<boost::json::value> parse_properties(std::string_view text) {
   boost::json::value root = boost::json::object();

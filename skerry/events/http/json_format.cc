@@ -7,6 +7,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json_writer.h"
 #include "skerry/base/utf8.h"
@@ -23,12 +24,6 @@ constexpr std::string_view kJsonSpace = " \t\r\n";
 // `wrappers` is the nesting around the data: an event, and perhaps a batch.
 Result<boost::json::value> parse_document(std::string_view text, std::size_t wrappers) {
   return parse_json_value(text, {.bytes_max = text.size(), .depth_max = kMaxDataDepth + wrappers});
-}
-
-std::string_view trim_json(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(kJsonSpace);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kJsonSpace) + 1 - first);
 }
 
 // The text of each value in a valid array or object.
@@ -48,7 +43,7 @@ std::vector<std::string_view> value_texts(std::string_view container) {
     const bool opens = c == '{' || c == '[';
     const bool closes = c == '}' || c == ']';
     if (opens) ++depth;
-    if (depth == 1 && (c == ',' || closes)) values.push_back(trim_json(container.substr(start, i - start)));
+    if (depth == 1 && (c == ',' || closes)) values.push_back(trim(container.substr(start, i - start), kJsonSpace));
     if (depth == 1 && (c == ',' || c == ':' || opens)) start = i + 1;
     if (closes) --depth;
   }
@@ -148,7 +143,7 @@ std::string format_json_event(const Envelope& event) {
   const bool is_json = http::is_json(type);
   const bool is_text = type.starts_with("text/") || type.ends_with("/xml") || type.ends_with("+xml");
   if (is_json && is_json_document(event.data)) {
-    json.key("data").raw(trim_json(event.data));
+    json.key("data").raw(trim(event.data, kJsonSpace));
   } else if (!is_json && is_text && is_utf8(event.data)) {
     json.key("data").value(event.data);
   } else if (!event.data.empty()) {

@@ -16,6 +16,7 @@ namespace skerry::http::internal {
 
 using skerry::equals_ignoring_case;
 using skerry::to_lower;
+using skerry::trim;
 
 enum CharacterClass : std::uint8_t {
   kTokenCharacter = 1,       ///< tchar, RFC 9110 section 5.6.2
@@ -100,13 +101,6 @@ constexpr int hex_value(char character) {
   if (is_digit(character)) return character - '0';
   const char lower = to_lower(character);
   return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
-/// `text` without spaces and tabs at its ends (OWS, RFC 9110 section 5.6.3).
-constexpr std::string_view trim(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
 }
 
 }  // namespace skerry::http::internal

@@ -15,7 +15,6 @@
 #include "skerry/grpc/metadata.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/uri.h"
-#include "skerry/telemetry/internal/trim.h"
 
 namespace skerry::otlp {
 namespace {
@@ -25,7 +24,7 @@ constexpr std::string_view kDefaultHttpUrl = "http://127.0.0.1:4318";
 constexpr std::chrono::milliseconds kDefaultMetricsInterval{60'000};
 
 // Also strips line breaks: a value that comes from a secret file often ends with one.
-std::string stripped(std::string_view text) { return std::string(telemetry::internal::trim(text, " \t\r\n")); }
+std::string stripped(std::string_view text) { return std::string(trim(text, " \t\r\n")); }
 
 std::vector<std::string> comma_separated(std::string_view text) {
   std::vector<std::string> items;

@@ -12,6 +12,7 @@
 #include "platform/collector/alerts/templates/template_functions.h"
 #include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::collector::alerts {
@@ -53,7 +54,7 @@ class TemplateParser {
     return !error_;
   }
 
-  void skip_blanks() { rest_.remove_prefix(std::min(rest_.size(), rest_.find_first_not_of(kTemplateBlanks))); }
+  void skip_blanks() { rest_ = trim_start(rest_, kTemplateBlanks); }
 
   bool take(std::string_view token) {
     if (!rest_.starts_with(token)) return false;
@@ -95,7 +96,7 @@ class TemplateParser {
     const bool opened = take("{{");
     if (rest_.size() > 1 && rest_[0] == '-' && kTemplateBlanks.contains(rest_[1])) {
       rest_.remove_prefix(2);
-      text = text.substr(0, text.find_last_not_of(kTemplateBlanks) + 1);
+      text = trim_end(text, kTemplateBlanks);
     }
     if (!text.empty()) nodes.push_back({.text = std::string(text)});
     return opened;

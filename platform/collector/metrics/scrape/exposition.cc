@@ -9,6 +9,7 @@
 
 #include "platform/collector/metrics/write_report.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -100,7 +101,7 @@ class ExpositionLine {
   }
 
  private:
-  void skip_blanks() { rest_.remove_prefix(std::min(rest_.find_first_not_of(kBlanks), rest_.size())); }
+  void skip_blanks() { rest_ = trim_start(rest_, kBlanks); }
   std::string_view advance(std::size_t size) {
     const std::string_view taken = rest_.substr(0, size);
     rest_.remove_prefix(size);
