@@ -52,10 +52,7 @@ std::string shown(const json::value& value) {
   if (!value.is_string()) return json::serialize(value);
   std::string_view text = value.get_string();
   if (text.size() <= kMaxShownBytes) return json::serialize(value);
-  std::size_t length = kMaxShownBytes;
-  // 10xxxxxx is a UTF-8 continuation byte; do not split a character.
-  while (length > 0 && (static_cast<unsigned char>(text[length]) & 0xC0U) == 0x80U) --length;
-  return json::serialize(json::string(text.substr(0, length))) + "...";
+  return json::serialize(json::string(utf8_prefix(text, kMaxShownBytes))) + "...";
 }
 
 Error field_error(const std::string& path, std::string_view problem) {

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/grpc/wire/status_details.h"
 
 namespace skerry::grpc {
@@ -26,19 +27,11 @@ int digit_value(char c) {
   return -1;
 }
 
-// The longest prefix of `text` that fits the limit and ends on a UTF-8 character boundary.
-std::string_view cut_at_character(std::string_view text, std::size_t bytes_max) {
-  if (text.size() <= bytes_max) return text;
-  std::size_t end = bytes_max;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
-  return text.substr(0, end);
-}
-
 }  // namespace
 
 std::string encode_status_message(std::string_view message) {
   std::string text;
-  message = cut_at_character(message, kStatusMessageBytesMax);
+  message = utf8_prefix(message, kStatusMessageBytesMax);
   text.reserve(message.size());
   for (const char c : message) {
     if (stands_for_itself(c)) {
@@ -67,7 +60,7 @@ std::string decode_status_message(std::string_view text) {
 
 std::string encode_status_details(const Error& error) {
   if (error.details().empty()) return {};
-  std::string bytes = internal::serialize_status(error, cut_at_character(error.message(), kStatusMessageBytesMax));
+  std::string bytes = internal::serialize_status(error, utf8_prefix(error.message(), kStatusMessageBytesMax));
   if (bytes.size() > kStatusDetailsBytesMax) return {};
   return bytes;
 }

@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/telemetry/attribute.h"
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::telemetry {
 
 std::string bounded_text(std::string_view text, std::size_t limit) {
-  if (text.size() > limit) {
-    std::size_t end = limit;
-    // Step back over continuation bytes, so that no character is cut in half.
-    while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;
-    text = text.substr(0, end);
-  }
+  text = utf8_prefix(text, limit);
   std::string valid;
   valid.reserve(text.size());
   append_valid_utf8(valid, text);

@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::alerts {
@@ -55,9 +56,7 @@ std::string shortened(std::string_view text, std::size_t max_bytes) {
   std::string valid;
   append_valid_utf8(valid, text);
   if (valid.size() <= max_bytes) return valid;
-  std::size_t end = max_bytes - kEllipsis.size();
-  while (end > 0 && (static_cast<unsigned char>(valid[end]) & 0xc0U) == 0x80U) --end;
-  return valid.substr(0, end).append(kEllipsis);
+  return std::string(utf8_prefix(valid, max_bytes - kEllipsis.size())).append(kEllipsis);
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -11,18 +11,13 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/net/address.h"
 
 namespace skerry::platform::dashboard {
 namespace {
 
-/// Truncates to kMaxHealthDetailBytes at a character boundary.
-std::string shortened(std::string_view text) {
-  if (text.size() <= kMaxHealthDetailBytes) return std::string(text);
-  std::size_t bytes = kMaxHealthDetailBytes;
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xc0) == 0x80) --bytes;
-  return std::string(text.substr(0, bytes));
-}
+std::string shortened(std::string_view text) { return std::string(utf8_prefix(text, kMaxHealthDetailBytes)); }
 
 struct ReadyAnswer {
   int status = 0;

@@ -15,6 +15,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/grpc/internal/remote_openapi.h"
 #include "skerry/grpc/internal/transcoder.h"
@@ -106,10 +107,8 @@ Task<> read_trial_body(http::Body* body, std::string* text) {
     if (!chunk) co_return;
     *text += *chunk;
     if (text->size() <= kMaxTrialResponseBytes) continue;
-    // Not in the middle of a character.
-    std::size_t size = kMaxTrialResponseBytes;
-    while (size > kMaxTrialResponseBytes - 3 && ((*text)[size] & 0xC0) == 0x80) --size;
-    text->resize(size);
+    // A binary body loses no more bytes than a split character would.
+    text->resize(std::max(utf8_prefix(*text, kMaxTrialResponseBytes).size(), kMaxTrialResponseBytes - 3));
     co_await Error::resource_exhausted("the body is larger than {} bytes", kMaxTrialResponseBytes);
   }
 }

@@ -58,4 +58,12 @@ constexpr bool equals_ignoring_case(std::string_view a, std::string_view b) {
   return text;
 }
 
+/// The longest prefix of at most `max_bytes` that does not split a UTF-8 character. It does not validate the text.
+[[nodiscard]] constexpr std::string_view utf8_prefix(std::string_view text, std::size_t max_bytes) {
+  if (text.size() <= max_bytes) return text;
+  // 10xxxxxx continues a character.
+  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0U) == 0x80U) --max_bytes;
+  return text.substr(0, max_bytes);
+}
+
 }  // namespace skerry

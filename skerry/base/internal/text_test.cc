@@ -34,5 +34,14 @@ TEST(Text, trim_removes_only_the_given_characters) {
   EXPECT_EQ(trim_end("//", "/"), "");
 }
 
+TEST(Text, a_prefix_ends_between_characters) {
+  std::size_t max_bytes = 0;
+  for (const char* expected : {"", "a", "a", "aé", "aé", "aé", "aé", "aé𝄞", "aé𝄞"}) {
+    EXPECT_EQ(utf8_prefix("aé𝄞", max_bytes++), expected);
+  }
+  EXPECT_EQ(utf8_prefix("\x80\x80\x80", 2), "");
+  EXPECT_EQ(utf8_prefix("\x80\x80", 2), "\x80\x80");
+}
+
 }  // namespace
 }  // namespace skerry

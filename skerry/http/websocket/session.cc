@@ -2,6 +2,7 @@
 #include "skerry/http/websocket/session.h"
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::http::internal {
@@ -16,13 +17,6 @@ WebSocketReader::Rules rules_of(const WebSocketSession::Setup& setup) {
         setup.is_server ? setup.deflate->client_keeps_context : setup.deflate->server_keeps_context;
   }
   return rules;
-}
-
-/// Truncates to at most `max_bytes`, at a character boundary.
-std::string_view cut(std::string_view text, std::size_t max_bytes) {
-  if (text.size() <= max_bytes) return text;
-  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
-  return text.substr(0, max_bytes);
 }
 
 }  // namespace
@@ -75,7 +69,7 @@ void WebSocketSession::write_close(const WebSocketClose& close) {
   std::string payload;
   if (close.code != websocket_close::kNoCode) {
     payload = {static_cast<char>(close.code >> 8), static_cast<char>(close.code & 0xff)};
-    payload.append(cut(close.reason, WebSocketClose::kMaxReasonBytes));
+    payload.append(utf8_prefix(close.reason, WebSocketClose::kMaxReasonBytes));
   }
   write({.opcode = WebSocketOpcode::kClose, .payload = payload});
 }

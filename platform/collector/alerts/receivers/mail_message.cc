@@ -10,6 +10,7 @@
 #include "platform/collector/alerts/alert.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -24,8 +25,7 @@ std::string header_text(std::string_view text) {
   if (is_printable_ascii(text) && !text.contains("=?")) return std::string(text);
   std::vector<std::string> words;
   while (!text.empty()) {
-    std::size_t size = std::min(text.size(), kWordBytes);
-    while (size > 1 && size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) --size;
+    const std::size_t size = std::max<std::size_t>(utf8_prefix(text, kWordBytes).size(), 1);
     words.push_back("=?UTF-8?B?" + base64_encode(text.substr(0, size)) + "?=");
     text.remove_prefix(size);
   }
