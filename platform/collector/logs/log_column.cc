@@ -3,24 +3,13 @@
 
 namespace skerry::platform::collector {
 
-void put_varint(std::string& out, std::uint64_t value) {
-  for (; value >= 0x80; value >>= 7) out.push_back(static_cast<char>(value | 0x80));
-  out.push_back(static_cast<char>(value));
-}
-
 void put_sized(std::string& out, std::string_view bytes) {
   put_varint(out, bytes.size());
   out += bytes;
 }
 
 std::uint64_t ByteCursor::varint() {
-  std::uint64_t value = 0;
-  for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-    const auto byte = static_cast<unsigned char>(rest_.front());
-    rest_.remove_prefix(1);
-    value |= std::uint64_t{byte & 0x7fU} << shift;
-    if (byte < 0x80) return value;
-  }
+  if (const auto value = take_varint(rest_)) return *value;
   failed_ = true;
   return 0;
 }

@@ -13,10 +13,10 @@
 #include <unordered_map>
 #include <vector>
 
+#include "skerry/base/internal/varint.h"
+
 namespace skerry::platform::collector {
 
-/// LEB128.
-void put_varint(std::string& out, std::uint64_t value);
 /// The length, then the bytes.
 void put_sized(std::string& out, std::string_view bytes);
 

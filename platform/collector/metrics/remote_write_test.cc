@@ -5,6 +5,7 @@
 
 #include "platform/collector/metrics/bytes.h"
 #include "platform/collector/testing/series_store_fixture.h"
+#include "skerry/base/internal/varint.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -21,7 +22,7 @@ std::string sample_fields(int first, double value, Timestamp time) {
   std::string out(1, static_cast<char>(first << 3 | 1));
   append_integer(out, std::bit_cast<std::uint64_t>(value));
   out.push_back(static_cast<char>((first + 1) << 3));
-  tsdb::put_varint(out, static_cast<std::uint64_t>(time));
+  put_varint(out, static_cast<std::uint64_t>(time));
   return out;
 }
 std::string with_snappy(std::string_view message) {
@@ -53,7 +54,7 @@ TEST_F(RemoteWriteTest, stores_samples_exemplars_and_metadata_and_reports_the_re
 
 TEST_F(RemoteWriteTest, rejects_malformed_and_oversized_requests) {
   std::string huge;
-  tsdb::put_varint(huge, kMaxRemoteWriteBytes + 1);
+  put_varint(huge, kMaxRemoteWriteBytes + 1);
   const std::pair<std::string, std::string_view> cases[] = {
       {"", "snappy"},
       {"plain text", "snappy"},

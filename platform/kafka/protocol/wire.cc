@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/kafka/protocol/wire.h"
 
+#include "skerry/base/internal/varint.h"
+
 namespace skerry::platform::kafka::protocol {
 
 std::string_view Reader::bytes(std::int64_t count) {
@@ -40,6 +42,7 @@ Result<> Reader::finish() const {
   return status();
 }
 
+// Unlike take_varint, this refuses a value that is wider than its field in Kafka's protocol.
 std::uint64_t Reader::long_varint_of(unsigned bits) {
   std::uint64_t value = 0;
   for (unsigned shift = 0; shift < bits; shift += 7) {
@@ -59,9 +62,6 @@ std::uint64_t Reader::long_varint_of(unsigned bits) {
   return 0;
 }
 
-void Writer::varint_of(std::uint64_t value) {
-  for (; value >= 0x80; value >>= 7) out_.push_back(static_cast<char>(value | 0x80));
-  out_.push_back(static_cast<char>(value));
-}
+void Writer::varint_of(std::uint64_t value) { put_varint(out_, value); }
 
 }  // namespace skerry::platform::kafka::protocol

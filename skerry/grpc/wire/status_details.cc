@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "skerry/base/internal/varint.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::grpc::internal {
@@ -22,17 +23,9 @@ constexpr std::string_view kBadRequestType = "google.rpc.BadRequest";
 constexpr std::string_view kRetryInfoType = "google.rpc.RetryInfo";
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
 
-void append_varint(std::string& out, std::uint64_t value) {
-  while (value >= 0x80) {
-    out += static_cast<char>(value | 0x80);
-    value >>= 7;
-  }
-  out += static_cast<char>(value);
-}
-
 void append_bytes_field(std::string& out, int field, std::string_view bytes) {
-  append_varint(out, WireFormatLite::MakeTag(field, WireFormatLite::WIRETYPE_LENGTH_DELIMITED));
-  append_varint(out, bytes.size());
+  put_varint(out, WireFormatLite::MakeTag(field, WireFormatLite::WIRETYPE_LENGTH_DELIMITED));
+  put_varint(out, bytes.size());
   out += bytes;
 }
 
@@ -157,8 +150,8 @@ std::vector<StatusDetail> status_details(const Error& error) {
 
 std::string serialize_status(const Error& error, std::string_view message) {
   std::string status;
-  append_varint(status, WireFormatLite::MakeTag(1, WireFormatLite::WIRETYPE_VARINT));
-  append_varint(status, static_cast<std::uint64_t>(error.code()));
+  put_varint(status, WireFormatLite::MakeTag(1, WireFormatLite::WIRETYPE_VARINT));
+  put_varint(status, static_cast<std::uint64_t>(error.code()));
   append_bytes_field(status, 2, message);
   for (const StatusDetail& detail : status_details(error)) append_detail(status, detail.type, detail.value);
   return status;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/varint.h"
 #include "skerry/http/http2/hpack_huffman.h"
 
 namespace skerry::http::internal {
@@ -31,8 +32,7 @@ void append_number(std::string& out, unsigned char flags, unsigned prefix_bits, 
     return;
   }
   out.push_back(static_cast<char>(flags | limit));
-  for (number -= limit; number >= 0x80; number >>= 7) out.push_back(static_cast<char>(0x80 | (number & 0x7f)));
-  out.push_back(static_cast<char>(number));
+  put_varint(out, number - limit);
 }
 
 void append_text(std::string& out, std::string_view text) {
@@ -84,6 +84,7 @@ bool HpackDecoder::read_number(unsigned prefix_bits, std::size_t& number) {
   number = static_cast<unsigned char>(rest_.front()) & limit;
   rest_.remove_prefix(1);
   if (number < limit) return true;
+  // Unlike take_varint, this refuses more than five bytes (RFC 7541 section 5.1 allows such a limit).
   for (unsigned shift = 0; !rest_.empty() && shift < 32; shift += 7) {
     const auto byte = static_cast<unsigned char>(rest_.front());
     rest_.remove_prefix(1);
