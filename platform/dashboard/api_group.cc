@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dashboard/api_group.h"
 
-#include <fmt/chrono.h>
-
-#include <ctime>
-
 #include "platform/dashboard/api/response.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::dashboard {
@@ -26,12 +23,7 @@ std::string actor_of(const http::Request& request) {
 }
 
 std::string format_time(std::chrono::system_clock::time_point time) {
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
-  const auto fraction = std::chrono::duration_cast<std::chrono::milliseconds>(time - seconds);
-  const std::time_t whole = std::chrono::system_clock::to_time_t(seconds);
-  std::tm calendar{};
-  gmtime_r(&whole, &calendar);
-  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", calendar, fraction.count());
+  return format_rfc3339<std::chrono::milliseconds>(time);
 }
 
 }  // namespace skerry::platform::dashboard

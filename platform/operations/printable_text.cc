@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform {
@@ -22,12 +23,7 @@ std::string one_line(std::string_view text) {
 }
 
 std::string time_text(std::chrono::sys_time<std::chrono::milliseconds> time) {
-  const auto day = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(time - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
-                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
+  return format_rfc3339<std::chrono::milliseconds>(time);
 }
 
 std::string escaped_bytes(std::string_view bytes) {

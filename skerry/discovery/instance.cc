@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <ctime>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/net/address.h"
 
 namespace skerry::discovery {
@@ -82,15 +82,7 @@ Result<Instance> parse_instance(std::string_view key, std::string_view json) {
   return instance;
 }
 
-std::string utc_now() {
-  const auto now = std::chrono::floor<std::chrono::milliseconds>(system_now());
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(now);
-  const std::time_t time = std::chrono::system_clock::to_time_t(seconds);
-  std::tm utc{};
-  gmtime_r(&time, &utc);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", utc.tm_year + 1900, utc.tm_mon + 1, utc.tm_mday,
-                     utc.tm_hour, utc.tm_min, utc.tm_sec, (now - seconds).count());
-}
+std::string utc_now() { return format_rfc3339<std::chrono::milliseconds>(system_now()); }
 
 }  // namespace skerry::discovery
 

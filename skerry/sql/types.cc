@@ -22,6 +22,7 @@ constexpr std::chrono::days kEra{146'097};
 constexpr unsigned kMaxYear = 290'000;
 
 // Reads "2026-01-31[ 12:30:00[.123456][Z|+01[:30[:15]]]]". A T may replace the space.
+// SQL's timestamps are not those of RFC 3339: the time and the zone are optional, and a year may have six digits.
 class TimestampParser {
  public:
   explicit TimestampParser(std::string_view text) : rest_(text) {}

@@ -10,10 +10,10 @@
 #include <array>
 #include <chrono>
 #include <cmath>
-#include <ctime>
 #include <iterator>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -21,17 +21,6 @@ namespace skerry::telemetry {
 namespace {
 
 constexpr std::array<std::string_view, 6> kLevelNames{"trace", "debug", "info", "warning", "error", "off"};
-
-// RFC 3339 in UTC with microseconds.
-void append_time(std::string& out, WallTime time) {
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(time);
-  const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(time - seconds).count();
-  const std::time_t calendar = seconds.time_since_epoch().count();
-  std::tm fields{};
-  ::gmtime_r(&calendar, &fields);
-  fmt::format_to(std::back_inserter(out), "{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z", fields.tm_year + 1900,
-                 fields.tm_mon + 1, fields.tm_mday, fields.tm_hour, fields.tm_min, fields.tm_sec, micros);
-}
 
 void append_value(std::string& out, const FieldValue& value) {
   if (const auto* flag = std::get_if<bool>(&value.variant())) {
@@ -140,7 +129,7 @@ void Logger::write(LogLevel level, std::string_view message, std::initializer_li
   if (sink_ != nullptr) {
     std::string line = "{\"time\":\"";
     line.reserve(256);
-    append_time(line, now);
+    append_rfc3339<std::chrono::microseconds>(line, now);
     line += "\",\"level\":\"";
     line += log_level_name(level);
     line += "\",\"service\":";

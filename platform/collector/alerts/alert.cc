@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/alerts/alert.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
 #include <chrono>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
@@ -42,7 +42,7 @@ std::tm utc_calendar(std::time_t seconds) {
 
 std::string rfc3339(Timestamp time) {
   if (time <= 0) return "0001-01-01T00:00:00Z";
-  return fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", utc_calendar(time / 1000), time % 1000);
+  return format_rfc3339<std::chrono::milliseconds>(time);
 }
 
 void write_labels(JsonWriter& json, std::string_view key, const Labels& labels) {

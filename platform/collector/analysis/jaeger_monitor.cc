@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/analysis/jaeger_monitor.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 
-#include <ctime>
 #include <utility>
 #include <vector>
 
 #include "platform/collector/analysis/parameters.h"
 #include "platform/collector/metrics/promql/engine.h"
 #include "platform/collector/metrics/promql/literals.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector {
@@ -77,11 +76,8 @@ Result<MonitorQuery> read_monitor_query(const AnalysisRequest& request) {
 
 // A google.protobuf.Timestamp in JSON.
 std::string monitor_time(Timestamp time) {
-  const std::time_t whole = time / 1000;
-  std::tm utc{};
-  ::gmtime_r(&whole, &utc);
-  const std::string seconds = fmt::format("{:%Y-%m-%dT%H:%M:%S}", utc);
-  return time % 1000 == 0 ? seconds + "Z" : fmt::format("{}.{:03}Z", seconds, time % 1000);
+  if (time % 1000 == 0) return format_rfc3339<std::chrono::seconds>(time / 1000);
+  return format_rfc3339<std::chrono::milliseconds>(time);
 }
 
 // Returns an OpenMetrics MetricFamily in protobuf's JSON.

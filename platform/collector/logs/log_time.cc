@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs/log_time.h"
 
-#include <fmt/core.h>
 #include <google/protobuf/util/time_util.h>
 
 #include <algorithm>
@@ -10,6 +9,8 @@
 #include <chrono>
 #include <cmath>
 #include <utility>
+
+#include "skerry/base/internal/rfc3339.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -29,15 +30,7 @@ constexpr std::array<std::pair<std::string_view, double>, 9> kLogDurationUnits{{
 
 }  // namespace
 
-std::string format_log_time(std::int64_t time) {
-  const std::chrono::sys_time<std::chrono::nanoseconds> point{std::chrono::nanoseconds(time)};
-  const auto day = std::chrono::floor<std::chrono::days>(point);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(point - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:09}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
-                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
-}
+std::string format_log_time(std::int64_t time) { return format_rfc3339<std::chrono::nanoseconds>(time); }
 
 std::optional<double> parse_log_number(std::string_view text) {
   double number = 0;
@@ -57,6 +50,7 @@ std::optional<std::int64_t> parse_log_time(std::string_view text) {
     // A double holds the current time to about a microsecond.
     return std::llround(seconds * 1e6) * 1000;
   }
+  // Protobuf's reader also accepts fields without a leading zero, which parse_rfc3339 refuses.
   google::protobuf::Timestamp stamp;
   if (!google::protobuf::util::TimeUtil::FromString(std::string(text), &stamp)) return std::nullopt;
   if (stamp.seconds() < 0) return 0;

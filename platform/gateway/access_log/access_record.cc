@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::gateway {
@@ -45,10 +46,9 @@ std::tm utc_fields(std::chrono::system_clock::time_point time) {
 }
 
 std::string json_access_line(const AccessRecord& record, bool is_ecs) {
-  const auto milliseconds = record.time.time_since_epoch() / std::chrono::milliseconds(1) % 1000;
   JsonWriter json;
   json.begin_object().key(is_ecs ? "@timestamp" : "time");
-  json.value(fmt::format("{:%Y-%m-%dT%H:%M:%S}.{:03}Z", utc_fields(record.time), milliseconds));
+  json.value(format_rfc3339<std::chrono::milliseconds>(record.time));
   for (const AccessField& field : kAccessFields) {
     const std::string_view value = record.*field.member;
     if (!value.empty()) json.key(is_ecs ? field.ecs_key : field.json_key).value(value.substr(0, kMaxAccessFieldBytes));

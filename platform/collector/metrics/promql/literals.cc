@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "skerry/base/internal/rfc3339.h"
+
 namespace skerry::platform::collector::promql {
 namespace {
 
@@ -25,52 +27,6 @@ constexpr std::array<DurationUnit, 7> kDurationUnits = {{{"y", 365 * kDayMillise
                                                          {"s", 1000},
                                                          {"ms", 1}}};
 constexpr std::string_view kDecimalDigits = "0123456789";
-
-// Removes `digits` digits and then one of the `separators`, if there are any, from the start of `text`.
-std::optional<int> take_field(std::string_view& text, std::size_t digits, std::string_view separators) {
-  if (std::min(text.find_first_not_of(kDecimalDigits), text.size()) < digits) return std::nullopt;
-  int number = 0;
-  for (const char digit : text.substr(0, digits)) number = 10 * number + (digit - '0');
-  text.remove_prefix(digits);
-  if (separators.empty()) return number;
-  if (text.empty() || !separators.contains(text.front())) return std::nullopt;
-  text.remove_prefix(1);
-  return number;
-}
-
-std::optional<std::chrono::minutes> parse_zone(std::string_view text) {
-  if (text == "Z" || text == "z") return std::chrono::minutes(0);
-  if (!text.starts_with('+') && !text.starts_with('-')) return std::nullopt;
-  const int sign = text.front() == '-' ? -1 : 1;
-  text.remove_prefix(1);
-  const std::optional<int> hours = take_field(text, 2, ":");
-  const std::optional<int> minutes = take_field(text, 2, "");
-  if (!hours || !minutes || !text.empty() || *hours > 23 || *minutes > 59) return std::nullopt;
-  return std::chrono::minutes(sign * (*hours * 60 + *minutes));
-}
-
-std::optional<Timestamp> parse_rfc3339(std::string_view text) {
-  const std::optional<int> year = take_field(text, 4, "-");
-  const std::optional<int> month = take_field(text, 2, "-");
-  const std::optional<int> day = take_field(text, 2, "Tt");
-  const std::optional<int> hour = take_field(text, 2, ":");
-  const std::optional<int> minute = take_field(text, 2, ":");
-  const std::optional<int> second = take_field(text, 2, "");
-  if (!year || !month || !day || !hour || !minute || !second) return std::nullopt;
-  const std::chrono::year_month_day date = std::chrono::year(*year) / *month / *day;
-  if (!date.ok() || *hour > 23 || *minute > 59 || *second > 59) return std::nullopt;
-  std::chrono::milliseconds time = std::chrono::sys_days(date).time_since_epoch();
-  time += std::chrono::seconds(*hour * 3600 + *minute * 60 + *second);
-  if (text.starts_with('.')) {
-    text.remove_prefix(1);
-    for (int weight = 100; const std::optional<int> digit = take_field(text, 1, ""); weight /= 10) {
-      time += std::chrono::milliseconds(*digit * weight);
-    }
-  }
-  const std::optional<std::chrono::minutes> zone = parse_zone(text);
-  if (!zone) return std::nullopt;
-  return (time - *zone).count();
-}
 
 std::string format_as(double value, std::chars_format format) {
   if (std::isnan(value)) return "NaN";
@@ -153,7 +109,10 @@ std::optional<Timestamp> to_milliseconds(double seconds) {
 
 std::optional<Timestamp> parse_time(std::string_view text) {
   const std::optional<double> seconds = parse_float(text);
-  return seconds ? to_milliseconds(*seconds) : parse_rfc3339(text);
+  if (seconds) return to_milliseconds(*seconds);
+  const std::optional<Rfc3339Time> time = parse_rfc3339(text, EmptyFraction::kAccept);
+  if (!time) return std::nullopt;
+  return (time->whole.time_since_epoch() + std::chrono::floor<std::chrono::milliseconds>(time->fraction)).count();
 }
 
 bool is_plain_metric_name(std::string_view name) {

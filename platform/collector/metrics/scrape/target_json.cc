@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector {
@@ -19,13 +20,7 @@ void write_target_labels(JsonWriter& json, std::string_view key, const Labels& l
 std::string scrape_time_text(Timestamp time) {
   // Go's zero time, which Prometheus reports before the first scrape.
   if (time == 0) return "0001-01-01T00:00:00Z";
-  const std::chrono::sys_time<std::chrono::milliseconds> point{std::chrono::milliseconds(time)};
-  const auto day = std::chrono::floor<std::chrono::days>(point);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(point - day);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:03}Z", static_cast<int>(date.year()),
-                     static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), clock.hours().count(),
-                     clock.minutes().count(), clock.seconds().count(), clock.subseconds().count());
+  return format_rfc3339<std::chrono::milliseconds>(time);
 }
 
 std::string scrape_duration_text(std::chrono::milliseconds duration) {
