@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <sstream>
 
 #include "platform/project/name_pairs.h"
@@ -13,6 +12,7 @@
 #include "platform/project/sidecar_settings.h"
 #include "platform/project/triggers.h"
 #include "platform/settings/fields.h"
+#include "skerry/base/internal/quantity.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform {
@@ -51,14 +51,6 @@ std::string subscriptions_text(const SettingValue& value) {
   return json_text(list);
 }
 
-// A flag takes one number with one of fewer units, up to 100 years.
-bool is_flag_duration(std::string_view text) {
-  double number = -1;
-  const std::string_view unit(std::from_chars(text.begin(), text.end(), number).ptr, text.end());
-  if (unit != "ms" && unit != "s" && unit != "m" && unit != "h") return text == "0";
-  return number >= 0 && number * parse_duration_setting(fmt::format("1{}", unit)).value() <= std::chrono::days(36'500);
-}
-
 /// The options of `skerry sidecar` that a service has no key of its own for.
 struct SidecarKeys {
   /// The value of each key, as its flag takes it.
@@ -77,7 +69,7 @@ struct SidecarKeys {
       if (text != "0" && text != "1") text = fmt::to_string(written.flag(value));
     } else if constexpr (std::integral<T>) {
       text = std::to_string(written.integer(least, std::numeric_limits<T>::max()).value_or(0));
-    } else if (!is_flag_duration(text)) {
+    } else if (!parse_flag_duration(text)) {
       written.read(value);
       text = fmt::format("{}ms", value.count());
     }

@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/settings/setting_types.h"
 
-#include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <filesystem>
 #include <optional>
 #include <span>
 #include <utility>
 
+#include "skerry/base/internal/quantity.h"
 #include "skerry/config/internal/references.h"
 
 namespace skerry::platform {
 namespace {
 
-struct QuantityUnit {
-  std::string_view name;
-  double factor;
-};
 constexpr QuantityUnit kTimeUnits[] = {{"ms", 1},    {"s", 1e3},    {"m", 6e4},    {"h", 36e5},
                                        {"d", 864e5}, {"w", 6048e5}, {"y", 31536e6}};
 constexpr QuantityUnit kByteUnits[] = {{"B", 1},        {"", 1},         {"KiB", 0x1p10}, {"MiB", 0x1p20},
@@ -27,20 +22,6 @@ constexpr QuantityUnit kByteUnits[] = {{"B", 1},        {"", 1},         {"KiB",
 /// 34 years, which a clock can still add in nanoseconds.
 constexpr double kMaxSettingMilliseconds = 0x1p40;
 constexpr double kMaxSettingBytes = 0x1p50;
-
-/// Removes a number and its unit from the front of `text`.
-std::optional<double> take_quantity(std::string_view& text, std::span<const QuantityUnit> units) {
-  double number = 0;
-  const auto [stop, error] = std::from_chars(text.begin(), text.end(), number, std::chars_format::fixed);
-  if (error != std::errc() || !(number >= 0)) return std::nullopt;
-  text = std::string_view(stop, text.end());
-  if (text.starts_with(' ')) text.remove_prefix(1);
-  const std::string_view name = text.substr(0, text.find_first_of("0123456789"));
-  text.remove_prefix(name.size());
-  const auto unit = std::ranges::find(units, name, &QuantityUnit::name);
-  if (unit == units.end()) return std::nullopt;
-  return number * unit->factor;
-}
 
 /// `units` ascend.
 std::string quantity_text(std::uint64_t value, std::span<const QuantityUnit> units) {
@@ -71,8 +52,8 @@ std::string duration_pattern() { return "0|(" + quantity_pattern(kTimeUnits) + "
 std::string size_pattern() { return quantity_pattern(kByteUnits); }
 
 Result<ByteSize> ByteSize::parse(std::string_view text) {
-  const std::optional<double> bytes = take_quantity(text, kByteUnits);
-  if (!bytes || !text.empty()) return fail(Error::invalid_argument("expected a size such as 64KiB, 512MiB or 2GiB"));
+  const std::optional<double> bytes = parse_quantity(text, {.units = kByteUnits, .allows_space = true});
+  if (!bytes) return fail(Error::invalid_argument("expected a size such as 64KiB, 512MiB or 2GiB"));
   if (*bytes > kMaxSettingBytes) return fail(Error::invalid_argument("expected at most 1024TiB"));
   return ByteSize{static_cast<std::uint64_t>(std::llround(*bytes))};
 }
@@ -88,15 +69,10 @@ bool Secret::reread() {
 }
 
 Result<std::chrono::milliseconds> parse_duration_setting(std::string_view text) {
-  if (text == "0") return std::chrono::milliseconds(0);
-  double total = 0;
-  do {
-    const std::optional<double> part = take_quantity(text, kTimeUnits);
-    if (!part) return fail(Error::invalid_argument("expected a duration such as 250ms, 15s, 1h30m or 15d"));
-    total += *part;
-  } while (!text.empty());
-  if (total > kMaxSettingMilliseconds) return fail(Error::invalid_argument("expected at most 34y"));
-  return std::chrono::milliseconds(std::llround(total));
+  const std::optional<double> total = parse_quantity_sum(text, {.units = kTimeUnits, .allows_space = true});
+  if (!total) return fail(Error::invalid_argument("expected a duration such as 250ms, 15s, 1h30m or 15d"));
+  if (*total > kMaxSettingMilliseconds) return fail(Error::invalid_argument("expected at most 34y"));
+  return std::chrono::milliseconds(std::llround(*total));
 }
 
 }  // namespace skerry::platform

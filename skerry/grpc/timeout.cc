@@ -39,6 +39,7 @@ std::string format_timeout(nanoseconds timeout) {
   return fmt::format("{}H", kLargestValue);  // not reached: 2^63 ns are 2,562,048 hours
 }
 
+// Unlike parse_quantity, gRPC takes only a whole number of up to eight digits.
 std::optional<nanoseconds> parse_timeout(std::string_view text) {
   if (text.size() < 2 || text.size() > kMostDigits + 1) return std::nullopt;
   std::int64_t value = 0;

@@ -4,12 +4,11 @@
 #include <google/protobuf/util/time_util.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <chrono>
 #include <cmath>
-#include <utility>
 
+#include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/rfc3339.h"
 
 namespace skerry::platform::collector {
@@ -18,15 +17,6 @@ namespace {
 // In the year 2255, shortly before 64 bits of nanoseconds run out.
 constexpr std::int64_t kLatestLogSecond = 9'000'000'000;
 constexpr double kMaxLogDuration = 100 * 365 * 86'400e9;
-constexpr std::array<std::pair<std::string_view, double>, 9> kLogDurationUnits{{{"ns", 1},
-                                                                                {"us", 1e3},
-                                                                                {"µs", 1e3},
-                                                                                {"ms", 1e6},
-                                                                                {"s", 1e9},
-                                                                                {"m", 60e9},
-                                                                                {"h", 3600e9},
-                                                                                {"d", 86'400e9},
-                                                                                {"w", 604'800e9}}};
 
 }  // namespace
 
@@ -58,23 +48,14 @@ std::optional<std::int64_t> parse_log_time(std::string_view text) {
 }
 
 std::optional<std::int64_t> parse_log_duration(std::string_view text) {
-  double total = 0;
+  std::optional<double> total;
   if (const std::optional<double> seconds = parse_log_number(text)) {
     total = *seconds * 1e9;
-  } else {
-    do {
-      const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789."));
-      text.remove_prefix(digits.size());
-      const std::string_view name = text.substr(0, text.find_first_of("0123456789."));
-      text.remove_prefix(name.size());
-      const std::optional<double> count = parse_log_number(digits);
-      const auto* unit = std::ranges::find(kLogDurationUnits, name, [](const auto& entry) { return entry.first; });
-      if (!count || unit == kLogDurationUnits.end()) return std::nullopt;
-      total += *count * unit->second;
-    } while (!text.empty());
+  } else if (!text.contains('-')) {
+    total = parse_go_nanoseconds(text);
   }
-  if (total < 0 || total > kMaxLogDuration) return std::nullopt;
-  return std::llround(total);
+  if (!total || *total < 0 || *total > kMaxLogDuration) return std::nullopt;
+  return std::llround(*total);
 }
 
 }  // namespace skerry::platform::collector

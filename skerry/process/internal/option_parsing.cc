@@ -1,26 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/process/internal/option_parsing.h"
 
-#include <charconv>
 #include <utility>
 
+#include "skerry/base/internal/quantity.h"
 #include "skerry/telemetry/internal/ecs_log.h"
 
 namespace skerry {
 
 Result<std::chrono::milliseconds> parse_drain_delay(std::string_view text) {
-  using std::chrono::milliseconds;
-  if (text == "0") return milliseconds(0);
-  constexpr std::pair<std::string_view, milliseconds> kUnits[] = {
-      {"ms", milliseconds(1)}, {"s", std::chrono::seconds(1)}, {"m", std::chrono::minutes(1)}};
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const std::string_view suffix(end, text.data() + text.size());
-  for (const auto& [name, unit] : kUnits) {
-    if (error == std::errc() && suffix == name && number >= 0 && number * unit <= kMaxDrainDelay) {
-      return std::chrono::round<milliseconds>(number * unit);
-    }
-  }
+  const auto delay = parse_flag_duration(text, kMaxDrainDelay);
+  // The largest unit of this flag is the minute.
+  if (delay && !text.ends_with('h')) return *delay;
   return fail(Error::invalid_argument("--drain-delay: expected a duration such as 500ms or 5s, at most {}m, got '{}'",
                                       kMaxDrainDelay.count(), text));
 }

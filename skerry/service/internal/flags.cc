@@ -8,10 +8,10 @@
 #include <cmath>
 #include <utility>
 
+#include "skerry/base/internal/quantity.h"
+
 namespace skerry::internal {
 namespace {
-
-constexpr std::chrono::hours kMaxFlagDuration{24 * 365 * 100};
 
 /// Parses a number at the start of `text`, and returns what follows it.
 template <class T>
@@ -103,14 +103,7 @@ std::chrono::milliseconds Flags::duration(const Flag& flag, std::chrono::millise
   }
   const std::optional<std::string> value = take(flag, "DURATION", shown);
   if (!value) return usual;
-  if (value == "0") return milliseconds(0);
-  double count = 0;
-  const std::optional<std::string_view> suffix = parse_leading(*value, count);
-  for (const auto& [name, unit] : kUnits) {
-    if (suffix == name && count >= 0 && count * unit <= kMaxFlagDuration) {
-      return std::chrono::round<milliseconds>(count * unit);
-    }
-  }
+  if (const std::optional<milliseconds> parsed = parse_flag_duration(*value)) return *parsed;
   refuse_value(flag, "a duration such as 500ms, 5s, 10m or 2h", *value);
   return usual;
 }

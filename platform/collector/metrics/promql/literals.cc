@@ -38,6 +38,7 @@ std::string format_as(double value, std::chars_format format) {
 
 }  // namespace
 
+// Unlike parse_quantity_sum, PromQL takes only whole numbers, and each unit once, from the largest down.
 Result<std::chrono::milliseconds> parse_duration(std::string_view text) {
   if (text == "0") return std::chrono::milliseconds(0);
   std::int64_t total = 0;

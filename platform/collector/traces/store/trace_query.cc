@@ -9,6 +9,7 @@
 #include <cmath>
 #include <optional>
 
+#include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
@@ -18,21 +19,6 @@ namespace {
 constexpr std::uint64_t kNanosPerMicro = 1000;
 /// Lookback for queries without a time range.
 constexpr std::uint64_t kDefaultLookback = 2ULL * 24 * 3600 * 1'000'000'000;
-
-struct Unit {
-  std::string_view name;
-  double nanoseconds;
-};
-// Longer names first, since "m" is a prefix of "ms".
-constexpr std::array<Unit, 9> kUnits{{{"ns", 1},
-                                      {"us", 1e3},
-                                      {"\xC2\xB5s", 1e3},
-                                      {"ms", 1e6},
-                                      {"s", 1e9},
-                                      {"m", 60e9},
-                                      {"h", 3600e9},
-                                      {"d", 24 * 3600e9},
-                                      {"w", 7 * 24 * 3600e9}}};
 
 Error bad_parameter(std::string_view name, std::string_view value, std::string_view expected) {
   return Error::invalid_argument("parameter '{}': expected {}, got '{}'", name, expected, value)
@@ -165,24 +151,11 @@ std::optional<telemetry::TraceId> parse_trace_id(std::string_view text) {
 }
 
 std::optional<std::uint64_t> parse_go_duration(std::string_view text) {
-  if (text == "0") return 0;
-  double total = 0;
-  if (text.empty()) return std::nullopt;
-  while (!text.empty()) {
-    double count = 0;
-    const auto [stopped, error] =
-        std::from_chars(text.data(), text.data() + text.size(), count, std::chars_format::fixed);
-    if (error != std::errc() || !(count >= 0)) return std::nullopt;
-    text.remove_prefix(static_cast<std::size_t>(stopped - text.data()));
-    const auto unit = std::ranges::find_if(kUnits, [&](const Unit& one) { return text.starts_with(one.name); });
-    if (unit == kUnits.end()) return std::nullopt;
-    text.remove_prefix(unit->name.size());
-    total += count * unit->nanoseconds;
-  }
+  const std::optional<double> total = parse_go_nanoseconds(text);
   // Far more than any query needs, and well within the number's range.
   constexpr double kMaxNanoseconds = 9e18;
-  if (!(total <= kMaxNanoseconds)) return std::nullopt;
-  return static_cast<std::uint64_t>(std::llround(total));
+  if (!total || *total > kMaxNanoseconds) return std::nullopt;
+  return static_cast<std::uint64_t>(std::llround(*total));
 }
 
 Result<TraceRequest> parse_trace_request(const QueryParameters& parameters, std::uint64_t now) {
