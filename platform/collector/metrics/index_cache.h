@@ -5,13 +5,12 @@
 
 #include <chrono>
 #include <cstddef>
-#include <list>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <unordered_map>
 
 #include "platform/collector/metrics/block.h"
+#include "skerry/base/internal/lru_map.h"
 
 namespace skerry::platform::collector::tsdb {
 
@@ -28,16 +27,13 @@ class IndexCache {
 
  private:
   struct Entry {
-    std::string path;
     std::shared_ptr<const BlockIndex> index;
     std::chrono::steady_clock::time_point used;
   };
   void evict_oldest();
 
   mutable std::mutex mutex_;
-  /// The most recently used entry is first.
-  std::list<Entry> entries_;
-  std::unordered_map<std::string, std::list<Entry>::iterator> by_path_;
+  LruMap<std::string, Entry> by_path_;
   std::size_t bytes_ = 0;
 };
 

@@ -6,40 +6,28 @@
 namespace skerry::platform::etcd {
 
 void TokenTable::add(std::string token, std::string user, Time now) {
-  while (!entries_.empty() && (entries_.front().end <= now || entries_.size() >= max_tokens_)) drop(entries_.begin());
-  entries_.push_back({std::move(token), std::move(user), now + time_to_live_});
-  by_token_.emplace(entries_.back().token, std::prev(entries_.end()));
+  while (!entries_.empty() && (entries_.begin()->value.end <= now || entries_.size() >= max_tokens_)) {
+    entries_.erase(entries_.begin());
+  }
+  entries_.insert(std::move(token), {std::move(user), now + time_to_live_});
 }
 
 const std::string* TokenTable::find(std::string_view token, Time now) {
-  const auto found = by_token_.find(token);
-  if (found == by_token_.end()) return nullptr;
-  const Entries::iterator entry = found->second;
-  if (entry->end <= now) {
-    drop(entry);
+  const auto entry = entries_.find(token);
+  if (entry == entries_.end()) return nullptr;
+  if (entry->value.end <= now) {
+    entries_.erase(entry);
     return nullptr;
   }
-  entry->end = now + time_to_live_;
-  entries_.splice(entries_.end(), entries_, entry);
-  return &entry->user;
+  entry->value.end = now + time_to_live_;
+  entries_.touch(entry);
+  return &entry->value.user;
 }
 
 void TokenTable::drop_user(std::string_view user) {
-  for (auto entry = entries_.begin(); entry != entries_.end();) {
-    const auto next = std::next(entry);
-    if (entry->user == user) drop(entry);
-    entry = next;
-  }
+  entries_.erase_if([user](const std::string&, const Entry& entry) { return entry.user == user; });
 }
 
-void TokenTable::clear() {
-  by_token_.clear();
-  entries_.clear();
-}
-
-void TokenTable::drop(Entries::iterator entry) {
-  by_token_.erase(entry->token);
-  entries_.erase(entry);
-}
+void TokenTable::clear() { entries_.clear(); }
 
 }  // namespace skerry::platform::etcd

@@ -10,13 +10,12 @@
 
 #include <chrono>
 #include <cstddef>
-#include <list>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "platform/etcd/auth/secret.h"
 #include "platform/etcd/engine_options.h"
+#include "skerry/base/internal/lru_map.h"
 
 namespace skerry::platform::etcd {
 
@@ -42,18 +41,14 @@ class TokenTable {
 
  private:
   struct Entry {
-    std::string token;
     std::string user;
     Time end;
   };
-  using Entries = std::list<Entry>;
-  void drop(Entries::iterator entry);
 
   const std::chrono::seconds time_to_live_;
   const std::size_t max_tokens_;
-  Entries entries_;  // in expiry order, since all have the same TTL
-  // Keys point into the entries.
-  std::unordered_map<std::string_view, Entries::iterator, std::hash<std::string_view>, SameSecret> by_token_;
+  // By token, in expiry order, since all have the same TTL.
+  LruMap<std::string, Entry, std::hash<std::string_view>, SameSecret> entries_;
 };
 
 }  // namespace skerry::platform::etcd

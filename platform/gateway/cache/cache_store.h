@@ -69,7 +69,7 @@ class CacheStore final : public Component {
 
   struct alignas(64) Shard {
     mutable std::mutex mutex;
-    /// Most recently used first.
+    /// Most recently used first. Not an LruMap, because a resource has several entries, each with its own place.
     std::list<CacheEntryPtr> entries;
     /// By resource, newest first.
     std::unordered_map<std::string, std::vector<Position>> variants;

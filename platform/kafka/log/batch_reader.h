@@ -58,8 +58,15 @@ class BatchReader {
   void forget(const SealedSegment& segment) { files_.erase(segment.log_path); }
 
  private:
+  using RunKey = std::pair<std::string, PartitionKey>;
+  struct RunKeyHash {
+    std::size_t operator()(const RunKey& key) const {
+      return std::hash<std::string>()(key.first) ^ PartitionKeyHash()(key.second);
+    }
+  };
+
   disk::Disk& disk_;
-  LruCache<std::pair<std::string, PartitionKey>, BatchLocations> batches_{kMaxIndexCacheBytes};
+  LruCache<RunKey, BatchLocations, RunKeyHash> batches_{kMaxIndexCacheBytes};
   LruCache<std::string, FilePointer> files_{kMaxOpenSegments};
 };
 

@@ -8,15 +8,16 @@
 #pragma once
 
 #include <cstddef>
-#include <list>
-#include <map>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <utility>
 
+#include "skerry/base/internal/lru_map.h"
+
 namespace skerry::platform::kafka::log {
 
-template <class Key, class Value>
+template <class Key, class Value, class Hash = std::hash<LruKeyView<Key>>>
 class LruCache {
  public:
   explicit LruCache(std::size_t max_weight) : max_weight_(max_weight) {}
@@ -27,16 +28,16 @@ class LruCache {
     std::lock_guard lock(mutex_);
     const auto it = entries_.find(key);
     if (it == entries_.end()) return std::nullopt;
-    order_.splice(order_.end(), order_, it->second);
-    return it->second->value;
+    entries_.touch(it);
+    return it->value.cached;
   }
   /// Replaces any existing value. A value whose weight exceeds the capacity is not cached.
   void put(const Key& key, Value value, std::size_t weight) {
     std::lock_guard lock(mutex_);
     if (const auto old = entries_.find(key); old != entries_.end()) erase(old);
     if (weight > max_weight_) return;
-    while (weight_ + weight > max_weight_) erase(entries_.find(order_.front().key));
-    entries_.emplace(key, order_.insert(order_.end(), Entry{key, std::move(value), weight}));
+    while (weight_ + weight > max_weight_) erase(entries_.begin());
+    entries_.insert(key, {std::move(value), weight});
     weight_ += weight;
   }
   void erase(const Key& key) {
@@ -49,23 +50,19 @@ class LruCache {
   }
 
  private:
-  struct Entry {
-    Key key;
-    Value value;
+  struct Weighted {
+    Value cached;
     std::size_t weight;
   };
-  using Order = std::list<Entry>;  // least recently used first
-  using Entries = std::map<Key, typename Order::iterator>;
+  using Entries = LruMap<Key, Weighted, Hash>;
 
-  void erase(typename Entries::iterator it) {
-    weight_ -= it->second->weight;
-    order_.erase(it->second);
+  void erase(typename Entries::Iterator it) {
+    weight_ -= it->value.weight;
     entries_.erase(it);
   }
 
   const std::size_t max_weight_;
   mutable std::mutex mutex_;
-  Order order_;
   Entries entries_;
   std::size_t weight_ = 0;
 };

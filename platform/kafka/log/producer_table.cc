@@ -58,50 +58,48 @@ SequenceCheck check_sequence(const ProducerState& state, const Batch& batch) {
 
 const ProducerState* ProducerTable::find(const ProducerKey& key) const {
   const auto it = producers_.find(key);
-  return it == producers_.end() ? nullptr : &it->second->state;
+  return it == producers_.end() ? nullptr : &it->value;
 }
 
 void ProducerTable::record(const ProducerKey& key, const BatchHead& head) {
   auto it = producers_.find(key);
   if (it == producers_.end()) {
     if (producers_.size() >= max_producers_) forget_longest_idle();
-    it = producers_.emplace(key, order_.insert(order_.end(), Entry{key, {}})).first;
+    it = producers_.insert(key, {});
   } else {
-    order_.splice(order_.end(), order_, it->second);
+    producers_.touch(it);
   }
-  it->second->state.record(head);
+  it->value.record(head);
 }
 
 std::optional<Timestamp> ProducerTable::next_to_go() const {
-  if (producers_.size() < max_producers_ || order_.empty()) return std::nullopt;
-  return order_.front().state.used_at;
+  if (producers_.size() < max_producers_ || producers_.empty()) return std::nullopt;
+  return producers_.begin()->value.used_at;
 }
 
 std::size_t ProducerTable::forget_idle_since(Timestamp time) {
   std::size_t forgotten = 0;
-  for (; !order_.empty() && order_.front().state.used_at < time; ++forgotten) forget_longest_idle();
+  for (; !producers_.empty() && producers_.begin()->value.used_at < time; ++forgotten) forget_longest_idle();
   return forgotten;
 }
 
 void ProducerTable::forget_longest_idle() {
-  if (order_.empty()) return;
-  forgotten_up_to_ = std::max(forgotten_up_to_, order_.front().key.producer_id);
-  producers_.erase(order_.front().key);
-  order_.pop_front();
+  if (producers_.empty()) return;
+  forgotten_up_to_ = std::max(forgotten_up_to_, producers_.begin()->key.producer_id);
+  producers_.erase(producers_.begin());
 }
 
 void ProducerTable::forget_topic(TopicId topic) {
-  std::erase_if(order_, [&](const Entry& entry) {
-    if (entry.key.partition.topic != topic) return false;
-    forgotten_up_to_ = std::max(forgotten_up_to_, entry.key.producer_id);
-    producers_.erase(entry.key);
+  producers_.erase_if([&](const ProducerKey& key, const ProducerState&) {
+    if (key.partition.topic != topic) return false;
+    forgotten_up_to_ = std::max(forgotten_up_to_, key.producer_id);
     return true;
   });
 }
 
 void ProducerTable::restore(const ProducerKey& key, ProducerState state) {
   SKERRY_CHECK(!producers_.contains(key), "duplicate producer in a checkpoint");
-  producers_.emplace(key, order_.insert(order_.end(), Entry{key, std::move(state)}));
+  producers_.insert(key, std::move(state));
 }
 
 }  // namespace skerry::platform::kafka::log

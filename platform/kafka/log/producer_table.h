@@ -12,13 +12,12 @@
 // order.
 #pragma once
 
-#include <list>
 #include <optional>
-#include <unordered_map>
 #include <vector>
 
 #include "platform/kafka/log/entry.h"
 #include "platform/kafka/log/types.h"
+#include "skerry/base/internal/lru_map.h"
 
 namespace skerry::platform::kafka::log {
 
@@ -90,22 +89,17 @@ class ProducerTable {
   /// Calls visit(key, state) for each, the longest idle first.
   template <class F>
   void for_each(F visit) const {
-    for (const Entry& entry : order_) visit(entry.key, entry.state);
+    for (const auto& [key, state] : producers_) visit(key, state);
   }
   /// Adds a producer as the most recently active. Precondition: it is not in the table.
   void restore(const ProducerKey& key, ProducerState state);
   void restore_forgotten_up_to(ProducerId id) { forgotten_up_to_ = id; }
 
  private:
-  struct Entry {
-    ProducerKey key;
-    ProducerState state;
-  };
   void forget_longest_idle();
 
   const std::size_t max_producers_;
-  std::list<Entry> order_;  // the longest idle first
-  std::unordered_map<ProducerKey, std::list<Entry>::iterator, ProducerKeyHash> producers_;
+  LruMap<ProducerKey, ProducerState, ProducerKeyHash> producers_;
   ProducerId forgotten_up_to_ = kNoProducerId;
 };
 

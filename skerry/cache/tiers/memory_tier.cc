@@ -29,9 +29,9 @@ MemoryTier::Lookup MemoryTier::look_up(const std::string& key) {
   Shard& shard = shard_of(key);
   const std::lock_guard lock(shard.mutex);
   Lookup lookup{.is_coherent = shard.coherent};
-  if (const auto found = shard.index.find(key); found != shard.index.end()) {
-    shard.entries.splice(shard.entries.begin(), shard.entries, found->second);
-    lookup.entry = found->second->second;
+  if (const auto found = shard.entries.find(key); found != shard.entries.end()) {
+    shard.entries.touch(found);
+    lookup.entry = found->value;
     if (now < lookup.entry->fresh_until) return lookup;
   }
   std::shared_ptr<Flight>& flight = shard.flights[key];
@@ -50,20 +50,19 @@ bool MemoryTier::finish(const std::string& key, Flight& flight) {
   if (current == shard.flights.end() || current->second.get() != &flight) return false;
   shard.flights.erase(current);
   if (!flight.entry) return false;
-  shard.erase(key);
+  shard.entries.erase(key);
   if (!shard.coherent || flight.entry->usable_until <= now) return false;
 
-  shard.entries.emplace_front(key, *flight.entry);
-  shard.index.emplace(shard.entries.front().first, shard.entries.begin());
+  shard.entries.insert(key, *flight.entry);
   if (shard.entries.size() <= max_entries_per_shard_) return false;
-  shard.erase(shard.entries.back().first);
+  shard.entries.erase(shard.entries.begin());
   return true;
 }
 
 void MemoryTier::invalidate(const std::string& key) {
   Shard& shard = shard_of(key);
   const std::lock_guard lock(shard.mutex);
-  shard.erase(key);
+  shard.entries.erase(key);
   shard.flights.erase(key);
 }
 
@@ -71,14 +70,9 @@ void MemoryTier::clear(std::optional<bool> coherent) {
   for (Shard& shard : shards_) {
     const std::lock_guard lock(shard.mutex);
     shard.coherent = coherent.value_or(shard.coherent);
-    shard.index.clear();
     shard.entries.clear();
     shard.flights.clear();
   }
-}
-
-void MemoryTier::Shard::erase(std::string_view key) {
-  if (const auto node = index.extract(key)) entries.erase(node.mapped());
 }
 
 MemoryTier::Shard& MemoryTier::shard_of(const std::string& key) {

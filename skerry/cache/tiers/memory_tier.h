@@ -5,7 +5,6 @@
 #pragma once
 
 #include <chrono>
-#include <list>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -14,6 +13,7 @@
 #include <vector>
 
 #include "skerry/async/sync.h"
+#include "skerry/base/internal/lru_map.h"
 #include "skerry/base/result.h"
 
 namespace skerry::cache::internal {
@@ -53,15 +53,10 @@ class MemoryTier {
   void clear(std::optional<bool> coherent = std::nullopt);
 
  private:
-  using Entries = std::list<std::pair<std::string, Entry>>;
   struct alignas(64) Shard {
-    void erase(std::string_view key);
-
     std::mutex mutex;
     bool coherent = false;
-    /// The most recently used first.
-    Entries entries;
-    std::unordered_map<std::string_view, Entries::iterator> index;
+    LruMap<std::string, Entry> entries;
     std::unordered_map<std::string, std::shared_ptr<Flight>> flights;
   };
 

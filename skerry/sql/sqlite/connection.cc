@@ -97,7 +97,7 @@ bool is_conflict(int code) {
 Connection::Connection(ConnectionOptions options) : options_(std::move(options)) {}
 
 Connection::~Connection() {
-  for (const Statement& statement : statements_) sqlite3_finalize(statement.handle);
+  for (const auto& cached : statements_) sqlite3_finalize(cached.value.handle);
   sqlite3_close(handle_);
 }
 
@@ -303,20 +303,17 @@ Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> 
     return fail(std::move(named));
   }
   declared_rollback_ = declared_rollback_ || text->declares_rollback;
-  Statement statement{std::string(sql), *handle, controlling_, text->rolls_back};
+  Statement statement{*handle, controlling_, text->rolls_back};
   // What a DROP or a pragma does is known only when it is compiled.
   if (!may_keep || text->drops || compiled_.sets_pragma ||
       sqlite3_bind_parameter_count(*handle) > kMaxCachedParameters) {
     return execute_once(statement, parameters);
   }
   if (statements_.size() == kMaxCachedStatements) {
-    sqlite3_finalize(statements_.back().handle);
-    by_sql_.erase(statements_.back().sql);
-    statements_.pop_back();
+    sqlite3_finalize(statements_.begin()->value.handle);
+    statements_.erase(statements_.begin());
   }
-  statements_.push_front(std::move(statement));
-  by_sql_.emplace(statements_.front().sql, statements_.begin());
-  return execute(statements_.front(), parameters);
+  return execute(statements_.insert(std::string(sql), statement)->value, parameters);
 }
 
 Result<Answer> Connection::execute_once(Statement& statement, std::span<const Value> parameters) {
@@ -410,11 +407,11 @@ Result<Answer> Connection::step_without_rounding(sqlite3_stmt* statement, std::s
 
 Result<Answer> Connection::run(std::string_view sql, std::span<const Value> parameters, Deadline deadline) {
   set_deadline(deadline);
-  const auto found = by_sql_.find(sql);
-  if (found == by_sql_.end()) return run_new(sql, parameters, true);
-  if (found->second->control && !controlling_) return fail(Error::internal("prepare: not authorized: {}", sql));
-  statements_.splice(statements_.begin(), statements_, found->second);
-  return execute(*found->second, parameters);
+  const auto found = statements_.find(sql);
+  if (found == statements_.end()) return run_new(sql, parameters, true);
+  if (found->value.control && !controlling_) return fail(Error::internal("prepare: not authorized: {}", sql));
+  statements_.touch(found);
+  return execute(found->value, parameters);
 }
 
 Result<Answer> Connection::run_unlimited(std::string_view sql, std::span<const Value> parameters) {
@@ -423,13 +420,13 @@ Result<Answer> Connection::run_unlimited(std::string_view sql, std::span<const V
 }
 
 std::optional<Result<Answer>> Connection::run_at_once(std::string_view sql, std::span<const Value> parameters) {
-  const auto found = by_sql_.find(sql);
-  if (found == by_sql_.end() || found->second->slow_runs_left == 0 || found->second->control != controlling_)
+  const auto found = statements_.find(sql);
+  if (found == statements_.end() || found->value.slow_runs_left == 0 || found->value.control != controlling_)
     return std::nullopt;
-  statements_.splice(statements_.begin(), statements_, found->second);
+  statements_.touch(found);
   deadline_ = steady_now() + kRunAtOnceLimit;
   busy_end_ = Deadline::min();
-  auto answer = execute(*found->second, parameters);
+  auto answer = execute(found->value, parameters);
   const bool stopped =
       !answer && (answer.error().code() == Code::kUnavailable || answer.error().code() == Code::kDeadlineExceeded);
   if (stopped) return std::nullopt;
@@ -484,7 +481,7 @@ Result<> Connection::run_script(std::string_view sql, Deadline deadline) {
     if (!unchanged || !named) sqlite3_finalize(*handle);
     if (!named) return named;
     declared_rollback_ = declared_rollback_ || (text && text->declares_rollback);
-    Statement statement{{}, *handle, false, false};
+    Statement statement{*handle, false, false};
     auto answer = unchanged ? execute_once(statement, {}) : run_new(source, {}, false);
     if (!answer) return fail(std::move(answer));
   }

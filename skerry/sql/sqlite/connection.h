@@ -7,15 +7,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <list>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "skerry/base/internal/lru_map.h"
 #include "skerry/base/result.h"
 #include "skerry/sql/backend/answer.h"
 #include "skerry/sql/sqlite/foreign_keys.h"
@@ -124,7 +123,6 @@ class Connection {
 
  private:
   struct Statement {
-    std::string sql;
     sqlite3_stmt* handle;
     bool control;
     bool rolls_back;         // see AdaptedText
@@ -171,8 +169,7 @@ class Connection {
   std::size_t logged_hazards_ = 0;
   Compiled compiled_;
   ForeignKeys foreign_keys_{*this};
-  std::list<Statement> statements_;  // most recently used first
-  std::unordered_map<std::string_view, std::list<Statement>::iterator> by_sql_;
+  LruMap<std::string, Statement> statements_;  // by their SQL
 };
 
 }  // namespace skerry::sql::internal
