@@ -5,7 +5,7 @@ skerry_library(base
   PRIVATE_DEPS simdjson::simdjson
   TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
         utf8_test.cc internal/lru_map_test.cc internal/quantity_test.cc internal/rfc3339_test.cc
-        internal/saved_text_test.cc internal/text_test.cc internal/varint_test.cc)
+        internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc)
 skerry_header_samples(base SRC header_samples.cc)
 
 skerry_fuzzer(json SRC json_fuzzer.cc DEPS skerry::base CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/json)

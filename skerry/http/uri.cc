@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/limit.h"
 
@@ -128,26 +129,23 @@ bool is_valid_authority(std::string_view text) { return split_authority(text).ha
 
 Result<Uri> Uri::parse(std::string_view text) {
   if (text.size() > kMaxUriBytes) return fail(Error::invalid_argument("the URI is longer than {} bytes", kMaxUriBytes));
-  const std::size_t mark = text.find("://");
-  if (mark == std::string_view::npos) return fail(Error::invalid_argument("the URI has no scheme"));
+  const std::optional<UrlParts> parts = split_url(text);
+  if (!parts) return fail(Error::invalid_argument("the URI has no scheme"));
   Uri uri;
-  uri.scheme = lower_case(text.substr(0, mark));
+  uri.scheme = lower_case(parts->scheme);
   if (uri.scheme != "http" && uri.scheme != "https") {
     return fail(Error::invalid_argument("unsupported URI scheme; expected http or https"));
   }
-  std::string_view rest = text.substr(mark + 3);
-  const std::size_t end = rest.find_first_of("/?#");
-  Result<Authority> authority = Authority::parse(rest.substr(0, end));
+  const std::string_view host_port = parts->authority.substr(0, parts->authority.find('#'));
+  Result<Authority> authority = Authority::parse(host_port);
   if (!authority) return fail(std::move(authority));
   uri.host = std::move(authority->host);
   uri.port = authority->port.value_or(default_port(uri.scheme));
-  rest = end == std::string_view::npos ? std::string_view() : rest.substr(end);
-  if (!is_valid_encoded(rest)) {
+  if (host_port.size() < parts->authority.size() || !is_valid_encoded(parts->path) || !is_valid_encoded(parts->query)) {
     return fail(Error::invalid_argument("the URI has a character that must be escaped, or a malformed escape"));
   }
-  const std::size_t question = rest.find('?');
-  if (const std::string_view path = rest.substr(0, question); !path.empty()) uri.path = path;
-  if (question != std::string_view::npos) uri.query = rest.substr(question + 1);
+  uri.path += parts->path;
+  uri.query = parts->query;
   return uri;
 }
 

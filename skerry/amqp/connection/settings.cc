@@ -4,17 +4,12 @@
 #include <charconv>
 
 #include "skerry/amqp/protocol/wire.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::amqp::internal {
 namespace {
-
-// Removes and returns the text before the first separator, or all of it.
-std::string_view take_until(std::string_view& text, char separator) {
-  const std::string_view head = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(head.size() + 1, text.size()));
-  return head;
-}
 
 // Precondition: the escapes are well-formed.
 std::string unescaped(std::string_view text) { return *http::percent_decode(text); }
@@ -51,21 +46,17 @@ std::unexpected<Error> invalid_url(std::string_view problem) {
 
 Result<Settings> parse_url(std::string_view url) {
   Settings settings;
-  if (url.starts_with("amqps://")) {
+  auto [scheme, hosts, path, query] = split_url(url).value_or(UrlParts{});
+  if (scheme == "amqps") {
     settings.tls = net::TlsClientOptions{.protocols = {}};
-  } else if (!url.starts_with("amqp://")) {
+  } else if (scheme != "amqp") {
     return invalid_url("it must start with amqp:// or amqps://");
   }
-  url.remove_prefix(url.find("//") + 2);
   if (!http::percent_decode(url)) return invalid_url("write % as %25");
-  std::string_view path = take_until(url, '?');
-  std::string_view hosts = take_until(path, '/');
-  if (path.contains('@') || url.contains('@')) return invalid_url("write /, ? and @ in values as %2F, %3F and %40");
-  if (const std::size_t at = hosts.rfind('@'); at != std::string_view::npos) {
-    std::string_view credentials = hosts.substr(0, at);
-    settings.user = unescaped(take_until(credentials, ':'));
-    settings.password = unescaped(credentials);
-    hosts.remove_prefix(at + 1);
+  if (path.contains('@') || query.contains('@')) return invalid_url("write /, ? and @ in values as %2F, %3F and %40");
+  if (std::optional<std::string_view> credentials = take_credentials(hosts)) {
+    settings.user = unescaped(take_until(*credentials, ':'));
+    settings.password = unescaped(*credentials);
   }
   if (!path.empty()) settings.virtual_host = unescaped(path);
   if (settings.virtual_host.size() > kMaxShortStringBytes) return invalid_url("the virtual host is too long");
@@ -76,8 +67,8 @@ Result<Settings> parse_url(std::string_view url) {
     if (!parsed || parsed->host.empty()) return invalid_url("expected HOST or HOST:PORT, separated by commas");
     settings.hosts.push_back(*std::move(parsed));
   } while (!hosts.empty());
-  while (!url.empty()) {
-    std::string_view value = take_until(url, '&');
+  while (!query.empty()) {
+    std::string_view value = take_until(query, '&');
     const std::string_view name = take_until(value, '=');
     if (!apply_parameter(settings, name, unescaped(value))) {
       return invalid_url(

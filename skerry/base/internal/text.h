@@ -66,4 +66,11 @@ constexpr bool equals_ignoring_case(std::string_view a, std::string_view b) {
   return text.substr(0, max_bytes);
 }
 
+/// Removes the text up to and including the first separator, or all of it, and returns it without the separator.
+constexpr std::string_view take_until(std::string_view& text, char separator) {
+  const std::string_view head = text.substr(0, text.find(separator));
+  text.remove_prefix(head.size() < text.size() ? head.size() + 1 : head.size());
+  return head;
+}
+
 }  // namespace skerry

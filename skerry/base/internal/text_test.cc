@@ -43,5 +43,11 @@ TEST(Text, a_prefix_ends_between_characters) {
   EXPECT_EQ(utf8_prefix("\x80\x80", 2), "\x80\x80");
 }
 
+TEST(Text, take_until_consumes_one_item_and_its_separator) {
+  std::string_view list = "a,,bc";
+  for (const char* item : {"a", "", "bc", ""}) EXPECT_EQ(take_until(list, ','), item);
+  EXPECT_EQ(list, "");
+}
+
 }  // namespace
 }  // namespace skerry

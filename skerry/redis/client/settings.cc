@@ -3,6 +3,8 @@
 
 #include <map>
 
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 #include "skerry/redis/protocol/number.h"
 
@@ -11,13 +13,6 @@ namespace {
 
 std::unexpected<Error> invalid_url(std::string_view problem) {
   return fail(Error::invalid_argument("invalid Redis URL: {}", problem));
-}
-
-// Removes and returns the text before the first separator, or all of it.
-std::string_view take_until(std::string_view& text, std::string_view separator) {
-  const std::string_view head = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), head.size() + separator.size()));
-  return head;
 }
 
 void set_unless_given(std::string& option, std::string_view encoded) {
@@ -32,8 +27,8 @@ Result<> read_parameters(std::string_view query, ClientOptions& options, std::st
                                                             {"sentinel_user", &options.sentinel_user},
                                                             {"sentinel_password", &options.sentinel_password}};
   while (!query.empty()) {
-    std::string_view value = take_until(query, "&");
-    const auto found = parameters.find(take_until(value, "="));
+    std::string_view value = take_until(query, '&');
+    const auto found = parameters.find(take_until(value, '='));
     if (found == parameters.end()) {
       return invalid_url("unknown parameter; expected db, ca, cert, key, sentinel_user or sentinel_password");
     }
@@ -44,7 +39,7 @@ Result<> read_parameters(std::string_view query, ClientOptions& options, std::st
 
 Result<> read_hosts(std::string_view hosts, Settings& settings) {
   do {
-    std::string host(take_until(hosts, ","));
+    std::string host(take_until(hosts, ','));
     if (!host.contains(':') || host.ends_with(']')) {
       host += settings.deployment == Deployment::kSentinel ? ":26379" : ":6379";
     }
@@ -60,10 +55,10 @@ Result<> read_hosts(std::string_view hosts, Settings& settings) {
   return {};
 }
 
-Result<> read_url(std::string_view rest, Settings& settings) {
-  if (!http::percent_decode(rest)) return invalid_url("write a percent sign as %25");
-  std::string_view variant = take_until(rest, "://");
-  const std::string_view scheme = take_until(variant, "+");
+Result<> read_url(std::string_view url, Settings& settings) {
+  if (!http::percent_decode(url)) return invalid_url("write a percent sign as %25");
+  auto [variant, hosts, path, query] = split_url(url).value_or(UrlParts{.scheme = url});
+  const std::string_view scheme = take_until(variant, '+');
   settings.uses_tls = scheme == "rediss";
   if (variant == "cluster") settings.deployment = Deployment::kCluster;
   if (variant == "sentinel") settings.deployment = Deployment::kSentinel;
@@ -72,14 +67,10 @@ Result<> read_url(std::string_view rest, Settings& settings) {
     return invalid_url("expected redis://, redis+cluster://, redis+sentinel:// or redis+unix://, or rediss for TLS");
   }
 
-  std::string_view path = take_until(rest, "?");
-  std::string_view hosts = take_until(path, "/");
-  if (const std::size_t at = hosts.rfind('@'); at != std::string_view::npos) {
-    std::string_view credentials = hosts.substr(0, at);
+  if (std::optional<std::string_view> credentials = take_credentials(hosts)) {
     // As in redis-cli, a single word is the password.
-    if (credentials.contains(':')) set_unless_given(settings.options.user, take_until(credentials, ":"));
-    set_unless_given(settings.options.password, credentials);
-    hosts.remove_prefix(at + 1);
+    if (credentials->contains(':')) set_unless_given(settings.options.user, take_until(*credentials, ':'));
+    set_unless_given(settings.options.password, *credentials);
   }
   if (variant == "unix") {
     if (!hosts.empty() || path.empty()) return invalid_url("expected redis+unix:///PATH");
@@ -88,12 +79,12 @@ Result<> read_url(std::string_view rest, Settings& settings) {
     return read;
   }
   if (settings.deployment == Deployment::kSentinel) {
-    set_unless_given(settings.primary_name, take_until(path, "/"));
+    set_unless_given(settings.primary_name, take_until(path, '/'));
     if (settings.primary_name.empty()) return invalid_url("expected redis+sentinel://HOSTS/PRIMARY_NAME");
   }
 
   std::string database(path);
-  if (Result<> read = read_parameters(rest, settings.options, database); !read) return read;
+  if (Result<> read = read_parameters(query, settings.options, database); !read) return read;
   const auto number = parse_number<unsigned>(database.empty() ? "0" : database);
   if (!number) return invalid_url("the database must be a number");
   if (*number != 0 && settings.deployment == Deployment::kCluster) return invalid_url("a cluster has only database 0");

@@ -37,6 +37,7 @@ Error malformed_url() {
 }
 
 // Returns the database's name and the parameters, as libpq divides the URL: "/shop?sslmode=require".
+// Unlike split_url, libpq allows a "?" in the credentials.
 std::string_view after_hosts(std::string_view url) {
   if (const std::size_t scheme = url.find("://"); scheme != std::string_view::npos) url.remove_prefix(scheme + 3);
   if (const std::size_t at = url.find('@'); at < url.find('/')) url.remove_prefix(at + 1);

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::collector {
@@ -28,9 +29,9 @@ Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
                            .interval = settings.interval});
   for (const StaticTarget& target : settings.targets) {
     std::string url = target.url.contains("://") ? target.url : "http://" + target.url;
-    const std::size_t host = url.find("://") + 3;
-    const std::size_t path = std::min(url.find_first_of("/?", host), url.size());
-    Labels labels{{"instance", url.substr(host, path - host)}, {"job", target.job}};
+    const UrlParts parts = split_url(url).value_or(UrlParts{});
+    const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
+    Labels labels{{"instance", std::string(parts.authority)}, {"job", target.job}};
     for (const auto& [name, value] : target.labels) labels.set(name, value);
     if (url[path] != '/') url.insert(path, "/metrics");
     // The parser's message could quote a secret in the query.
