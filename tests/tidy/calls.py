@@ -15,6 +15,14 @@ class Rule:
     instead: str
     allowed: tuple = ()  # paths where the rule does not hold
     tests: str = "too"  # "too": tests obey it as well; "alone": only they do; "exempt": they do not
+    sees_literals: bool = False  # whether the pattern is matched against the line as written
+
+
+def shared_helper(name: str, pattern: str, helper: str, header: str, *allowed: str) -> Rule:
+    """A rule against private copies of a helper. Examples are services, which do not include internal headers."""
+    home = f"skerry/base/internal/{header}."
+    return Rule(name, pattern, f"use {helper} of {home}h", allowed=(home, "examples/", *allowed), tests="exempt",
+                sees_literals=True)
 
 
 RULES = [
@@ -39,6 +47,19 @@ RULES = [
          allowed=("cmd/", "examples/")),
     Rule("unsafe", r"\b(strcpy|strcat|sprintf|vsprintf|gets|strtok|localtime|gmtime)\s*\(",
          "use the form that is bounded and safe with threads"),
+    shared_helper("case", r"\bto(lower|upper)\b|'A' [-+] 'a'|'a' [-+] 'A'", "lower_case, to_lower or the like", "text",
+                  "platform/gateway/protection/protection_settings.cc",
+                  "platform/collector/traces/store/trace_search.cc"),
+    shared_helper("trim", r"\bstring(_view)? trim\w*\((const )?std::|remove_prefix\(.*find_first_not_of\([^,()]*\)"
+                  r"|while \(.*(' '|isspace).*(remove_(pre|suf)fix\(1\)|pop_back\(\))",
+                  "trim, trim_start or trim_end", "text", "skerry/discovery/registries/registry_url.cc"),
+    shared_helper("utf8", r"(?i)while \(.*& 0xc0u?\) == 0x80", "utf8_prefix", "text",
+                  "platform/collector/logs/log_store.cc"),
+    shared_helper("rfc3339", r"%(d|F)T%|-(\{:02d?\}|%02d)T", "format_rfc3339", "rfc3339"),
+    shared_helper("varint", r">>= 7\b", "put_varint", "varint"),
+    # The gateway's cache has several entries for a key.
+    shared_helper("lru", r"\.splice\(([\w.>-]+)\.(begin|end)\(\), \1,", "LruMap", "lru_map",
+                  "platform/gateway/cache/cache_store.cc"),
 ]
 
 # Put together from pieces, so that this file may speak of them.
@@ -68,7 +89,7 @@ def check_banned_calls(tree):
         for rule in RULES:
             if file.path.startswith(rule.allowed) or not obeys(file, rule):
                 continue
-            for number, line in enumerate(code_of(file), 1):
+            for number, line in enumerate(file.lines if rule.sees_literals else code_of(file), 1):
                 if re.search(rule.pattern, line) and not file.allows(number, rule.name):
                     yield Problem(file.path, number, f"{rule.name}: {rule.instead}")
 

@@ -47,6 +47,28 @@ class BannedCallsTest(unittest.TestCase):
         for line in ["subprocess.run(words)", "free_ports(2)", "wait_until(what, done)", "def wait_until_idle():"]:
             self.assertEqual(problems(calls.check_one_harness, "tests/e2e/a.py", line), [])
 
+    def test_a_shared_helper_is_written_only_in_its_own_file(self) -> None:
+        for home, line in [("text.h", "c = std::tolower(c);"), ("text.h", "return c - 'a' + 'A';"),
+                           ("text.h", "return c + ('a' - 'A');"),
+                           ("text.h", "std::string_view trimmed(std::string_view text) {"),
+                           ("text.h", "while (s.ends_with(' ')) s.remove_suffix(1);"),
+                           ("text.h", "s.remove_prefix(std::min(s.find_first_not_of(kBlanks), s.size()));"),
+                           ("text.h", "while (end > 0 && (s[end] & 0xC0U) == 0x80U) --end;"),
+                           ("rfc3339.cc", 'format("{:%Y-%m-%dT%H:%M:%S}", t);'),
+                           ("rfc3339.cc", 'format("{:04}-{:02}-{:02}T{:02}", y, m, d, h);'),
+                           ("varint.h", "for (; n >= 0x80; n >>= 7) put(n);"),
+                           ("lru_map.h", "shard.order.splice(shard.order.begin(), shard.order, it);")]:
+            for path in "skerry/net/a.cc", "skerry/base/internal/a.h", "platform/etcd/a.h", "cmd/skerry/a.cc":
+                self.assertTrue(self.banned(path, line), (path, line))
+            for path in f"skerry/base/internal/{home}", "skerry/net/a_test.cc", "examples/a.cc":
+                self.assertFalse(self.banned(path, line), (path, line))
+
+    def test_code_that_only_resembles_a_shared_helper_passes(self) -> None:
+        for line in ["c = to_lower(c);", "return c - 'A' + 10;", "std::string_view trimmed = trim(text);",
+                     "if (s.starts_with(' ')) s.remove_prefix(1);", "bool continues = (c & 0xc0) == 0x80;",
+                     'format("{:%F %T}", t);', "done.splice(done.end(), waiting, it);"]:
+            self.assertFalse(self.banned("skerry/net/a.cc", line), line)
+
     def test_tests_may_throw_and_start_threads(self):
         for line in ["std::thread t(run);", "throw Error();", "std::cout << x;"]:
             self.assertFalse(self.banned("skerry/net/a_test.cc", line), line)
