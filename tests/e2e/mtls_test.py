@@ -7,6 +7,7 @@ import pathlib
 import socket
 import ssl
 import subprocess
+import sys
 import tempfile
 import unittest
 from typing import Any
@@ -16,6 +17,7 @@ from running import LIMIT_SECONDS, EndToEnd, Running, wait_until
 
 APP = "import http.server as s, os; s.HTTPServer(('127.0.0.1', int(os.environ['PORT'])), s.SimpleHTTPRequestHandler)" \
       ".serve_forever()"
+RECORDER = [sys.executable, "-B", str(pathlib.Path(__file__).resolve().parent / "sidecar" / "app.py")]
 LAZY = {"name": "lazy", "program": "e2e-lazy", "check": "http"}
 ECHO = {"name": "echo", "program": "e2e-lazy", "env": {"LAZY_ECHO": "1"}}
 ROUTES = [{"path_prefix": path, "service": service} for path, service in (
@@ -68,8 +70,10 @@ class Policies(unittest.TestCase):
         cls.project = cls.enterClassContext(Project(
             cls.folder, True, LAZY, ECHO, {"name": "relay", "program": "e2e-relay", "scale": {"min": 0}},
             {"name": "files", "command": ["python3", "-c", APP], "sidecar": True},
+            {"name": "other", "command": RECORDER, "sidecar": True},
+            {"name": "vault", "command": RECORDER, "sidecar": {"subscribe": [{"topic": "notes", "path": "/event"}]}},
             policies=[{"from": "lazy", "to": "echo", "path_prefix": "/name", "methods": "GET"},
-                      {"from": "gateway", "to": ["lazy", "files"]}]))
+                      {"from": "gateway", "to": ["lazy", "files", "vault"]}]))
 
     def test_calls_by_name_are_encrypted_without_any_change_to_the_programs(self) -> None:
         self.assertEqual(self.project.request("GET", "/http").body, b"echo")
@@ -101,6 +105,14 @@ class Policies(unittest.TestCase):
         self.assertIn("service/lazy to call POST /skerry.testing.EchoService/Echo",
                       self.project.request("GET", "/grpc").error["message"])
         self.assertEqual(self.project.call("echo", "relay", "/ready").status, 200)
+
+    def test_an_event_arrives_under_any_source_from_a_service_that_may_not_call(self) -> None:
+        api = self.project.call("other", "gateway", "/").json["api"]
+        event = {"ce-specversion": "1.0", "ce-type": "note", "ce-source": "gateway"}
+        self.assertEqual(running.request(api, "POST", "/call/vault/event", {}, event | {"ce-id": "call"}).status, 403)
+        self.assertEqual(running.request(api, "POST", "/publish/notes", {}, event | {"ce-id": "event"}).status, 202)
+        [received] = wait_until("the event arrives", lambda: self.project.call("vault", "gateway", "/events").json)
+        self.assertEqual((received["headers"]["ce-id"], received["headers"]["ce-source"]), ("event", "gateway"))
 
     def test_a_header_cannot_change_the_method_that_a_policy_allows(self) -> None:
         self.assertEqual(self.project.call("echo", "lazy", "/name", x_http_method_override="DELETE").status, 403)

@@ -30,6 +30,10 @@ import apache_kafka
 from broker import SKIPPED, Broker, Process, make_certificate, wait_until
 from wire_client import CREATE, GROUP, READ, SASL_AUTHENTICATE, SASL_HANDSHAKE, TOPIC, WRITE, WireClient
 
+sys.path.append(str(apache_kafka.ROOT / "tests" / "e2e"))
+
+import running  # noqa: E402
+
 TIMEOUT_SECONDS = 120
 MAX_CONCURRENT_SCENARIOS = 6
 PASSWORD = "s3cret=#"
@@ -248,6 +252,32 @@ def shop_creates_configured_topics(setup: Setup) -> None:
         wait_until("the bus works", lambda: payment.metric("skerry_events_dead_letters_total"), TIMEOUT_SECONDS)
 
 
+def own_logins_restrict_topics(setup: Setup) -> None:
+    """What docs/operate/mtls.md advises, because policies do not cover events."""
+    app = [sys.executable, "-B", str(apache_kafka.ROOT / "tests/e2e/sidecar/app.py")]
+    setup.kafka.create_topic("own.notes")
+    setup.kafka.allow("other", TOPIC, "own.", WRITE)
+    setup.kafka.allow("service", GROUP, "vault", READ)
+    project = setup.folder / "own-logins.yaml"
+    project.write_text(json.dumps({
+        "platform": {"mtls": True, "kafka": {"brokers": setup.tls_address, "properties": setup.tls_properties}},
+        "gateway": {"routes": [{"path": "/other", "service": "other"}, {"path_prefix": "/", "service": "vault"}]},
+        "services": [
+            {"name": "vault", "command": app, "sidecar": {"subscribe": [{"topic": setup.topic, "path": "/event"}]}},
+            {"name": "other", "command": app, "sidecar": True,
+             "env": {"SKERRY_KAFKA_PROPERTIES": "sasl.username=other\nsasl.password=${OWN_PASSWORD}"}}]}))
+    with running.Running(project, setup.programs, environment={"OWN_PASSWORD": PASSWORD}) as dev:
+        def is_published(sender: str, topic: str) -> bool:
+            api = dev.request("GET", f"/{sender}").json["api"]
+            return running.request(api, "POST", f"/publish/{topic}?type=note", {}).status == 202
+
+        wait_until("other publishes to its own topic", lambda: is_published("other", "own.notes"), TIMEOUT_SECONDS)
+        assert not is_published("other", setup.topic)
+        wait_until("vault publishes", lambda: is_published("vault", setup.topic), TIMEOUT_SECONDS)
+        events = wait_until("an event arrives", lambda: dev.request("GET", "/events").json, TIMEOUT_SECONDS)
+        assert {event["headers"]["ce-source"] for event in events} == {"vault"}, events
+
+
 def read_only_user(setup: Setup) -> None:
     setup.kafka.allow("reader", TOPIC, setup.topic, READ)
     setup.kafka.allow("reader", GROUP, setup.topic, READ)
@@ -312,7 +342,7 @@ def dropped_logins(setup: Setup) -> None:
 ANY_BROKER = [wrong_password, errors_name_the_cause, held_keys, tls_service_and_ctl, stops_after_topic_deletion,
               recreated_topic_is_shorter, recreated_topic_is_longer, large_dead_letter, truncated_dead_letter,
               recreated_topic_of_a_running_publisher]
-WITH_SASL_AND_ACLS = [read_only_user, dropped_logins, shop_creates_configured_topics]
+WITH_SASL_AND_ACLS = [read_only_user, own_logins_restrict_topics, dropped_logins, shop_creates_configured_topics]
 
 
 @contextlib.contextmanager
@@ -330,7 +360,7 @@ def apache_broker(programs: pathlib.Path, folder: pathlib.Path) -> Iterator[Setu
     keystore = folder / "keystore.pem"
     keystore.write_text((folder / "key.pem").read_text() + (folder / "cert.pem").read_text())
     users = ("org.apache.kafka.common.security.plain.PlainLoginModule required "
-             f'user_service="{PASSWORD}" user_reader="{PASSWORD}";')
+             f'user_service="{PASSWORD}" user_reader="{PASSWORD}" user_other="{PASSWORD}";')
     settings = ["ssl.keystore.type=PEM", f"ssl.keystore.location={keystore}", "sasl.enabled.mechanisms=PLAIN",
                 f"listener.name.sasl_ssl.plain.sasl.jaas.config={users}",
                 f"listener.name.sasl_plaintext.plain.sasl.jaas.config={users}",
