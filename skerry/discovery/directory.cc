@@ -12,6 +12,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/discovery/directory/cache_file.h"
 #include "skerry/discovery/internal/probes.h"
+#include "skerry/discovery/registries/service_limit.h"
 #include "skerry/http/client.h"
 
 namespace skerry::discovery {
@@ -25,14 +26,17 @@ constexpr std::chrono::milliseconds kCachePausePerEntry{1};
 constexpr std::chrono::seconds kLostProbeInterval{1};
 constexpr std::chrono::seconds kLostProbeTimeout{2};
 constexpr std::size_t kMaxLostProbes = 32;
-// Any name can be requested, and each may cost a connection to the registry.
-constexpr std::size_t kMaxRequestedServices = 1'000;
 // Of the names without instances that callers have asked for, the latest ones are followed for a while.
 constexpr std::size_t kMaxUnknownServices = 32;
 constexpr std::chrono::seconds kUnknownServiceTime{60};
 constexpr std::chrono::seconds kTidyInterval{10};
 // How long calls to a service wait for the registry's first list of its instances.
 constexpr std::chrono::seconds kFirstListingTimeout{5};
+
+std::size_t max_requested(const Registry* registry) {
+  const auto* limit = dynamic_cast<const ServiceLimit*>(registry);
+  return limit != nullptr ? limit->max_services : kDefaultMaxServices;
+}
 
 // Only a Service, which registers both of these, says who it is. Others may have registered it under any name.
 Task<bool> has_been_replaced(http::Client& client, Instance instance, net::HostPort address) {
@@ -265,11 +269,12 @@ Directory::Service& Directory::kept_service(const std::string& service) {
 // Called with the lock held.
 void Directory::update_requested() {
   const Live<std::set<std::string>>::Snapshot before = requested_.get();
+  const std::size_t limit = max_requested(registry_.get());
   std::set<std::string> requested = *before;
   std::erase_if(requested, [this](const std::string& name) { return !live_.contains(name); });
   for (const auto& [name, service] : live_) {
     if (requested.contains(name) || !check_name("service", name)) continue;
-    if (requested.size() == kMaxRequestedServices) {
+    if (requested.size() == limit) {
       if (!service.listed->is_set()) is_full_.set();
       break;
     }
@@ -286,9 +291,10 @@ std::size_t Directory::forget_unused() {
     if (service.may_be_forgotten()) unknown.emplace_back(service.asked_at, name);
   }
   std::ranges::sort(unknown);
+  const std::size_t kept = std::min(kMaxUnknownServices, max_requested(registry_.get()) / 2);
   std::size_t left = unknown.size();
   for (const auto& [asked_at, name] : unknown) {
-    if (left <= kMaxUnknownServices && now - asked_at < kUnknownServiceTime) break;
+    if (left <= kept && now - asked_at < kUnknownServiceTime) break;
     const Service& service = live_.at(name);
     // A call is waiting for the registry's answer, which may well list instances.
     if (!service.listed->is_set() && service.awaited_until > now) continue;
@@ -311,21 +317,23 @@ Task<> Directory::tidy_repeatedly() {
     const bool is_full = is_full_.is_set();
     is_full_.reset();
     if (std::exchange(was_full, is_full) || !is_full) continue;
-    warn(fmt::format("ignored: this process asks for more than {} services, so the registry is not asked for the rest",
-                     kMaxRequestedServices));
+    const bool is_setting = dynamic_cast<const ServiceLimit*>(registry_.get()) != nullptr;
+    warn(
+        fmt::format("ignored: this process asks for more than {} services, so the registry is not asked for the rest{}",
+                    max_requested(registry_.get()), is_setting ? "; raise max_services in the registry's URL" : ""));
   }
 }
 
 void Directory::request(const std::string& service) {
   std::lock_guard lock(mutex_);
-  if (live_.contains(service) || forget_unused() < kMaxRequestedServices) service_named(service);
+  if (live_.contains(service) || forget_unused() < max_requested(registry_.get())) service_named(service);
 }
 
 Task<Live<http::Endpoints>> Directory::look_up(std::string service) {
   std::optional<Service> found;
   {
     std::lock_guard lock(mutex_);
-    if (live_.contains(service) || forget_unused() < kMaxRequestedServices) {
+    if (live_.contains(service) || forget_unused() < max_requested(registry_.get())) {
       Service& known = service_named(service);
       if (!known.awaited_until) known.awaited_until = steady_now() + kFirstListingTimeout;
       found = known;
@@ -334,7 +342,7 @@ Task<Live<http::Endpoints>> Directory::look_up(std::string service) {
   if (!found) {
     is_full_.set();
     co_return Error::resource_exhausted("cannot look up {}: {} other services are waiting for the registry", service,
-                                        kMaxRequestedServices)
+                                        max_requested(registry_.get()))
         .as_server_fault();
   }
   // After the timeout, the list stays empty until the registry answers.

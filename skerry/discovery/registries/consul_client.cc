@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/discovery/registries/consul_client.h"
 
+#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -22,15 +23,16 @@ namespace skerry::discovery {
 namespace {
 
 constexpr std::size_t kMaxConsulReplyBytes = std::size_t{128} << 20;
-// Each watched service holds a connection.
+// Each watched service holds a connection. A higher max_services raises this limit.
 constexpr std::size_t kMaxConsulConnections = 4'096;
 // How long Consul holds a blocking query. Short, because only the answer shows that the agent is still there.
 constexpr std::chrono::seconds kConsulWait{5};
 // Limits the rate of queries for a service that changes all the time.
 constexpr std::chrono::milliseconds kConsulQueryPause{20};
 
-http::ClientOptions consul_http_options(std::shared_ptr<net::TlsClient> tls) {
-  http::ClientOptions options{.tls = std::move(tls), .max_connections_per_endpoint = kMaxConsulConnections};
+http::ClientOptions consul_http_options(std::shared_ptr<net::TlsClient> tls, std::size_t max_services) {
+  http::ClientOptions options{.tls = std::move(tls),
+                              .max_connections_per_endpoint = std::max(kMaxConsulConnections, 2 * max_services)};
   options.backoff.max = etcd::kReconnectMax;
   return options;
 }
@@ -38,13 +40,14 @@ http::ClientOptions consul_http_options(std::shared_ptr<net::TlsClient> tls) {
 }  // namespace
 
 // Clients start at a random agent, which spreads them over the agents.
-ConsulClient::ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token)
+ConsulClient::ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token,
+                           std::size_t max_services)
     : agents_(std::move(agents)),
       scheme_(tls ? "https" : "http"),
       token_file_(std::move(token.file)),
       token_(std::move(token.value)),
       current_(random_below(agents_.size())),
-      http_(consul_http_options(std::move(tls))) {}
+      http_(consul_http_options(std::move(tls), max_services)) {}
 
 void ConsulClient::leave(std::size_t agent) {
   if (agents_.size() > 1 && current() == agent) current_.set((agent + 1) % agents_.size());

@@ -42,7 +42,8 @@ struct ConsulToken {
 class ConsulClient {
  public:
   /// `tls` is optional.
-  ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token);
+  ConsulClient(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token,
+               std::size_t max_services);
 
   std::size_t agent_count() const { return agents_.size(); }
   std::size_t current() const { return *current_.get(); }

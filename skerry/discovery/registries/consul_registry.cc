@@ -35,9 +35,11 @@ BOOST_DESCRIBE_STRUCT(CheckUpdate, (), (Status, Output))
 
 Result<std::shared_ptr<Registry>> ConsulRegistry::open(RegistryUrl url, const RegistryOptions& options) {
   const bool has_tls = url.scheme == "consul+https";
-  Result<> known =
-      has_tls ? url.allow_only({"token_file", "ca_file", "cert_file", "key_file"}) : url.allow_only({"token_file"});
+  Result<> known = has_tls ? url.allow_only({"token_file", "ca_file", "cert_file", "key_file", "max_services"})
+                           : url.allow_only({"token_file", "max_services"});
   if (!known) return fail(std::move(known));
+  const Result<ServiceLimit> limit = url.service_limit();
+  if (!limit) return fail(limit.error());
   if (url.servers.empty() || !url.path.empty())
     return fail(Error::invalid_argument("expected {}://HOST:PORT,...", url.scheme));
   url.set_default_port(has_tls ? kConsulTlsPort : kConsulPort);
@@ -47,13 +49,13 @@ Result<std::shared_ptr<Registry>> ConsulRegistry::open(RegistryUrl url, const Re
   Result<std::string> token =
       file.empty() ? options.environment("CONSUL_HTTP_TOKEN").value_or("") : read_token_file(file);
   if (!token) return fail(std::move(token).error().annotate("token_file"));
-  return std::make_shared<ConsulRegistry>(std::move(url.servers), *std::move(tls),
-                                          ConsulToken{*std::move(token), file});
+  return std::make_shared<ConsulRegistry>(std::move(url.servers), *std::move(tls), ConsulToken{*std::move(token), file},
+                                          *limit);
 }
 
 ConsulRegistry::ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls,
-                               ConsulToken token)
-    : client_(std::move(agents), std::move(tls), std::move(token)) {}
+                               ConsulToken token, ServiceLimit limit)
+    : ServiceLimit(limit), client_(std::move(agents), std::move(tls), std::move(token), limit.max_services) {}
 
 Task<> ConsulRegistry::watch_settings(RegistryWatch watcher, Event& listed) {
   const std::string prefix = settings_prefix(watcher.namespace_);

@@ -10,14 +10,16 @@
 #include "skerry/discovery/registries/consul_client.h"
 #include "skerry/discovery/registries/consul_format.h"
 #include "skerry/discovery/registries/registry_url.h"
+#include "skerry/discovery/registries/service_limit.h"
 #include "skerry/discovery/registry.h"
 
 namespace skerry::discovery {
 
-class ConsulRegistry final : public Registry {
+class ConsulRegistry final : public Registry, public ServiceLimit {
  public:
   static Result<std::shared_ptr<Registry>> open(RegistryUrl url, const RegistryOptions& options);
-  ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token);
+  ConsulRegistry(std::vector<net::HostPort> agents, std::shared_ptr<net::TlsClient> tls, ConsulToken token,
+                 ServiceLimit limit);
 
   Task<> watch(RegistryWatch watcher) override;
   Task<> keep_registered(Live<Instance> instance, RegistrarOptions options) override;

@@ -79,7 +79,9 @@ std::vector<Instance> instances_from_dns(const std::vector<DnsRecord>& records, 
 }  // namespace
 
 Result<std::shared_ptr<Registry>> DnsRegistry::open(RegistryUrl url, const RegistryOptions& options) {
-  if (Result<> known = url.allow_only({"port", "srv"}); !known) return fail(std::move(known));
+  if (Result<> known = url.allow_only({"port", "srv", "max_services"}); !known) return fail(std::move(known));
+  const Result<ServiceLimit> limit = url.service_limit();
+  if (!limit) return fail(limit.error());
   const Result<std::uint16_t> port = parse_json<std::uint16_t>(url.parameter("port", "0"));
   if (!port || (url.parameters.contains("port") && (*port == 0 || url.parameters.contains("srv")))) {
     return fail(
@@ -92,11 +94,11 @@ Result<std::shared_ptr<Registry>> DnsRegistry::open(RegistryUrl url, const Regis
     url.servers = *std::move(servers);
   }
   url.set_default_port(kDnsPort);
-  return std::make_shared<DnsRegistry>(std::move(url), *port, options);
+  return std::make_shared<DnsRegistry>(std::move(url), *port, *limit, options);
 }
 
-DnsRegistry::DnsRegistry(RegistryUrl url, std::uint16_t port, const RegistryOptions& options)
-    : ReadOnlyRegistry(options, "change the records in DNS"), url_(std::move(url)), port_(port) {}
+DnsRegistry::DnsRegistry(RegistryUrl url, std::uint16_t port, ServiceLimit limit, const RegistryOptions& options)
+    : ReadOnlyRegistry(options, "change the records in DNS"), ServiceLimit(limit), url_(std::move(url)), port_(port) {}
 
 Task<DnsAnswer> DnsRegistry::ask(std::string name, DnsType type) {
   const auto id = static_cast<std::uint16_t>(random_u64());

@@ -13,14 +13,15 @@
 #include "skerry/discovery/registries/dns_message.h"
 #include "skerry/discovery/registries/read_only_registry.h"
 #include "skerry/discovery/registries/registry_url.h"
+#include "skerry/discovery/registries/service_limit.h"
 
 namespace skerry::discovery {
 
-class DnsRegistry final : public ReadOnlyRegistry {
+class DnsRegistry final : public ReadOnlyRegistry, public ServiceLimit {
  public:
   static Result<std::shared_ptr<Registry>> open(RegistryUrl url, const RegistryOptions& options);
   /// The URL has a server. `port` is 0 for SRV records.
-  DnsRegistry(RegistryUrl url, std::uint16_t port, const RegistryOptions& options);
+  DnsRegistry(RegistryUrl url, std::uint16_t port, ServiceLimit limit, const RegistryOptions& options);
 
  private:
   Task<> watch_instances(RegistryWatch watcher) override;

@@ -71,6 +71,13 @@ void RegistryUrl::set_default_port(std::uint16_t port) {
   }
 }
 
+Result<ServiceLimit> RegistryUrl::service_limit() const {
+  if (!parameters.contains("max_services")) return ServiceLimit();
+  const Result<std::uint32_t> count = parse_json<std::uint32_t>(parameter("max_services"));
+  if (!count || *count == 0) return fail(Error::invalid_argument("max_services: expected a whole number from 1"));
+  return ServiceLimit{*count};
+}
+
 Result<std::shared_ptr<net::TlsClient>> RegistryUrl::tls() const {
   net::TlsClientOptions options{.protocols = {"http/1.1"}};
   for (const auto& [name, text] :

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "skerry/base/result.h"
+#include "skerry/discovery/registries/service_limit.h"
 #include "skerry/net/address.h"
 #include "skerry/net/tls.h"
 
@@ -31,6 +32,8 @@ struct RegistryUrl {
   Result<> allow_only(std::initializer_list<std::string_view> names) const;
   std::string parameter(const std::string& name, std::string fallback = {}) const;
   void set_default_port(std::uint16_t port);
+  /// Reads the parameter max_services.
+  Result<ServiceLimit> service_limit() const;
   /// Reads the files that the parameters ca_file, cert_file and key_file name.
   Result<std::shared_ptr<net::TlsClient>> tls() const;
 };

@@ -8,6 +8,7 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/discovery/directory.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/server.h"
@@ -144,6 +145,25 @@ TEST_F(RegistryInTrouble, the_consul_token_follows_its_file) {
     co_await sleep(3s);
     EXPECT_EQ(token_, "second");
   });
+}
+
+TEST(ServiceLimit, max_services_sets_how_many_names_are_followed) {
+  for (const std::string url : {"dns://test:53/internal?max_services=", "consul://test:80?max_services="}) {
+    for (const char* invalid : {"0", "-1", "many", ""}) EXPECT_FALSE(open_registry(url + invalid)) << invalid;
+    for (const auto& [limit, names] : {std::pair(2, 3), std::pair(1'001, 1'001)}) {
+      sim::Simulation simulation;
+      const Result<std::shared_ptr<Registry>> registry = open_registry(url + std::to_string(limit));
+      ASSERT_TRUE(registry) << registry.error().to_string();
+      std::string warned;
+      Directory directory(*registry,
+                          {.on_warning = [&](const std::string& text) { warned += text; }, .only_requested = true});
+      for (int i = 0; i < names; ++i) directory.addresses(fmt::format("name-{}", i));
+      EXPECT_TRUE(simulation.run([&] { return race(directory.run(), pass(11s)); }));
+      EXPECT_EQ(warned, names == limit ? ""
+                                       : "ignored: this process asks for more than 2 services, so the registry is not "
+                                         "asked for the rest; raise max_services in the registry's URL");
+    }
+  }
 }
 
 }  // namespace
