@@ -20,7 +20,6 @@ namespace {
 
 /// The time between lookups, which grows while they fail. The system's resolver does not tell a record's TTL.
 constexpr BackoffPolicy kDnsPause{.first = std::chrono::seconds(5), .max = std::chrono::seconds(30), .jitter = 0.2};
-constexpr std::size_t kMaxDnsInstances = 256;
 
 using HostSet = std::set<net::HostPort>;
 
@@ -56,6 +55,7 @@ Task<> follow_dns(UpstreamOptions upstream, Live<http::Endpoints> endpoints, Loo
   net::HostPort name = endpoints.get()->front().address;
   if (!is_host_name(name)) co_return;
   if (name.port == 0) name.port = http::default_port(upstream.scheme);
+  const std::size_t limit = upstream.settings.max_dns_addresses;
   HostSet answered;
   HostSet chosen;
   bool stands_for_name = true;
@@ -69,12 +69,12 @@ Task<> follow_dns(UpstreamOptions upstream, Live<http::Endpoints> endpoints, Loo
     }
     if (!found) continue;
     pause.reset();
-    const bool is_cut = found->size() > kMaxDnsInstances;
+    const bool is_cut = found->size() > limit;
     if (!std::exchange(was_cut, is_cut) && is_cut) {
-      log::warning("an upstream's name has too many addresses; using only the first ones",
-                   {{"host", name.host}, {"addresses", found->size()}, {"limit", kMaxDnsInstances}});
+      log::warning("an upstream's name has too many addresses; using only the first ones (see max_dns_addresses)",
+                   {{"host", name.host}, {"addresses", found->size()}, {"limit", limit}});
     }
-    if (is_cut) found->resize(kMaxDnsInstances);
+    if (is_cut) found->resize(limit);
     if (HostSet answer = hosts_of(*found); answer != answered) {
       Result<HostSet> reachable = co_await reachable_kind(*found, upstream.connect_timeout).result();
       if (!reachable) continue;

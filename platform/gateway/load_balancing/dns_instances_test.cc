@@ -18,7 +18,9 @@ using namespace std::chrono_literals;
 class DnsWarnings final : public telemetry::LogSink {
  public:
   explicit DnsWarnings(int* count) : count_(count) {}
-  void write(std::string_view line) override { *count_ += line.contains("too many addresses") ? 1 : 0; }
+  void write(std::string_view line) override {
+    *count_ += line.contains("too many addresses") && line.contains("max_dns_addresses") ? 1 : 0;
+  }
 
  private:
   int* const count_;
@@ -26,9 +28,11 @@ class DnsWarnings final : public telemetry::LogSink {
 
 /// Gives DNS each of the answers in turn, and returns the instances after each. An empty answer is a failure.
 std::vector<std::string> instances_after(const std::string& host, const std::vector<std::vector<std::string>>& answers,
-                                         telemetry::Telemetry* telemetry = &telemetry::Telemetry::none()) {
-  const UpstreamOptions options{
+                                         telemetry::Telemetry* telemetry = &telemetry::Telemetry::none(),
+                                         const UpstreamSettings& settings = {}) {
+  UpstreamOptions options{
       .scheme = "https", .resolver = std::make_shared<http::AuthorityResolver>(), .connect_timeout = 1s};
+  options.settings = settings;
   std::vector<std::string> answer;
   const LookUpHost look_up([&](net::HostPort name) -> Task<std::vector<net::Address>> {
     if (answer.empty()) co_return Error::unavailable("no answer");
@@ -68,12 +72,16 @@ TEST(DnsInstances, are_of_one_kind_of_address_that_is_reachable) {
             std::vector<std::string>{"127.0.0.1:443 127.0.0.2:443 "});
 }
 
-TEST(DnsInstances, are_at_most_256_with_one_warning) {
+TEST(DnsInstances, are_at_most_max_dns_addresses_with_one_warning) {
   std::vector<std::string> many(300);
   for (std::size_t i = 0; i < many.size(); ++i) many[i] = fmt::format("127.0.{}.{}", i / 200, i % 200 + 1);
   int warnings = 0;
   telemetry::Telemetry telemetry({.log = {.sink = std::make_unique<DnsWarnings>(&warnings)}});
   EXPECT_EQ(std::ranges::count(instances_after("app.test", {many}, &telemetry).front(), ' '), 256);
+  EXPECT_EQ(warnings, 1);
+  UpstreamSettings raised;
+  raised.max_dns_addresses = 300;
+  EXPECT_EQ(std::ranges::count(instances_after("app.test", {many}, &telemetry, raised).front(), ' '), 300);
   EXPECT_EQ(warnings, 1);
 }
 

@@ -67,6 +67,8 @@ void UpstreamSettings::declare(Fields& fields) {
   fields.add("outlier_detection", outlier_detection, "Passive health checks. On unless set to false.");
   add_in_range(fields, "panic_threshold", panic_threshold, 0, 100,
                "If a smaller percentage of instances is healthy, the checks are ignored.");
+  add_positive(fields, "max_dns_addresses", max_dns_addresses,
+               "The most addresses of the URL's host that get requests.");
   fields.add("retry_budget", retry_budget, "Limits the retries of all routes to this upstream.");
 }
 

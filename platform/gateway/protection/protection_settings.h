@@ -56,6 +56,7 @@ struct UpstreamSettings {
   std::optional<HealthCheckSettings> health_check;
   std::optional<OutlierSettings> outlier_detection = OutlierSettings();
   std::uint32_t panic_threshold = 0;
+  std::uint32_t max_dns_addresses = 256;
   RetryBudgetSettings retry_budget;
 
   void declare(Fields& fields);
