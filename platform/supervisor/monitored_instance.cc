@@ -7,6 +7,7 @@
 
 #include "platform/dashboard/api_group.h"
 #include "platform/scaling/autoscaler.h"
+#include "platform/supervisor/dead_instance.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
@@ -162,6 +163,7 @@ Task<> MonitoredInstance::watch_process() {
   served_ = {};
   registered_as_ = plan_.instance.service;
   const Defer exited([this] {
+    if (plan_.registers_itself) withdraw_ended_process();
     step_ = Step::kNotRunning;
     listing_.set_wanted(false);
     options_.on_change();
@@ -169,6 +171,14 @@ Task<> MonitoredInstance::watch_process() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (options_.supervision.unresponsive_timeout.count() > 0) scope.go([this] { return restart_when_hung(); });
     co_await watch_health();
+  });
+}
+
+void MonitoredInstance::withdraw_ended_process() {
+  const std::optional<discovery::Instance> entry = find_registration(registered_as_);
+  if (!entry && step_ == Step::kRegistering) return;
+  context_.run_in_background([context = &context_, address = entry ? entry->address : address_, entry] {
+    return withdraw_dead_instance(context, address, entry);
   });
 }
 

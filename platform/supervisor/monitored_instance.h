@@ -77,6 +77,7 @@ class MonitoredInstance {
   enum class Step : std::uint8_t { kNotRunning, kRegistering, kProbing, kRunning };
 
   Task<> watch_process();
+  void withdraw_ended_process();
   Task<> watch_health();
   Task<> watch_own_registration();
   Task<> register_and_watch();

@@ -133,6 +133,10 @@ Task<> Supervisor::run() {
 }
 
 Task<> Supervisor::run_services(Scope& scope) {
+  context_.run_in_background = [this, &scope](std::function<Task<>()> task) {
+    if (stopping_.is_set()) return;
+    scope.go([this, task = std::move(task)] { return race(task(), wait_for_event(&stopping_)); });
+  };
   skerry::kafka::ConnectionOptions broker;
   broker.brokers = endpoints_.kafka;
   const auto& properties = settings_.project.platform.kafka_properties;
@@ -212,7 +216,7 @@ void Supervisor::add_registrations(ProjectService& status) const {
     const discovery::Instance& entry = endpoint->instance();
     auto instance = std::ranges::find(status.instances, entry.id, &ProcessStatus::id);
     if (instance == status.instances.end()) {
-      // The entry of a killed process stays until its lease expires.
+      // The entry of a killed process stays until it has been withdrawn.
       const bool is_own = entry.metadata.contains(kActivatorMetadata) || is_supervised_id(status.name, entry.id);
       if (status.managed && is_own) continue;
       instance = status.instances.insert(

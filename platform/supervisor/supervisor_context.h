@@ -24,6 +24,8 @@ struct SupervisorContext {
   std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
   /// A service's variables, with the present contents of the files that they come from. Null until it can start.
   std::function<Result<Environment>(const std::string& service)> current_environment = {};
+  /// Starts a task that may outlast its instance, and is cancelled when the supervisor stops. Set while services run.
+  std::function<void(std::function<Task<>()>)> run_in_background = {};
   Prober prober = {};
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.

@@ -14,7 +14,6 @@ few of them are cancelled, and what became of all of them is known in the end.
 import contextlib
 import os
 import signal
-import socket
 import threading
 
 import books
@@ -111,25 +110,8 @@ class Buyers(running.EndToEnd):
         wait_until("purchases go on", lambda: self.failures or self.purchases() >= wanted)
 
     def kill_one(self, service):
-        instance, pid = wait_until(f"{service} runs", lambda: sorted(self.shop.pids(service).items()))[0]
-        registered = self.shop.instances(service).get(instance)
+        _, pid = wait_until(f"{service} runs", lambda: sorted(self.shop.pids(service).items()))[0]
         os.kill(pid, signal.SIGKILL)
-        if registered:
-            self.hold_port(int(registered["address"].rpartition(":")[2]))
-
-    def hold_port(self, port):
-        """Until its lease expires, a dead instance's calls would reach any program of another test that gets its port
-        (docs/operate/discovery.md, "Reused addresses"). A socket that does not listen still refuses them."""
-        holder = self.enterContext(socket.socket())
-        holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-
-        def bind():
-            with contextlib.suppress(OSError):
-                holder.bind(("127.0.0.1", port))
-                return True
-            return False
-
-        wait_until(f"port {port} is free", bind, interval=0.001)
 
     def check_orders(self, limit=30):
         """Every purchase has ended as it should within the limit, there are no others, and the books add up."""

@@ -38,7 +38,7 @@ class Kill(running.EndToEnd):
             os.kill(pid, signal.SIGKILL)
             count = len(acknowledged)
             wait_until("orders go on", lambda: len(acknowledged) >= count + 5)
-            wait_until("it leaves with its lease", lambda: victim not in self.shop.instances("inventory"))
+            wait_until("it leaves the registry", lambda: victim not in self.shop.instances("inventory"))
             wait_until("there are two again", lambda: len(self.shop.instances("inventory")) == 2)
         finally:
             done.set()

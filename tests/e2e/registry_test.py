@@ -73,7 +73,7 @@ class WithRegistry:
         def keys():
             return self.ctl("get", "--prefix", "/skerry/services/public/inventory/", "--keys-only").split()
 
-        wait_until("the lease ends", lambda: not any(key.endswith("/" + victim) for key in keys()))
+        wait_until("it leaves", lambda: not any(key.endswith("/" + victim) for key in keys()))
         wait_until("two instances again", lambda: len(keys()) == 2)
         self.assertEqual(self.order().status, 201)
 

@@ -231,6 +231,46 @@ class OwnProject(Standalone):
         heir = dev.request("GET", "/heir/a").json["pid"]
         self.assertNotIn(heir, {dev.request("GET", "/former/a").json["pid"] for _ in range(20)})
 
+    def run_hello(self, *options: str, **entry: object) -> Running:
+        return self.run_dev({"name": "hello", "program": "hello", **entry}, options=options)
+
+    def kill_hello(self, dev: Running) -> None:
+        (pid,) = dev.pids("hello").values()
+        os.kill(pid, signal.SIGKILL)
+        wait_until("the exit is noticed", lambda: "restarting in" in dev.output())
+
+    def test_a_program_that_takes_the_port_of_a_killed_instance_gets_none_of_its_calls(self) -> None:
+        dev = self.run_hello()
+        ((victim, entry),) = dev.instances("hello").items()
+        self.kill_hello(dev)
+        with socket.create_server(("127.0.0.1", int(entry["address"].rpartition(":")[2]))) as heir:
+            wait_until("there is a successor", lambda: set(dev.instances("hello")) - {victim})
+            self.assertNotIn(victim, dev.instances("hello"))
+            wait_until("it answers", lambda: dev.request("GET", "/hello/ada").status == 200)
+            self.assertEqual({dev.request("GET", "/hello/ada").status for _ in range(20)}, {200})
+            heir.setblocking(False)
+            self.assertRaises(BlockingIOError, heir.accept)
+
+    def test_the_port_of_a_killed_instance_is_reserved_while_the_registry_is_down(self) -> None:
+        etcd = self.server("etcd")
+        dev = self.run_hello("--etcd", etcd.url)
+        (entry,) = dev.instances("hello").values()
+        etcd.kill()
+        etcd.wait()
+        self.kill_hello(dev)
+        wait_until("there is a successor", lambda: len(re.findall("hello-1 .*serving", dev.output())) > 1)
+        address = ("127.0.0.1", int(entry["address"].rpartition(":")[2]))
+        with socket.socket() as other:
+            self.assertRaises(OSError, other.bind, address)
+        self.assertRaises(ConnectionRefusedError, socket.create_connection, address)
+
+    def test_the_successor_of_a_killed_instance_gets_its_fixed_port(self) -> None:
+        (port,) = free_ports(1)
+        dev = self.run_hello(env={"SKERRY_LISTEN": f"127.0.0.1:{port}"})
+        self.kill_hello(dev)
+        wait_until("it answers", lambda: dev.request("GET", "/hello/ada").status == 200)
+        self.assertEqual(dev.output().count("restarting in"), 1)
+
     def test_a_restart_keeps_the_old_instance_while_no_new_one_could_register(self) -> None:
         etcd = self.server("etcd")
         dev = self.run_dev(app("single"), options=("--etcd", etcd.url))
