@@ -8,7 +8,7 @@ gateway:
     - {path: /signups, publish: {topic: signups, type: user.created}}
 
 # A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
 services:
   - {name: greet, command: [node, greet.mjs], scale: {min: 0, idle_timeout: 30s}}
   - {name: announce, command: [python3, announce.py], scale: {min: 0, idle_timeout: 30s}}

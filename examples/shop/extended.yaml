@@ -21,7 +21,7 @@ gateway:
     - {path_prefix: /api/reports, methods: [GET], service: reports}
 
 # A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
 services:
   - {name: user, program: shop-user}
   - {name: inventory, program: shop-inventory}

@@ -59,7 +59,7 @@ gateway:
       allow: [{roles: [admin]}, {scopes: ["products:write"]}]
 
 # A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m}
+service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
 services:
   - name: user
     program: shop-user

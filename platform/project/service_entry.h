@@ -64,6 +64,7 @@ struct ServiceEntry {
   std::string restart_order = {};
   std::string unresponsive_timeout = {};
   std::string drain_timeout = {};
+  bool restart_on_secret_change = false;
 
   /// Leaves `env` and `config` to read_service(), and `slo` to the collector.
   void declare(Fields& fields);

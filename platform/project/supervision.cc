@@ -50,6 +50,11 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
               "Restarts a process that has not answered for this long. By default, it is left alone.");
   add_timeout("drain_timeout", service.drain_timeout,
               "How long an instance may finish its requests. Defaults to what their deadlines need.");
+  const SettingValue follows = choose(
+      "restart_on_secret_change",
+      fields.custom<bool>("restart_on_secret_change",
+                          "Restarts the service when a file that its environment comes from changes. Off by default."));
+  if (follows.is_written()) follows.read(service.restart_on_secret_change);
 }
 
 }  // namespace

@@ -1,12 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/supervisor/listing.h"
 
+#include <chrono>
 #include <utility>
 
 #include "skerry/async/race.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 
 namespace skerry::platform {
+namespace {
+
+constexpr std::chrono::seconds kRegistryCheckTimeout{5};
+
+// An etcd that is out of space still answers reads. The lease expires on its own.
+Task<> check_can_register(std::shared_ptr<discovery::Registry> registry, std::string service) {
+  (void)co_await registry->list(std::move(service));
+  const std::shared_ptr<skerry::etcd::Client> store = registry->health_store();
+  if (store != nullptr) (void)co_await store->grant(kRegistryCheckTimeout);
+}
+
+}  // namespace
+
+Task<std::string> registry_trouble(std::shared_ptr<discovery::Registry> registry, std::string service) {
+  const Result<> checked =
+      co_await with_timeout(kRegistryCheckTimeout, check_can_register(std::move(registry), std::move(service)))
+          .result();
+  if (checked) co_return std::string();
+  const bool is_full = checked.error().code() == Code::kResourceExhausted;
+  co_return std::string(is_full ? "the registry refuses writes" : "the registry does not answer");
+}
 
 Task<> Listing::run(discovery::Instance entry) {
   entry.admin_address = context_.admin_address;

@@ -4,12 +4,16 @@
 #pragma once
 
 #include <functional>
+#include <memory>
 #include <string>
 
 #include "platform/supervisor/supervisor_context.h"
 #include "skerry/async/live.h"
 
 namespace skerry::platform {
+
+/// Why an instance of the service could not register now, such as "the registry does not answer". Empty if it could.
+Task<std::string> registry_trouble(std::shared_ptr<discovery::Registry> registry, std::string service);
 
 class Listing {
  public:

@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/supervisor/listing.h"
 #include "platform/supervisor/service_problems.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 
 namespace skerry::platform {
@@ -18,19 +18,11 @@ namespace {
 constexpr std::chrono::seconds kSlowStartTime{10};
 // The first listing loads the program's symbols.
 constexpr std::chrono::seconds kTaskListTimeout{60};
-constexpr std::chrono::seconds kRegistryCheckTimeout{5};
 constexpr std::size_t kMaxScaleRequestBytes = 1024;
 
 Task<> call_as_task(const std::function<void()>* work) {
   (*work)();
   co_return;
-}
-
-// An etcd that is out of space still answers reads. The lease expires on its own.
-Task<> check_can_register(std::shared_ptr<discovery::Registry> registry, std::string service) {
-  (void)co_await registry->list(std::move(service));
-  const std::shared_ptr<skerry::etcd::Client> store = registry->health_store();
-  if (store != nullptr) (void)co_await store->grant(kRegistryCheckTimeout);
 }
 
 Result<> restart_service(SupervisedService& service) {
@@ -119,12 +111,11 @@ Task<http::Response> ProjectRoutes::restart(std::string name) {
     if (entry.restart_order != "start_first" && entry.health_check != kNoHealthCheck) registry = supervisor_.registry();
   });
   if (registry != nullptr) {
-    const Result<> checked = co_await with_timeout(kRegistryCheckTimeout, check_can_register(registry, name)).result();
-    if (!checked) {
+    const std::string trouble = co_await registry_trouble(registry, name);
+    if (!trouble.empty()) {
       co_await Error::failed_precondition(
-          "{} keeps running, because the registry {} and a new instance could not register; try again later, or stop "
-          "and start it",
-          name, checked.error().code() == Code::kResourceExhausted ? "refuses writes" : "does not answer");
+          "{} keeps running, because {} and a new instance could not register; try again later, or stop and start it",
+          name, trouble);
     }
   }
   co_return co_await control(name, "restarted " + name, restart_service);

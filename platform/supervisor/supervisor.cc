@@ -9,7 +9,10 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/supervisor/listing.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
 #include "skerry/http/server.h"
 #include "skerry/telemetry/telemetry.h"
@@ -18,6 +21,7 @@ namespace skerry::platform {
 namespace {
 
 constexpr std::chrono::seconds kAdminStandInGrace{1};
+constexpr std::chrono::seconds kSecretsInterval{1};
 
 // An entry is only registered while it is healthy, so being asked about it is the answer.
 Task<http::Response> answer_as_admin(http::Request request) {
@@ -144,6 +148,9 @@ Task<> Supervisor::run_services(Scope& scope) {
   for (std::size_t i = 0; i < services_.size(); ++i) {
     scope.go([this, i, broker] { return services_[i]->run(plans_[i], broker); });
   }
+  if (std::ranges::any_of(settings_.project.services, &ServiceEntry::restart_on_secret_change)) {
+    context_.run_in_background([this] { return follow_secrets(); });
+  }
   co_await race(release_dependents(), wait_for_event(&stopping_));
   for (const auto& service : services_) scope.go([this, &service] { return stop_after_dependents(service.get()); });
 }
@@ -163,6 +170,40 @@ Task<> Supervisor::release_dependents() {
     }
     changes_.set(*changes_.get() + 1);
     co_await context_.changed.wait();
+  }
+}
+
+Task<> Supervisor::follow_secrets() {
+  std::map<std::string, Environment> seen;
+  for (std::string reported;;) {
+    co_await sleep(kSecretsInterval);
+    const Result<> followed = co_await restart_for_new_secrets(&seen).result();
+    const std::string problem = followed ? std::string() : followed.error().message();
+    if (std::exchange(reported, problem) == problem || followed) continue;
+    context_.terminal->say("warning: services keep their previous secrets: " + problem);
+  }
+}
+
+Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* seen) {
+  auto read = [&settings = settings_]() -> Result<DevSettings> {
+    if (!has_piped_secrets(settings)) return with_current_secrets(settings);
+    return fail(Error::failed_precondition("a secret comes from a pipe, which can be read only once; use a file"));
+  };
+  const DevSettings current = co_await blocking(std::move(read));
+  const std::map<std::string, std::vector<std::string>> outdated = outdated_variables(current);
+  for (const ServiceEntry& entry : current.project.services) {
+    if (!entry.restart_on_secret_change) continue;
+    const Environment wanted = service_environment(current, entry, endpoints_).environment;
+    // A file that is being written is empty at first, and then keeps changing.
+    const bool has_settled = std::exchange((*seen)[entry.name], wanted) == wanted;
+    if (!has_settled || !outdated.contains(entry.name)) continue;
+    const std::vector<std::string>& variables = outdated.at(entry.name);
+    if (std::ranges::any_of(variables, [&](const std::string& name) { return wanted.at(name).empty(); })) continue;
+    const std::string trouble = co_await registry_trouble(registry(), entry.name);
+    if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
+    context_.terminal->note(entry.name,
+                            fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
+    find(entry.name)->restart();
   }
 }
 

@@ -72,6 +72,9 @@ class Supervisor {
   void add_in_order(const ServiceEntry& entry);
   Task<> run_services(Scope& scope);
   Task<> release_dependents();
+  Task<> follow_secrets();
+  /// `seen` has each service's variables at the previous call.
+  Task<> restart_for_new_secrets(std::map<std::string, Environment>* seen);
   Task<> stop_after_dependents(SupervisedService* service);
   void add_registrations(ProjectService& status) const;
   ProjectService unmanaged_status(const std::string& name) const;

@@ -223,6 +223,38 @@ class OwnProject(Standalone):
         self.assertTrue("TOKEN=new" in variables_after_restart())
         wait_until("the warning", lambda: "restarting with the previous secrets" in dev.output())
 
+    def test_a_service_follows_the_file_of_its_secret_if_told_to(self) -> None:
+        token, hold = self.folder / "token", self.folder / "follows.hold"
+        token.write_text("old")
+        hold.touch()
+        env = {"TOKEN": "${file:token}"}
+        etcd = self.server("etcd")
+        dev = self.run_dev(app("stays", env=env), app("other", restart_on_secret_change=True),
+                           app("follows", env=env, restart_on_secret_change=True), options=("--etcd", etcd.url))
+
+        def pids() -> list[int]:
+            return [dev.request("GET", f"/{name}/a").json["pid"] for name in ("stays", "other", "follows")]
+
+        before = pids()
+        token.unlink()
+        wait_until("the warning", lambda: "services keep their previous secrets" in dev.output())
+        self.assertEqual(pids(), before)
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            held = pool.submit(dev.request, "GET", "/follows/a/hold")
+            wait_until("the request has arrived", lambda: "holding /follows/a/hold" in dev.output())
+            token.write_text("new")
+            wait_until("it drains", lambda: re.search("follows-1 +waiting up to", dev.output()))
+            hold.unlink()
+            self.assertEqual(held.result().status, 200)
+        after = pids()
+        self.assertEqual(after[:2], before[:2])
+        self.assertTrue("TOKEN=new" in pathlib.Path(f"/proc/{after[2]}/environ").read_text())
+        etcd.kill()
+        etcd.wait()
+        token.write_text("newer")
+        wait_until("the restart waits", lambda: "the registry does not answer, so their restart waits" in dev.output())
+        self.assertEqual(pids(), after)
+
     def test_after_a_crash_a_port_does_not_lead_to_its_former_service(self) -> None:
         (port,) = free_ports(1)
         self.run_dev(app("former", port=port)).kill()
