@@ -28,7 +28,7 @@ Task<std::string> registry_trouble(std::shared_ptr<discovery::Registry> registry
           .result();
   if (checked) co_return std::string();
   const bool is_full = checked.error().code() == Code::kResourceExhausted;
-  co_return std::string(is_full ? "the registry refuses writes" : "the registry does not answer");
+  co_return std::string(is_full ? "the registry refuses writes" : kRegistryIsDown);
 }
 
 Task<> Listing::run(discovery::Instance entry) {

@@ -12,7 +12,9 @@
 
 namespace skerry::platform {
 
-/// Why an instance of the service could not register now, such as "the registry does not answer". Empty if it could.
+inline constexpr const char* kRegistryIsDown = "the registry does not answer";
+
+/// Why an instance of the service could not register now, such as kRegistryIsDown. Empty if it could.
 Task<std::string> registry_trouble(std::shared_ptr<discovery::Registry> registry, std::string service);
 
 class Listing {

@@ -32,6 +32,7 @@ constexpr std::chrono::milliseconds kDrainPollInterval{5};
 constexpr std::chrono::seconds kStartProgressInterval{5};
 // A process that registers under another name than its service's is found this late.
 constexpr std::chrono::milliseconds kOtherNamesInterval{200};
+constexpr std::chrono::seconds kRegistryTroubleInterval{1};
 // Nothing announces that a port has opened. The pause between probes is a share of the time since the start, so the
 // first success is late by at most that share.
 constexpr int kStartProbeShare = 20;
@@ -213,7 +214,7 @@ Task<> MonitoredInstance::restart_when_hung() {
 }
 
 Task<> MonitoredInstance::watch_own_registration() {
-  co_await wait_for_registration();
+  co_await wait_until_reachable();
   const discovery::HealthCheck check = plan_.health_check.value_or(
       discovery::HealthCheck{.kind = discovery::CheckKind::kHttp, .interval_ms = kReadyProbeIntervalMs});
   const std::string target = plan_.health_check ? address_ : admin_address_;
@@ -240,7 +241,7 @@ Task<> MonitoredInstance::register_and_watch() {
   listing_.set_wanted(!is_retiring());
   co_await with_scope([this, &entry](Scope& scope) -> Task<> {
     scope.go([this, &entry] { return listing_.run(entry); });
-    co_await wait_for_registration();
+    co_await wait_until_reachable();
     mark_ready();
     co_await keep_probing(*plan_.health_check, address_);
   });
@@ -255,8 +256,31 @@ std::optional<discovery::Instance> MonitoredInstance::find_registration(const st
   return std::nullopt;
 }
 
-Task<> MonitoredInstance::wait_for_registration() {
+Task<> MonitoredInstance::wait_until_reachable() {
   step_ = Step::kRegistering;
+  const Defer over([this] { registry_trouble_.clear(); });
+  if (options_.activator == nullptr) co_return co_await wait_for_registration();
+  co_await race(wait_for_registration(), wait_for_way_around_registry());
+}
+
+// During an outage, callers of a sleeping service keep calling its activator, which only needs the instance's address.
+// A program that registers itself tells that to nobody but the registry.
+Task<> MonitoredInstance::wait_for_way_around_registry() {
+  for (;;) {
+    co_await sleep(kRegistryTroubleInterval);
+    const std::string trouble = co_await registry_trouble(context_.directory->registry(), registered_as_);
+    if (std::exchange(registry_trouble_, trouble) != trouble) {
+      if (!trouble.empty())
+        context_.terminal->note(process_.options().label, "cannot register: " + trouble, Tone::kWarning);
+      options_.on_change();
+    }
+    if (trouble != kRegistryIsDown || plan_.registers_itself) continue;
+    const auto known = context_.directory->endpoints(registered_as_).get();
+    if (known->size() == 1 && known->all().front()->instance().metadata.contains(kActivatorMetadata)) co_return;
+  }
+}
+
+Task<> MonitoredInstance::wait_for_registration() {
   Live<discovery::Endpoints>::Watcher watcher = context_.directory->endpoints(registered_as_).watch();
   std::optional<discovery::Instance> found = find_registration(registered_as_);
   while (!found) {
@@ -410,13 +434,14 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
   const auto age = steady_now() - launched_at_;
   const bool is_launching = step_ == Step::kRegistering || step_ == Step::kProbing;
   const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
-  const std::string probed = probe_ && !probe_->passed ? ": " + probe_->result : "";
+  const std::string obstacle = probe_ && !probe_->passed ? probe_->result : registry_trouble_;
+  const std::string cause = obstacle.empty() ? "" : ": " + obstacle;
   if (is_retiring()) {
     status.state = RunState::kStopping;
   } else if (is_launching && (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
     status.state = RunState::kStuck;
     status.reason = fmt::format("did not {} within {:g} s{}", awaited_step(),
-                                std::chrono::duration<double>(options_.start_timeout).count(), probed);
+                                std::chrono::duration<double>(options_.start_timeout).count(), cause);
   } else if ((crashes_ >= kCrashLoopExits && !has_recovered) || process_.failure()) {
     status.state = RunState::kCrashLoop;
     status.reason = fmt::format("{} ({} {} in a row)", exit_cause_, crashes_, crashes_ == 1 ? "failure" : "failures");
@@ -429,7 +454,7 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
     status.since = format_time(crashing_since_);
   } else {
     status.state = RunState::kStarting;
-    status.reason = fmt::format("has yet to {}{}", awaited_step(), probed);
+    status.reason = fmt::format("has yet to {}{}", awaited_step(), cause);
   }
 }
 

@@ -58,6 +58,8 @@ class MonitoredInstance {
   bool hangs_at_start() const;
   /// Whether it has never been ready, and has not failed yet either.
   bool is_starting() const { return !process_.was_ready() && !has_failed_to_start(); }
+  /// Why it cannot register, or empty. Only known if the service can sleep.
+  const std::string& registration_obstacle() const { return registry_trouble_; }
 
   std::uint32_t number() const { return options_.number; }
   const SupervisedInstance& process() const { return process_; }
@@ -81,7 +83,9 @@ class MonitoredInstance {
   Task<> watch_health();
   Task<> watch_own_registration();
   Task<> register_and_watch();
+  Task<> wait_until_reachable();
   Task<> wait_for_registration();
+  Task<> wait_for_way_around_registry();
   Task<> wait_until_healthy(discovery::HealthCheck check, std::string address);
   Task<> keep_probing(discovery::HealthCheck check, std::string address);
   Task<> probe(discovery::HealthCheck check, std::string address);
@@ -114,6 +118,7 @@ class MonitoredInstance {
   std::chrono::steady_clock::time_point launched_at_;
   Clock::time_point step_since_;
   std::string registered_as_;
+  std::string registry_trouble_;
   std::string address_;
   std::string admin_address_;
   std::optional<ProbeStatus> probe_;

@@ -178,7 +178,9 @@ void SupervisedService::direct_requests() {
   } else if (has_failed && running.front()->process().failure()) {
     gate_->refuse(entry_.name + " keeps exiting before it is ready; see its log", "START_FAILED");
   } else if (has_failed) {
-    gate_->refuse(fmt::format("{} did not become ready within {} ms; see its log", entry_.name, start_timeout_.count()),
+    const std::string& obstacle = running.front()->registration_obstacle();
+    gate_->refuse(fmt::format("{} did not become ready within {} ms{}", entry_.name, start_timeout_.count(),
+                              obstacle.empty() ? "; see its log" : ", because " + obstacle + "; try again later"),
                   "START_TIMEOUT");
   } else {
     const auto ready = static_cast<std::size_t>(std::ranges::count_if(running, &MonitoredInstance::is_serving));

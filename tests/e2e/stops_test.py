@@ -303,6 +303,23 @@ class OwnProject(Standalone):
         wait_until("it answers", lambda: dev.request("GET", "/hello/ada").status == 200)
         self.assertEqual(dev.output().count("restarting in"), 1)
 
+    def test_while_the_registry_is_down_a_command_is_woken_and_a_program_says_why_it_is_not(self) -> None:
+        etcd = self.server("etcd")
+        program = {"name": "hello", "program": "hello", "scale": {"start_timeout": "5s"}}
+        dev = self.run_dev(app("plain", scale=QUICK), program, options=("--etcd", etcd.url))
+        wait_until("both activators are known", lambda: dev.instances("plain") and dev.instances("hello"))
+        os.kill(etcd.pid, signal.SIGSTOP)
+        self.addCleanup(os.kill, etcd.pid, signal.SIGCONT)
+        self.assertEqual(dev.request("GET", "/plain/a").status, 200)
+        cause = b"the registry does not answer"
+        wait_until("the error has the cause", lambda: cause in dev.request("GET", "/hello/ada").body)
+        self.assertEqual(dev.request("GET", "/plain/a").status, 200)
+        os.kill(etcd.pid, signal.SIGCONT)
+        wait_until("the program is woken", lambda: dev.request("GET", "/hello/ada").status == 200)
+        path = "/api/project/services/plain"
+        wait_until("the command sleeps again", lambda: not dev.request("GET", path, to="dashboard").json["instances"])
+        self.assertEqual(dev.request("GET", "/plain/a").status, 200)
+
     def test_a_restart_keeps_the_old_instance_while_no_new_one_could_register(self) -> None:
         etcd = self.server("etcd")
         dev = self.run_dev(app("single"), options=("--etcd", etcd.url))
