@@ -12,6 +12,7 @@
 #include "platform/gateway/settings/range_checks.h"
 #include "platform/gateway/settings/registry_config.h"
 #include "platform/gateway/stage/features.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -25,7 +26,7 @@ void add_bytes(Fields& fields, std::string_view key, std::size_t& value, std::in
 
 Result<> normalize_trusted_headers(std::vector<std::string>& names) {
   for (std::string& name : names) {
-    std::ranges::transform(name, name.begin(), http::internal::to_lower);
+    make_lower_case(name);
     if (!http::is_valid_field_name(name) || name.contains('*'))
       return fail(invalid_field("trusted_headers", fmt::format("\"{}\" is not a header name; list each one", name)));
     if (is_framing_header(name) || header_name_matches("x-skerry-auth-*", name))

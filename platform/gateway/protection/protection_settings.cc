@@ -2,10 +2,10 @@
 #include "platform/gateway/protection/protection_settings.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "platform/gateway/settings/range_checks.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/uri.h"
 
@@ -103,7 +103,7 @@ void RetrySettings::declare(Fields& fields) {
     if (method == "*" || !http::is_valid_field_name(method)) {
       fields.check(fail(invalid_field("methods", "expected methods such as GET")));
     }
-    for (char& letter : method) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+    method = upper_case(method);
   }
   add_statuses(fields, statuses, "The statuses to retry, besides broken connections and first-byte timeouts.");
   add_positive(fields, "backoff", backoff,

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/base/json.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/etcd/connect.h"
@@ -15,29 +17,20 @@
 namespace skerry::discovery {
 
 Result<RegistryUrl> RegistryUrl::parse(std::string_view text) {
-  const std::size_t colon = text.find("://");
-  if (colon == std::string_view::npos) return fail(Error::invalid_argument("expected SCHEME://HOST:PORT"));
-  RegistryUrl url{.scheme = std::string(text.substr(0, colon))};
-  text.remove_prefix(colon + 3);
-  // Before the query is split off, because a password may contain a question mark.
-  if (text.contains('@')) {
+  std::optional<UrlParts> parts = split_url(text);
+  if (!parts) return fail(Error::invalid_argument("expected SCHEME://HOST:PORT"));
+  RegistryUrl url{.scheme = std::string(parts->scheme)};
+  // Not only in the authority, because a password may contain a slash or a question mark.
+  if (text.substr(url.scheme.size()).contains('@')) {
     return fail(Error::invalid_argument("a registry URL cannot hold credentials; use token_file, and %40 for an @"));
   }
-  if (const std::size_t mark = text.find('?'); mark != std::string_view::npos) {
-    const Result<http::Query> query = http::Query::parse(text.substr(mark + 1));
-    if (!query) return fail(Error::invalid_argument("the parameters after the ? are malformed"));
-    for (const auto& [name, value] : query->parameters()) url.parameters[name] = value;
-    text = text.substr(0, mark);
-  }
-  if (const std::size_t slash = text.find('/'); slash != std::string_view::npos) {
-    url.path = text.substr(slash + 1);
-    if (url.path.ends_with('/')) url.path.pop_back();
-    text = text.substr(0, slash);
-  }
-  while (!text.empty()) {
-    std::string_view server = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(text.size(), server.size() + 1));
-    while (server.starts_with(' ')) server.remove_prefix(1);
+  const Result<http::Query> query = http::Query::parse(parts->query);
+  if (!query) return fail(Error::invalid_argument("the parameters after the ? are malformed"));
+  for (const auto& [name, value] : query->parameters()) url.parameters[name] = value;
+  url.path = parts->path;
+  if (url.path.ends_with('/')) url.path.pop_back();
+  while (!parts->authority.empty()) {
+    const std::string_view server = trim_start(take_until(parts->authority, ','), " ");
     const Result<http::Authority> authority = http::Authority::parse(server);
     if (!authority || authority->host.empty() || url.path.contains("//")) {
       return fail(
@@ -104,9 +97,7 @@ Result<std::string> read_registry_file(const std::string& path) {
 Result<std::string> read_token_file(const std::string& path) {
   Result<std::string> text = read_registry_file(path);
   if (!text) return text;
-  text->erase(text->find_last_not_of(" \t\n") + 1);
-  text->erase(0, text->find_first_not_of(" \t\n"));
-  return text;
+  return std::string(trim(*text, " \t\n"));
 }
 
 }  // namespace skerry::discovery
