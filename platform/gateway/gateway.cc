@@ -22,10 +22,8 @@ namespace {
 
 using LiveChain = Live<std::unique_ptr<const Chain>>;
 
-Task<> until_set(std::shared_ptr<Event> event) { co_await event->wait(); }
-
 Task<> run_component(std::shared_ptr<Component> component, std::shared_ptr<Event> dropped) {
-  const Result<> ended = co_await race(component->run(), until_set(std::move(dropped))).result();
+  const Result<> ended = co_await race(component->run(), dropped->wait()).result();
   if (!ended) log::error("a background task of the gateway failed", {{"error", ended.error().message()}});
 }
 
@@ -50,7 +48,7 @@ Task<> follow_components(LiveChain chain, Scope* scope) {
 Task<> run_components(LiveChain chain, std::shared_ptr<Event> stopping, std::shared_ptr<Event> stopped) {
   // Moved, so that nothing of the gateway is left in this task once `stopped` is set.
   Task<> following = with_scope([&](Scope& scope) { return follow_components(std::move(chain), &scope); });
-  (void)co_await race(std::move(following), until_set(std::move(stopping))).result();
+  (void)co_await race(std::move(following), stopping->wait()).result();
   stopped->set();
 }
 

@@ -47,11 +47,9 @@ std::shared_ptr<const otlp::LogsRequest> output_request(const OutputQueue::Batch
 Task<> OutputExporter::run() {
   started_ = true;
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
-  co_await race(export_until_drained(), until_abandoned());
+  co_await race(export_until_drained(), abandoned_.wait());
   drained_.set();
 }
-
-Task<> OutputExporter::until_abandoned() { co_await abandoned_.wait(); }
 
 Task<> OutputExporter::export_until_drained() {
   for (;;) {

@@ -28,7 +28,6 @@ class OutputExporter {
 
  private:
   Task<> export_until_drained();
-  Task<> until_abandoned();
   Task<> send(OutputQueue::Batch batch);
 
   OutputQueue& queue_;

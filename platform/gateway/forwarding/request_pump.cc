@@ -61,8 +61,7 @@ Task<std::shared_ptr<http::Exchange>> RequestPump::next_exchange() {
 
 Task<> RequestPump::await_answer() {
   if (!answer_limit_) co_return;
-  const auto settled = [](RequestPump* pump) -> Task<> { co_await pump->settled_.wait(); };
-  const Result<> in_time = co_await with_timeout(*answer_limit_, settled(this)).result();
+  const Result<> in_time = co_await with_timeout(*answer_limit_, settled_.wait()).result();
   if (!in_time && !settled_.is_set()) fail(Error::deadline_exceeded("timed out waiting for the upstream response"));
 }
 

@@ -17,14 +17,12 @@ void BackgroundTasks::start(const char* name, Task<> work) {
 Task<> BackgroundTasks::supervise(std::shared_ptr<BackgroundTasks> self, Task<> work) {
   // Also after a panic, which would otherwise block the shutdown.
   const Defer done([&] { self->running_.done(); });
-  (void)co_await race(self->until_closed(), std::move(work)).result();
+  (void)co_await race(self->closed_.wait(), std::move(work)).result();
 }
 
 Task<> BackgroundTasks::run() {
-  return finally(until_closed(), [this] { return close(); });
+  return finally([this]() -> Task<> { co_await closed_.wait(); }, [this] { return close(); });
 }
-
-Task<> BackgroundTasks::until_closed() { co_await closed_.wait(); }
 
 Task<> BackgroundTasks::close() {
   closed_.set();

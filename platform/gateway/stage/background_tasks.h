@@ -22,7 +22,6 @@ class BackgroundTasks : public Component, public std::enable_shared_from_this<Ba
 
  private:
   static Task<> supervise(std::shared_ptr<BackgroundTasks> self, Task<> work);
-  Task<> until_closed();
   Task<> close();
 
   WaitGroup running_;

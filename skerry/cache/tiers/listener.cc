@@ -20,7 +20,7 @@ void Listener::start() {
       self->memory_->clear(/*coherent=*/false);
       self->running_ = false;
     });
-    co_await race(self->listen(), self->wait_for_stop());
+    co_await race(self->listen(), self->stopped_.wait());
   });
 }
 
@@ -37,7 +37,5 @@ Task<> Listener::listen() {
     co_await sleep(backoff_delay({}, failures + 1));
   }
 }
-
-Task<> Listener::wait_for_stop() { co_await stopped_.wait(); }
 
 }  // namespace skerry::cache::internal

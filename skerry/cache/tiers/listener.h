@@ -22,7 +22,6 @@ class Listener : public std::enable_shared_from_this<Listener> {
 
  private:
   Task<> listen();
-  Task<> wait_for_stop();
 
   const std::shared_ptr<SharedTier> shared_;
   const std::shared_ptr<MemoryTier> memory_;

@@ -185,8 +185,6 @@ Task<> send_body(Response* response, ServerSink* sink, BodyWriter writer) {
   writer.set_trailers(response->body.take_trailers());
 }
 
-Task<> wait_for_stop(ServerWorker* worker) { co_await worker->stopping.wait(); }
-
 // The arguments must outlive the task.
 // The status has been sent, so the client learns only that the response broke off. Either side may lose the connection.
 void record_late_failure(RequestRecord& record, const Error& error) {
@@ -201,7 +199,7 @@ Task<> stream_response(ServerWorker* worker, ServerExchange* exchange, RequestRe
   bool complete = false;
   try {
     Task<> sending = send_body(response, sink.get(), BodyWriter(sink));
-    if (response->ends_with_server) sending = race(std::move(sending), wait_for_stop(worker));
+    if (response->ends_with_server) sending = race(std::move(sending), worker->stopping.wait());
     Result<> sent = co_await sending.result();
     complete = sent.has_value();
     // Without a sink the client has left, which is no failure of the server.
