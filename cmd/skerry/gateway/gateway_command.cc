@@ -2,7 +2,6 @@
 #include "cmd/skerry/gateway/gateway_command.h"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 #include "platform/gateway/admin.h"
@@ -11,6 +10,7 @@
 #include "platform/gateway/settings.h"
 #include "platform/hosting/drain_timeout.h"
 #include "platform/hosting/gateway_events.h"
+#include "platform/hosting/gateway_registry.h"
 #include "platform/hosting/registry_access.h"
 #include "platform/hosting/server_process.h"
 #include "platform/project/project_file.h"
@@ -35,61 +35,7 @@ namespace {
 // How long the gateway waits for the registry to answer or refuse before it announces itself anyway.
 constexpr std::chrono::seconds kFirstContactTimeout{5};
 
-// The gateway's view of the registry. Belongs to one worker.
-class GatewayRegistry {
- public:
-  GatewayRegistry(std::shared_ptr<discovery::Registry> registry, const GatewayCommand& command,
-                  std::shared_ptr<net::TlsClient> upstream_tls)
-      : url_(command.registry.empty() ? command.etcd : command.registry),
-        option_(command.registry.empty() ? "--etcd" : "--registry"),
-        upstream_tls_(std::move(upstream_tls)),
-        log_outages_(platform::log_registry_outages(url_)),
-        directory_(std::make_shared<discovery::Directory>(
-            std::move(registry),
-            discovery::DirectoryOptions{
-                .on_connection = [this](const Result<>& state) { on_connection(state); },
-                .on_warning = [](const std::string& why) { log::warning("registry entry ignored", {{"reason", why}}); },
-                .keep_lost = discovery::kKeepLost,
-                .cache_file = command.registry_cache,
-                .cache_source = url_,
-                .only_requested = true})) {}
-
-  const std::shared_ptr<discovery::Directory>& directory() const { return directory_; }
-  // True from the first listing on. During a later outage the last known instances are used.
-  const Live<bool>& listed() const { return listed_; }
-  // Waits until the registry has been listed or found unreachable.
-  Task<> first_contact() { co_await contacted_.wait(); }
-
-  // Follows the registry until cancelled or refused.
-  Task<> run() {
-    const Result<> ended = co_await with_scope([this](Scope& scope) -> Task<> {
-                             scope.go([this] { return directory_->run(); });
-                             co_await directory_->ready();
-                             listed_.set(true);
-                             contacted_.set();
-                             co_await platform::check_health_beside(directory_, upstream_tls_);
-                           }).result();
-    if (ended) co_return;
-    co_await Error::failed_precondition(
-        "cannot read the registry {}: {}; check {}, the credentials and their permissions", url_,
-        ended.error().message(), option_);
-  }
-
- private:
-  void on_connection(const Result<>& state) {
-    log_outages_(state);
-    if (!state) contacted_.set();
-  }
-
-  const std::string url_;
-  const std::string option_;
-  const std::shared_ptr<net::TlsClient> upstream_tls_;
-  const std::function<void(const Result<>&)> log_outages_;
-  const std::shared_ptr<discovery::Directory> directory_;
-  const Live<bool> listed_{false};
-  Event contacted_;
-};
-
+using platform::GatewayRegistry;
 using platform::gateway::AdministeredGateway;
 using platform::gateway::LiveGateway;
 
@@ -149,7 +95,11 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile p
     if (command.registry != "none") {
       const std::shared_ptr<discovery::Registry> registry = co_await platform::open_instance_registry(
           command.registry, {.etcd = options.base.registry, .etcd_tls = tls, .etcd_user = command.etcd_user});
-      loaded.registry = std::make_unique<GatewayRegistry>(registry, command, options.base.upstream_tls);
+      loaded.registry = std::make_unique<GatewayRegistry>(
+          registry, GatewayRegistry::Options{.url = command.registry.empty() ? command.etcd : command.registry,
+                                             .flag = command.registry.empty() ? "--etcd" : "--registry",
+                                             .cache_file = command.registry_cache,
+                                             .upstream_tls = options.base.upstream_tls});
     }
   }
   options.directory = loaded.registry ? loaded.registry->directory() : std::make_shared<discovery::Directory>(nullptr);

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/kafka/kafka_command.h"
 
-#include <functional>
 #include <utility>
 
 #include "platform/hosting/server_process.h"
+#include "platform/hosting/users_file.h"
 #include "platform/kafka/server.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
-#include "skerry/async/sleep.h"
 #include "skerry/kafka/properties.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::cmd {
 namespace {
-
-constexpr std::chrono::milliseconds kUsersFileInterval{500};
 
 // Blocks.
 Result<platform::kafka::SaslOptions> read_sasl_options(const KafkaCommand& command) {
@@ -25,37 +21,10 @@ Result<platform::kafka::SaslOptions> read_sasl_options(const KafkaCommand& comma
   if (!sasl.required && !sasl.super_users.empty())
     return fail(Error::invalid_argument("--super-user has no effect without logins; add --users FILE or --sasl"));
   if (command.users_file.empty()) return sasl;
-  const auto invalid = [&](const std::string& problem) {
-    return fail(Error::invalid_argument("--users {}: {}; the file needs one NAME=PASSWORD per line", command.users_file,
-                                        problem));
-  };
-  const Result<std::string> text = disk::PosixDisk().read(command.users_file, 0, kafka::kMaxPropertiesFileBytes + 1);
-  if (!text) return invalid(text.error().message());
-  if (text->size() > kafka::kMaxPropertiesFileBytes)
-    return invalid(fmt::format("larger than {} bytes", kafka::kMaxPropertiesFileBytes));
-  Result<kafka::Properties> passwords = kafka::parse_properties(*text);
-  if (!passwords) return invalid(passwords.error().message());
+  Result<kafka::Properties> passwords = platform::read_users_file(command.users_file);
+  if (!passwords) return fail(std::move(passwords));
   sasl.passwords = *std::move(passwords);
   return sasl;
-}
-
-// A change counts once two readings agree, so that a file that is being written locks nobody out.
-Task<> follow_users_file(const KafkaCommand* command, platform::kafka::Server* server, kafka::Properties applied) {
-  kafka::Properties previous = applied;
-  const std::function<Task<>()> look([&]() -> Task<> {
-    const platform::kafka::SaslOptions read = co_await blocking([&] { return read_sasl_options(*command); });
-    if (std::exchange(previous, read.passwords) != read.passwords || read.passwords == applied) co_return;
-    co_await server->set_passwords(read.passwords);
-    applied = read.passwords;
-    log::info("reloaded the users", {{"file", command->users_file}});
-  });
-  for (std::string reported;;) {
-    co_await sleep(kUsersFileInterval);
-    const Result<> looked = co_await look().result();
-    const std::string problem = looked ? std::string() : looked.error().message();
-    if (std::exchange(reported, problem) == problem || looked) continue;
-    log::error("cannot reload the users; keeping the previous ones", {{"error", problem}});
-  }
 }
 
 }  // namespace
@@ -86,7 +55,8 @@ int run_kafka(const KafkaCommand& command) {
           if (command.users_file.empty()) {
             co_await process.stop_requested();
           } else {
-            co_await race(process.stop_requested(), follow_users_file(&command, server.get(), passwords));
+            const auto apply = [&server](kafka::Properties read) { return server->set_passwords(std::move(read)); };
+            co_await race(process.stop_requested(), platform::follow_users_file(command.users_file, passwords, apply));
           }
           co_await server->stop(platform::kServerGrace);
         });
