@@ -92,6 +92,7 @@ Task<> ServiceBus::run() {
   internal::Subscriptions checked(options_.database != nullptr);
   for (const Subscription& one : subscriptions_) checked.add(one.topic, one.group, one.handler, one.options);
   co_await checked.check();
+  checked.allow_new_fields(options_.properties);
   if (transport_) {
     co_await transport_->run(std::move(checked), options_, outbox_.get());
   } else if (memory_) {

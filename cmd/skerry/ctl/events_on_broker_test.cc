@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 
 #include "cmd/skerry/ctl/dead_letter_command.h"
@@ -50,6 +51,18 @@ struct PaidWithCentsRenamed {
   static constexpr std::string_view kEventType = "Paid";
 };
 BOOST_DESCRIBE_STRUCT(PaidWithCentsRenamed, (), (order, amount))
+
+struct Noted {
+  std::optional<std::string> note;
+};
+BOOST_DESCRIBE_STRUCT(Noted, (), (note))
+
+struct NotedWithTag {
+  std::optional<std::string> note;
+  std::optional<std::string> tag;
+  static constexpr std::string_view kEventType = "Noted";
+};
+BOOST_DESCRIBE_STRUCT(NotedWithTag, (), (note, tag))
 
 class KeptLog final : public telemetry::LogSink {
  public:
@@ -176,6 +189,14 @@ class EventsOnBroker : public ::testing::Test {
     if (truncated) letter = events::truncate_letter(std::move(letter));
     co_await producer_->prepare(letter.topic);
     co_await producer_->send(std::move(letter));
+  }
+  /// Writes a Noted with this data, and its source as the key.
+  Task<> write_noted(std::string source, std::string json, std::chrono::seconds age) {
+    auto event = co_await events::make_event(Noted{}, source, source, {.topic = "orders"});
+    kafka::Record record = events::internal::to_record(std::move(event));
+    record.value = std::move(json);
+    record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now()) - age;
+    co_await producer_->send(std::move(record));
   }
   Task<Texts> keys_in(std::string topic) {
     Texts keys;
@@ -511,6 +532,46 @@ TEST_F(EventsOnBroker, a_backlog_keeps_its_order_when_partitions_are_added) {
                       co_await until([&] { return handled.size() == kKeys && std::ranges::all_of(handled, has_both); });
                     });
     for (const auto& [key, order] : handled) EXPECT_EQ(order, (std::vector<int>{2, 3})) << key;
+  });
+}
+
+TEST_F(EventsOnBroker, an_event_with_only_unknown_fields_needs_a_recorded_version_or_the_property) {
+  run([this]() -> Task<> {
+    co_await record(events::SchemaRole::kPublisher, "newer", events::schema_of<NotedWithTag>());
+    co_await write_noted("newer", R"({"amount":7})", 1h);
+    co_await write_noted("newer", R"({"tag":"x"})", 1h);
+    co_await write_noted("stranger", R"({"tag":"x"})", 1h);
+    co_await write_noted("empty", "{}", 1h);
+    std::multiset<std::string> handled;
+    const auto handler = [&](Noted, events::EventContext context) -> Task<> {  // tidy: allow(capture) outlives them
+      handled.insert(context.event().source);
+      co_return;
+    };
+    const auto order = co_await bus("order");
+    order->subscribe<Noted>("orders", "order", handler);
+    const auto until_ended = [&](int count) {
+      return until([&, count] { return std::ssize(handled) + log_->count("became a dead letter") == count; });
+    };
+    co_await beside([&] { return order->run(); },
+                    [&]() -> Task<> {
+                      co_await until_ended(4);
+                      co_await write_noted("late", R"({"tag":"x"})", -9s);
+                      co_await until([&] { return handled.contains("late") || log_->count("has been read yet") > 0; });
+                      co_await record(events::SchemaRole::kPublisher, "late", events::schema_of<NotedWithTag>());
+                      co_await until_ended(5);
+                    });
+    EXPECT_EQ(handled, (std::multiset<std::string>{"empty", "late", "newer"}));
+    const auto letters = co_await order->dead_letters().list("orders", "order");
+    EXPECT_EQ(letters.size(), 2U);
+    for (const events::DeadLetter& letter : letters) {
+      EXPECT_TRUE(letter.death.error.contains("skerry.schema.allow=Noted")) << letter.death.error;
+    }
+
+    handled.clear();
+    properties_ = {{"skerry.schema.allow", "Paid, Noted"}};
+    const auto audit = co_await bus("audit");
+    audit->subscribe<Noted>("orders", "audit", handler);
+    co_await beside([&] { return audit->run(); }, [&] { return until([&] { return handled.size() == 5; }); });
   });
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <functional>
 #include <utility>
 
 #include "skerry/async/blocking.h"
@@ -177,6 +178,7 @@ Task<> BusState::check_retry_queue(std::string topic, std::string group) {
 
 Task<> BusState::run() {
   co_await subscriptions_.check();
+  subscriptions_.allow_new_fields(connection_.properties);
   Channel<bool> stop(1);
   co_await with_scope([this, stop](Scope& scope) -> Task<> {
     scope.go(close_when_cancelled, stop);
@@ -262,6 +264,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                         .metrics = &metrics_,
                         .inbox_retention = options_.inbox_retention,
                         .resolve_replayed = resolve,
+                        .is_of_extended_type = std::bind_front(&SchemaCheck::is_of_extended_type, schema_check_.get()),
                         .permits = permits_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   const auto on_assignment = [&assigned] { assigned.try_send(true); };

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "skerry/events/schema/schema_check.h"
+
 namespace skerry::events::internal {
 namespace {
 
@@ -53,6 +55,16 @@ void Subscriptions::add_records(std::string topic, std::string group, RecordHand
   TopicSubscription& subscription = groups_[std::move(group)][std::move(topic)];
   subscription.options = std::move(options);
   subscription.records = std::move(handler);
+}
+
+void Subscriptions::allow_new_fields(const kafka::Properties& properties) {
+  for (auto& [group, topics] : groups_) {
+    for (auto& [topic, subscription] : topics) {
+      for (const auto& [type, handler] : subscription.handlers) {
+        if (is_unchecked_type(properties, type)) subscription.types_allowing_new_fields.insert(type);
+      }
+    }
+  }
 }
 
 Result<> Subscriptions::check() const {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "skerry/events/subscriber/handling.h"
+#include "skerry/kafka/properties.h"
 
 namespace skerry::events::internal {
 
@@ -22,6 +23,8 @@ class Subscriptions {
   void add(std::string topic, std::string group, ErasedHandler handler, SubscribeOptions options);
   /// Precondition: the group has no other handler for the topic.
   void add_records(std::string topic, std::string group, RecordHandler handler, SubscribeOptions options);
+  /// Lets the events of the types that the properties exempt from the schema check have only unknown fields.
+  void allow_new_fields(const kafka::Properties& properties);
   /// Fails if a subscription was invalid; see Bus::subscribe.
   Result<> check() const;
   const std::map<std::string, Topics>& groups() const { return groups_; }

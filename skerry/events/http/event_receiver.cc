@@ -71,9 +71,13 @@ Task<> EventReceiver::handle(std::string group, const TopicSubscription* topic, 
   std::optional<GroupStore> store;
   if (database_ != nullptr) store.emplace(*database_, group);
   GroupStore* const stored = store ? &*store : nullptr;
-  Handling handling(
-      {.group = group, .store = stored, .options = topic->options, .handler = handler, .delivery = delivery},
-      std::move(event), std::nullopt);
+  Handling handling({.group = group,
+                     .store = stored,
+                     .options = topic->options,
+                     .handler = handler,
+                     .delivery = delivery,
+                     .allows_new_fields = topic->types_allowing_new_fields.contains(handler.type)},
+                    std::move(event), std::nullopt);
   const Result<> handled = co_await attempt(handling, stored).result();
   if (!handled) {
     log::warning(

@@ -12,6 +12,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json.h"
+#include "skerry/events/subscriber/data_fit.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
@@ -27,10 +28,16 @@ constexpr std::chrono::seconds kSchemaTimeout{4};
 constexpr std::chrono::seconds kMaxSchemaAge{2};
 constexpr std::chrono::seconds kSchemaOutageDelay{5};
 constexpr std::chrono::seconds kSchemaRefusalDelay{300};
+// A publisher records a version in the background, so its first events can arrive before the record does.
+constexpr std::chrono::seconds kMaxRecordingDelay{10};
 constexpr std::string_view kSchemaLabel = ".skerry-schema-";
 constexpr std::size_t kSchemaVersionLength = 8;
 
 Task<> accept_at_once() { co_return; }
+
+bool is_schema_outage(const Error& error) {
+  return error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
+}
 
 bool same_type_and_topic(const SchemaEntry& a, const SchemaEntry& b) {
   return a.topic == b.topic && a.schema.type == b.schema.type;
@@ -108,6 +115,19 @@ Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry
   return {};
 }
 
+bool is_unchecked_type(const kafka::Properties& properties, const std::string& type) {
+  const auto check = properties.find("skerry.schema.check");
+  if (check != properties.end() && check->second == "false") return true;
+  const auto allowed = properties.find("skerry.schema.allow");
+  std::string list = allowed == properties.end() ? "" : allowed->second;
+  std::ranges::replace(list, ',', ' ');
+  std::istringstream words(list);
+  for (std::string word; words >> word;) {
+    if (word == type) return true;
+  }
+  return false;
+}
+
 SchemaCheck::SchemaCheck(kafka::Producer& producer, kafka::Admin& admin, std::string source)
     : topic_(producer, admin), admin_(admin), source_(std::move(source)) {}
 
@@ -118,12 +138,7 @@ Result<std::unique_ptr<SchemaCheck>> SchemaCheck::create(kafka::Producer& produc
     if (!name.starts_with(kafka::kSchemaPropertyPrefix)) continue;
     if (name == "skerry.schema.check" && (value == "true" || value == "false")) {
       check->enabled_ = value == "true";
-    } else if (name == "skerry.schema.allow") {
-      std::string list = value;
-      std::ranges::replace(list, ',', ' ');
-      std::istringstream words(list);
-      for (std::string type; words >> type;) check->allowed_types_.insert(type);
-    } else if (name != "skerry.schema.topic" || !check_topic(value)) {
+    } else if (name != "skerry.schema.allow" && (name != "skerry.schema.topic" || !check_topic(value))) {
       return fail(
           Error::invalid_argument("invalid Kafka property {}: expected skerry.schema.check=true or false, "
                                   "skerry.schema.allow=TYPE,TYPE or skerry.schema.topic=TOPIC",
@@ -138,7 +153,8 @@ Task<> SchemaCheck::check(const OutgoingEvent& event) {
   Version version(event.schema, event.topic);
   std::lock_guard lock(mutex_);
   if (accepted_.contains(version)) return accept_at_once();
-  return check_version(std::move(version), event.allow_breaking_change || allowed_types_.contains(event.schema->type));
+  const bool unchecked = is_unchecked_type(admin_.options().connection.properties, event.schema->type);
+  return check_version(std::move(version), event.allow_breaking_change || unchecked);
 }
 
 bool SchemaCheck::needs_reading(const SchemaEntry& published) const {
@@ -179,6 +195,26 @@ Task<> SchemaCheck::check_version(Version version, bool allowed) {
   if (!allowed) co_await std::move(verdict);
 }
 
+Task<bool> SchemaCheck::is_of_extended_type(const EventSchema* reader, const kafka::Record* record,
+                                            const CloudEvent* event) {
+  const auto explains = [&](const SchemaEntry& entry) {
+    return entry.role == SchemaRole::kPublisher && entry.topic == record->topic && entry.owner == event->source &&
+           fits_extended_type(entry.schema, *reader, *event);
+  };
+  {
+    std::lock_guard lock(mutex_);
+    if (entries_ && std::ranges::any_of(*entries_, explains)) co_return true;
+  }
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(system_now());
+  const bool is_recent = record->timestamp > now - kMaxRecordingDelay && record->timestamp < now + kMaxRecordingDelay;
+  (void)co_await read(steady_now() - kMaxSchemaAge).result();
+  std::lock_guard lock(mutex_);
+  if (entries_ && std::ranges::any_of(*entries_, explains)) co_return true;
+  if (!is_recent && !in_outage_) co_return false;
+  co_return Error::unavailable("{} has only unknown fields, and no schema of \"{}\" with them has been read yet",
+                               event->type, event->source);
+}
+
 // Short probes notice a refused connection early.
 Task<std::vector<SchemaRecord>> SchemaCheck::fetch() {
   const Clock::time_point deadline = steady_now() + kSchemaConnectTimeout;
@@ -202,6 +238,7 @@ Task<> SchemaCheck::read(Clock::time_point asked_at) {
   {
     std::lock_guard lock(mutex_);
     read_at_ = steady_now();
+    in_outage_ = !entries && is_schema_outage(entries.error());
     if (entries) {
       records_ = *std::move(entries);
       entries_ = entries_of(records_);
@@ -213,8 +250,7 @@ Task<> SchemaCheck::read(Clock::time_point asked_at) {
 }
 
 std::chrono::seconds SchemaCheck::note_failure(const Error& error) {
-  const bool outage = error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
-  const std::chrono::seconds delay = outage ? kSchemaOutageDelay : kSchemaRefusalDelay;
+  const std::chrono::seconds delay = is_schema_outage(error) ? kSchemaOutageDelay : kSchemaRefusalDelay;
   std::lock_guard lock(mutex_);
   // Until the record has been read once, run() keeps trying, so that publishers need not.
   retry_at_ = running_ && !entries_ ? Clock::time_point::max() : steady_now() + delay;

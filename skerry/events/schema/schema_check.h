@@ -25,6 +25,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/events/publish.h"
 #include "skerry/events/schema/schema_topic.h"
+#include "skerry/kafka/properties.h"
 
 namespace skerry::events::internal {
 
@@ -35,6 +36,9 @@ Result<> judge_schema(const std::vector<SchemaEntry>& entries, const SchemaEntry
 /// `entries` has sent it.
 std::vector<std::string> schema_mismatches(const std::vector<SchemaEntry>& entries, const SchemaEntry& writer,
                                            const SchemaEntry& reader);
+
+/// True if `skerry.schema.allow` names the type, or `skerry.schema.check` is false.
+bool is_unchecked_type(const kafka::Properties& properties, const std::string& type);
 
 class SchemaCheck {
  public:
@@ -53,6 +57,9 @@ class SchemaCheck {
   Task<> follow(std::vector<SchemaEntry> subscribed, Channel<bool> assigned);
   /// Records the accepted schemas of a bus that only publishes and never runs. Logs a failure.
   Task<> record_unless_running();
+  /// True if the event's source has recorded a version that adds the event's fields to those of `reader`. UNAVAILABLE
+  /// while that cannot be known yet. The arguments must outlive the task.
+  Task<bool> is_of_extended_type(const EventSchema* reader, const kafka::Record* record, const CloudEvent* event);
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -78,7 +85,6 @@ class SchemaCheck {
   kafka::Admin& admin_;
   const std::string source_;
   bool enabled_ = true;
-  std::set<std::string> allowed_types_;
   Mutex reading_;
   const Channel<bool> wake_{1};
 
@@ -86,6 +92,7 @@ class SchemaCheck {
   std::optional<std::vector<SchemaEntry>> entries_;
   std::vector<SchemaRecord> records_;  // what entries_ was made of
   Clock::time_point read_at_ = {};
+  bool in_outage_ = false;  // the last read failed for want of a broker
   // At most one for each event type and topic of the program.
   std::set<Version> accepted_;
   // What was published before the record could be read, and whether it may break subscribers.

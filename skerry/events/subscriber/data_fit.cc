@@ -82,12 +82,32 @@ Result<> check_protobuf_fits(const EventSchema& schema, const std::string& bytes
 
 }  // namespace
 
-Result<> check_data_fits(const EventSchema& schema, const CloudEvent& event, bool plain) {
+Result<> check_data_fits(const EventSchema& schema, const CloudEvent& event, bool plain, bool allows_new_fields) {
   if (schema.fields.empty() || schema.fields.size() >= kMaxSchemaFields) return {};
+  const auto check = [&](bool may_be_empty) {
+    if (event.format != DataFormat::kJson) return check_protobuf_fits(schema, event.data, may_be_empty);
+    return may_be_empty ? Result<>() : check_json_fits(schema, event.data, plain);
+  };
   const auto always_sent = [](const SchemaField& field) { return field.parent.empty() && !field.optional; };
-  const bool may_be_empty = !plain && std::ranges::none_of(schema.fields, always_sent);
-  if (event.format != DataFormat::kJson) return check_protobuf_fits(schema, event.data, may_be_empty);
-  return may_be_empty ? Result<>() : check_json_fits(schema, event.data, plain);
+  Result<> fits = check(false);
+  if (fits || plain || std::ranges::any_of(schema.fields, always_sent) || !check(true)) return fits;
+  if (allows_new_fields) return {};
+  return fail(
+      Error::invalid_argument("{}. To handle it as an empty event, set the Kafka property skerry.schema.allow={}",
+                              fits.error().message(), schema.type)
+          .with_detail(std::string(kUndecodableDetail), "yes"));
+}
+
+bool has_only_new_fields(const EventSchema& schema, const CloudEvent& event) {
+  return !check_data_fits(schema, event, false, false) && check_data_fits(schema, event, false, true);
+}
+
+bool fits_extended_type(const EventSchema& writer, const EventSchema& reader, const CloudEvent& event) {
+  const auto is_kept = [&writer](const SchemaField& field) {
+    return !field.parent.empty() || top_field(writer, field.id) != nullptr;
+  };
+  return writer.type == reader.type && writer.format == reader.format && std::ranges::all_of(reader.fields, is_kept) &&
+         check_data_fits(writer, event, false, false);
 }
 
 }  // namespace skerry::events::internal

@@ -18,17 +18,20 @@ struct Noted {
 };
 BOOST_DESCRIBE_STRUCT(Noted, (), (note))
 
+struct Pinged {};
+BOOST_DESCRIBE_STRUCT(Pinged, (), ())
+
 struct Wrapped {
   Paid payload;
 };
 BOOST_DESCRIBE_STRUCT(Wrapped, (), (payload))
 
 template <class T>
-bool fits(std::string data, bool plain) {
+bool fits(std::string data, bool plain, bool allows_new_fields = true) {
   CloudEvent event;
   event.format = schema_of<T>().format == "json" ? DataFormat::kJson : DataFormat::kProtobuf;
   event.data = std::move(data);
-  return internal::check_data_fits(schema_of<T>(), event, plain).has_value();
+  return internal::check_data_fits(schema_of<T>(), event, plain, allows_new_fields).has_value();
 }
 
 TEST(DataFit, accepts_data_that_the_type_knows_in_part_or_that_is_empty) {
@@ -49,6 +52,26 @@ TEST(DataFit, unknown_fields_alone_pass_only_in_a_named_event_whose_type_may_be_
   EXPECT_FALSE(fits<testing::StringValue>("\x10\x01", true));
   EXPECT_FALSE(fits<testing::StringValue>("\x08\x01", true)) << "a number in place of the string";
   EXPECT_TRUE(fits<testing::StringValue>("\x10\x01", false));
+}
+
+TEST(DataFit, a_type_that_may_be_empty_takes_unknown_fields_alone_only_if_they_are_allowed) {
+  EXPECT_FALSE(fits<Noted>(R"({"amount":7})", false, false));
+  EXPECT_FALSE(fits<testing::StringValue>("\x10\x01", false, false));
+  EXPECT_TRUE(fits<Noted>("{}", false, false));
+  EXPECT_TRUE(fits<testing::StringValue>("", false, false));
+  EXPECT_TRUE(fits<Pinged>(R"({"amount":7})", false, false));
+}
+
+TEST(DataFit, a_protobuf_type_is_extended_by_a_version_that_keeps_its_fields_and_declares_the_new_one) {
+  const EventSchema& reader = schema_of<testing::StringValue>();
+  CloudEvent event;
+  event.data = "\x10\x01";
+  EventSchema writer = reader;
+  EXPECT_FALSE(internal::fits_extended_type(writer, reader, event));
+  writer.fields.push_back({.id = "2", .type = "int32", .optional = true});
+  EXPECT_TRUE(internal::fits_extended_type(writer, reader, event));
+  writer.fields.erase(writer.fields.begin());
+  EXPECT_FALSE(internal::fits_extended_type(writer, reader, event));
 }
 
 TEST(DataFit, a_named_protobuf_event_does_not_pass_with_only_a_field_of_the_wrong_type) {

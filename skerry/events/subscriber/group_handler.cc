@@ -11,6 +11,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/replay/publishing_guard.h"
+#include "skerry/events/subscriber/data_fit.h"
 #include "skerry/events/subscriber/plain_record.h"
 #include "skerry/events/subscriber/retry.h"
 #include "skerry/events/subscriber/tenure.h"
@@ -53,6 +54,11 @@ bool is_passing(const Error& error) {
 // to try again.
 bool is_unsettled_transaction(const Error& error) {
   return !error.detail("sqlstate").empty() && (error.code() == Code::kAborted || error.code() == Code::kUnknown);
+}
+
+bool may_be_of_extended_type(const Delivery& delivery, const ErasedHandler& handler, const CloudEvent& event) {
+  return !delivery.condemned && handler.schema != nullptr && event.format == handler.format &&
+         !is_plain(delivery.record) && has_only_new_fields(*handler.schema, event);
 }
 
 bool is_withdrawn(const Delivery& delivery) { return delivery.tenure != nullptr && delivery.tenure->is_ending(); }
@@ -173,9 +179,17 @@ Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEv
   const SubscribeOptions& options = options_for(delivery);
   const ErasedHandler handler = co_await handler_for(delivery, event.type, redrive);
   const bool redriven = redrive.has_value();
-  Handling handling(
-      {.group = parts_.group, .store = parts_.store, .options = options, .handler = handler, .delivery = delivery},
-      std::move(event), std::move(redrive));
+  bool allows_new_fields = parts_.topics.at(delivery.record.topic).types_allowing_new_fields.contains(handler.type);
+  if (!allows_new_fields && parts_.is_of_extended_type && may_be_of_extended_type(delivery, handler, event)) {
+    allows_new_fields = co_await parts_.is_of_extended_type(handler.schema, &delivery.record, &event);
+  }
+  Handling handling({.group = parts_.group,
+                     .store = parts_.store,
+                     .options = options,
+                     .handler = handler,
+                     .delivery = delivery,
+                     .allows_new_fields = allows_new_fields},
+                    std::move(event), std::move(redrive));
   std::optional<Step> step;
   if (!delivery.condemned) step = co_await attempt(delivery, handling);
   if (step && step->pause) co_return *std::move(step);

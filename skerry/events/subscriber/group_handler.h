@@ -37,6 +37,8 @@ struct GroupParts {
   std::chrono::hours inbox_retention{24 * 14};
   /// Resolves the dead letter, if there is one, of a record that this replay has handled. May be null.
   std::function<Task<>(kafka::Record, std::string replay)> resolve_replayed = nullptr;
+  /// See SchemaCheck::is_of_extended_type. May be null.
+  std::function<Task<bool>(const EventSchema*, const kafka::Record*, const CloudEvent*)> is_of_extended_type = nullptr;
   /// Shared by the groups of a bus, since a handler that ends the process interrupts them all.
   std::shared_ptr<Semaphore> permits = std::make_shared<Semaphore>(kAllHandlerPermits);
 };

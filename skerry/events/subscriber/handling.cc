@@ -173,7 +173,7 @@ Task<> Handling::count_attempt(bool alone) {
 Task<> Handling::call_handler(sql::Transaction* tx) {
   in_handler_ = true;
   if (const EventSchema* schema = parts_.handler.schema; schema != nullptr && event_.format == parts_.handler.format) {
-    co_await check_data_fits(*schema, event_, is_plain(parts_.delivery.record));
+    co_await check_data_fits(*schema, event_, is_plain(parts_.delivery.record), parts_.allows_new_fields);
   }
   co_await parts_.handler.handle(EventContext(*this), tx);
   in_handler_ = false;

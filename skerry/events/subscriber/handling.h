@@ -13,6 +13,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "skerry/events/inbox.h"
@@ -38,6 +39,8 @@ struct TopicSubscription {
   SubscribeOptions options;
   std::map<std::string, ErasedHandler, std::less<>> handlers;  // by type
   RecordHandler records = {};
+  /// The types whose events may have only unknown fields, whoever sends them.
+  std::set<std::string> types_allowing_new_fields = {};
 };
 
 /// A group's state in the service's database.
@@ -66,6 +69,7 @@ struct HandlingParts {
   const SubscribeOptions& options;
   const ErasedHandler& handler;
   const Delivery& delivery;
+  bool allows_new_fields = false;  // see check_data_fits
 };
 
 class Handling final : public HandledEvent {
