@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "skerry/events/dead_letters/letter_format.h"
+#include "skerry/events/dead_letters/redrive_router.h"
 #include "skerry/events/retry/retry_topic.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/internal/record_sender.h"
@@ -98,14 +99,15 @@ Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
       at.to_string());
 }
 
-Task<> send_back(kafka::Admin& admin, internal::RetryTopic& retries, DeadLetter letter, bool with_rest) {
+Task<> send_back(kafka::Admin& admin, internal::RetryTopic& retries, internal::RedriveRouter& router, DeadLetter letter,
+                 bool with_rest) {
   if (letter.truncated) letter.record = co_await read_original(admin, letter.death);
-  kafka::Record record = redriven(letter);
+  kafka::Record record = co_await router.route_redrive(redriven(letter));
   if (with_rest) internal::redrive_rest(record);
   co_await retries.send(std::move(record));
 }
 
-// The original is gone, or too large for the retry topic.
+// The original is gone or too large for the retry topic, or the key has unfinished events elsewhere.
 bool concerns_one_letter(const Error& error) {
   return error.code() == Code::kFailedPrecondition || kafka::internal::is_too_large(error);
 }
@@ -160,6 +162,7 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   auto letters = co_await selected(topic, group, selection);
+  internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   std::map<std::optional<std::string>, std::size_t> left_of_key;
   for (const DeadLetter& letter : letters) ++left_of_key[letter.record.key];
@@ -173,7 +176,7 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
     kafka::Record resolved = resolution(letter, "redriven");
     const std::string id = fmt::format("dead letter {}:{}", letter.partition, letter.offset);
     // Send sequentially to preserve order even if a send fails.
-    Result<> sent = co_await send_back(admin_, retries, std::move(letter), with_rest).result();
+    Result<> sent = co_await send_back(admin_, retries, router, std::move(letter), with_rest).result();
     if (sent) {
       co_await producer_.send(std::move(resolved));
       ++count;
@@ -190,9 +193,13 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
   const auto letters = co_await selected(topic, group, selection);
+  internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   for (const DeadLetter& letter : letters) {
-    if (letter.death.key_held) co_await retries.send(discarded(letter));
+    if (letter.death.key_held) {
+      kafka::Record record = co_await router.route(discarded(letter));
+      co_await retries.send(std::move(record));
+    }
     co_await producer_.send(resolution(letter, "discarded"));
   }
   co_return letters.size();

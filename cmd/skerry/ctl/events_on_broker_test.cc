@@ -22,6 +22,7 @@
 #include "skerry/events/bus.h"
 #include "skerry/events/schemas.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/kafka/internal/partitioner.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
@@ -93,6 +94,13 @@ Task<> beside(std::function<Task<>()> task, std::function<Task<>()> body) {
                            scope.cancel();
                          }).result();
   if (ended.error().code() != Code::kCancelled) co_await ended.error();
+}
+
+/// A key of this partition of two.
+std::string key_of_partition(std::int32_t partition) {
+  std::string key = "k";
+  while (kafka::internal::partition_for_key(key, 2) != partition) key += 'k';
+  return key;
 }
 
 class EventsOnBroker : public ::testing::Test {
@@ -197,6 +205,14 @@ class EventsOnBroker : public ::testing::Test {
     record.value = std::move(json);
     record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now()) - age;
     co_await producer_->send(std::move(record));
+  }
+  /// Adds a second partition, and writes a record with this key there.
+  Task<> grow_with(std::string key) {
+    co_await admin_->add_partitions("orders", 2);
+    const kafka::ProducerOptions options{.connection = {.brokers = broker_}};
+    producer_ = co_await kafka::Producer::create(options);
+    const kafka::Record record{.topic = "orders", .partition = 1, .key = std::move(key), .value = "x"};
+    co_await producer_->send(record);
   }
   Task<Texts> keys_in(std::string topic) {
     Texts keys;
@@ -572,6 +588,71 @@ TEST_F(EventsOnBroker, an_event_with_only_unknown_fields_needs_a_recorded_versio
     const auto audit = co_await bus("audit");
     audit->subscribe<Noted>("orders", "audit", handler);
     co_await beside([&] { return audit->run(); }, [&] { return until([&] { return handled.size() == 5; }); });
+  });
+}
+
+TEST_F(EventsOnBroker, a_redrive_runs_on_the_instance_that_has_its_key_after_partitions_were_added) {
+  run([this]() -> Task<> {
+    const std::string key = key_of_partition(1);
+    const kafka::TopicSpec retries{.name = "orders.order.retry"};
+    co_await admin_->ensure_topic(retries);
+    properties_ = {{"topic.metadata.refresh.interval.ms", "500"}};
+    bool healed = false;
+    std::vector<const Bus*> handled_by;
+    const auto one = co_await bus("order");
+    const auto two = co_await bus("order");
+    for (Bus* member : {one.get(), two.get()}) {
+      member->subscribe<Paid>("orders", "order", [&, member](Paid) -> Task<> {
+        if (!healed) co_await Error::invalid_argument("not yet");
+        handled_by.push_back(member);
+      });
+    }
+    co_await beside(
+        [&] { return race(one->run(), two->run()); },
+        [&]() -> Task<> {
+          co_await until_members(2);
+          co_await one->publish(Paid{}, key, {.topic = "orders"});
+          co_await until([this]() -> Task<bool> { co_return !(co_await admin_->committed("order")).empty(); });
+          healed = true;
+          co_await admin_->add_partitions("orders", 2);
+          const auto bank = co_await bus("bank");
+          co_await bank->publish(Paid{}, key, {.topic = "orders"});
+          co_await until([&] { return !handled_by.empty(); });
+          co_await bank->dead_letters().redrive("orders", "order", {});
+          co_await until([&] { return handled_by.size() >= 2; });
+        });
+    EXPECT_EQ(handled_by.at(0), handled_by.at(1));
+  });
+}
+
+TEST_F(EventsOnBroker, a_moved_key_is_not_redriven_while_its_former_partition_has_events_of_it) {
+  run([this]() -> Task<> {
+    const std::string moved = key_of_partition(1);
+    co_await write_letter(moved, 1, false);
+    co_await write_letter(key_of_partition(0), 1, false);
+    const kafka::Record unfinished{.topic = "orders", .key = moved, .value = "x"};
+    co_await producer_->send(unfinished);
+    co_await grow_with(moved);
+    events::DeadLetters letters(*producer_, *admin_);
+    const auto early = co_await letters.redrive("orders", "order", {}).result();
+    EXPECT_TRUE(!early && early.error().message().contains("unfinished events in orders[0]"));
+    const std::vector<kafka::PartitionOffset> caught_up{{{"orders", 0}, 3}};
+    co_await admin_->set_committed("order", caught_up);
+    const std::size_t count = co_await letters.redrive("orders", "order", {});
+    EXPECT_EQ(count, 1U);
+    const Texts stayed = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(stayed, Texts{key_of_partition(0)});
+  });
+}
+
+TEST_F(EventsOnBroker, a_redrive_keeps_its_partition_under_another_partitioner) {
+  run([this]() -> Task<> {
+    co_await write_letter(key_of_partition(1), 1, false);
+    co_await grow_with(key_of_partition(0));
+    events::DeadLetters letters(*producer_, *admin_);
+    co_await letters.redrive("orders", "order", {});
+    const Texts stayed = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(stayed, Texts{key_of_partition(1)});
   });
 }
 

@@ -46,7 +46,11 @@ Task<bool> RetryGate::admit(Delivery& delivery) {
   if (delivery.parked && delivery.gap_given_up) co_return false;
   if (delivery.parked) co_return co_await queue().goes_first(delivery);
   const bool joined = co_await queue().join(delivery);
-  co_return !joined;
+  if (joined) co_return false;
+  if (!delivery.via || delivery.via->partition == delivery.record.partition) co_return true;
+  // The key has moved, and the owner of its former partition may be running one of the queued events.
+  co_await queue().postpone(delivery, {});
+  co_return false;
 }
 
 Task<> RetryGate::settle(Outcome& outcome) {

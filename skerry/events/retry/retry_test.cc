@@ -44,6 +44,15 @@ class SubscriberRetryTest : public testing::EventsTest {
     record.timestamp = kafka::Timestamp(std::chrono::milliseconds(ms));
     return record;
   }
+  /// The redrive of the first event of partition 0, for this partition of the retry topic.
+  static kafka::Record redrive_via(Bench& bench, std::int32_t partition) {
+    DeadLetter letter;
+    letter.record = event_at(bench, "redriven", 0, 1'000);
+    letter.death = {.position = {"orders", 0, 0}, .timestamp = letter.record.timestamp, .group = "payment"};
+    kafka::Record record = redriven(letter);
+    record.partition = partition;
+    return record;
+  }
   /// Stores an event as an earlier log of the topic left it.
   static Task<> leave_queued(Bench& bench, kafka::Record record, std::int64_t offset) {
     record.offset = offset;
@@ -235,6 +244,47 @@ TEST_F(SubscriberRetryTest, the_retry_topic_redrives_discards_and_releases_held_
     const auto held = co_await bench.database.one<int>("select count(*) from skerry_held_keys");
     EXPECT_EQ(held, 0);
     EXPECT_EQ(bench.buried.size(), 4u);
+  });
+}
+
+TEST_F(SubscriberRetryTest, a_redrive_waits_for_a_while_if_the_member_lacks_its_partition_of_the_topic) {
+  run([this](Bench& bench) -> Task<> {
+    subscribe(bench, Code::kInternal);
+    bench.kafka.create(retry_topic("orders", "payment"), 3);
+    bench.instruct(redrive_via(bench, 2));
+    bench.subscriber_options.pairing_timeout = 1h;
+    const auto has_read = [&] {
+      return bench.metrics.oldest.with({"payment"}).value() > 0 || bench.kafka.all_committed();
+    };
+    co_await bench.with_member([&] { return eventually(has_read); });
+    EXPECT_EQ(bench.count("handled"), 0);
+    bench.subscriber_options.pairing_timeout = 1ms;
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(bench.count("handled"), 1);
+  });
+}
+
+TEST_F(SubscriberRetryTest, the_redrive_of_a_moved_key_does_not_overlap_a_queued_event_on_another_member) {
+  run([](Bench& bench) -> Task<> {
+    use_queue(bench);
+    Texts started;
+    Event proceed;
+    bench.on<StringValue>([&](StringValue message) -> Task<> {
+      started.push_back(message.value());
+      if (message.value() == "queued") co_await proceed.wait();
+    });
+    co_await bench.with_member([&] {
+      return bench.with_member([&]() -> Task<> {
+        co_await leave_queued(bench, event_at(bench, "queued", 0, 2'000), 5);
+        co_await eventually([&] { return !started.empty(); });
+        bench.instruct(redrive_via(bench, 1));
+        co_await bench.until_all_committed();
+        EXPECT_EQ(started, Texts{"queued"});
+        proceed.set();
+        co_await until_queued(bench, 0);
+      });
+    });
+    EXPECT_EQ(started, (Texts{"queued", "redriven"}));
   });
 }
 

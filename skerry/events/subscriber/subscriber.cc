@@ -183,12 +183,25 @@ Moment Subscriber::next_wake() const {
   return wake;
 }
 
+// True if another member may be at work on the delivery's key.
+bool Subscriber::must_wait(const Delivery& delivery, Moment now) {
+  if (delivery.parked || delivery.queued || !delivery.record.key) return false;
+  if (!delivery.via) return options_.moved_keys != nullptr && options_.moved_keys->must_wait(delivery.record);
+  // The partitions of the two topics pair up only once the group knows that they are equally many, which may be never.
+  if (dispatcher_.assigned({delivery.record.topic, delivery.via->partition})) return false;
+  if (!unpaired_since_) unpaired_since_ = now;
+  if (now - *unpaired_since_ < options_.pairing_timeout) return true;
+  log::warning(
+      "a redrive may overlap other events of its key; give the topic and its retry topic equally many partitions",
+      {{"position", delivery.via->to_string()}, {"group", handler_.parts().group}});
+  return false;
+}
+
 void Subscriber::start_handlers(Scope& scope) {
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
-    const bool from_log = !delivery->via && !delivery->parked && !delivery->queued;
-    if (from_log && options_.moved_keys != nullptr && options_.moved_keys->must_wait(delivery->record)) {
+    if (must_wait(*delivery, now)) {
       dispatcher_.retry(*std::move(delivery), now + kMovedKeyPause);
       continue;
     }
@@ -286,6 +299,7 @@ void Subscriber::take_in(Received received) {
   } else if (const auto* assigned = std::get_if<kafka::Assigned>(&received.incoming)) {
     for (const kafka::TopicPartition& partition : assigned->partitions) dispatcher_.assign(partition);
     for (const kafka::PartitionOffset& committed : received.committed) replays_.assign(committed);
+    unpaired_since_.reset();
     next_tick_ = steady_now();  // events parked in these partitions may be due
   } else {
     revoked_ = std::get<kafka::Revoked>(std::move(received.incoming));

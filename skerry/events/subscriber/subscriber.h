@@ -45,6 +45,8 @@ struct SubscriberOptions {
   std::chrono::milliseconds max_in_place_delay = kMaxInPlaceDelay;
   /// How long a revocation waits for running handlers before it cancels them.
   std::chrono::milliseconds revoke_limit{35'000};
+  /// How long redrives wait for a rebalance while another member has their partition of the original topic.
+  std::chrono::milliseconds pairing_timeout{30'000};
   /// If set, records wait for those of their key in other partitions. Must outlive the subscriber.
   MovedKeys* moved_keys = nullptr;
 };
@@ -90,6 +92,7 @@ class Subscriber {
   Task<std::vector<kafka::PartitionOffset>> read_commits(std::vector<kafka::TopicPartition> partitions);
   Task<> wait_for_something(bool accept);
 
+  bool must_wait(const Delivery& delivery, Moment now);
   void start_handlers(Scope& scope);
   void start_commit(Scope& scope);
   void start_sweep(Scope& scope);
@@ -133,6 +136,7 @@ class Subscriber {
   bool stopping_ = false;
   std::optional<kafka::Revoked> revoked_;
   Moment cancel_handlers_at_ = Moment::max();
+  std::optional<Moment> unpaired_since_;  // when a redrive first had to wait under this assignment
   std::map<kafka::TopicPartition, Tenure> tenures_;
   std::map<kafka::TopicPartition, std::int64_t> to_commit_;
   bool committing_ = false;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string_view>
 
 namespace skerry::kafka::internal {
@@ -13,5 +14,8 @@ inline constexpr const char* kOrderMovedKeysProperty = "skerry.order.moved.keys"
 
 /// The partition that this library's producer and Java's choose by default. Precondition: `partitions` is positive.
 std::int32_t partition_for_key(std::string_view key, std::int32_t partitions);
+
+/// The other partitions that the key had if the topic once had fewer than `partitions`.
+std::set<std::int32_t> former_partitions(std::string_view key, std::int32_t partitions);
 
 }  // namespace skerry::kafka::internal
