@@ -11,6 +11,7 @@
 #include "skerry/events/bus/subscriptions.h"
 #include "skerry/events/bus/transport.h"
 #include "skerry/events/schedule/schedule.h"
+#include "skerry/kafka/internal/partitioner.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events {
@@ -39,6 +40,8 @@ bool ServiceBus::needs_database() const {
 Task<> ServiceBus::open(sql::Database* database, std::string brokers, kafka::Properties properties) {
   options_.database = database;
   options_.brokers = std::move(brokers);
+  // Whether order matters is for the program to say, unless the operator overrides it.
+  properties.insert(options_.properties.extract(kafka::internal::kOrderMovedKeysProperty));
   options_.properties = std::move(properties);
   if (!options_.brokers.empty()) {
     bus_ = co_await Bus::create(options_);

@@ -21,6 +21,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/events/bus.h"
 #include "skerry/events/schemas.h"
+#include "skerry/events/service_bus.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/internal/partitioner.h"
 #include "skerry/kafka/producer.h"
@@ -653,6 +654,33 @@ TEST_F(EventsOnBroker, a_redrive_keeps_its_partition_under_another_partitioner) 
     co_await letters.redrive("orders", "order", {});
     const Texts stayed = co_await keys_in("orders.order.retry");
     EXPECT_EQ(stayed, Texts{key_of_partition(1)});
+  });
+}
+
+TEST_F(EventsOnBroker, added_partitions_are_reported_by_a_group_that_does_not_order_moved_keys) {
+  run([this]() -> Task<> {
+    properties_ = {{"topic.metadata.refresh.interval.ms", "500"}};
+    const auto bank = co_await bus("bank");
+    co_await bank->publish(Paid{}, key_of_partition(1), {.topic = "orders"});
+    co_await admin_->add_partitions("orders", 2);
+    co_await with_subscriber<Paid>([this]() -> Task<> {
+      co_await until([this] { return log_->count("skerry.order.moved.keys=true") == 1; });
+      co_await admin_->add_partitions("orders", 3);
+      co_await until([this] { return log_->count("skerry.order.moved.keys=true") == 2; });
+    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_service_orders_moved_keys_if_its_code_says_so_and_its_operator_does_not_object) {
+  run([this]() -> Task<> {
+    const std::string name = "skerry.order.moved.keys";
+    for (const bool objects : {false, true}) {
+      events::ServiceBus service("order");
+      service.options().properties[name] = "true";
+      if (objects) properties_[name] = "false";
+      co_await service.open(nullptr, broker_, properties_);
+      EXPECT_EQ(service.options().properties[name], objects ? "false" : "true");
+    }
   });
 }
 

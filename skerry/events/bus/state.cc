@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/events/bus/partition_watch.h"
 #include "skerry/events/bus/pruning.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/retry/retry_topic.h"
@@ -246,6 +247,8 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   kafka::ConsumerOptions options = consumer_options(group, topics);
   const bool watches_keys = co_await orders_moved_keys(connection_.properties);
   MovedKeys moved_keys(*admin_, group);
+  const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
+  PartitionWatch partitions(*admin_, group, has_chosen ? Topics() : topics);
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -267,13 +270,17 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                         .is_of_extended_type = std::bind_front(&SchemaCheck::is_of_extended_type, schema_check_.get()),
                         .permits = permits_});
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
-  const auto on_assignment = [&assigned] { assigned.try_send(true); };
+  const auto on_assignment = [&] {
+    assigned.try_send(true);
+    partitions.note_assignment();
+  };
   Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
                          .stop_limit = options_.stop_limit,
                          .revoke_limit = revoke_limit,
-                         .moved_keys = watches_keys ? &moved_keys : nullptr});
-  co_await race(subscriber.run(std::move(stop)), moved_keys.run());
+                         .moved_keys = watches_keys ? &moved_keys : nullptr,
+                         .on_record = std::bind_front(&PartitionWatch::note, &partitions)});
+  co_await race(subscriber.run(std::move(stop)), watches_keys ? moved_keys.run() : partitions.run());
 }
 
 Task<> BusState::relay() {

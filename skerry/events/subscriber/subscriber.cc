@@ -39,14 +39,14 @@ bool ends_subscription(const Error& error) {
 Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handler, SubscriberOptions options)
     : source_(std::move(source)),
       handler_(handler),
-      options_(options),
+      options_(std::move(options)),
       on_one_worker_(handlers_hold_sqlite_writer(handler.parts())),
-      dispatcher_(options.limits),
-      gate_(handler, options.max_in_place_delay),
+      dispatcher_(options_.limits),
+      gate_(handler, options_.max_in_place_delay),
       replays_(handler.parts()),
       incoming_(1),
       // Sized for every handler plus the commit and the sweep, so that none of them blocks on the loop.
-      signals_(options.limits.max_parallel + 2) {
+      signals_(options_.limits.max_parallel + 2) {
   const GroupParts& parts = handler.parts();
   for (const auto& [topic, subscription] : parts.topics) {
     std::string name = retry_topic(topic, parts.group);
@@ -318,6 +318,7 @@ void Subscriber::take_record(kafka::Record record) {
   if (const auto original = original_topics_.find(record.topic); original != original_topics_.end()) {
     return take_instruction(original->second, std::move(record));
   }
+  if (options_.on_record) options_.on_record(record);
   replays_.mark(record);
   (void)dispatcher_.push(std::move(record));
 }

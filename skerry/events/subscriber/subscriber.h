@@ -16,6 +16,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -49,6 +50,8 @@ struct SubscriberOptions {
   std::chrono::milliseconds pairing_timeout{30'000};
   /// If set, records wait for those of their key in other partitions. Must outlive the subscriber.
   MovedKeys* moved_keys = nullptr;
+  /// Sees each record that arrives from a subscribed topic. May be null.
+  std::function<void(const kafka::Record&)> on_record = nullptr;
 };
 
 class Subscriber {
