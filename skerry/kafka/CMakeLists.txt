@@ -13,8 +13,8 @@ skerry_library(kafka
   PRIVATE_DEPS PkgConfig::rdkafka
   TESTS admin_test.cc consumer_test.cc producer_test.cc properties_test.cc consumer/commit_queue_test.cc
         consumer/fault_test.cc consumer/pause_test.cc consumer/rebalance_test.cc librdkafka/errors_test.cc
-        librdkafka/instance_test.cc producer/fault_test.cc
-  TEST_DEPS skerry::disk skerry::kafka_testing PkgConfig::rdkafka)
+        librdkafka/instance_test.cc producer/fault_test.cc librdkafka/credential_watch_test.cc
+  TEST_DEPS skerry::disk skerry::kafka_testing skerry::test_support PkgConfig::rdkafka)
 if(TARGET skerry_tsan_librdkafka)
   target_link_libraries(skerry_kafka INTERFACE $<BUILD_INTERFACE:$<TARGET_OBJECTS:skerry_tsan_librdkafka>>)
 endif()
