@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/outbox/record_storage.h"
 
+#include <utility>
+
 #include "skerry/events/stored_record.pb.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
 
@@ -37,6 +40,14 @@ Result<kafka::Record> load_record(std::string_view bytes) {
   }
   record.timestamp = kafka::Timestamp(std::chrono::milliseconds(stored.timestamp_ms()));
   return record;
+}
+
+std::optional<kafka::Record> load_or_report(std::string_view bytes, std::string_view table) {
+  Result<kafka::Record> record = load_record(bytes);
+  if (record) return *std::move(record);
+  log::error("cannot read a waiting event, so its key waits too; repair or delete the row whose record has this size",
+             {{"table", table}, {"error", record.error().to_string()}});
+  return std::nullopt;
 }
 
 // FNV-1a.

@@ -257,8 +257,7 @@ Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) con
         "returning record",
         group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
     if (!stored) co_return std::nullopt;
-    kafka::Record next = co_await load_record(stored->bytes);
-    co_return next;
+    co_return load_or_report(stored->bytes, "skerry_retries");
   });
 }
 
@@ -269,7 +268,9 @@ Task<std::vector<kafka::Record>> RetryQueue::due(kafka::TopicPartition partition
       "order by due_at limit ?",
       group_, std::move(partition.topic), partition.partition, now, kMaxDueRetries);
   std::vector<kafka::Record> records;
-  for (const sql::Blob& row : rows) records.push_back(co_await load_record(row.bytes));
+  for (const sql::Blob& row : rows) {
+    if (auto record = load_or_report(row.bytes, "skerry_retries")) records.push_back(*std::move(record));
+  }
   co_return records;
 }
 

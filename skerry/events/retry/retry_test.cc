@@ -305,6 +305,27 @@ TEST_F(SubscriberRetryTest, a_redriven_plain_record_keeps_its_id_and_position) {
   });
 }
 
+TEST_F(SubscriberRetryTest, a_corrupt_waiting_event_hides_no_other_of_its_partition) {
+  run([](Bench& bench) -> Task<> {
+    const sql::Blob corrupt{"\xff"};
+    for (const char* key : {"corrupt", "intact"}) {
+      co_await bench.database.execute("update skerry_retries set record = ?", corrupt);
+      co_await bench.database.execute("update skerry_parked set record = ?", corrupt);
+      kafka::Record record = event_at(bench, key, 0, 1'000);
+      record.key = key;
+      co_await leave_queued(bench, record, 0);
+      const internal::AggregateKey aggregate{.topic = "orders", .source = "order", .subject = key};
+      (void)co_await bench.database.transaction(
+          [&](sql::Transaction& tx) { return bench.store.ordering.park(tx, aggregate, 1, record); });
+    }
+    const kafka::TopicPartition partition{"orders", 0};
+    const auto due = co_await bench.store.retries.due(partition);
+    EXPECT_TRUE(due.size() == 1 && due[0].key == "intact");
+    const auto releases = co_await bench.store.ordering.releases(bench.database, partition, bench.options);
+    EXPECT_TRUE(releases.size() == 1 && releases[0].record.key == "intact");
+  });
+}
+
 TEST_F(SubscriberRetryTest, tombstones_and_transaction_markers_are_passed_over_and_committed) {
   run([this](Bench& bench) -> Task<> {
     subscribe(bench, Code::kInternal);

@@ -109,7 +109,7 @@ Task<std::optional<kafka::Record>> OrderingGuard::parked(sql::Executor& executor
       "sequence = ?",
       group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject), sequence);
   if (!stored) co_return std::nullopt;
-  co_return co_await load_record(stored->bytes);
+  co_return load_or_report(stored->bytes, "skerry_parked");
 }
 
 Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafka::TopicPartition partition,
@@ -130,10 +130,11 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
       group_, topic, partition.partition, group_, topic, horizon, limit, kMaxReleasesPerSweep);
   std::vector<Release> releases;
   for (const ReleaseRow& row : rows) {
-    kafka::Record record = co_await load_record(row.record.bytes);
+    std::optional<kafka::Record> record = load_or_report(row.record.bytes, "skerry_parked");
+    if (!record) continue;
     // An older version parked it without regard to its key, so the key's own position does not know that it is due.
-    const bool shared = row.subject.empty() && !record.key.value_or("").empty();
-    releases.push_back({.record = std::move(record), .gap_given_up = row.early || shared});
+    const bool shared = row.subject.empty() && !record->key.value_or("").empty();
+    releases.push_back({.record = *std::move(record), .gap_given_up = row.early || shared});
   }
   co_return releases;
 }
