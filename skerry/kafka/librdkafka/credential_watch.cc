@@ -24,9 +24,30 @@ constexpr std::chrono::seconds kCredentialCheckInterval{1};
 constexpr std::chrono::seconds kCredentialRetryDelay{3};
 // Short, because the request cannot be cancelled and so may delay a stop.
 constexpr int kTrialLoginTimeoutMs = 3'000;
+constexpr std::size_t kSubjectHashDigits = 8;
 
 bool names_tls_file(const Properties::value_type& property) {
   return property.first.starts_with("ssl.") && property.first.ends_with(".location");
+}
+
+// The content of a file, or of the files in a directory of CA certificates. Blocks.
+std::size_t read_location_version(const std::filesystem::path& location) {
+  const auto hash_file = [](const std::filesystem::path& file) -> std::size_t {
+    std::error_code ignored;
+    if (!std::filesystem::is_regular_file(file, ignored)) return 0;
+    std::ostringstream content;
+    content << std::ifstream(file, std::ios::binary).rdbuf();
+    return std::hash<std::string_view>()(content.view());
+  };
+  std::size_t sum = hash_file(location);
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(location, error), end; !error && entry != end;
+       entry.increment(error)) {
+    // OpenSSL reads only the files that are named after a subject's hash, such as 5ad8a5d6.0.
+    const std::string name = entry->path().filename().string();
+    if (name.find_first_not_of("0123456789abcdef") == kSubjectHashDigits) sum += hash_file(entry->path());
+  }
+  return sum;
 }
 
 // Blocks.
@@ -34,11 +55,7 @@ std::size_t read_credentials_version(Properties properties) {
   std::string all = update_credentials(properties) ? "" : "unusable";
   all += format_properties(properties);
   for (const auto& property : properties) {
-    std::error_code ignored;
-    if (!names_tls_file(property) || !std::filesystem::is_regular_file(property.second, ignored)) continue;
-    std::ostringstream content;
-    content << std::ifstream(property.second, std::ios::binary).rdbuf();
-    all += content.view();
+    if (names_tls_file(property)) all += std::to_string(read_location_version(property.second));
   }
   return std::hash<std::string>()(all);
 }

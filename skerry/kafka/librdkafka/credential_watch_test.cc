@@ -17,6 +17,25 @@
 namespace skerry::kafka::internal {
 namespace {
 
+TEST(CredentialWatch, the_version_follows_the_certificates_in_a_directory) {
+  const disk::TemporaryDirectory directory;
+  const ConnectionOptions connection{.properties = {{"ssl.ca.location", directory.path()}}};
+  const auto version_after = [&](const char* name, const char* content) {
+    std::ofstream(directory.path(name)) << content;
+    return credentials_version(connection);
+  };
+  std::filesystem::create_symlink("ca.pem", directory.path("5ad8a5d6.0"));
+  run([&]() -> Task<> {
+    const auto first = co_await version_after("ca.pem", "first");
+    const auto unrelated = co_await version_after("notes.txt", "text");
+    const auto renewed = co_await version_after("ca.pem", "renewed");
+    const auto added = co_await version_after("5ad8a5d6.1", "added");
+    EXPECT_EQ(unrelated, first);
+    EXPECT_NE(renewed, first);
+    EXPECT_NE(added, renewed);
+  });
+}
+
 // A watch that took the reconnection for one with "first" would reconnect again for "second". Going back to "first"
 // shows that without waiting for nothing to happen: such a watch sees no change.
 TEST(CredentialWatch, reconnects_once_when_the_password_changes_during_its_trial) {
