@@ -51,6 +51,7 @@ skerry_library(platform_collector
     traces/query_api_test.cc
     telemetry_settings_test.cc
     trace_settings_test.cc
+    stores_test.cc
   TEST_DEPS skerry::config skerry::disk skerry::otlp)
 skerry_header_samples(platform_collector SRC header_samples.cc)
 

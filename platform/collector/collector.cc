@@ -63,6 +63,7 @@ TraceStoreOptions trace_store_options(const CollectorOptions& options) {
 LogsSettings log_store_settings(const TelemetrySettings& settings) {
   LogsSettings logs = settings.logs;
   logs.min_free_space = settings.min_free_space.value_or(ByteSize());
+  logs.evict_when_full = settings.evict_when_full;
   for (const std::string& name : project_services(settings))
     logs.services.try_emplace(name, ServiceLogsLimits{logs.quota});
   return logs;
@@ -102,6 +103,7 @@ Task<> Collector::open_parts() {
   background_->add("log store", [this] { return parts_->logs->run(); });
 
   const SeriesStoreOptions limits{.min_free_bytes = options_.settings.min_free_space.value_or(ByteSize()).value,
+                                  .evict_when_full = options_.settings.evict_when_full,
                                   .max_query_bytes = options_.settings.queries.max_memory.value};
   parts_->metrics = co_await MetricsService::open(options_.data / "metrics", options_.settings.metrics, limits);
   register_disk_metrics(telemetry::current().metrics());

@@ -54,6 +54,8 @@ struct LogsSettings {
   std::size_t max_services = 1024;
   /// From telemetry.min_free_space.
   ByteSize min_free_space = {};
+  /// From telemetry.evict_when_full.
+  bool evict_when_full = false;
   /// The series of a LogQL metric query.
   std::size_t max_query_series = kDefaultLogQuerySeries;
 

@@ -13,6 +13,8 @@ void TelemetrySettings::declare(Fields& fields) {
   fields.add("analysis", analysis, "What the collector derives from spans.");
   fields.add("alerts", alerts, "Rules, routes and receivers of alerts.");
   fields.add("min_free_space", min_free_space, "While the disk has less free space, no store grows.");
+  fields.add("evict_when_full", evict_when_full,
+             "Deletes old metrics and logs on a full disk, and an idle service's logs at `max_services`.");
   fields.add("max_concurrent_exports", max_concurrent_exports, "The most OTLP exports that are stored at once.");
   fields.add("max_export_size", max_export_size, "The largest OTLP export, after decompression.");
   // The OTLP server buffers 512 MiB for all senders together.

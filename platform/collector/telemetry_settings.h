@@ -27,6 +27,8 @@ struct TelemetrySettings {
   AlertSettings alerts = {};
   /// While the disk has less free space, no store grows. If it is unset, only the trace store has such a floor.
   std::optional<ByteSize> min_free_space = {};
+  /// Whether old metrics and logs make way for new ones that would be refused, as traces always do.
+  bool evict_when_full = false;
   /// The OTLP exports that are decoded and stored at once. Further ones are told to retry.
   std::optional<std::size_t> max_concurrent_exports = {};
   /// The size of an OTLP export after decompression.

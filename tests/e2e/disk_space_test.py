@@ -1,10 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 """A disk that runs out of space is noticed, and the collector's stores leave the last of it to others."""
 
+import itertools
 import json
 import os
+import random
 import secrets
 import subprocess
+import time
+from pathlib import Path
 
 import log_collector
 import running
@@ -16,14 +20,19 @@ OWN_MOUNTS = ("unshare", "--map-root-user", "--mount")
 
 
 class DiskSpace(standalone.Standalone):
+    def on_small_volume(self, volume: Path) -> tuple[str, ...]:
+        """The words that run a command with a disk of 1 MiB at `volume`."""
+        on_volume = (*OWN_MOUNTS, "sh", "-c", 'mount -t tmpfs -o size=1m none "$0" && exec "$@"', str(volume))
+        if subprocess.run([*on_volume, "true"], check=False).returncode != 0:
+            self.skipTest("this user may not mount a file system")  # tidy: allow(skip) containers often forbid it
+        return on_volume
+
     def test_a_full_disk_is_a_problem_until_there_is_room_again(self):
         data, project = self.folder / "data", self.folder / "skerry.yaml"
         volume = data / "services" / "hello"
         volume.mkdir(parents=True)
         project.write_text(json.dumps({"services": [{"name": "hello", "program": "hello"}]}))
-        on_volume = (*OWN_MOUNTS, "sh", "-c", 'mount -t tmpfs -o size=1m none "$0" && exec "$@"', str(volume))
-        if subprocess.run([*on_volume, "true"], check=False).returncode != 0:
-            self.skipTest("this user may not mount a file system")  # tidy: allow(skip) containers often forbid it
+        on_volume = self.on_small_volume(volume)
         dev = self.start(*on_volume, standalone.binary("skerry"), "dev", str(project), "--ports", "auto", "--data",
                          str(data), SKERRY_ETCD="", SKERRY_KAFKA="", OTEL_EXPORTER_OTLP_ENDPOINT="")
         dev.wait_for("ready in")
@@ -45,6 +54,33 @@ class DiskSpace(standalone.Standalone):
             collector.export(f"service-{service}", [{"body": {"stringValue": secrets.token_urlsafe(100_000)}}
                                                     for _ in range(6)])
         self.assertIn(len(log_collector.search(collector.query)), range(1, 45))
+
+    def test_with_evict_when_full_new_logs_and_metrics_replace_old_ones_on_a_full_disk(self) -> None:
+        project = self.folder / "skerry.yaml"
+        project.write_text("telemetry: {evict_when_full: true, logs: {quota: 1MiB}, metrics: {quota: 1MiB}}")
+        resource = {"attributes": log_collector.attributes({"service.name": "noisy"})}
+
+        def logs() -> dict[str, object]:
+            record = {"body": {"stringValue": secrets.token_urlsafe(20_000)}}
+            return {"resourceLogs": [{"resource": resource, "scopeLogs": [{"logRecords": [record]}]}]}
+
+        moments = itertools.count(time.time_ns() - 600 * 10**9, 10**6)
+
+        def metrics() -> dict[str, object]:
+            points = [{"timeUnixNano": str(next(moments)), "asDouble": random.random()} for _ in range(2500)]
+            metric = {"name": "noise", "gauge": {"dataPoints": points}}
+            return {"resourceMetrics": [{"resource": resource, "scopeMetrics": [{"metrics": [metric]}]}]}
+
+        for path, make in (("logs", logs), ("metrics", metrics)):
+            volume = self.folder / path
+            volume.mkdir()
+            ports = [word for flag in ("", "-http", "-query") for word in ("--listen" + flag, log_collector.FREE)]
+            collector = self.start(*self.on_small_volume(volume), standalone.binary("skerry"), "collector",
+                                   str(project), "--data", str(volume), *ports)
+            address = collector.wait_for(r"and (http://\S+), query")[1]
+            for _ in range(80):
+                answer = running.request(address, "POST", "/v1/" + path, make())
+                self.assertEqual((answer.status, answer.json), (200, {}))
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "platform/collector/logs/log_filter.h"
 #include "platform/collector/logs/page_builder.h"
@@ -48,26 +49,30 @@ bool correct_time(LogLine& line, std::int64_t now, std::chrono::nanoseconds rete
   return true;
 }
 
-// Files that were written while the clock was ahead have no useful time, and expire with the first one after them.
-bool has_expired_lines(const ServiceLogs& service, std::int64_t now, std::chrono::nanoseconds retention) {
-  for (const LogFile* file : service.files()) {
-    const std::int64_t arrival = file->blocks().back().header.arrival_time;
-    if (arrival <= now) return arrival < now - retention.count();
-  }
-  return false;
+StorageLimits storage_limits_of(const LogStoreOptions& options) {
+  StorageLimits limits{.retention = options.retention,
+                       .service_quota_bytes = options.service_quota_bytes,
+                       .total_quota_bytes = options.total_quota_bytes,
+                       .max_services = options.max_services,
+                       .min_free_bytes = options.min_free_bytes,
+                       .evict_when_full = options.evict_when_full};
+  for (const auto& [name, quota] : options.service_quotas) limits.services[name].quota_bytes = quota;
+  return limits;
 }
 
 }  // namespace
 
-LogStore::LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options)
+LogStore::LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options, FreeSpace free_space)
     : disk_(disk),
       directory_(std::move(directory)),
       options_(std::move(options)),
-      floor_(directory_, options_.min_free_bytes, options_.service_quota_bytes) {}
+      free_space_(std::move(free_space)),
+      rule_(storage_limits_of(options_)) {}
 LogStore::~LogStore() = default;
 
-Result<std::unique_ptr<LogStore>> LogStore::open(disk::Disk& disk, std::string directory, LogStoreOptions options) {
-  std::unique_ptr<LogStore> store(new LogStore(disk, std::move(directory), std::move(options)));
+Result<std::unique_ptr<LogStore>> LogStore::open(disk::Disk& disk, std::string directory, LogStoreOptions options,
+                                                 FreeSpace free_space) {
+  std::unique_ptr<LogStore> store(new LogStore(disk, std::move(directory), std::move(options), std::move(free_space)));
   if (Result<> loaded = store->load(); !loaded) {
     return fail(std::move(loaded).error().annotate("cannot open the log store"));
   }
@@ -104,10 +109,7 @@ Result<> LogStore::load() {
 ServiceLogs& LogStore::service_named(const std::string& name) {
   std::unique_ptr<ServiceLogs>& service = services_[name];
   if (service == nullptr) {
-    const auto own = options_.service_quotas.find(name);
-    const std::uint64_t quota = own == options_.service_quotas.end() ? options_.service_quota_bytes : own->second;
-    service = std::make_unique<ServiceLogs>(disk_, directory_, name, std::min(quota, options_.total_quota_bytes),
-                                            options_.retention);
+    service = std::make_unique<ServiceLogs>(disk_, directory_, name, rule_.quota_of(name), rule_.retention_of(name));
   }
   return *service;
 }
@@ -127,7 +129,8 @@ LogAppendOutcome LogStore::append(std::vector<LogLine> lines) {
   const std::lock_guard lock(mutex_);
   for (auto& [name, batch] : by_service) append_to(name, batch, now, outcome);
   if (counters_.stored_bytes >= checked_bytes_ + kBytesBetweenSpaceChecks) check_free_space();
-  enforce_total_quota();
+  (void)rule_.keep_total_quota(stored_services());
+  forget_empty_services();
   counters_.accepted_lines += outcome.accepted;
   counters_.truncated_lines += truncated;
   counters_.skewed_lines += skewed;
@@ -146,8 +149,8 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
     reject(counters_.rejected_lines, fmt::format("service.name must have 1 to {} bytes", kMaxLogServiceNameBytes));
     return;
   }
-  if (services_.size() >= options_.max_services && !services_.contains(name) &&
-      !options_.service_quotas.contains(name)) {
+  const bool is_new = !services_.contains(name);
+  if (is_new && !rule_.make_place_for(name, stored_services(), clock_.read())) {
     reject(
         counters_.rejected_lines,
         fmt::format(
@@ -155,8 +158,9 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
             services_.size()));
     return;
   }
+  if (is_new) forget_empty_services();
   ServiceLogs& service = service_named(name);
-  while (!lines.empty()) {
+  for (int failures = 0; !lines.empty();) {
     Result<> written = service.room() == 0 ? service.seal() : Result<>();
     std::size_t count = 0;
     if (written) {
@@ -168,6 +172,8 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
       written = service.append(std::move(builder).finish(now, false));
     }
     if (!written) {
+      if (rule_.make_room_after({written.error().code(), ++failures, free_space_(directory_)}, stored_services()))
+        continue;
       outcome.disk_error = "cannot store log lines: " + written.error().message();
       reject(counters_.failed_lines, outcome.disk_error);
       return;
@@ -175,58 +181,40 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
     last_sequence_ += count;
     outcome.accepted += count;
     lines = lines.subspan(count);
-    while (service.over_quota()) {
-      const Result<std::uint64_t> dropped = service.drop_oldest();
-      if (!dropped) break;
-      counters_.evicted_lines += *dropped;
-    }
+    failures = 0;
+    (void)rule_.keep_quota(service);
   }
 }
+
+StoredServices LogStore::stored_services() const { return stored_services_in(std::views::values(services_)); }
 
 void LogStore::check_free_space() {
-  checked_bytes_ = 0;
-  for (const auto& [name, service] : services_) checked_bytes_ += service->bytes();
-  floor_.check(checked_bytes_);
-  counters_.disk_low = floor_.is_reached();
+  const StoredServices all = stored_services();
+  checked_bytes_ = total_bytes_of(all);
+  rule_.note_free_space(free_space_(directory_), all);
 }
 
-void LogStore::enforce_total_quota() {
-  for (;;) {
-    std::uint64_t total = 0;
-    ServiceLogs* largest = nullptr;
-    for (const auto& [name, service] : services_) {
-      total += service->bytes();
-      if (largest == nullptr || service->bytes() > largest->bytes()) largest = service.get();
-    }
-    if (total <= floor_.limit(options_.total_quota_bytes)) break;
-    const Result<std::uint64_t> dropped = largest->drop_oldest();
-    if (!dropped) break;
-    counters_.evicted_lines += *dropped;
-  }
+void LogStore::forget_empty_services() {
   std::erase_if(services_, [](const auto& entry) { return entry.second->empty(); });
 }
 
 void LogStore::maintain() {
-  const std::int64_t now = std::chrono::nanoseconds(clock_.read().time_since_epoch()).count();
+  const RetentionClock::Time now = clock_.read();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {
-    service->seal_if_old(now);
-    // The quota may have been lowered since the last run.
-    for (;;) {
-      const bool has_expired = has_expired_lines(*service, now, options_.retention);
-      if (!has_expired && !service->over_quota()) break;
-      std::uint64_t& counter = has_expired ? counters_.expired_lines : counters_.evicted_lines;
-      const Result<std::uint64_t> dropped = service->drop_oldest();
-      if (!dropped) break;
-      counter += *dropped;
-    }
+    service->seal_if_old(std::chrono::nanoseconds(now.time_since_epoch()).count());
+    (void)rule_.keep_retention_and_quota(*service, now);
   }
   check_free_space();
-  enforce_total_quota();
+  (void)rule_.keep_total_quota(stored_services());
+  forget_empty_services();
   publish_statistics();
 }
 
 void LogStore::publish_statistics() {
+  counters_.expired_lines = rule_.expired_records();
+  counters_.evicted_lines = rule_.evicted_records();
+  counters_.disk_low = rule_.is_below_floor();
   counters_.stored_lines = counters_.stored_bytes = 0;
   for (const auto& [name, service] : services_) {
     counters_.stored_lines += service->lines();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // LogStore keeps the log lines of many services on disk, in compressed blocks. Memory holds only a short description of
-// each block. Every service has its own files and quota, so a flood evicts only that service's oldest lines. Appended
+// each block. Every service has its own files, which the storage rule (storage/storage_rule.h) removes. Appended
 // lines survive a process crash; a power failure may lose those that have not been compressed yet.
 //
 //   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk, "data/logs", {});
@@ -24,7 +24,8 @@
 
 #include "platform/collector/logs/log_query.h"
 #include "platform/collector/storage/clock_jumps.h"
-#include "platform/collector/storage/space_floor.h"
+#include "platform/collector/storage/file_system.h"
+#include "platform/collector/storage/storage_rule.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 
@@ -58,6 +59,8 @@ struct LogStoreOptions {
   std::size_t max_services = 1024;
   /// While the disk has less free space, the store does not grow: new lines replace old ones.
   std::uint64_t min_free_bytes = 0;
+  /// See StorageLimits.
+  bool evict_when_full = false;
 };
 
 struct LogAppendOutcome {
@@ -100,7 +103,8 @@ class LogStore {
  public:
   /// Opens the store, creating `directory` if necessary. `disk` must outlive the store, and the caller must keep other
   /// processes out of the directory.
-  static Result<std::unique_ptr<LogStore>> open(disk::Disk& disk, std::string directory, LogStoreOptions options);
+  static Result<std::unique_ptr<LogStore>> open(disk::Disk& disk, std::string directory, LogStoreOptions options,
+                                                FreeSpace free_space = free_bytes_in);
   ~LogStore();
   LogStore(const LogStore&) = delete;
   LogStore& operator=(const LogStore&) = delete;
@@ -125,12 +129,13 @@ class LogStore {
   LogStoreStatistics statistics() const;
 
  private:
-  LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options);
+  LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options, FreeSpace free_space);
   Result<> load();
   ServiceLogs& service_named(const std::string& name);
   void append_to(const std::string& name, std::span<LogLine> lines, std::int64_t now, LogAppendOutcome& outcome);
   void check_free_space();
-  void enforce_total_quota();
+  StoredServices stored_services() const;
+  void forget_empty_services();
   void publish_statistics();
   std::vector<BlockRun> plan(const LogQuery& query, std::uint64_t& last_sequence) const;
   bool read(const BlockRun& run, const LogQuery& query, const LogFilterProbe& probe, const Visitor& visit,
@@ -140,6 +145,7 @@ class LogStore {
   disk::Disk& disk_;
   const std::string directory_;
   const LogStoreOptions options_;
+  const FreeSpace free_space_;
   std::atomic<std::uint64_t> last_sequence_{0};
   mutable std::atomic<std::uint64_t> damaged_blocks_{0};
   RetentionClock clock_;
@@ -148,7 +154,8 @@ class LogStore {
   mutable std::mutex mutex_;
   std::map<std::string, std::unique_ptr<ServiceLogs>, std::less<>> services_;
   LogStoreStatistics counters_;
-  SpaceFloor floor_;
+  /// Its results are ignored: a file that cannot be removed stays counted, so the next call tries again.
+  StorageRule rule_;
   /// The size of the store at the last look at the free space.
   std::uint64_t checked_bytes_ = 0;
 

@@ -31,7 +31,8 @@ Result<> LogsPart::open_files(const std::string& directory, const LogsSettings& 
                           .service_quota_bytes = settings.quota.value,
                           .total_quota_bytes = settings.total_quota.value,
                           .max_services = settings.max_services,
-                          .min_free_bytes = settings.min_free_space.value};
+                          .min_free_bytes = settings.min_free_space.value,
+                          .evict_when_full = settings.evict_when_full};
   for (const auto& [name, limits] : settings.services) options.service_quotas[name] = limits.quota.value;
   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk_, directory, std::move(options));
   if (!store) return fail(std::move(store));
@@ -53,11 +54,15 @@ Task<> LogsPart::run() { return shipper_ == nullptr ? maintain() : race(maintain
 
 Task<> LogsPart::maintain() {
   std::uint64_t failed = store_->statistics().failed_lines;
-  for (;;) {
+  for (bool was_low = false;;) {
     co_await sleep(kLogMaintenanceInterval);
     co_await blocking([this] { store_->maintain(); });
     const std::uint64_t before = std::exchange(failed, store_->statistics().failed_lines);
     if (failed > before) log::error("cannot write log lines; check the free disk space", {{"failed", failed - before}});
+    const bool is_low = store_->statistics().disk_low;
+    if (!std::exchange(was_low, is_low) && is_low) {
+      log::warning("the disk is nearly full, so new log lines replace old ones; see telemetry.min_free_space");
+    }
   }
 }
 

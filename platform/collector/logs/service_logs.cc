@@ -20,13 +20,17 @@ bool header_admits(const BlockHeader& header, const LogQuery& query) {
          header.max_severity >= query.min_severity;
 }
 
+StoredService::Time last_arrival_in(const LogFile& file) {
+  return StoredService::Time(std::chrono::nanoseconds(file.blocks().back().header.arrival_time));
+}
+
 }  // namespace
 
 ServiceLogs::ServiceLogs(disk::Disk& disk, std::string directory, std::string service, std::uint64_t quota_bytes,
                          std::chrono::nanoseconds retention)
-    : disk_(disk),
+    : StoredService(std::move(service)),
+      disk_(disk),
       directory_(std::move(directory)),
-      service_(std::move(service)),
       quota_bytes_(quota_bytes),
       retention_(retention.count()) {}
 
@@ -114,7 +118,20 @@ void ServiceLogs::seal_if_old(std::int64_t now) {
   if (head_ && head_->blocks().front().header.arrival_time < since) (void)seal();
 }
 
-Result<std::uint64_t> ServiceLogs::drop_oldest() {
+ServiceLogs::Time ServiceLogs::last_written() const {
+  return empty() ? Time() : last_arrival_in(head_ ? *head_ : segments_.back());
+}
+
+// Files that were written while the clock was ahead have no useful time, and expire with the first one after them.
+std::chrono::milliseconds ServiceLogs::age_of_oldest(Time now) const {
+  for (const LogFile* file : files()) {
+    const Time arrival = last_arrival_in(*file);
+    if (arrival <= now) return std::chrono::floor<std::chrono::milliseconds>(now - arrival);
+  }
+  return {};
+}
+
+Result<std::uint64_t> ServiceLogs::remove_oldest() {
   LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
   const std::uint64_t dropped = oldest.lines();
   if (Result<> removed = oldest.remove(); !removed) return fail(std::move(removed));
@@ -136,7 +153,7 @@ void ServiceLogs::count_segments() {
 }
 
 BlockRun ServiceLogs::run_of(const LogFile& file, const PlacedBlock& block) const {
-  return {service_, file.path(), block.offset, block.header.total_bytes(), block.header};
+  return {name(), file.path(), block.offset, block.header.total_bytes(), block.header};
 }
 
 void ServiceLogs::plan(const LogQuery& query, std::vector<BlockRun>& runs) const {

@@ -14,6 +14,7 @@
 
 #include "platform/collector/logs/log_file.h"
 #include "platform/collector/logs/log_query.h"
+#include "platform/collector/storage/stored_service.h"
 
 namespace skerry::platform::collector {
 
@@ -31,7 +32,7 @@ struct BlockRun {
 };
 
 /// Not thread-safe.
-class ServiceLogs {
+class ServiceLogs final : public StoredService {
  public:
   ServiceLogs(disk::Disk& disk, std::string directory, std::string service, std::uint64_t quota_bytes,
               std::chrono::nanoseconds retention);
@@ -47,9 +48,11 @@ class ServiceLogs {
   Result<> seal();
   /// Seals the head if it is old.
   void seal_if_old(std::int64_t now);
-  /// Deletes the oldest file and returns its number of lines. Precondition: !empty().
-  Result<std::uint64_t> drop_oldest();
-  bool over_quota() const { return bytes() > quota_bytes_; }
+
+  std::uint64_t bytes() const override { return segment_bytes_ + (head_ ? head_->bytes() : 0); }
+  Time last_written() const override;
+  std::chrono::milliseconds age_of_oldest(Time now) const override;
+  Result<std::uint64_t> remove_oldest() override;
 
   /// Adds the blocks whose headers admit the query.
   void plan(const LogQuery& query, std::vector<BlockRun>& runs) const;
@@ -59,7 +62,6 @@ class ServiceLogs {
   std::vector<const LogFile*> files() const;
 
   bool empty() const { return segments_.empty() && !head_; }
-  std::uint64_t bytes() const { return segment_bytes_ + (head_ ? head_->bytes() : 0); }
   std::uint64_t lines() const { return segment_lines_ + (head_ ? head_->lines() : 0); }
 
  private:
@@ -71,7 +73,6 @@ class ServiceLogs {
 
   disk::Disk& disk_;
   const std::string directory_;
-  const std::string service_;
   const std::uint64_t quota_bytes_;
   const std::int64_t retention_;
   /// No file is without blocks.

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <iterator>
+#include <ranges>
 #include <tuple>
 #include <unordered_set>
 #include <utility>
@@ -34,21 +35,35 @@ std::string owner_name(std::string_view service) {
   return name;
 }
 
+StorageLimits storage_limits_of(const MetricsSettings& settings, const SeriesStoreOptions& options) {
+  StorageLimits limits{.retention = settings.retention,
+                       .service_quota_bytes = settings.quota.value,
+                       .total_quota_bytes = settings.total_quota.value,
+                       .max_services = settings.max_services,
+                       .min_free_bytes = options.min_free_bytes,
+                       .evict_when_full = options.evict_when_full};
+  for (const auto& [name, own] : settings.services) limits.services[name].quota_bytes = settings.quota_of(name).value;
+  for (const char* name : {"rules", "collector", "anomalies"}) limits.services.try_emplace(name);
+  return limits;
+}
+
 }  // namespace
 
-SeriesStore::SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options)
+SeriesStore::SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options, FreeSpace free_space)
     : context_(std::move(context)),
       cache_(std::make_unique<tsdb::IndexCache>()),
       max_query_bytes_(options.max_query_bytes),
-      floor_(context_->directory, options.min_free_bytes, context_->settings.quota.value) {}
+      free_space_(std::move(free_space)),
+      rule_(storage_limits_of(context_->settings, options)) {}
 
 SeriesStore::~SeriesStore() = default;
 
 Result<std::unique_ptr<SeriesStore>> SeriesStore::open(disk::Disk& disk, std::string directory,
-                                                       MetricsSettings settings, SeriesStoreOptions options) {
+                                                       MetricsSettings settings, SeriesStoreOptions options,
+                                                       FreeSpace free_space) {
   if (Result<> created = disk.create_directories(directory); !created) return fail(std::move(created));
   auto context = std::make_unique<tsdb::StoreContext>(disk, std::move(directory), std::move(settings));
-  std::unique_ptr<SeriesStore> store(new SeriesStore(std::move(context), options));
+  std::unique_ptr<SeriesStore> store(new SeriesStore(std::move(context), options, std::move(free_space)));
   if (Result<> loaded = store->load(); !loaded) return fail(std::move(loaded));
   store->resume_clock();
   store->check_free_space();
@@ -123,26 +138,17 @@ Result<> SeriesStore::load_log(const std::string& path) {
   return service->adopt(std::move(head), *std::move(log), sample_time_now());
 }
 
-SeriesStore::Service SeriesStore::service_named(const std::string& name, std::size_t max_services) {
+SeriesStore::Service SeriesStore::service_named(const std::string& name, std::size_t extra_places) {
   const std::scoped_lock lock(mutex_);
   if (const auto found = services_.find(name); found != services_.end()) return found->second;
-  // Services that only have old blocks need no memory and no open file.
-  const auto is_active = [](const auto& entry) {
-    return entry.second->block_bytes() == 0 || entry.second->bytes() > entry.second->block_bytes();
-  };
-  if (services_.size() >= max_services &&
-      std::cmp_greater_equal(std::ranges::count_if(services_, is_active), max_services)) {
-    return nullptr;
-  }
-  return services_[name] = std::make_shared<tsdb::ServiceSeries>(*context_, name);
+  if (!rule_.has_place_for(name, stored_services_in(std::views::values(services_)), extra_places)) return nullptr;
+  return services_[name] = std::make_shared<tsdb::ServiceSeries>(*context_, name, rule_.quota_of(name));
 }
 
 // Senders choose their own names, so they must not be able to take the places of what the operator has configured.
 SeriesStore::Service SeriesStore::owner_for(const std::string& name, WriteOrigin origin) {
   const bool is_scraped = origin == WriteOrigin::kScrape || origin == WriteOrigin::kHealth;
-  const bool is_kept =
-      name == "rules" || name == "collector" || name == "anomalies" || settings().services.contains(name);
-  const Service own = service_named(name, is_kept ? SIZE_MAX : settings().max_services * (is_scraped ? 2 : 1));
+  const Service own = service_named(name, is_scraped ? settings().max_services : 0);
   return own != nullptr ? own : service_named(std::string(kOtherServices), SIZE_MAX);
 }
 
@@ -157,7 +163,16 @@ std::vector<SeriesStore::Service> SeriesStore::services() const {
 Result<WriteReport> SeriesStore::write(const std::string& service, const SeriesWrite& write) {
   const std::string name = owner_name(service);
   WriteReport report;
-  const Result<> written = owner_for(name, write.origin)->write(write, sample_time_now(), report);
+  const Service owner = owner_for(name, write.origin);
+  const std::uint64_t block_bytes = owner->block_bytes();
+  Result<> written = owner->write(write, sample_time_now(), report);
+  for (int attempts = 1; !written && make_room_for(*owner, written.error(), attempts); ++attempts) {
+    // The log may take no more until the head has become a block.
+    (void)owner->maintain(sample_time_now());
+    report = WriteReport();
+    written = owner->write(write, sample_time_now(), report);
+  }
+  if (owner->block_bytes() > block_bytes) trim(*owner);
   count(name, report);
   if (report.unsaved) note(Error(*report.unsaved).annotate("samples are kept only in memory"));
   if (written) return report;
@@ -298,9 +313,12 @@ std::vector<MetricMetadata> SeriesStore::metadata() const {
 }
 
 void SeriesStore::check_free_space() {
-  const bool was_reached = floor_.is_reached();
-  const std::uint64_t free_bytes = floor_.check(statistics().bytes);
-  if (floor_.is_reached() && !was_reached) {
+  const std::scoped_lock ruling(rule_mutex_);
+  const std::vector<Service> all = services();
+  const bool was_below = rule_.is_below_floor();
+  const std::uint64_t free_bytes = free_space_(context_->directory);
+  rule_.note_free_space(free_bytes, stored_services_in(all));
+  if (rule_.is_below_floor() && !was_below) {
     note(Error::resource_exhausted(
         "the disk is nearly full, so new samples replace old ones; see telemetry.min_free_space"));
   }
@@ -310,39 +328,41 @@ void SeriesStore::check_free_space() {
 
 void SeriesStore::keep_total_quota() {
   const std::vector<Service> all = services();
-  const std::uint64_t quota = floor_.limit(settings().total_quota.value);
+  const std::uint64_t quota = rule_.total_quota();
   // Only blocks can be evicted, so the logs together get at most half of the quota.
-  if (floor_.is_reached() && statistics().bytes > quota) {
+  if (rule_.is_below_floor() && statistics().bytes > quota) {
     for (const Service& service : all) {
       if (const Result<> done = service->compact(quota / 2 / all.size(), sample_time_now()); !done) note(done.error());
     }
   }
-  std::unordered_set<const tsdb::ServiceSeries*> compacted;
-  for (;;) {
-    std::uint64_t total = 0;
-    std::uint64_t most = 0;
-    tsdb::ServiceSeries* largest = nullptr;
-    for (const Service& service : all) {
-      const std::uint64_t bytes = service->bytes();
-      total += bytes;
-      if (bytes <= most || (service->block_bytes() == 0 && compacted.contains(service.get()))) continue;
-      most = bytes;
-      largest = service.get();
-    }
-    if (total <= quota || largest == nullptr) return;
-    // Its log must become a block first, or smaller services would lose their samples for it.
-    if (largest->block_bytes() == 0) {
-      compacted.insert(largest);
-      if (const Result<> done = largest->compact(0, sample_time_now()); !done) note(done.error());
-      continue;
-    }
-    if (const Result<bool> removed = largest->remove_oldest_block(); !removed) return note(removed.error());
-  }
+  const std::scoped_lock ruling(rule_mutex_);
+  if (const Result<> kept = rule_.keep_total_quota(stored_services_in(all)); !kept) note(kept.error());
+}
+
+void SeriesStore::trim(tsdb::ServiceSeries& service) {
+  const std::scoped_lock ruling(rule_mutex_);
+  if (const Result<> kept = rule_.keep_retention_and_quota(service, context_->clock.read()); !kept) note(kept.error());
+}
+
+bool SeriesStore::make_room_for(const tsdb::ServiceSeries& service, const Error& failure, int attempts) {
+  const std::scoped_lock ruling(rule_mutex_);
+  const std::vector<Service> all = services();
+  // The write may be that of a block, with the samples of the log and those that wait in memory.
+  const std::uint64_t needed_bytes = service.log_bytes() + context_->unsaved_bytes;
+  return rule_.make_room_after({failure.code(), attempts, free_space_(context_->directory), needed_bytes},
+                               stored_services_in(all));
 }
 
 void SeriesStore::maintain() {
   for (const Service& service : services()) {
-    if (const Result<> done = service->maintain(sample_time_now()); !done) note(done.error());
+    // Trimming also comes first, because it may free the space for a block.
+    trim(*service);
+    Result<> done = service->maintain(sample_time_now());
+    for (int attempts = 1; !done && make_room_for(*service, done.error(), attempts); ++attempts) {
+      done = service->maintain(sample_time_now());
+    }
+    if (!done) note(done.error());
+    trim(*service);
   }
   check_free_space();
   keep_total_quota();
@@ -402,7 +422,7 @@ void SeriesStore::note_damage(const Error& error) const {
 SeriesStatistics SeriesStore::statistics() const {
   const std::scoped_lock lock(mutex_);
   SeriesStatistics current = statistics_;
-  current.evicted_samples = context_->evicted_samples;
+  current.evicted_samples = rule_.evicted_records();
   current.evicted_exemplars = context_->evicted_exemplars;
   current.damaged_files = damage_.size();
   current.active_series = context_->active_series;

@@ -17,7 +17,8 @@
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/metrics/write_report.h"
 #include "platform/collector/metrics_settings.h"
-#include "platform/collector/storage/space_floor.h"
+#include "platform/collector/storage/file_system.h"
+#include "platform/collector/storage/storage_rule.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::collector {
@@ -35,6 +36,8 @@ struct StoreContext;
 struct SeriesStoreOptions {
   /// While the disk has less free space, the store does not grow: new samples replace old ones.
   std::uint64_t min_free_bytes = 0;
+  /// See StorageLimits.
+  bool evict_when_full = false;
   std::size_t max_query_bytes = kDefaultQueryBytes;
 };
 
@@ -68,7 +71,8 @@ class SeriesStore final : public SeriesStorage {
  public:
   /// Creates `directory` if necessary. `disk` must outlive the store, and no other store may use the directory.
   static Result<std::unique_ptr<SeriesStore>> open(disk::Disk& disk, std::string directory, MetricsSettings settings,
-                                                   SeriesStoreOptions options = {});
+                                                   SeriesStoreOptions options = {},
+                                                   FreeSpace free_space = free_bytes_in);
   ~SeriesStore() override;
   SeriesStore(const SeriesStore&) = delete;
   SeriesStore& operator=(const SeriesStore&) = delete;
@@ -111,18 +115,20 @@ class SeriesStore final : public SeriesStorage {
   using HeadVisitor = std::function<Result<>(const tsdb::Head&)>;
   using BlockVisitor = std::function<Result<>(const tsdb::Block&, const tsdb::BlockIndex&)>;
 
-  SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options);
+  SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options, FreeSpace free_space);
   Result<> load();
   Result<> load_block(const std::string& path);
   Result<> load_log(const std::string& path);
-  /// Returns null if the service is new and there are `max_services` already.
-  Service service_named(const std::string& name, std::size_t max_services);
+  /// Returns null if the service is new and has no place.
+  Service service_named(const std::string& name, std::size_t extra_places);
   Service owner_for(const std::string& name, WriteOrigin origin);
   std::vector<Service> services() const;
   Result<> scan(TimeRange range, const HeadVisitor& visit_head, const BlockVisitor& visit_block) const;
   void resume_clock();
   void check_free_space();
+  void trim(tsdb::ServiceSeries& service);
   void keep_total_quota();
+  bool make_room_for(const tsdb::ServiceSeries& service, const Error& failure, int attempts);
   void count(const std::string& service, const WriteReport& report);
   void note(const Error& error) const;
   void note_damage(const Error& error) const;
@@ -130,8 +136,12 @@ class SeriesStore final : public SeriesStorage {
   const std::unique_ptr<tsdb::StoreContext> context_;
   const std::unique_ptr<tsdb::IndexCache> cache_;
   const std::size_t max_query_bytes_;
-  SpaceFloor floor_;
+  const FreeSpace free_space_;
+  /// Held while the rule changes anything. Taken before any other lock.
+  std::mutex rule_mutex_;
+  StorageRule rule_;
 
+  /// Never held during I/O.
   mutable std::mutex mutex_;
   std::map<std::string, Service, std::less<>> services_;
   SeriesStatistics statistics_;

@@ -331,6 +331,20 @@ TEST_F(SeriesStoreTest, a_full_disk_rejects_writes_until_there_is_space) {
   EXPECT_EQ(samples_of("order", 5).size(), 1U);
 }
 
+TEST_F(SeriesStoreTest, old_blocks_make_room_for_the_samples_that_wait_in_memory) {
+  store_ = SeriesStore::open(*disk_, "metrics", settings_, {.evict_when_full = true}, [](auto&) { return 0U; }).value();
+  for (int block = 0; block < 3; ++block, pass(3h)) ASSERT_EQ(scrape("large", 500, block), 500U);
+  store_->maintain();
+  disk_->set_capacity(disk_->used_bytes());
+  const Labels labels = series("target", 0);
+  const LabelledSample sample{&labels, {sample_time_now(), 1}};
+  ASSERT_TRUE(store_->write("target", {.samples = {&sample, 1}, .origin = WriteOrigin::kScrape})->unsaved);
+  store_->maintain();
+  EXPECT_EQ(store_->statistics().evicted_samples, 500U);
+  reopen();
+  EXPECT_EQ(samples_of("target").size(), 1U);
+}
+
 TEST_F(SeriesStoreTest, a_crash_at_any_point_keeps_what_was_promised) {
   for (int run = 0; run < 140; ++run) {
     const bool power_failure = run % 2 == 0;

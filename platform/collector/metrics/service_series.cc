@@ -44,16 +44,17 @@ std::string metadata_text(std::string_view text) {
 
 }  // namespace
 
-ServiceSeries::ServiceSeries(StoreContext& context, std::string name)
-    : context_(context), name_(std::move(name)), log_(make_log()), head_(std::make_unique<Head>()) {
-  quota_ = context.settings.quota_of(name_).value;
-  max_series_ = context.settings.max_series_of(name_);
-  max_log_bytes_ = std::min(std::min(quota_, context.settings.total_quota.value) / 4, kMaxLogBytes);
-}
+ServiceSeries::ServiceSeries(StoreContext& context, std::string service, std::uint64_t quota_bytes)
+    : StoredService(std::move(service)),
+      context_(context),
+      max_series_(context.settings.max_series_of(name())),
+      max_log_bytes_(std::min(quota_bytes / 4, kMaxLogBytes)),
+      log_(make_log()),
+      head_(std::make_unique<Head>()) {}
 
 std::unique_ptr<HeadLog> ServiceSeries::make_log() const {
   return std::make_unique<HeadLog>(
-      context_.disk, fmt::format("{}/{:010}{}", context_.directory, context_.next_number++, kLogSuffix), name_);
+      context_.disk, fmt::format("{}/{:010}{}", context_.directory, context_.next_number++, kLogSuffix), name());
 }
 
 void ServiceSeries::start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened) {
@@ -119,7 +120,7 @@ Result<> ServiceSeries::cut(Timestamp now) {
   if (head_->samples() > 0) {
     const std::string& log_path = log_->path();
     const std::string path = log_path.substr(0, log_path.size() - kLogSuffix.size()).append(kBlockSuffix);
-    Result<std::shared_ptr<Block>> written = Block::write(context_.disk, path, name_, *head_);
+    Result<std::shared_ptr<Block>> written = Block::write(context_.disk, path, name(), *head_);
     next_cut_attempt_ = written ? 0 : now + kCutRetryDelay;
     if (!written) return fail(std::move(written));
     block = *std::move(written);
@@ -132,40 +133,30 @@ Result<> ServiceSeries::cut(Timestamp now) {
   // The next start removes a log that is left beside its block.
   Result<> removed = log_->remove();
   const std::unique_lock lock(read_mutex_);
-  if (block != nullptr) insert(std::move(block));
+  // The log goes first, or bytes() would count the samples twice for a moment, and a quota might evict for them.
   start_head(std::move(next), make_log(), now);
+  if (block != nullptr) insert(std::move(block));
   return removed;
 }
 
-Result<> ServiceSeries::remove_front_block() {
+Result<std::uint64_t> ServiceSeries::remove_oldest() {
+  const std::scoped_lock writing(write_mutex_);
   const std::shared_ptr<const Block> block = blocks_.front();
   Result<> removed = context_.disk.remove(block->path());
-  if (!removed && removed.error().code() != Code::kNotFound) return removed;
+  if (!removed && removed.error().code() != Code::kNotFound) return fail(std::move(removed));
   const std::unique_lock lock(read_mutex_);
   blocks_.erase(blocks_.begin());
   block_bytes_ -= block->bytes();
-  return {};
+  return block->samples();
 }
 
-Result<> ServiceSeries::trim() {
-  const Timestamp now = std::chrono::floor<std::chrono::milliseconds>(context_.clock.read().time_since_epoch()).count();
-  while (!blocks_.empty()) {
-    const bool expired = blocks_.front()->range().to < now - context_.settings.retention.count();
-    if (!expired && bytes() <= quota_) break;
-    const std::uint64_t samples = blocks_.front()->samples();
-    if (Result<> removed = remove_front_block(); !removed) return removed;
-    if (!expired) context_.evicted_samples += samples;
-  }
-  return {};
-}
+Result<> ServiceSeries::make_removable() { return compact(0, sample_time_now()); }
 
-Result<bool> ServiceSeries::remove_oldest_block() {
-  const std::scoped_lock writing(write_mutex_);
-  if (blocks_.empty()) return false;
-  const std::uint64_t samples = blocks_.front()->samples();
-  if (Result<> removed = remove_front_block(); !removed) return fail(std::move(removed));
-  context_.evicted_samples += samples;
-  return true;
+std::chrono::milliseconds ServiceSeries::age_of_oldest(Time now) const {
+  const std::shared_lock lock(read_mutex_);
+  if (blocks_.empty()) return {};
+  const std::chrono::milliseconds newest_sample(blocks_.front()->range().to);
+  return std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - newest_sample;
 }
 
 void ServiceSeries::remember(std::span<const MetricMetadata> metadata, Timestamp now) {
@@ -203,7 +194,7 @@ Head::Limits ServiceSeries::limits_for(const SeriesWrite& write, Timestamp now) 
   return {.times = {now - context_.settings.retention.count(), now + kMaxSampleSkew},
           .room = general,
           .request_room = write.origin == WriteOrigin::kScrape ? room(1) : general,
-          .at_limit = name_ == kOtherServices ? SampleDrop::kServiceLimit : SampleDrop::kSeriesLimit};
+          .at_limit = name() == kOtherServices ? SampleDrop::kServiceLimit : SampleDrop::kSeriesLimit};
 }
 
 Result<> ServiceSeries::append_to_log(std::string_view record) {
@@ -246,7 +237,7 @@ Result<> ServiceSeries::store(const SeriesWrite& write, Timestamp now, WriteRepo
 Result<> ServiceSeries::write(const SeriesWrite& write, Timestamp now, WriteReport& report) {
   const std::scoped_lock writing(write_mutex_);
   // maintain() tries again and reports the error.
-  if (is_cut_due(now) && cut(now)) (void)trim();
+  if (is_cut_due(now)) (void)cut(now);
   return store(write, now, report);
 }
 
@@ -262,12 +253,9 @@ Result<> ServiceSeries::maintain(Timestamp now) {
       count_active_series();
     }
   }
-  // Trimming comes first, because it may free the space for the block.
-  const Result<> trimmed = trim();
   next_cut_attempt_ = 0;
-  Result<> done = is_cut_due(now) ? cut(now) : Result<>();
+  const Result<> done = is_cut_due(now) ? cut(now) : Result<>();
   const Result<> synced = log_->sync();
-  if (done) done = trimmed ? trim() : trimmed;
   return done ? synced : done;
 }
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -19,6 +20,7 @@
 #include "platform/collector/metrics/head_log.h"
 #include "platform/collector/metrics_settings.h"
 #include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/stored_service.h"
 
 namespace skerry::platform::collector::tsdb {
 
@@ -36,7 +38,6 @@ struct StoreContext {
   /// A log and the block that replaces it have the same number.
   std::atomic<std::uint64_t> next_number{1};
   std::atomic<std::size_t> active_series{0};
-  std::atomic<std::uint64_t> evicted_samples{0};
   std::atomic<std::uint64_t> evicted_exemplars{0};
   /// The size of the log records that are only in memory.
   std::atomic<std::uint64_t> unsaved_bytes{0};
@@ -44,11 +45,11 @@ struct StoreContext {
 };
 
 /// Thread-safe.
-class ServiceSeries {
+class ServiceSeries final : public StoredService {
  public:
   using Blocks = std::vector<std::shared_ptr<const Block>>;
 
-  ServiceSeries(StoreContext& context, std::string name);
+  ServiceSeries(StoreContext& context, std::string service, std::uint64_t quota_bytes);
 
   /// For opening the store. An earlier head becomes a block.
   Result<> adopt(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp now);
@@ -57,22 +58,27 @@ class ServiceSeries {
   /// After a failure, nothing is stored and `report` counts the samples as dropped. Samples that are only in memory
   /// are no failure: they reach the disk with the next block.
   Result<> write(const SeriesWrite& write, Timestamp now, WriteReport& report);
-  /// Syncs the log, turns an old head into a block, and applies the retention and the quota.
+  /// Syncs the log, and turns an old head into a block.
   Result<> maintain(Timestamp now);
   /// Makes everything durable, and the next start fast.
   Result<> close(Timestamp now);
   /// Turns the head into a block, which is smaller and can be evicted, if its log is larger than this.
   Result<> compact(std::uint64_t max_log_bytes, Timestamp now);
-  /// Returns false if there is no block.
-  Result<bool> remove_oldest_block();
+
+  std::uint64_t bytes() const override { return block_bytes_ + log_bytes_; }
+  /// A service that only has old blocks needs no memory and no open file.
+  bool holds_place() const override { return block_bytes_ == 0 || log_bytes_ > 0; }
+  std::chrono::milliseconds age_of_oldest(Time now) const override;
+  bool has_removable_file() const override { return block_bytes_ > 0; }
+  Result<std::uint64_t> remove_oldest() override;
+  Result<> make_removable() override;
 
   /// Calls `use` while the head and the blocks (oldest first) cannot change.
   void read(const std::function<void(const Head&, const Blocks&)>& use) const;
   bool empty() const;
   void add_metadata_to(std::map<std::string, MetricMetadata>& all) const;
-  std::uint64_t bytes() const { return block_bytes_ + log_bytes_; }
   std::uint64_t block_bytes() const { return block_bytes_; }
-  const std::string& name() const { return name_; }
+  std::uint64_t log_bytes() const { return log_bytes_; }
 
  private:
   struct KnownMetric {
@@ -93,13 +99,9 @@ class ServiceSeries {
   void start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened);
   std::unique_ptr<HeadLog> make_log() const;
   void insert(std::shared_ptr<const Block> block);
-  Result<> remove_front_block();
-  Result<> trim();
   void remember(std::span<const MetricMetadata> metadata, Timestamp now);
 
   StoreContext& context_;
-  const std::string name_;
-  std::uint64_t quota_;
   std::size_t max_series_;
   std::uint64_t max_log_bytes_;
   std::atomic<std::uint64_t> block_bytes_{0};

@@ -12,15 +12,14 @@ skerry_library(collector_traces
     trace_search.cc
     trace_store.cc
     trace_upkeep.cc
-  DEPS skerry::collector_storage skerry::telemetry skerry::proto_otlp
+  DEPS skerry::collector_storage skerry::disk skerry::telemetry skerry::proto_otlp
   TESTS
     segment_format_test.cc
     segment_test.cc
     trace_query_test.cc
     trace_retention_test.cc
     trace_search_test.cc
-    trace_store_test.cc
-  TEST_DEPS skerry::disk)
+    trace_store_test.cc)
 
 skerry_fuzzer(segment SRC segment_fuzzer.cc DEPS skerry::collector_traces
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/segment)

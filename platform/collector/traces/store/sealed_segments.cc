@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/traces/store/sealed_segments.h"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>
 #include <string>
 #include <string_view>
-
-#include "skerry/base/unique_fd.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -33,50 +28,47 @@ std::optional<std::uint64_t> number_in(const std::string& name, std::string_view
   return number;
 }
 
-// After an error the result is short, and so fails its checksum.
-std::string read_at(const UniqueFd& file, std::uint64_t offset, std::uint64_t length) {
+// After an error the result is empty, and so fails its checksum.
+std::string read_at(const disk::Reader& file, std::uint64_t offset, std::uint64_t length) {
   std::string bytes(length, '\0');
-  const ssize_t count = ::pread(file.get(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
-  bytes.resize(count < 0 ? 0 : static_cast<std::size_t>(count));
+  if (!file.read(offset, bytes)) bytes.clear();
   return bytes;
 }
 
 struct SummaryFile {
-  UniqueFd file;
+  std::unique_ptr<disk::Reader> file;
   std::uint64_t bytes;
   std::uint64_t contents_offset;
 };
 
-std::optional<SummaryFile> open_summary(const std::filesystem::path& path) {
-  UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  struct stat status{};
-  if (!file || ::fstat(file.get(), &status) != 0) return std::nullopt;
-  const auto bytes = static_cast<std::uint64_t>(status.st_size);
-  const std::optional<std::uint32_t> traces_bytes = decode_summary_header(read_at(file, 0, kSummaryHeaderBytes));
+std::optional<SummaryFile> open_summary(disk::Disk& disk, const std::string& path) {
+  std::unique_ptr<disk::Reader> file = disk.open_reader(path).value_or(nullptr);
+  if (file == nullptr) return std::nullopt;
+  const std::uint64_t bytes = disk.size(path).value_or(0);
+  const std::optional<std::uint32_t> traces_bytes = decode_summary_header(read_at(*file, 0, kSummaryHeaderBytes));
   if (!traces_bytes || bytes > kMaxSummaryBytes || kSummaryHeaderBytes + *traces_bytes > bytes) return std::nullopt;
   return SummaryFile{std::move(file), bytes, kSummaryHeaderBytes + *traces_bytes};
 }
 
 }  // namespace
 
-std::filesystem::path SealedSegments::segment_path(std::uint64_t number) const {
-  return directory_ / file_name_of(number, kSegmentSuffix);
+std::string SealedSegments::segment_path(std::uint64_t number) const {
+  return directory_ + "/" + file_name_of(number, kSegmentSuffix);
 }
 
-std::filesystem::path SealedSegments::summary_path(std::uint64_t number) const {
-  return directory_ / file_name_of(number, kSummarySuffix);
+std::string SealedSegments::summary_path(std::uint64_t number) const {
+  return directory_ + "/" + file_name_of(number, kSummarySuffix);
 }
 
 Result<std::vector<std::uint64_t>> SealedSegments::list() const {
   std::vector<std::uint64_t> segments;
   std::vector<std::uint64_t> summaries;
-  std::error_code error;
-  for (const auto& entry : std::filesystem::directory_iterator(directory_, error)) {
-    const std::string name = entry.path().filename().string();
+  const Result<std::vector<std::string>> names = disk_.list(directory_);
+  if (!names) return fail(names.error());
+  for (const std::string& name : *names) {
     if (const auto number = number_in(name, kSegmentSuffix)) segments.push_back(*number);
     if (const auto number = number_in(name, kSummarySuffix)) summaries.push_back(*number);
   }
-  if (error) return fail(system_error(error.value(), "reading " + directory_.string()));
   std::ranges::sort(segments);
   for (const std::uint64_t number : summaries) {
     if (!std::ranges::binary_search(segments, number)) remove_summary(number);
@@ -86,30 +78,29 @@ Result<std::vector<std::uint64_t>> SealedSegments::list() const {
 
 std::uint64_t SealedSegments::write_summary(const Segment& segment, const SegmentSummary& summary) const {
   const std::string bytes = encode_summary(summary, segment.index());
-  const UniqueFd file(::open(summary_path(segment.number()).c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
-  if (file && ::write(file.get(), bytes.data(), bytes.size()) == static_cast<ssize_t>(bytes.size()))
-    return bytes.size();
+  const Result<std::unique_ptr<disk::File>> file = disk_.create(summary_path(segment.number()));
+  if (file && (*file)->append(bytes)) return bytes.size();
   remove_summary(segment.number());
   return 0;
 }
 
 std::optional<StoredSummary> SealedSegments::read_summary(std::uint64_t number) const {
-  const std::optional<SummaryFile> opened = open_summary(summary_path(number));
+  const std::optional<SummaryFile> opened = open_summary(disk_, summary_path(number));
   if (!opened) return std::nullopt;
   std::optional<SegmentSummary> summary =
-      decode_summary(read_at(opened->file, opened->contents_offset, opened->bytes - opened->contents_offset));
+      decode_summary(read_at(*opened->file, opened->contents_offset, opened->bytes - opened->contents_offset));
   if (!summary) return std::nullopt;
   return StoredSummary{*std::move(summary), opened->bytes};
 }
 
 bool SealedSegments::may_hold_any(std::uint64_t number, std::span<const telemetry::TraceId> ids) const {
-  const std::optional<SummaryFile> opened = open_summary(summary_path(number));
+  const std::optional<SummaryFile> opened = open_summary(disk_, summary_path(number));
   if (!opened) return true;
-  return summary_may_hold_any(read_at(opened->file, kSummaryHeaderBytes, opened->contents_offset - kSummaryHeaderBytes),
-                              ids);
+  return summary_may_hold_any(
+      read_at(*opened->file, kSummaryHeaderBytes, opened->contents_offset - kSummaryHeaderBytes), ids);
 }
 
-void SealedSegments::remove_summary(std::uint64_t number) const { ::unlink(summary_path(number).c_str()); }
+void SealedSegments::remove_summary(std::uint64_t number) const { (void)disk_.remove(summary_path(number)); }
 
 std::shared_ptr<const Segment> SealedSegments::open(std::uint64_t number) {
   std::shared_ptr<const Segment> segment;
@@ -122,11 +113,10 @@ std::shared_ptr<const Segment> SealedSegments::open(std::uint64_t number) {
       return open_.emplace_back(std::move(segment));
     }
   }
-  Result<std::unique_ptr<Segment>> opened = Segment::open(segment_path(number), number, Segment::Access::kReadOnly);
+  Result<std::unique_ptr<Segment>> opened =
+      Segment::open(disk_, segment_path(number), number, Segment::Access::kReadOnly);
   if (!opened && opened.error().code() == Code::kDataLoss) {
-    std::error_code error;
-    const std::uint64_t size = std::filesystem::file_size(segment_path(number), error);
-    if (!error) damaged_bytes_ += size;
+    damaged_bytes_ += disk_.size(segment_path(number)).value_or(0);
   }
   if (!opened) return nullptr;
   segment = *std::move(opened);
@@ -143,7 +133,7 @@ void SealedSegments::close_all() {
 
 void SealedSegments::remove(std::uint64_t number) {
   remove_summary(number);
-  ::unlink(segment_path(number).c_str());
+  (void)disk_.remove(segment_path(number));
   // An open file would keep its disk space.
   const std::lock_guard lock(mutex_);
   std::erase_if(open_, [number](const auto& one) { return one->number() == number; });

@@ -8,14 +8,15 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
-#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "platform/collector/traces/store/segment_summary.h"
+#include "skerry/disk/disk.h"
 
 namespace skerry::platform::collector {
 
@@ -29,9 +30,10 @@ struct StoredSummary {
 
 class SealedSegments {
  public:
-  explicit SealedSegments(std::filesystem::path directory) : directory_(std::move(directory)) {}
+  /// `disk` must outlive this object.
+  SealedSegments(disk::Disk& disk, std::string directory) : disk_(disk), directory_(std::move(directory)) {}
 
-  std::filesystem::path segment_path(std::uint64_t number) const;
+  std::string segment_path(std::uint64_t number) const;
   /// Returns the numbers of all segments in ascending order, and deletes the summaries that have no segment.
   Result<std::vector<std::uint64_t>> list() const;
 
@@ -48,13 +50,14 @@ class SealedSegments {
   /// The bytes that open() has had to leave out, counted each time.
   std::uint64_t damaged_bytes() const { return damaged_bytes_; }
   void close_all();
-  /// Deletes the segment and its summary.
+  /// Deletes the segment and its summary. If that fails, the next start finds them again.
   void remove(std::uint64_t number);
 
  private:
-  std::filesystem::path summary_path(std::uint64_t number) const;
+  std::string summary_path(std::uint64_t number) const;
 
-  const std::filesystem::path directory_;
+  disk::Disk& disk_;
+  const std::string directory_;
   std::atomic<std::uint64_t> damaged_bytes_{0};
   std::mutex mutex_;
   /// Least recently used first.

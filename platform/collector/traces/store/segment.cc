@@ -1,74 +1,96 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/traces/store/segment.h"
 
-#include <fcntl.h>
-#include <sys/mman.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
-#include <cerrno>
+#include <algorithm>
 #include <limits>
+#include <span>
 
+#include "platform/collector/storage/file_system.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/defer.h"
 
 namespace skerry::platform::collector {
+namespace {
 
-Segment::Segment(std::filesystem::path path, std::uint64_t number, UniqueFd file)
-    : path_(std::move(path)), number_(number), file_(std::move(file)), last_written_(system_now()) {}
+/// A file is indexed in pieces of this size, which stay in the processor's cache.
+constexpr std::size_t kSegmentPieceBytes = std::size_t{64} * 1024;
+/// Most records fit in a single read of this size.
+constexpr std::uint64_t kTypicalRecordBytes = 1024;
 
-Result<std::unique_ptr<Segment>> Segment::create(std::filesystem::path path, std::uint64_t number,
+}  // namespace
+
+Segment::Segment(disk::Disk& disk, std::string path, std::uint64_t number)
+    : disk_(disk), path_(std::move(path)), number_(number), last_written_(system_now()) {}
+
+Result<std::unique_ptr<Segment>> Segment::create(disk::Disk& disk, std::string path, std::uint64_t number,
                                                  std::string_view service) {
-  UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (!file) return fail(system_error(errno, "creating " + path.string()));
-  std::unique_ptr<Segment> segment(new Segment(std::move(path), number, std::move(file)));
+  Result<std::unique_ptr<disk::File>> file = disk.create(path);
+  if (!file) return fail(std::move(file));
+  std::unique_ptr<Segment> segment(new Segment(disk, std::move(path), number));
+  segment->file_ = *std::move(file);
   segment->service_ = service;
   const Result<> written = segment->write(encode_segment_header(service));
   if (!written) {
-    ::unlink(segment->path_.c_str());
+    // If this fails too, the next start deletes the file.
+    (void)disk.remove(segment->path_);
     return fail(written.error());
   }
   return segment;
 }
 
-Result<std::unique_ptr<Segment>> Segment::open(std::filesystem::path path, std::uint64_t number, Access access) {
-  UniqueFd file(::open(path.c_str(), (access == Access::kAppend ? O_RDWR : O_RDONLY) | O_CLOEXEC));
-  if (!file) return fail(system_error(errno, "opening " + path.string()));
-  struct stat status{};
-  if (::fstat(file.get(), &status) != 0) return fail(system_error(errno, "reading the size of " + path.string()));
-  const auto size = static_cast<std::size_t>(status.st_size);
-  if (size == 0) return fail(Error::data_loss("{} is empty", path.string()));
-  if (size > std::numeric_limits<std::uint32_t>::max()) {
-    return fail(Error::data_loss("{} exceeds the maximum segment size", path.string()));
+Result<std::unique_ptr<Segment>> Segment::open(disk::Disk& disk, std::string path, std::uint64_t number,
+                                               Access access) {
+  const Result<std::uint64_t> size = disk.size(path);
+  if (!size) return fail(size.error());
+  if (*size == 0) return fail(Error::data_loss("{} is empty", path));
+  if (*size > std::numeric_limits<std::uint32_t>::max()) {
+    return fail(Error::data_loss("{} exceeds the maximum segment size", path));
   }
-  void* mapped = ::mmap(nullptr, size, PROT_READ, MAP_PRIVATE | MAP_POPULATE, file.get(), 0);
-  if (mapped == MAP_FAILED) return fail(system_error(errno, "reading " + path.string()));
-  const Defer unmap([&] { ::munmap(mapped, size); });
-  std::unique_ptr<Segment> segment(new Segment(std::move(path), number, std::move(file)));
-  segment->last_written_ = std::chrono::system_clock::from_time_t(status.st_mtime);
-  Result<> loaded = segment->load(std::string_view(static_cast<const char*>(mapped), size));
-  if (!loaded) return fail(std::move(loaded));
+  Result<std::unique_ptr<disk::Reader>> reader = disk.open_reader(path);
+  if (!reader) return fail(std::move(reader));
+  std::unique_ptr<Segment> segment(new Segment(disk, std::move(path), number));
+  segment->reader_ = *std::move(reader);
+  segment->last_written_ = modification_time_of(segment->path_).value_or(system_now());
+  if (Result<> loaded = segment->load(*size); !loaded) return fail(std::move(loaded));
+  segment->torn_bytes_ = *size - segment->bytes_;
+  if (access == Access::kReadOnly) return segment;
+
+  segment->close_reader();
+  Result<std::unique_ptr<disk::File>> file = disk.open(segment->path_);
+  if (!file) return fail(std::move(file));
+  segment->file_ = *std::move(file);
   // Records are scanned sequentially, so nothing after a corrupt one is readable. The next append must directly follow
   // the last valid record.
-  if (access == Access::kAppend && segment->torn_bytes_ > 0 &&
-      ::ftruncate(segment->file_.get(), static_cast<off_t>(segment->bytes_)) != 0) {
-    return fail(system_error(errno, "truncating the incomplete tail of " + segment->path_.string()));
+  if (segment->torn_bytes_ > 0) {
+    if (Result<> truncated = segment->file_->truncate(segment->bytes_); !truncated) return fail(std::move(truncated));
   }
   return segment;
 }
 
-Result<> Segment::load(std::string_view content) {
-  Result<SegmentHeader> header = decode_segment_header(content);
-  if (!header) return fail(std::move(header));
-  service_ = std::move(header->service);
-  std::size_t at = header->bytes;
-  while (at < content.size()) {
-    const std::optional<std::string_view> payload = read_record(content.substr(at));
-    if (!payload || !load_record(*payload, static_cast<std::uint32_t>(at))) break;
-    at += kRecordHeaderBytes + payload->size();
+// Advances bytes_ to the end of the last valid record.
+Result<> Segment::load(std::uint64_t size) {
+  std::string piece;
+  // The size of the next record, as far as it is known.
+  std::size_t needed = 0;
+  while (needed <= std::min<std::uint64_t>(size - bytes_, kRecordHeaderBytes + kMaxRecordBytes)) {
+    piece.resize(std::min<std::uint64_t>(size - bytes_, needed + kSegmentPieceBytes));
+    if (Result<> filled = reader_->read(bytes_, piece); !filled) return filled;
+    std::string_view rest = piece;
+    if (bytes_ == 0) {
+      Result<SegmentHeader> header = decode_segment_header(rest);
+      if (!header) return fail(std::move(header));
+      service_ = std::move(header->service);
+      bytes_ = header->bytes;
+      rest.remove_prefix(header->bytes);
+    }
+    for (;;) {
+      needed = rest.size() < kRecordHeaderBytes ? kRecordHeaderBytes : record_bytes(rest);
+      if (needed > rest.size()) break;
+      const std::optional<std::string_view> payload = read_record(rest);
+      if (!payload || !load_record(*payload, static_cast<std::uint32_t>(bytes_))) return {};
+      bytes_ += needed;
+      rest.remove_prefix(needed);
+    }
   }
-  bytes_ = at;
-  torn_bytes_ = content.size() - at;
   return {};
 }
 
@@ -123,46 +145,30 @@ Result<> Segment::append(const std::vector<Item>& items) {
 }
 
 Result<> Segment::write(std::string_view bytes) {
-  std::uint64_t at = bytes_;
-  while (!bytes.empty()) {
-    const ssize_t count = ::pwrite(file_.get(), bytes.data(), bytes.size(), static_cast<off_t>(at));
-    if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) {
-      Error error = system_error(count < 0 ? errno : EIO, "writing " + path_.string());
-      // If this fails too, the next append overwrites the partial write, or the next startup truncates it.
-      if (::ftruncate(file_.get(), static_cast<off_t>(bytes_)) != 0)
-        error = std::move(error).annotate("truncating the partial write also failed");
-      return fail(std::move(error));
-    }
-    at += static_cast<std::uint64_t>(count);
-    bytes.remove_prefix(static_cast<std::size_t>(count));
-  }
-  bytes_ = at;
-  return {};
+  Result<> written = has_torn_end_ ? file_->truncate(bytes_) : Result<>();
+  if (written) written = file_->append(bytes);
+  has_torn_end_ = !written && !file_->truncate(bytes_);
+  if (written) bytes_ += bytes.size();
+  return written;
+}
+
+// Null if the file cannot be opened.
+const disk::Reader* Segment::reader() const {
+  const std::scoped_lock lock(reader_mutex_);
+  if (reader_ == nullptr) reader_ = disk_.open_reader(path_).value_or(nullptr);
+  return reader_.get();
 }
 
 std::optional<std::string> Segment::read_payload(const SpanIndex::Entry& entry) const {
-  // Most records fit in a single read.
-  std::string record(1024, '\0');
-  std::size_t filled = 0;
-  const auto fill = [&] {
-    while (filled < record.size()) {
-      const ssize_t count = ::pread(file_.get(), record.data() + filled, record.size() - filled,
-                                    static_cast<off_t>(entry.offset + filled));
-      if (count < 0 && errno == EINTR) continue;
-      if (count <= 0) break;
-      filled += static_cast<std::size_t>(count);
-    }
-  };
-  fill();
-  if (filled < kRecordHeaderBytes) return std::nullopt;
+  const disk::Reader* file = reader();
+  const std::size_t filled = std::min(kTypicalRecordBytes, bytes_ - entry.offset);
+  std::string record(filled, '\0');
+  if (file == nullptr || !file->read(entry.offset, record)) return std::nullopt;
   const std::size_t length = record_bytes(record);
   if (length > kRecordHeaderBytes + kMaxRecordBytes) return std::nullopt;
-  if (length > record.size()) {
-    record.resize(length);
-    fill();
-  }
-  const std::optional<std::string_view> payload = read_record(std::string_view(record).substr(0, filled));
+  record.resize(length);
+  if (length > filled && !file->read(entry.offset + filled, std::span(record).subspan(filled))) return std::nullopt;
+  const std::optional<std::string_view> payload = read_record(record);
   if (!payload) return std::nullopt;
   return std::string(*payload);
 }

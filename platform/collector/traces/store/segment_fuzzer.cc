@@ -2,17 +2,14 @@
 //
 // Fuzzes segment files. Opening must not crash, must keep a prefix, and must keep it again on reopening. Half of the
 // runs fix the checksums first, to reach the record contents.
-#include <stdlib.h>
-
 #include <cstdint>
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <string_view>
 
 #include "platform/collector/traces/store/segment.h"
 #include "skerry/base/check.h"
 #include "skerry/base/encoding.h"
+#include "skerry/disk/memory_disk.h"
 
 namespace skerry::platform::collector::segment_fuzzer {
 
@@ -38,20 +35,17 @@ std::size_t read_all(const Segment& segment) {
 }
 
 void check(std::string_view content) {
-  static const std::filesystem::path path = [] {
-    std::string name = (std::filesystem::temp_directory_path() / "skerry_segment_fuzzer_XXXXXX").string();
-    ::close(::mkstemp(name.data()));
-    return std::filesystem::path(name);
-  }();
-  std::ofstream(path, std::ios::binary | std::ios::trunc).write(content.data(), static_cast<long>(content.size()));
+  disk::MemoryDisk memory;
+  const std::string path = "traces/1.spans";
+  memory.create(path).value()->append(content).value();
   std::size_t spans = 0;
   {
-    const auto segment = Segment::open(path, 1);
+    const auto segment = Segment::open(memory, path, 1);
     if (!segment) return;
     SKERRY_CHECK((*segment)->bytes() + (*segment)->torn_bytes() == content.size(), "a prefix is kept");
     spans = read_all(**segment);
   }
-  const auto again = Segment::open(path, 1);
+  const auto again = Segment::open(memory, path, 1);
   SKERRY_CHECK(again.has_value() && (*again)->torn_bytes() == 0, "the torn end is gone");
   SKERRY_CHECK(read_all(**again) == spans, "the same spans are found again");
 }

@@ -7,14 +7,15 @@
 #include <iterator>
 
 #include "platform/collector/testing/spans.h"
+#include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::collector {
 namespace {
 
 class SegmentTest : public ::testing::Test {
  protected:
-  std::unique_ptr<Segment> create() { return std::move(Segment::create(path_, 1, "order")).value(); }
-  Result<std::unique_ptr<Segment>> reopen() { return Segment::open(path_, 1); }
+  std::unique_ptr<Segment> create() { return std::move(Segment::create(disk_, path_, 1, "order")).value(); }
+  Result<std::unique_ptr<Segment>> reopen() { return Segment::open(disk_, path_, 1); }
 
   void append(Segment& segment, const std::vector<fixtures::SpanSpec>& specs, std::string_view host = "a") {
     OtlpResource resource;
@@ -44,6 +45,7 @@ class SegmentTest : public ::testing::Test {
     std::ofstream(path_, std::ios::binary | std::ios::trunc).write(bytes.data(), static_cast<long>(bytes.size()));
   }
 
+  disk::PosixDisk disk_;
   disk::TemporaryDirectory directory_;
   std::filesystem::path path_ = directory_.path() / "1.spans";
 };
@@ -121,6 +123,20 @@ TEST_F(SegmentTest, truncates_zero_filled_tail) {
   EXPECT_EQ(names(**reopen()), Names{"first"});
 }
 
+TEST_F(SegmentTest, reopens_a_long_file_with_records_of_any_size) {
+  auto segment = create();
+  Names written;
+  for (std::size_t pad = 1; pad < 200'000; pad += 1 + pad / 8) {
+    written.push_back(std::to_string(pad));
+    append(*segment, {{.name = written.back(), .attributes = {{"pad", std::string(pad, 'p')}}}});
+  }
+  segment.reset();
+  EXPECT_EQ(names(**reopen()), written);
+  std::filesystem::resize_file(path_, std::filesystem::file_size(path_) - 1);
+  written.pop_back();
+  EXPECT_EQ(names(**reopen()), written);
+}
+
 TEST_F(SegmentTest, mid_file_corruption_preserves_only_earlier_records) {
   auto segment = create();
   append(*segment, {{.span = 1, .name = "first"}});
@@ -130,7 +146,7 @@ TEST_F(SegmentTest, mid_file_corruption_preserves_only_earlier_records) {
   std::string bytes = content();
   bytes[second + 20] = static_cast<char>(bytes[second + 20] ^ 1);
   overwrite(bytes);
-  EXPECT_EQ(names(*Segment::open(path_, 1, Segment::Access::kReadOnly).value()), Names{"first"});
+  EXPECT_EQ(names(*Segment::open(disk_, path_, 1, Segment::Access::kReadOnly).value()), Names{"first"});
   EXPECT_EQ(content(), bytes);
   EXPECT_EQ(names(**reopen()), Names{"first"});
 }

@@ -39,6 +39,10 @@ std::optional<ServiceSpans::Time> ServiceSpans::oldest_sealed(Time now) const {
   return dated->written;
 }
 
+std::chrono::milliseconds ServiceSpans::age_of_oldest(Time now) const {
+  return std::chrono::floor<std::chrono::milliseconds>(now - oldest_sealed(now).value_or(now));
+}
+
 void ServiceSpans::add_sealed(std::uint64_t number, const StoredSummary& stored) {
   seal();
   remember(number, stored);
@@ -80,7 +84,11 @@ void ServiceSpans::remember(std::uint64_t number, const StoredSummary& stored) {
   }
 }
 
-std::uint64_t ServiceSpans::forget_oldest() {
+void ServiceSpans::close_reader() {
+  if (active_ != nullptr) active_->close_reader();
+}
+
+Result<std::uint64_t> ServiceSpans::remove_oldest() {
   if (sealed_.empty()) {
     const std::shared_ptr<Segment> active = std::exchange(active_, nullptr);
     files_.remove(active->number());

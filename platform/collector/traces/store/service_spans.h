@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/storage/stored_service.h"
 #include "platform/collector/traces/store/sealed_segments.h"
 #include "platform/collector/traces/store/segment.h"
 #include "platform/collector/traces/store/trace_query.h"
@@ -33,22 +34,21 @@ struct SegmentRef {
   std::shared_ptr<const Segment> active = nullptr;
 };
 
-class ServiceSpans {
+class ServiceSpans final : public StoredService {
  public:
-  using Time = std::chrono::system_clock::time_point;
-
   /// `files` must outlive this object.
-  ServiceSpans(std::string name, std::uint64_t quota_bytes, std::chrono::milliseconds retention, SealedSegments& files)
-      : name_(std::move(name)), quota_bytes_(quota_bytes), retention_(retention), files_(files) {}
+  ServiceSpans(std::string name, SealedSegments& files) : StoredService(std::move(name)), files_(files) {}
 
-  const std::string& name() const { return name_; }
-  std::uint64_t quota_bytes() const { return quota_bytes_; }
-  std::chrono::milliseconds retention() const { return retention_; }
+  std::uint64_t bytes() const override { return sealed_bytes_ + (active_ != nullptr ? active_->bytes() : 0); }
+  Time last_written() const override;
+  std::chrono::milliseconds age_of_oldest(Time now) const override;
+  /// Only the total quota evicts the newest segment.
+  bool may_exceed_quota() const override { return segment_count() == 1; }
+  Result<std::uint64_t> remove_oldest() override;
+
   std::size_t segment_count() const { return sealed_.size() + (active_ != nullptr ? 1 : 0); }
   bool empty() const { return segment_count() == 0; }
-  std::uint64_t bytes() const { return sealed_bytes_ + (active_ != nullptr ? active_->bytes() : 0); }
   std::uint64_t spans() const;
-  Time last_written() const;
   /// Null if all segments are sealed.
   const Segment* active() const { return active_.get(); }
   Time active_since() const { return active_since_; }
@@ -63,8 +63,8 @@ class ServiceSpans {
   void seal();
   /// Precondition: there is an active segment.
   Result<> append(const std::vector<Segment::Item>& items) { return active_->append(items); }
-  /// Deletes the oldest segment and returns its span count. Precondition: not empty().
-  std::uint64_t forget_oldest();
+  /// Frees the file descriptor that queries of the active segment have opened.
+  void close_reader();
 
   /// Appends the segments whose spans may have started in [from, to].
   void list_segments(std::uint64_t from, std::uint64_t to, std::vector<SegmentRef>& out) const;
@@ -87,9 +87,6 @@ class ServiceSpans {
   };
   void remember(std::uint64_t number, const StoredSummary& stored);
 
-  const std::string name_;
-  const std::uint64_t quota_bytes_;
-  const std::chrono::milliseconds retention_;
   SealedSegments& files_;
   /// Oldest first.
   std::deque<Sealed> sealed_;

@@ -15,6 +15,7 @@
 #include "platform/collector/traces/store/trace_store.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -127,6 +128,7 @@ TEST_F(TraceRetentionTest, startup_and_lookups_do_not_read_unrelated_sealed_segm
   EXPECT_TRUE(has(100));
   EXPECT_TRUE(found({.service = "order", .operation = "unknown"}).empty());
   EXPECT_EQ(open_files() - before, 3);
+  EXPECT_TRUE(has(200));
   store_->expire(system_now());
   EXPECT_EQ(open_files() - before, 2);
 }
@@ -261,8 +263,9 @@ TEST_F(TraceRetentionTest, the_dependency_graph_covers_the_same_latest_period_of
     append("gateway", {{.trace = i, .span = 1, .start = i * 10}});
     append("order", {{.trace = i, .span = 2, .parent = 1, .start = i * 10 + 1}});
   }
+  disk::PosixDisk real;
   CallCounter counter(0, ~0ULL, 8);
-  for (const auto& path : files(".spans")) counter.add(*Segment::open(path, 1).value());
+  for (const auto& path : files(".spans")) counter.add(*Segment::open(real, path, 1).value());
   EXPECT_TRUE(counter.is_complete(60'000'000));
   EXPECT_EQ(std::move(counter).calls(), (std::vector<ServiceCall>{{"gateway", "order", 4}}));
 }
@@ -285,6 +288,17 @@ TEST_F(TraceRetentionTest, a_clock_that_was_ahead_neither_deletes_spans_nor_keep
   clock.steady += options_.retention + 1h;
   store_->maintain();
   EXPECT_EQ(store_->statistics().stored_spans, 0U);
+}
+
+TEST_F(TraceRetentionTest, a_service_stays_idle_across_a_restart) {
+  options_.max_services = 1;
+  open();
+  append("old", {{.trace = 1}});
+  const std::filesystem::path path = files(".spans").at(0);
+  std::filesystem::last_write_time(path, std::filesystem::last_write_time(path) - 2h);
+  open();
+  append("new", {{.trace = 2}});
+  EXPECT_EQ(store_->services(), std::vector<std::string>{"new"});
 }
 
 TEST_F(TraceRetentionTest, a_named_service_always_has_a_place_and_keeps_it) {

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cstring>
-#include <fstream>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string_view>
 #include <tuple>
@@ -66,11 +66,11 @@ bool TraceSearch::may_match(const SegmentSummary& summary) const {
   });
 }
 
-bool TraceSearch::may_match(const std::filesystem::path& file) {
+bool TraceSearch::may_match(disk::Disk& disk, const std::string& path) {
   if (needles_.empty()) return true;
-  std::ifstream stream(file, std::ios::binary | std::ios::ate);
-  file_bytes_.resize(static_cast<std::size_t>(std::max<std::streamoff>(stream.tellg(), 0)));
-  if (!stream.seekg(0).read(file_bytes_.data(), static_cast<std::streamsize>(file_bytes_.size()))) {
+  const Result<std::unique_ptr<disk::Reader>> file = disk.open_reader(path);
+  file_bytes_.resize(disk.size(path).value_or(0));
+  if (!file || file_bytes_.empty() || !(*file)->read(0, file_bytes_)) {
     file_bytes_.clear();
     return true;
   }

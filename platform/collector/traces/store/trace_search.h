@@ -6,13 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <filesystem>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "platform/collector/traces/store/segment_summary.h"
 #include "platform/collector/traces/store/trace_query.h"
+#include "skerry/disk/disk.h"
 
 namespace skerry::platform::collector {
 
@@ -38,7 +38,7 @@ class TraceSearch {
   bool is_complete(std::uint64_t max_start) const;
   bool may_match(const SegmentSummary& summary) const;
   /// Whether a segment's file has one of the query's needles. If so, add() that segment next.
-  bool may_match(const std::filesystem::path& file);
+  bool may_match(disk::Disk& disk, const std::string& path);
   void add(const Segment& segment);
 
   /// Latest first. For equal start times, the span that was stored later comes first.

@@ -10,6 +10,7 @@
 #include <deque>
 #include <limits>
 #include <mutex>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -20,6 +21,7 @@
 #include "platform/collector/traces/store/service_spans.h"
 #include "platform/collector/traces/store/trace_search.h"
 #include "skerry/base/clock.h"
+#include "skerry/disk/posix_disk.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
@@ -33,11 +35,21 @@ constexpr std::uint64_t kMaxSegmentBytes = 4 * 1024 * 1024;
 constexpr std::chrono::milliseconds kMaxSegmentAge = std::chrono::hours(1);
 /// A name that has come and gone must not keep a file open. Later segments stay open, or a rare sender would get many.
 constexpr std::chrono::milliseconds kFirstSegmentIdleTimeout = std::chrono::minutes(1);
-/// The number of segments that one write may evict to get space on a full disk.
-constexpr int kMaxEvictionsPerWrite = 4;
 /// The memory that a stored byte may take in a response.
 constexpr std::size_t kResponseGrowth = 8;
 constexpr std::uint64_t kEndOfTime = std::numeric_limits<std::uint64_t>::max();
+
+StorageLimits storage_limits_of(const TraceStoreOptions& options) {
+  StorageLimits limits{.retention = options.retention,
+                       .service_quota_bytes = options.service_quota_bytes,
+                       .total_quota_bytes = options.total_quota_bytes,
+                       .max_services = options.max_services,
+                       .min_free_bytes = options.min_free_bytes,
+                       .evict_when_full = true,
+                       .idle_timeout = options.stale_after};
+  for (const auto& [name, own] : options.services) limits.services[name] = {own.quota_bytes, own.retention};
+  return limits;
+}
 
 std::uint64_t segment_bytes_for(std::uint64_t quota_bytes) {
   return std::clamp(quota_bytes / kSegmentsPerQuota, kMinSegmentBytes, kMaxSegmentBytes);
@@ -104,16 +116,18 @@ struct TraceStore::Batch {
   std::map<std::string, std::vector<Segment::Item>> items;
 };
 
-TraceStore::TraceStore(std::filesystem::path directory, TraceStoreOptions options, UniqueFd lock)
-    : directory_(std::move(directory)),
+TraceStore::TraceStore(disk::Disk& disk, std::string directory, TraceStoreOptions options, FreeSpace free_space)
+    : disk_(disk),
+      directory_(std::move(directory)),
       options_(std::move(options)),
-      lock_(std::move(lock)),
-      sealed_(std::make_unique<SealedSegments>(directory_)),
-      floor_(directory_, options_.min_free_bytes, options_.service_quota_bytes) {}
+      free_space_(std::move(free_space)),
+      sealed_(std::make_unique<SealedSegments>(disk_, directory_)),
+      rule_(storage_limits_of(options_)) {}
 
 TraceStore::~TraceStore() = default;
 
-Result<std::unique_ptr<TraceStore>> TraceStore::open(std::filesystem::path directory, TraceStoreOptions options) {
+Result<std::unique_ptr<TraceStore>> TraceStore::open(const std::filesystem::path& directory,
+                                                     TraceStoreOptions options) {
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return fail(system_error(error.value(), "creating " + directory.string()));
@@ -123,7 +137,15 @@ Result<std::unique_ptr<TraceStore>> TraceStore::open(std::filesystem::path direc
   if (::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) {
     return fail(Error::failed_precondition("{} is in use by another process", directory.string()));
   }
-  std::unique_ptr<TraceStore> store(new TraceStore(std::move(directory), std::move(options), std::move(lock)));
+  static disk::PosixDisk real_disk;
+  Result<std::unique_ptr<TraceStore>> store = open(real_disk, directory.string(), std::move(options));
+  if (store) (*store)->lock_ = std::move(lock);
+  return store;
+}
+
+Result<std::unique_ptr<TraceStore>> TraceStore::open(disk::Disk& disk, std::string directory, TraceStoreOptions options,
+                                                     FreeSpace space) {
+  std::unique_ptr<TraceStore> store(new TraceStore(disk, std::move(directory), std::move(options), std::move(space)));
   Result<> loaded = store->load();
   if (!loaded) return fail(std::move(loaded));
   return store;
@@ -138,7 +160,8 @@ Result<> TraceStore::load() {
     if (Result<> loaded = load_segment(number); !loaded) return loaded;
   }
   // The quotas may be smaller than when the files were written.
-  keep_quotas();
+  for (const auto& [name, service] : services_) (void)rule_.keep_quota(*service);
+  (void)rule_.keep_total_quota(stored_services());
   forget_empty_services();
   RetentionClock::Time newest;
   for (const auto& [name, service] : services_) newest = std::max(newest, service->last_written());
@@ -148,15 +171,14 @@ Result<> TraceStore::load() {
 }
 
 Result<> TraceStore::load_segment(std::uint64_t number) {
-  const std::filesystem::path path = sealed_->segment_path(number);
-  std::error_code ignored;
-  const std::uint64_t size = std::filesystem::file_size(path, ignored);
+  const std::string path = sealed_->segment_path(number);
+  const std::uint64_t size = disk_.size(path).value_or(0);
   if (const std::optional<StoredSummary> stored = sealed_->read_summary(number);
       stored && stored->summary.segment_bytes == size) {
     add_service(stored->summary.service).add_sealed(number, *stored);
     return {};
   }
-  Result<std::unique_ptr<Segment>> segment = Segment::open(path, number);
+  Result<std::unique_ptr<Segment>> segment = Segment::open(disk_, path, number);
   if (!segment) {
     if (segment.error().code() != Code::kDataLoss) return fail(std::move(segment));
     // The header was never written or was lost, so the file holds no usable spans.
@@ -240,38 +262,22 @@ Result<AppendOutcome> TraceStore::append(const OtlpTraceRequest& request) {
 
 ServiceSpans& TraceStore::add_service(const std::string& name) {
   std::unique_ptr<ServiceSpans>& service = services_[name];
-  if (service != nullptr) return *service;
-  const auto found = options_.services.find(name);
-  const ServiceTraceOptions own = found == options_.services.end() ? ServiceTraceOptions() : found->second;
-  service = std::make_unique<ServiceSpans>(name, own.quota_bytes.value_or(options_.service_quota_bytes),
-                                           own.retention.value_or(options_.retention), *sealed_);
+  if (service == nullptr) service = std::make_unique<ServiceSpans>(name, *sealed_);
   return *service;
 }
 
 // Null when there are too many services.
 ServiceSpans* TraceStore::service_for(const std::string& name) {
-  const bool has_place =
-      services_.contains(name) || services_.size() < options_.max_services || options_.services.contains(name);
-  return has_place || make_room_for_service() ? &add_service(name) : nullptr;
-}
-
-bool TraceStore::make_room_for_service() {
-  auto silent_longest = services_.end();
-  auto silent_since = clock_.read() - options_.stale_after;
-  for (auto service = services_.begin(); service != services_.end(); ++service) {
-    if (options_.services.contains(service->first) || service->second->last_written() > silent_since) continue;
-    silent_since = service->second->last_written();
-    silent_longest = service;
+  if (!services_.contains(name)) {
+    if (!rule_.make_place_for(name, stored_services(), clock_.read())) return nullptr;
+    forget_empty_services();
   }
-  if (silent_longest == services_.end()) return false;
-  while (!silent_longest->second->empty()) forget_oldest(*silent_longest->second);
-  services_.erase(silent_longest);
-  return true;
+  return &add_service(name);
 }
 
 // Appends in chunks, so that a segment or quota is never exceeded by more than one chunk.
 Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
-  const std::uint64_t max_portion_bytes = segment_bytes_for(service.quota_bytes()) / 4;
+  const std::uint64_t max_portion_bytes = segment_bytes_for(rule_.quota_of(service.name())) / 4;
   const std::vector<Segment::Item>& items = batch.items.at(service.name());
   for (std::size_t from = 0; from < items.size();) {
     std::vector<Segment::Item> portion;
@@ -281,16 +287,15 @@ Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
       portion_bytes += static_cast<std::uint64_t>(items[from].span->GetCachedSize()) + kRecordHeaderBytes;
       portion.push_back(items[from++]);
     }
-    for (int evictions = 0;; ++evictions) {
+    for (int attempts = 1;; ++attempts) {
       Result<> appended = prepare_segment(service, portion_bytes);
       if (appended) appended = service.append(portion);
       if (appended) break;
-      // Too many open files has the same code as a full disk, and eviction would not help.
-      const bool disk_full =
-          appended.error().code() == Code::kResourceExhausted && free_bytes_in(directory_) < kMaxSegmentBytes;
-      if (!disk_full || evictions == kMaxEvictionsPerWrite || !evict_from_largest()) return appended;
+      const FailedWrite failed{appended.error().code(), attempts, free_space_(directory_)};
+      if (!rule_.make_room_after(failed, stored_services())) return appended;
     }
-    keep_quotas();
+    (void)rule_.keep_quota(service);
+    (void)rule_.keep_total_quota(stored_services());
   }
   return {};
 }
@@ -298,45 +303,20 @@ Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
 // Gives the service an active segment with room for `more_bytes`.
 Result<> TraceStore::prepare_segment(ServiceSpans& service, std::uint64_t more_bytes) {
   const Segment* active = service.active();
-  if (active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(service.quota_bytes())) return {};
-  floor_.check(stored_bytes());
+  if (active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(rule_.quota_of(service.name()))) return {};
+  rule_.note_free_space(free_space_(directory_), stored_services());
   const std::uint64_t number = next_number_++;
-  Result<std::unique_ptr<Segment>> segment = Segment::create(sealed_->segment_path(number), number, service.name());
+  Result<std::unique_ptr<Segment>> segment =
+      Segment::create(disk_, sealed_->segment_path(number), number, service.name());
   if (!segment) return fail(std::move(segment));
   service.activate(*std::move(segment));
   return {};
 }
 
-std::uint64_t TraceStore::stored_bytes() const {
-  std::uint64_t bytes = 0;
-  for (const auto& [name, service] : services_) bytes += service->bytes();
-  return bytes;
-}
-
-void TraceStore::forget_oldest(ServiceSpans& service) { statistics_.forgotten_spans += service.forget_oldest(); }
+StoredServices TraceStore::stored_services() const { return stored_services_in(std::views::values(services_)); }
 
 void TraceStore::forget_empty_services() {
   std::erase_if(services_, [](const auto& service) { return service.second->empty(); });
-}
-
-// The per-service quota never evicts the newest segment. The total quota can, if it is smaller than one segment per
-// service.
-void TraceStore::keep_quotas() {
-  for (const auto& [name, service] : services_) {
-    while (service->bytes() > service->quota_bytes() && service->segment_count() > 1) forget_oldest(*service);
-  }
-  const std::uint64_t total = floor_.limit(options_.total_quota_bytes);
-  while (stored_bytes() > total) {
-    if (!evict_from_largest()) return;
-  }
-}
-
-bool TraceStore::evict_from_largest() {
-  const auto largest =
-      std::ranges::max_element(services_, {}, [](const auto& service) { return service.second->bytes(); });
-  if (largest == services_.end() || largest->second->empty()) return false;
-  forget_oldest(*largest->second);
-  return true;
 }
 
 void TraceStore::expire(std::chrono::system_clock::time_point now) {
@@ -348,15 +328,16 @@ void TraceStore::expire(std::chrono::system_clock::time_point now) {
   const std::unique_lock lock(mutex_);
   for (const auto& [name, service] : services_) {
     const std::chrono::milliseconds max_age =
-        std::min(kMaxSegmentAge, service->retention() / static_cast<int>(kSegmentsPerQuota));
+        std::min(kMaxSegmentAge, rule_.retention_of(name) / static_cast<int>(kSegmentsPerQuota));
     const bool has_clock_gone_back = service->active_since() > system_now() + kMinClockJump;
     const bool has_left = !service->oldest_sealed(now) && age(service->last_written()) >= kFirstSegmentIdleTimeout;
     if (service->active() != nullptr && (age(service->active_since()) >= max_age || has_clock_gone_back || has_left))
       service->seal();
-    while (age(service->oldest_sealed(now).value_or(now)) > service->retention()) forget_oldest(*service);
+    service->close_reader();
+    (void)rule_.keep_retention_and_quota(*service, now);
   }
-  floor_.check(stored_bytes());
-  keep_quotas();
+  rule_.note_free_space(free_space_(directory_), stored_services());
+  (void)rule_.keep_total_quota(stored_services());
   forget_empty_services();
   publish_statistics();
 }
@@ -427,7 +408,7 @@ std::optional<std::uint64_t> TraceStore::feed(TraceSearch& search, const TraceQu
       const std::optional<StoredSummary> stored = sealed_->read_summary(segment.number);
       if (stored && !search.may_match(stored->summary)) continue;
     }
-    if (!search.may_match(sealed_->segment_path(segment.number))) continue;
+    if (!search.may_match(disk_, sealed_->segment_path(segment.number))) continue;
     visit(segment, [&](const Segment& opened) { search.add(opened); });
   }
   return std::nullopt;
@@ -507,10 +488,13 @@ std::vector<ServiceCall> TraceStore::service_calls(std::uint64_t from, std::uint
 
 void TraceStore::publish_statistics() {
   statistics_.services = services_.size();
-  statistics_.stored_bytes = stored_bytes();
-  statistics_.disk_low = floor_.is_reached();
-  statistics_.stored_spans = 0;
-  for (const auto& [name, service] : services_) statistics_.stored_spans += service->spans();
+  statistics_.forgotten_spans = rule_.expired_records() + rule_.evicted_records();
+  statistics_.disk_low = rule_.is_below_floor();
+  statistics_.stored_spans = statistics_.stored_bytes = 0;
+  for (const auto& [name, service] : services_) {
+    statistics_.stored_spans += service->spans();
+    statistics_.stored_bytes += service->bytes();
+  }
   const std::scoped_lock lock(published_mutex_);
   published_ = statistics_;
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// TraceStore keeps the spans of many services on disk, within their retention and quotas. Each service has its own
-// quota, so a noisy service evicts only its own old traces; when the total quota is exceeded, eviction starts with the
-// largest service. Appended spans survive a process crash, and a torn file is truncated to its last complete span.
+// TraceStore keeps the spans of many services on disk, under the storage rule (storage/storage_rule.h). Appended spans
+// survive a process crash, and a torn file is truncated to its last complete span.
 //
 // Only the segment that a service appends to is indexed in memory. A full segment is sealed: it gets a summary file,
 // from which startup and queries learn what the segment holds without reading it.
@@ -29,11 +28,13 @@
 
 #include "platform/collector/limits.h"
 #include "platform/collector/storage/clock_jumps.h"
-#include "platform/collector/storage/space_floor.h"
+#include "platform/collector/storage/file_system.h"
+#include "platform/collector/storage/storage_rule.h"
 #include "platform/collector/traces/store/stored_span.h"
 #include "platform/collector/traces/store/trace_query.h"
 #include "skerry/base/result.h"
 #include "skerry/base/unique_fd.h"
+#include "skerry/disk/disk.h"
 
 namespace opentelemetry::proto::collector::trace::v1 {
 class ExportTraceServiceRequest;
@@ -96,7 +97,10 @@ struct TraceScan {
 class TraceStore {
  public:
   /// Opens the store, creating `directory` if necessary. Fails with FAILED_PRECONDITION if another process has it open.
-  static Result<std::unique_ptr<TraceStore>> open(std::filesystem::path directory, TraceStoreOptions options);
+  static Result<std::unique_ptr<TraceStore>> open(const std::filesystem::path& directory, TraceStoreOptions options);
+  /// Opens the store in an existing directory of `disk`, which must outlive it. Takes no lock.
+  static Result<std::unique_ptr<TraceStore>> open(disk::Disk& disk, std::string directory, TraceStoreOptions options,
+                                                  FreeSpace space = free_bytes_in);
   ~TraceStore();
   TraceStore(const TraceStore&) = delete;
   TraceStore& operator=(const TraceStore&) = delete;
@@ -130,20 +134,16 @@ class TraceStore {
   std::size_t max_query_bytes() const { return options_.max_query_bytes; }
 
  private:
-  TraceStore(std::filesystem::path directory, TraceStoreOptions options, UniqueFd lock);
+  TraceStore(disk::Disk& disk, std::string directory, TraceStoreOptions options, FreeSpace free_space);
   struct Batch;
   Result<> load();
   Result<> load_segment(std::uint64_t number);
   Batch sort_spans(const OtlpTraceRequest& request, AppendOutcome& outcome) const;
   ServiceSpans& add_service(const std::string& name);
   ServiceSpans* service_for(const std::string& name);
-  bool make_room_for_service();
   Result<> append_to(ServiceSpans& service, const Batch& batch);
   Result<> prepare_segment(ServiceSpans& service, std::uint64_t more_bytes);
-  std::uint64_t stored_bytes() const;
-  void keep_quotas();
-  bool evict_from_largest();
-  void forget_oldest(ServiceSpans& service);
+  StoredServices stored_services() const;
   void forget_empty_services();
   void publish_statistics();
 
@@ -154,9 +154,11 @@ class TraceStore {
   std::optional<std::uint64_t> feed(TraceSearch& search, const TraceQuery& query,
                                     std::chrono::steady_clock::time_point deadline) const;
 
-  const std::filesystem::path directory_;
+  disk::Disk& disk_;
+  const std::string directory_;
   const TraceStoreOptions options_;
-  const UniqueFd lock_;
+  const FreeSpace free_space_;
+  UniqueFd lock_;
   const std::unique_ptr<SealedSegments> sealed_;
   RetentionClock clock_;
   mutable std::mutex published_mutex_;
@@ -165,7 +167,8 @@ class TraceStore {
   // The rest is guarded by mutex_.
   std::map<std::string, std::unique_ptr<ServiceSpans>, std::less<>> services_;
   std::uint64_t next_number_ = 1;
-  SpaceFloor floor_;
+  /// Its results are ignored, because ServiceSpans::remove_oldest() never fails.
+  StorageRule rule_;
   TraceStoreStatistics statistics_;
 };
 
