@@ -15,6 +15,7 @@ namespace {
 constexpr std::size_t kSegmentPieceBytes = std::size_t{64} * 1024;
 /// Most records fit in a single read of this size.
 constexpr std::uint64_t kTypicalRecordBytes = 1024;
+constexpr std::uint64_t kMaxReservedSpans = 65'536;
 
 }  // namespace
 
@@ -75,7 +76,8 @@ Result<> Segment::load(std::uint64_t size) {
     piece.resize(std::min<std::uint64_t>(size - bytes_, needed + kSegmentPieceBytes));
     if (Result<> filled = reader_->read(bytes_, piece); !filled) return filled;
     std::string_view rest = piece;
-    if (bytes_ == 0) {
+    const bool is_first = bytes_ == 0;
+    if (is_first) {
       Result<SegmentHeader> header = decode_segment_header(rest);
       if (!header) return fail(std::move(header));
       service_ = std::move(header->service);
@@ -90,6 +92,8 @@ Result<> Segment::load(std::uint64_t size) {
       bytes_ += needed;
       rest.remove_prefix(needed);
     }
+    // The other pieces probably have about as many spans.
+    if (is_first) index_.reserve(std::min(index_.entries().size() * size / piece.size() * 9 / 8, kMaxReservedSpans));
   }
   return {};
 }

@@ -2,6 +2,7 @@
 #include "platform/collector/traces/store/span_index.h"
 
 #include <algorithm>
+#include <bit>
 
 namespace skerry::platform::collector {
 
@@ -19,7 +20,7 @@ void SpanIndex::add(const SpanKey& key, std::uint32_t offset) {
   min_start_ = std::min(min_start_, key.start);
   max_start_ = std::max(max_start_, key.start);
   if (entries_.size() > buckets_.size()) {
-    grow_buckets();
+    grow_buckets(entries_.size());
   } else {
     link(static_cast<std::uint32_t>(entries_.size() - 1));
   }
@@ -47,8 +48,13 @@ void SpanIndex::link(std::uint32_t at) {
   head = at;
 }
 
-void SpanIndex::grow_buckets() {
-  buckets_.assign(std::max<std::size_t>(buckets_.size() * 2, 64), kNone);
+void SpanIndex::reserve(std::size_t spans) {
+  entries_.reserve(spans);
+  if (spans > buckets_.size()) grow_buckets(spans);
+}
+
+void SpanIndex::grow_buckets(std::size_t spans) {
+  buckets_.assign(std::max<std::size_t>(std::bit_ceil(spans), 64), kNone);
   for (std::uint32_t at = 0; at < entries_.size(); ++at) link(at);
 }
 

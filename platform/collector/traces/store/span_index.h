@@ -34,6 +34,8 @@ class SpanIndex {
   };
 
   void add(const SpanKey& key, std::uint32_t offset);
+  /// Saves add() from growing and rehashing, up to this many spans in all.
+  void reserve(std::size_t spans);
 
   const std::vector<Entry>& entries() const { return entries_; }
   /// The earliest and the latest start of a span.
@@ -64,7 +66,7 @@ class SpanIndex {
   std::size_t bucket_of(std::uint64_t trace) const { return trace * 0x9E3779B97F4A7C15U >> 32 & (buckets_.size() - 1); }
   std::uint32_t intern(std::string_view name);
   void link(std::uint32_t at);
-  void grow_buckets();
+  void grow_buckets(std::size_t spans);
 
   std::vector<Entry> entries_;
   std::uint64_t min_start_ = ~std::uint64_t{0};
