@@ -11,18 +11,14 @@
 #include "platform/collector/logs/service_logs.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
 
 constexpr std::uint64_t kBytesBetweenSpaceChecks = 1024 * 1024;
 
-// Cuts between UTF-8 characters.
-void cut_text(std::string& text, std::size_t max_bytes) {
-  if (text.size() <= max_bytes) return;
-  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
-  text.resize(max_bytes);
-}
+void cut_text(std::string& text, std::size_t max_bytes) { text.resize(utf8_prefix(text, max_bytes).size()); }
 
 // Halves the longest texts until the line fits, so that one huge value does not displace the short ones.
 bool truncate_line(LogLine& line) {

@@ -60,7 +60,7 @@ class SealedSegments {
   const std::string directory_;
   std::atomic<std::uint64_t> damaged_bytes_{0};
   std::mutex mutex_;
-  /// Least recently used first.
+  /// Least recently used first. They are too few to need the index of an LruMap.
   std::deque<std::shared_ptr<const Segment>> open_;
 };
 

@@ -11,6 +11,8 @@
 #include <unordered_set>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::platform::collector {
 namespace {
 
@@ -43,14 +45,9 @@ bool has_tag(const StoredSpan& stored, std::string_view key, std::string_view va
          has_attribute(stored.origin->resource.attributes(), key, value);
 }
 
-std::string fold_case(std::string bytes) {
-  for (char& byte : bytes) byte = static_cast<char>(byte >= 'A' && byte <= 'Z' ? byte + ('a' - 'A') : byte);
-  return bytes;
-}
-
 TraceSearch::TraceSearch(const TraceQuery& query, std::size_t max_inspected)
     : query_(query), errors_only_(asks_for_errors(query)), max_inspected_(max_inspected) {
-  for (const std::string& needle : query.needles) needles_.push_back(fold_case(needle));
+  for (const std::string& needle : query.needles) needles_.push_back(lower_case(needle));
 }
 
 bool TraceSearch::is_complete(std::uint64_t max_start) const {
@@ -74,7 +71,7 @@ bool TraceSearch::may_match(disk::Disk& disk, const std::string& path) {
     file_bytes_.clear();
     return true;
   }
-  file_bytes_ = fold_case(std::move(file_bytes_));
+  make_lower_case(file_bytes_);
   return has_needle(file_bytes_);
 }
 
@@ -104,7 +101,7 @@ std::vector<const SpanIndex::Entry*> TraceSearch::candidates(const Segment& segm
   std::vector<bool> needs_needle;
   for (const auto& origin : segment.origins()) {
     wanted_origins.push_back(!query_.version || version_of(origin->resource) == *query_.version);
-    needs_needle.push_back(!needles_.empty() && !has_needle(fold_case(origin->resource.SerializeAsString())));
+    needs_needle.push_back(!needles_.empty() && !has_needle(lower_case(origin->resource.SerializeAsString())));
   }
   for (const SpanIndex::Entry& entry : segment.index().entries()) {
     if ((operation && entry.operation != *operation) || !wanted_origins[entry.origin]) continue;

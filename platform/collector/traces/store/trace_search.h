@@ -18,8 +18,6 @@ namespace skerry::platform::collector {
 
 /// Whether the span meets one of TraceQuery::tags.
 bool has_tag(const StoredSpan& stored, std::string_view key, std::string_view value);
-/// Converts ASCII letters to lower case.
-std::string fold_case(std::string bytes);
 
 class TraceSearch {
  public:
