@@ -8,7 +8,9 @@
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
+#include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/service_name.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/proxy.h"
 #include "skerry/http/uri.h"
@@ -42,23 +44,14 @@ Result<> check_alert_matchers(std::string_view field, const std::vector<std::str
   return {};
 }
 
-Result<> check_route_receivers(const AlertRoute& route, const std::string& path, const std::set<std::string>& names) {
+void check_route_receivers(const AlertRoute& route, const std::string& path, const std::set<std::string>& names,
+                           FailedChecks& failed) {
   if (!route.receiver.empty() && !names.contains(route.receiver)) {
-    return fail(invalid_field(path + ".receiver", fmt::format("no receiver is named \"{}\"", route.receiver)));
+    failed.refuse(path + ".receiver", fmt::format("no receiver is named \"{}\"", route.receiver));
   }
   for (std::size_t i = 0; i < route.routes.size(); ++i) {
-    Result<> valid = check_route_receivers(route.routes[i], fmt::format("{}.routes[{}]", path, i), names);
-    if (!valid) return valid;
+    check_route_receivers(route.routes[i], fmt::format("{}.routes[{}]", path, i), names, failed);
   }
-  return {};
-}
-
-/// Returns the first failure.
-Result<> all_valid(std::initializer_list<Result<>> checks) {
-  for (const Result<>& check : checks) {
-    if (!check) return check;
-  }
-  return {};
 }
 
 }  // namespace
@@ -85,8 +78,8 @@ std::vector<MonitoredService> read_monitored_services(const SettingValue& servic
     MonitoredService service{.name = entry.is_sound() ? name.required_text() : name.text(),
                              .release_of = entry["release_of"].text()};
     // The name becomes part of queries and templates.
-    if (service.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != std::string::npos) {
-      name.refuse("expected 1 to 63 of the characters a-z, 0-9, - and _");
+    if (service.name.find_first_not_of(kServiceNameCharacters) != std::string::npos) {
+      name.refuse(kExpectedServiceName);
     }
     read_setting(entry["slo"], service.slo);
     const auto stable = std::ranges::find(all, service.release_of, &MonitoredService::name);
@@ -194,16 +187,17 @@ void ReceiverHttp::declare(Fields& fields) {
 }
 
 Result<> ReceiverHttp::validate() const {
+  FailedChecks failed;
   if (!basic_auth.username.empty() && !authorization.credentials.value.empty()) {
-    return fail(invalid_field("authorization", "cannot be combined with basic_auth"));
+    failed.refuse("authorization", "cannot be combined with basic_auth");
   }
   if (!http::is_valid_field_value(authorization.type + authorization.credentials.value)) {
-    return fail(invalid_field("authorization", "a header cannot hold line breaks or control characters"));
+    failed.refuse("authorization", "a header cannot hold line breaks or control characters");
   }
   if (!proxy_url.value.empty() && !http::Proxy::parse(proxy_url.value)) {
-    return fail(invalid_field("proxy_url", "expected a URL such as http://proxy:3128"));
+    failed.refuse("proxy_url", "expected a URL such as http://proxy:3128");
   }
-  return {};
+  return failed.result();
 }
 
 void WebhookSettings::declare(Fields& fields) {
@@ -250,8 +244,10 @@ void PagerDutySettings::declare(Fields& fields) {
 }
 
 Result<> PagerDutySettings::validate() const {
-  if (routing_key.value.empty()) return fail(invalid_field("routing_key", "this field is required"));
-  return check_receiver_url("url", url.value);
+  FailedChecks failed;
+  if (routing_key.value.empty()) failed.refuse("routing_key", "this field is required");
+  failed.check(check_receiver_url("url", url.value));
+  return failed.result();
 }
 
 void EmailSettings::declare(Fields& fields) {
@@ -269,22 +265,23 @@ void EmailSettings::declare(Fields& fields) {
 }
 
 Result<> EmailSettings::validate() const {
+  FailedChecks failed;
   constexpr std::string_view kAddress = "expected an address such as ops@example.org or Ops <ops@example.org>";
-  if (!alerts::mail_addresses(to)) return fail(invalid_field("to", kAddress));
+  if (!alerts::mail_addresses(to)) failed.refuse("to", kAddress);
   const auto senders = alerts::mail_addresses({from});
-  if (!senders || senders->size() != 1) return fail(invalid_field("from", kAddress));
+  if (!senders || senders->size() != 1) failed.refuse("from", kAddress);
   const Result<net::HostPort> server = net::HostPort::parse(smarthost);
-  if (!server) return fail(invalid_field("smarthost", "expected host:port"));
+  if (!server) failed.refuse("smarthost", "expected host:port");
   if (hello.empty() || hello.find_first_of(" \r\n") != std::string::npos) {
-    return fail(invalid_field("hello", "expected a host name"));
+    failed.refuse("hello", "expected a host name");
   }
+  if (!server) return failed.result();
   const Result<net::Address> address = net::Address::from_ip(server->host, server->port);
   const bool local = server->host == "localhost" || server->is_unix() || (address && address->is_loopback());
   if (!auth_username.empty() && !require_tls && !force_implicit_tls.value_or(server->port == 465) && !local) {
-    return fail(
-        invalid_field("require_tls", "must be true, or else the password would cross the network in the clear"));
+    failed.refuse("require_tls", "must be true, or else the password would cross the network in the clear");
   }
-  return {};
+  return failed.result();
 }
 
 void AlertReceiver::declare(Fields& fields) {
@@ -319,27 +316,29 @@ void AlertSettings::declare(Fields& fields) {
 }
 
 Result<> AlertSettings::validate() const {
+  FailedChecks failed;
   std::set<std::string> names;
   for (const AlertReceiver& receiver : receivers) {
     if (!names.insert(receiver.name).second) {
-      return fail(invalid_field("receivers", fmt::format("two are named \"{}\"", receiver.name)));
+      failed.refuse("receivers", fmt::format("two are named \"{}\"", receiver.name));
     }
   }
-  if (max_alerts == 0) return fail(invalid_field("max_alerts", "expected at least 1"));
-  if (max_concurrent_groups == 0) return fail(invalid_field("max_concurrent_groups", "expected at least 1"));
+  if (max_alerts == 0) failed.refuse("max_alerts", "expected at least 1");
+  if (max_concurrent_groups == 0) failed.refuse("max_concurrent_groups", "expected at least 1");
   if (!route.matchers.empty()) {
-    return fail(invalid_field("route.matchers", "the top route takes every alert; put matchers under `routes`"));
+    failed.refuse("route.matchers", "the top route takes every alert; put matchers under `routes`");
   }
   if (route.receiver.empty() && receivers.size() > 1) {
-    return fail(invalid_field("route.receiver", "name the default receiver, since there are several"));
+    failed.refuse("route.receiver", "name the default receiver, since there are several");
   }
   for (const BurnRateWindow& window : generated_rules.windows) {
     if (window.short_ >= evaluation_interval || !generated_rules.enabled) continue;
-    return fail(invalid_field("evaluation_interval", "expected at most the shortest of generated_rules.windows"));
+    failed.refuse("evaluation_interval", "expected at most the shortest of generated_rules.windows");
   }
-  return all_valid({check_alert_interval("evaluation_interval", evaluation_interval),
-                    external_url.empty() ? Result<>() : check_receiver_url("external_url", external_url),
-                    check_route_receivers(route, "route", names)});
+  failed.check(check_alert_interval("evaluation_interval", evaluation_interval));
+  if (!external_url.empty()) failed.check(check_receiver_url("external_url", external_url));
+  check_route_receivers(route, "route", names, failed);
+  return failed.result();
 }
 
 }  // namespace skerry::platform::collector

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs_settings.h"
 
+#include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
 #include "skerry/http/uri.h"
 
@@ -48,20 +49,22 @@ void ElasticsearchSettings::declare(Fields& fields) {
 }
 
 Result<> ElasticsearchSettings::validate() const {
+  FailedChecks failed;
   // The URL is never quoted, because it may contain a password.
   const Result<http::Uri> uri = http::Uri::parse(url);
   if (!uri) {
-    return fail(invalid_field("url", "expected a URL such as https://host:9200; set credentials in their own fields"));
+    failed.refuse("url", "expected a URL such as https://host:9200; set credentials in their own fields");
   }
   if (!is_index_name(index)) {
-    return fail(invalid_field("index", "expected lower-case letters, digits, . - _ and the date parts %Y, %m and %d"));
+    failed.refuse("index", "expected lower-case letters, digits, . - _ and the date parts %Y, %m and %d");
   }
-  if (!api_key.value.empty() && !username.empty()) return fail(invalid_field("api_key", "conflicts with username"));
-  if (username.empty() != password.value.empty()) {
-    return fail(invalid_field(username.empty() ? "username" : "password", "set both username and password"));
+  if (!api_key.value.empty() && !username.empty()) {
+    failed.refuse("api_key", "conflicts with username");
+  } else if (username.empty() != password.value.empty()) {
+    failed.refuse(username.empty() ? "username" : "password", "set both username and password");
   }
-  if (!ca.value.empty() && uri->scheme != "https") return fail(invalid_field("ca", "needs an https URL"));
-  return {};
+  if (!ca.value.empty() && uri && uri->scheme != "https") failed.refuse("ca", "needs an https URL");
+  return failed.result();
 }
 
 void LogsSettings::declare(Fields& fields) {

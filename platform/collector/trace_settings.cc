@@ -5,6 +5,7 @@
 
 #include <string_view>
 
+#include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
 
 namespace skerry::platform::collector {
@@ -66,15 +67,17 @@ void SpanMetricsSettings::declare(Fields& fields) {
 }
 
 Result<> SpanMetricsSettings::validate() const {
+  FailedChecks failed;
   // Queries look back five minutes for a sample.
   if (interval < std::chrono::milliseconds(100) || interval > std::chrono::minutes(2)) {
-    return fail(invalid_field("interval", "expected 100ms to 2m"));
+    failed.refuse("interval", "expected 100ms to 2m");
+  } else if (idle_timeout < interval) {
+    failed.refuse("idle_timeout", "expected at least the interval");
   }
-  if (idle_timeout < interval) return fail(invalid_field("idle_timeout", "expected at least the interval"));
-  if (max_operations == 0) return fail(invalid_field("max_operations", "expected at least 1"));
-  if (max_total_operations == 0) return fail(invalid_field("max_total_operations", "expected at least 1"));
-  if (max_edges == 0) return fail(invalid_field("max_edges", "expected at least 1"));
-  return {};
+  if (max_operations == 0) failed.refuse("max_operations", "expected at least 1");
+  if (max_total_operations == 0) failed.refuse("max_total_operations", "expected at least 1");
+  if (max_edges == 0) failed.refuse("max_edges", "expected at least 1");
+  return failed.result();
 }
 
 void AnomalySettings::declare(Fields& fields) {

@@ -3,8 +3,11 @@
 
 #include <fmt/format.h>
 
+#include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -12,7 +15,10 @@
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/settings.h"
 #include "platform/supervisor/dev_settings.h"
+#include "skerry/discovery/registry.h"
+#include "skerry/etcd/connect.h"
 #include "skerry/http/resolver.h"
+#include "skerry/otlp/internal/settings.h"
 
 namespace skerry::platform {
 namespace {
@@ -52,6 +58,41 @@ void check_rule_files(ExaminedProject& examined) {
   }
 }
 
+/// Such a registry may exist only where the project is deployed.
+bool registry_needs_local_files(const std::string& url) {
+  return url.starts_with("file:") || url.contains("_file=") || url.starts_with("kubernetes:") ||
+         url.starts_with("dns:///");
+}
+
+/// The reader leaves these alone, because flags can override them.
+void check_engine_addresses(ExaminedProject& examined) {
+  const PlatformEntry& platform = examined.project.platform;
+  const auto is_address = [](const std::string& url) { return !url.empty() && url != "none"; };
+  const auto check = [&](std::string_view key, const auto& outcome) {
+    if (!outcome) examined.mistakes.push_back(fmt::format("platform.{}: {}", key, outcome.error().message()));
+  };
+  if (const std::string url = platform.etcd.value_or(""); is_address(url))
+    check("etcd", skerry::etcd::parse_endpoints(url));
+  if (const std::string url = platform.registry.value_or(""); is_address(url) && !registry_needs_local_files(url)) {
+    check("registry", discovery::open_registry(url));
+  }
+  if (const std::string url = platform.otlp.value_or(""); is_address(url)) {
+    check("otlp", otlp::read_settings(url, [](const std::string&) { return std::optional<std::string>(); }));
+  }
+}
+
+/// Each pod has its own ports, so this is no mistake.
+void warn_of_shared_ports(ProjectFile& project) {
+  std::map<std::uint16_t, std::string> owners;
+  for (std::size_t i = 0; i < project.services.size(); ++i) {
+    const ServiceEntry& service = project.services[i];
+    const auto [owner, is_first] = owners.emplace(service.port, service.name);
+    if (service.port == 0 || is_first) continue;
+    project.warnings.push_back(fmt::format(
+        "services[{}].port: {} has the same port, so `skerry dev` cannot run both; choose another", i, owner->second));
+  }
+}
+
 /// These are no mistakes, because `skerry deploy` accepts them.
 void warn_of_env_conflicts(ProjectFile& project) {
   for (std::size_t i = 0; i < project.services.size(); ++i) {
@@ -70,6 +111,8 @@ Result<ExaminedProject> check_project(const std::string& path) {
   if (!examined) return examined;
   check_gateway_stages(*examined, std::filesystem::absolute(path).parent_path());
   check_rule_files(*examined);
+  check_engine_addresses(*examined);
+  warn_of_shared_ports(examined->project);
   warn_of_env_conflicts(examined->project);
   return examined;
 }

@@ -28,9 +28,13 @@ void Policy::declare(Fields& fields) {
   fields.required("from", from, "The callers: services, `gateway`, SPIFFE IDs or `*`.");
   fields.required("to", to, "The services that they may call, or `*`.");
   if (to.empty()) fields.refuse("to", "expected at least one service");
-  fields.add("path_prefix", path_prefix, "Allows only this path and those below it.");
+  if (fields.add("path_prefix", path_prefix, "Allows only this path and those below it.") && path_prefix.empty()) {
+    fields.lookup("path_prefix").warn("it is empty, so every path is allowed; give it a value or remove it");
+  }
   if (!path_prefix.empty() && !path_prefix.starts_with('/')) fields.refuse("path_prefix", "must begin with /");
-  fields.add("methods", methods, "Allows only these HTTP methods.");
+  if (fields.add("methods", methods, "Allows only these HTTP methods.") && methods.empty()) {
+    fields.lookup("methods").warn("it is empty, so every method is allowed; list some or remove it");
+  }
   for (const std::string& method : methods) {
     if (!method.empty() && method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ-") == std::string::npos) continue;
     fields.refuse("methods", "expected HTTP methods in capitals, such as GET; a gRPC method is a path");
@@ -93,6 +97,9 @@ void MtlsSettings::check_names(const SettingValue& root, const std::vector<std::
 std::optional<MtlsSettings> read_mtls_settings(const SettingValue& root) {
   const SettingValue policies = root["policies"];
   if (!root["platform"].is_mapping() || !root["platform"]["mtls"].is_set()) {
+    if (root["platform"].is_mapping() && root["platform"]["mtls"].is_written()) {
+      root["platform"]["mtls"].warn("the key has no value, so mutual TLS is off; write true or false");
+    }
     if (policies.is_set()) policies.refuse("callers are known by their certificates; add platform: {mtls: true}");
     return std::nullopt;
   }

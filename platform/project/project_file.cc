@@ -16,6 +16,7 @@
 #include "platform/project/triggers.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/json_schema.h"
+#include "platform/settings/nearest_key.h"
 #include "platform/settings/yaml_positions.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -32,6 +33,12 @@ bool is_file(const std::filesystem::path& path) {
 /// The top level. Which sections are read depends on the ProjectUse.
 struct ProjectSections {
   static void declare(Fields& fields) {
+    static constexpr KeyAdvice kAdvice[] = {
+        {" version networks volumes ", "remove it, since only Compose needs it"},
+        {" routes defaults auth tls ", "indent it under gateway"},
+        {" etcd kafka database redis amqp otlp registry mtls ", "indent it under platform"},
+        {" metrics logs traces alerts ", "indent it under telemetry"}};
+    fields.advise(kAdvice);
     fields.ignore_prefix("x-");
     fields.custom<PlatformEntry>("platform", "The engines that replace the embedded ones.");
     fields.custom<gateway::GatewayOptions>("gateway", "The routes and the other settings of the gateway.");
@@ -62,6 +69,15 @@ void check_mutual_tls(const SettingValue& root, const ProjectFile& project) {
   project.mtls->check_names(root, names);
 }
 
+std::string no_such_service(std::string_view name, const std::vector<ServiceEntry>& services) {
+  std::vector<std::string_view> names;
+  names.reserve(services.size());
+  for (const ServiceEntry& service : services) names.emplace_back(service.name);
+  const std::string_view nearest = nearest_key(name, names);
+  return fmt::format("the project file has no service \"{}\"{}", name,
+                     nearest.empty() ? "" : fmt::format(" (did you mean {}?)", nearest));
+}
+
 /// A depth-first search. `path` holds the services that lead to this one, and `visited` those that were reached.
 void check_dependencies(const std::vector<SettingValue>& entries, const std::vector<ServiceEntry>& services,
                         std::size_t index, std::vector<std::string_view>& path, std::set<std::size_t>& visited) {
@@ -71,7 +87,7 @@ void check_dependencies(const std::vector<SettingValue>& entries, const std::vec
   for (const std::string& name : services[index].depends_on) {
     const auto found = std::ranges::find(services, name, &ServiceEntry::name);
     if (found == services.end()) {
-      key.refuse(fmt::format("the project file has no service \"{}\"", name));
+      key.refuse(no_such_service(name, services));
     } else if (const auto start = std::ranges::find(path, name); start != path.end()) {
       key.refuse(fmt::format("the dependencies form a cycle: {} -> {}; remove one of them",
                              fmt::join(start, path.end(), " -> "), name));

@@ -11,6 +11,7 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/supervision.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/service_name.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/process/options.h"
@@ -141,9 +142,9 @@ std::string read_variable(const std::string& name, const SettingValue& variable)
 }  // namespace
 
 Result<> check_service_name(std::string_view key, std::string_view name) {
-  constexpr std::string_view kAllowed = "abcdefghijklmnopqrstuvwxyz0123456789-_";
-  if (!name.empty() && name.size() <= 63 && name.find_first_not_of(kAllowed) == std::string_view::npos) return {};
-  return fail(invalid_field(key, "expected 1 to 63 of the characters a-z, 0-9, - and _"));
+  if (!name.empty() && name.size() <= 63 && name.find_first_not_of(kServiceNameCharacters) == std::string_view::npos)
+    return {};
+  return fail(invalid_field(key, kExpectedServiceName));
 }
 
 void ServiceEntry::declare(Fields& fields) {
@@ -166,6 +167,7 @@ void ServiceEntry::declare(Fields& fields) {
   health_check =
       declare_check(fields, "health_check", "When an instance is ready: `tcp`, `http:/PATH`, `grpc` or `none`.");
   fields.add("protocol", protocol, "How the gateway calls a command: `http1` or `http2`.");
+  if (SettingShape* shape = fields.described()) shape->words = {"http1", "http2"};
   fields.add("depends_on", depends_on, "The services that must be ready before this one starts.");
   sidecar = declare_sidecar(fields);
   declare_supervision(fields, *this);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "platform/settings/failed_checks.h"
 #include "platform/settings/state/document_state.h"
 
 namespace skerry::platform {
@@ -20,7 +21,7 @@ void describe_as(SettingShape& shape, SettingShape::Kind kind, std::string defau
 Fields::Fields(const SettingValue& mapping)
     : mapping_(mapping),
       refusals_before_(mapping.document_->refusals),
-      deferrals_before_(mapping.document_->deferrals) {}
+      deferrals_before_(mapping.document_->deferrals.size()) {}
 
 Fields::Fields(SettingShape& shape) : empty_(std::in_place), mapping_(empty_->root()), shape_(&shape) {}
 
@@ -126,7 +127,9 @@ std::optional<std::chrono::milliseconds> Fields::duration_or(std::string_view ke
 }
 
 void Fields::check(Result<> outcome) {
-  if (!outcome) failed_checks_.push_back(std::move(outcome).error());
+  if (outcome) return;
+  const Error failure = std::move(outcome).error();
+  for (Error& error : FailedChecks::listed_in(failure)) failed_checks_.push_back(std::move(error));
 }
 
 void Fields::refuse(std::string_view key, std::string_view problem) { check(fail(invalid_field(key, problem))); }
@@ -141,13 +144,20 @@ void Fields::finish(bool accepts_true) {
   for (const std::string_view key : missing_) {
     if (std::ranges::count(meant, key) == 0) mapping_.child(key).refuse("this field is required");
   }
-  if (mapping_.document_->deferrals > deferrals_before_) return;
-  // After a mistake, a check counts only if it is about a value that was read.
+  // Any check may depend on a deferred value, except on a secret of an inner mapping.
+  const auto deferred = std::span(mapping_.document_->deferrals).subspan(deferrals_before_);
+  const std::string prefix = mapping_.child("").path_;
+  const auto is_inner_secret = [&](const DeferredValue& value) {
+    return value.is_secret && value.path.starts_with(prefix) &&
+           value.path.find('.', prefix.size()) != std::string::npos;
+  };
+  if (!std::ranges::all_of(deferred, is_inner_secret)) return;
+  // After a mistake or such a secret, a check counts only if it is about a value that was read.
   const bool has_mistakes = mapping_.document_->refusals > refusals_before_;
   std::erase_if(failed_checks_, [&](const Error& error) {
     const std::string field(error.detail("field"));
     const SettingValue value = lookup(field.substr(0, field.find_first_of(".[")));
-    return has_mistakes && !(value.is_set() && value.is_sound());
+    return (has_mistakes || !deferred.empty()) && !(value.is_set() && value.is_sound());
   });
   for (const Error& error : failed_checks_) mapping_.refuse(error);
 }

@@ -32,23 +32,25 @@ json::object schema_named(std::string_view name) {
 }
 
 /// Every scalar may be quoted, be empty, or hold a reference.
-json::object scalar_schema(std::vector<std::string> types, std::string_view pattern) {
+json::object scalar_schema(std::vector<std::string> types, std::string_view pattern, std::string_view expected) {
   types.emplace_back("string");
   json::object schema = schema_with("type", schema_words(types));
   schema["pattern"] = fmt::format(R"(^({})?$|\$\{{)", pattern);
+  // Editors show this instead of the pattern. Other validators ignore it.
+  schema["patternErrorMessage"] = fmt::format("Expected {}.", expected);
   return schema;
 }
 
 json::object scalar_schemas() {
   constexpr std::string_view kNumber = R"([-+]?[0-9.]+([eE][-+]?[0-9]+)?|0x[0-9a-fA-F]+|0o[0-7]+)";
   json::object all;
-  all["reference"] = scalar_schema({}, "");
-  all["boolean"] = scalar_schema({"boolean"}, "true|True|TRUE|false|False|FALSE");
-  all["integer"] = scalar_schema({"integer"}, kNumber);
-  all["number"] = scalar_schema({"number"}, kNumber);
-  all["size"] = scalar_schema({"number"}, size_pattern());
+  all["reference"] = scalar_schema({}, "", "one of the listed words, or a reference such as ${NAME}");
+  all["boolean"] = scalar_schema({"boolean"}, "true|True|TRUE|false|False|FALSE", "true or false");
+  all["integer"] = scalar_schema({"integer"}, kNumber, "an integer");
+  all["number"] = scalar_schema({"number"}, kNumber, "a number");
+  all["size"] = scalar_schema({"number"}, size_pattern(), "a size such as 64KiB, 512MiB or 2GiB");
   // Only 0 needs no unit.
-  json::object duration = scalar_schema({"integer"}, duration_pattern());
+  json::object duration = scalar_schema({"integer"}, duration_pattern(), "a duration such as 250ms, 15s, 1h30m or 15d");
   duration["minimum"] = 0;
   duration["maximum"] = 0;
   all["duration"] = std::move(duration);

@@ -38,6 +38,10 @@ bool has_reference(std::string_view text) {
   return false;
 }
 
+bool is_deferred(const ReadingRules& rules, std::string_view written) {
+  return rules.references == References::kDeferred && (has_reference(written) || written.starts_with(kFileReference));
+}
+
 /// 0 turns many limits off.
 void refuse_if_rounded(const SettingValue& zero, std::string_view problem) {
   if (zero.rules().guards_access && zero.text().find_first_of("123456789") != std::string::npos) zero.refuse(problem);
@@ -146,8 +150,8 @@ std::string SettingValue::text() const {
   if (!is_text()) return is_set() && value_->is_primitive() ? json_text(*value_) : std::string();
   const std::string_view written = written_text();
   const References references = rules_->references;
-  if (references == References::kDeferred && (has_reference(written) || written.starts_with(kFileReference))) {
-    ++document_->deferrals;
+  if (is_deferred(*rules_, written)) {
+    document_->deferrals.push_back({.path = path_});
     document_->unsound.insert(path_);
     return {};
   }
@@ -233,6 +237,11 @@ void SettingValue::read(Secret& out) const {
   if (constexpr std::string_view kOpening = "${file:";
       written.starts_with(kOpening) && written.find('}') == written.size() - 1) {
     out.file = (rules_->folder / written.substr(kOpening.size(), written.size() - kOpening.size() - 1)).string();
+  }
+  if (is_deferred(*rules_, written) && !is_remote()) {
+    read(out.value);
+    document_->deferrals.back().is_secret = true;
+    return;
   }
   if (!written.starts_with(kFileReference)) return read(out.value);
   if (is_remote()) return refuse(kNoLocalAccess);

@@ -44,7 +44,8 @@ YAML::Mark mark_of(const YAML::Node& node, std::string_view path, const YAML::Ma
   if (node.IsSequence() && path.starts_with('[')) {
     std::size_t index = node.size();
     std::from_chars(path.begin() + 1, path.end(), index);
-    if (index >= node.size()) return reached;
+    // yaml-cpp places an empty entry at whatever follows it.
+    if (index >= node.size() || node[index].IsNull()) return reached;
     return mark_of(node[index], path.substr(path.find(']') + 1), node[index].Mark());
   }
   if (!node.IsMap() || !path.starts_with('.')) return reached;

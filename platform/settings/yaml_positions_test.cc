@@ -19,6 +19,7 @@ TEST(YamlPositions, finds_the_deepest_part_of_a_path_that_is_written) {
   EXPECT_EQ(position_of(yaml, "a[1].b.c"), std::pair(3, 12));
   EXPECT_EQ(position_of(yaml, "a[1].missing"), std::pair(3, 5));
   EXPECT_EQ(position_of(yaml, "a[2]"), std::pair(1, 1));
+  EXPECT_EQ(position_of("z: 1\na:\n  -\nb: 1", "a[0].name"), std::pair(2, 1));
   EXPECT_EQ(position_of("", "a"), std::pair(1, 1));
 }
 

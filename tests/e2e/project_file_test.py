@@ -161,6 +161,67 @@ class Check(unittest.TestCase):
             """), "check")
         self.assert_mistakes(done, "3:7: gateway.routes[0]", "5:7: gateway.routes[2]", "6:22: telemetry.alerts")
 
+    def assert_refused_keys(self, done: subprocess.CompletedProcess[str], keys: str) -> None:
+        self.assertEqual(re.findall(r"column \d+: \S*\.(\w+): ", done.stderr), keys.split(), done.stderr)
+        self.assertEqual(done.returncode, 2)
+        self.assertNotIn("hunter2", done.stderr)
+
+    def test_all_wrong_values_of_a_mapping_are_reported(self) -> None:
+        route = "gateway: {routes: [{path: /, service: a, @}]}"
+        provider = "gateway: {auth: {a: {@}}}"
+        receiver = "telemetry: {alerts: {receivers: [{name: a, @}]}}"
+        for place, wrong in (
+                ("gateway: {access_log: {@}}", "max_files: 0, buffer_size: 1"),
+                (route.replace("@", "fault: {@}"), "status: 1, header: a b, percent: 101"),
+                (route.replace("@", "mirror: {service: b, @}"), "timeout: 0, max_in_flight: 0, percent: 101"),
+                (route.replace("@", "cors: {@}"), "origins: [a], methods: [a b], exposed_headers: [a b]"),
+                (provider.replace("@", "jwt: {@}"), "issuer: a, algorithms: [a], min_refresh_interval: 0"),
+                (provider.replace("@", "forward: {@}"), "url: a, subject_header: a b"),
+                ("telemetry: {analysis: {span_metrics: {@}}}", "interval: 1h, max_operations: 0, max_edges: 0"),
+                ("telemetry: {logs: {elasticsearch: {ca: a, @}}}", "url: a, index: A"),
+                ("telemetry: {alerts: {@}}", "max_alerts: 0, external_url: a, evaluation_interval: 0"),
+                ("telemetry: {alerts: {route: {routes: [@]}}}", "{receiver: a}, {receiver: b}"),
+                (receiver.replace("@", "email_configs: [{@}]"), "to: a, from: a, smarthost: a, hello: a b")):
+            with self.subTest(wrong):
+                self.assert_refused_keys(self.skerry(place.replace("@", wrong), "check"),
+                                         " ".join(re.findall(r"(\w+):", wrong)))
+
+    def test_a_secret_hides_no_mistake_of_an_outer_mapping_from_deploy(self) -> None:
+        text = """
+            gateway: {auth: {a: {timeout: @, jwt: {issuer: no-url, secret: '${KEY}'}}}}
+            telemetry:
+              logs: {retention: @, elasticsearch: {url: 'https://logs.example', username: a, password: 'file:/a'}}
+              alerts: {route: {receiver: @}, receivers: [{name: 1m, webhook_configs: [{url: '${HOOK}'}]}]}
+            """
+        self.assert_refused_keys(self.skerry(text.replace("@", "0"), *self.DEPLOY), "timeout retention receiver")
+        done = self.skerry(text.replace("@", "1m"), *self.DEPLOY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_check_reads_the_addresses_of_the_engines(self) -> None:
+        for url in ("a b", "ftp://a:hunter2@b"):
+            done = self.skerry(f"platform: {{etcd: '{url}', registry: '{url}', otlp: '{url}'}}", "check")
+            self.assert_refused_keys(done, "etcd registry otlp")
+        for keys in ("etcd: none, registry: 'kubernetes://', otlp: ''",
+                     "etcd: ['a.invalid:1', 'b.invalid:1'], registry: 'consul://a.invalid', otlp: 'http://a.invalid'"):
+            done = self.skerry(f"platform: {{{keys}}}", "check")
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+    def test_likely_slips_get_a_warning_or_advice(self) -> None:
+        policy = "platform: {mtls: true}\npolicies: [{from: '*', to: '*', @}]"
+        for text, status, expected in (
+                ("platform:\n  mtls:\n", 0, "platform.mtls: the key has no value, so mutual TLS is off"),
+                (policy.replace("@", "methods: []"), 0, "every method is allowed"),
+                (policy.replace("@", "path_prefix: ''"), 0, "every path is allowed"),
+                ("services: [{name: a, command: a, port: 80}, {name: b, command: b, port: 80}]", 0,
+                 "services[1].port: a has the same port"),
+                ("gateway:\nroutes: []", 2, "indent it under gateway"),
+                ("services: [{name: order, command: a}, {name: b, command: b, depends_on: ordr}]", 2,
+                 "(did you mean order?)")):
+            with self.subTest(text):
+                done = self.skerry(text, "check")
+                self.assertEqual(done.returncode, status, done.stderr)
+                self.assertIn(expected, done.stderr)
+
     def test_a_file_with_warnings_is_valid_and_nothing_is_written(self) -> None:
         done = self.skerry("gateway: {access_log: {path: a.log}}\nservices: [{name: a, command: a, env: {PORT: 1}}]",
                            "check")

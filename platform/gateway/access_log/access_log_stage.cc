@@ -6,6 +6,7 @@
 #include "platform/gateway/access_log/access_log_writer.h"
 #include "platform/gateway/access_log/access_record.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/auth/identity.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/internal/counted_body.h"
@@ -37,11 +38,12 @@ struct AccessLogSettings {
     fields.add("query_parameters", query_parameters, "The query parameters to log. All others are left out.");
   }
   Result<> validate() const {
-    if (path.value.contains("-----BEGIN ")) return fail(invalid_field("path", "expected a file name, not PEM text"));
+    FailedChecks failed;
+    if (path.value.contains("-----BEGIN ")) failed.refuse("path", "expected a file name, not PEM text");
     if (max_files == 0 || max_files > kMaxRotatedLogs)
-      return fail(invalid_field("max_files", fmt::format("expected 1 to {}", kMaxRotatedLogs)));
-    if (buffer_size.value < kMinLogBufferBytes) return fail(invalid_field("buffer_size", "expected at least 64KiB"));
-    return {};
+      failed.refuse("max_files", fmt::format("expected 1 to {}", kMaxRotatedLogs));
+    if (buffer_size.value < kMinLogBufferBytes) failed.refuse("buffer_size", "expected at least 64KiB");
+    return failed.result();
   }
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "platform/gateway/headers/header_spelling.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/http/headers.h"
@@ -68,17 +69,18 @@ void JwtSettings::declare(Fields& fields) {
 }
 
 Result<> JwtSettings::validate() const {
+  FailedChecks failed;
   const auto sources =
       std::ranges::count(std::array{jwks.url.empty(), public_keys.empty(), secret.value.empty()}, false);
-  if (sources > 1) return fail(Error::invalid_argument("set only one of jwks_url, public_keys and secret"));
+  if (sources > 1) failed.check(fail(Error::invalid_argument("set only one of jwks_url, public_keys and secret")));
   if (!std::ranges::all_of(rules.algorithms, auth::is_supported_algorithm)) {
-    return fail(invalid_field("algorithms", "expected EdDSA, or RS, PS, ES or HS followed by 256, 384 or 512"));
+    failed.refuse("algorithms", "expected EdDSA, or RS, PS, ES or HS followed by 256, 384 or 512");
   }
-  if (jwks.min_refresh_interval.count() <= 0) return fail(invalid_field("min_refresh_interval", "must be positive"));
-  if (jwks.max_age < jwks.refresh_interval)
-    return fail(invalid_field("max_key_age", "must be at least refresh_interval"));
-  if (!jwks.url.empty()) return check_provider_url("jwks_url", jwks.url);
-  return sources == 0 ? check_provider_url("issuer", rules.issuer) : Result<>();
+  if (jwks.min_refresh_interval.count() <= 0) failed.refuse("min_refresh_interval", "must be positive");
+  if (jwks.max_age < jwks.refresh_interval) failed.refuse("max_key_age", "must be at least refresh_interval");
+  if (!jwks.url.empty()) failed.check(check_provider_url("jwks_url", jwks.url));
+  if (sources == 0) failed.check(check_provider_url("issuer", rules.issuer));
+  return failed.result();
 }
 
 void ApiKeySettings::declare(Fields& fields) {
@@ -121,11 +123,13 @@ void ForwardAuthSettings::declare(Fields& fields) {
 }
 
 Result<> ForwardAuthSettings::validate() const {
-  if (Result<> valid = check_provider_url("url", url); !valid) return valid;
-  if (Result<> valid = check_auth_header_names("request_headers", request_headers); !valid) return valid;
+  FailedChecks failed;
+  failed.check(check_provider_url("url", url));
+  failed.check(check_auth_header_names("request_headers", request_headers));
   if (!subject_header.empty() && !http::is_valid_field_name(subject_header))
-    return fail(invalid_field("subject_header", "invalid header name"));
-  return check_auth_header_names("upstream_headers", upstream_headers);
+    failed.refuse("subject_header", "invalid header name");
+  failed.check(check_auth_header_names("upstream_headers", upstream_headers));
+  return failed.result();
 }
 
 void OidcSettings::declare(Fields& fields) {
@@ -145,15 +149,17 @@ void OidcSettings::declare(Fields& fields) {
 }
 
 Result<> OidcSettings::validate() const {
+  FailedChecks failed;
   if (cookie_secret.value.size() < auth::internal::kSecretBytes) {
-    return fail(invalid_field("cookie_secret", "needs at least 32 bytes; create one with `openssl rand -base64 32`"));
+    failed.refuse("cookie_secret", "needs at least 32 bytes; create one with `openssl rand -base64 32`");
   }
-  if (!auth::internal::is_listed(scopes, "openid")) return fail(invalid_field("scopes", "must include openid"));
-  if (!logout_path.starts_with('/')) return fail(invalid_field("logout_path", "must start with /"));
-  if (session_lifetime < std::chrono::seconds(1)) return fail(invalid_field("session_lifetime", "must be at least 1s"));
-  if (Result<> valid = check_provider_url("issuer", issuer); !valid) return valid;
-  if (Result<> valid = check_provider_url("redirect_url", redirect_url); !valid) return valid;
-  return post_logout_url.empty() ? Result<>() : check_provider_url("post_logout_url", post_logout_url);
+  if (!auth::internal::is_listed(scopes, "openid")) failed.refuse("scopes", "must include openid");
+  if (!logout_path.starts_with('/')) failed.refuse("logout_path", "must start with /");
+  if (session_lifetime < std::chrono::seconds(1)) failed.refuse("session_lifetime", "must be at least 1s");
+  failed.check(check_provider_url("issuer", issuer));
+  failed.check(check_provider_url("redirect_url", redirect_url));
+  if (!post_logout_url.empty()) failed.check(check_provider_url("post_logout_url", post_logout_url));
+  return failed.result();
 }
 
 void ProviderSettings::declare(Fields& fields) {
@@ -170,14 +176,15 @@ void ProviderSettings::declare(Fields& fields) {
 }
 
 Result<> ProviderSettings::validate() const {
+  FailedChecks failed;
   const std::array kinds{jwt.has_value(),           api_key.has_value(), basic.has_value(), client_certificate,
                          introspection.has_value(), forward.has_value(), oidc.has_value()};
   if (std::ranges::count(kinds, true) != 1) {
-    return fail(Error::invalid_argument(
-        "set exactly one of jwt, api_key, basic, client_certificate, introspection, forward and oidc"));
+    failed.check(fail(Error::invalid_argument(
+        "set exactly one of jwt, api_key, basic, client_certificate, introspection, forward and oidc")));
   }
-  if (timeout.count() <= 0) return fail(invalid_field("timeout", "must be positive"));
-  return {};
+  if (timeout.count() <= 0) failed.refuse("timeout", "must be positive");
+  return failed.result();
 }
 
 }  // namespace skerry::platform::gateway

@@ -8,6 +8,7 @@
 
 #include "platform/gateway/edge/run_middleware.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -47,21 +48,24 @@ struct CorsSettings {
   }
 
   Result<> validate() const {
+    FailedChecks failed;
     for (const std::string& origin : options.origins) {
       if (origin == "*" && options.credentials) {
-        return fail(invalid_field("origins", "\"*\" with credentials lets any site act as the user; list the origins"));
+        failed.refuse("origins", "\"*\" with credentials lets any site act as the user; list the origins");
       }
       if (origin == "*" || is_serialized_origin(origin)) continue;
-      return fail(invalid_field("origins", fmt::format("\"{}\" is not an origin; write it like https://shop.example, "
-                                                       "in lower case and without a path, wildcard or default port",
-                                                       origin)));
+      failed.refuse("origins", fmt::format("\"{}\" is not an origin; write it like https://shop.example, "
+                                           "in lower case and without a path, wildcard or default port",
+                                           origin));
     }
-    for (const auto* names : {&options.methods, &options.allowed_headers, &options.exposed_headers}) {
-      const auto invalid = std::ranges::find_if_not(*names, http::is_valid_field_name);
-      if (invalid != names->end())
-        return fail(Error::invalid_argument("\"{}\" is not a method or header name", *invalid));
-    }
-    return {};
+    const auto check_names = [&](std::string_view key, const std::vector<std::string>& names) {
+      const auto invalid = std::ranges::find_if_not(names, http::is_valid_field_name);
+      if (invalid != names.end()) failed.refuse(key, fmt::format("\"{}\" is not a method or header name", *invalid));
+    };
+    check_names("methods", options.methods);
+    check_names("allowed_headers", options.allowed_headers);
+    check_names("exposed_headers", options.exposed_headers);
+    return failed.result();
   }
 
   http::Middleware middleware() const {

@@ -4,6 +4,7 @@
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/async/sleep.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/metrics.h"
@@ -24,11 +25,12 @@ struct FaultSettings {
     fields.add("header", header, "Affects only requests that have this header.");
   }
   Result<> validate() const {
-    if (!delay && !status) return fail(Error::invalid_argument("set delay, status or both"));
-    if (status && (*status < 400 || *status > 599)) return fail(invalid_field("status", "expected 400 to 599"));
-    if (!header.empty() && !http::is_valid_field_name(header))
-      return fail(invalid_field("header", "expected a header name"));
-    return check_percent("percent", percent);
+    FailedChecks failed;
+    if (!delay && !status) failed.check(fail(Error::invalid_argument("set delay, status or both")));
+    if (status && (*status < 400 || *status > 599)) failed.refuse("status", "expected 400 to 599");
+    if (!header.empty() && !http::is_valid_field_name(header)) failed.refuse("header", "expected a header name");
+    failed.check(check_percent("percent", percent));
+    return failed.result();
   }
 };
 

@@ -8,6 +8,7 @@
 #include "platform/gateway/releases/share.h"
 #include "platform/gateway/stage/background_tasks.h"
 #include "platform/gateway/transcoding/transcoding.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/async/timeout.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -29,9 +30,11 @@ struct MirrorSettings {
     fields.add("max_in_flight", max_in_flight, "Requests are not copied while this many copies are unfinished.");
   }
   Result<> validate() const {
-    if (timeout.count() == 0) return fail(invalid_field("timeout", "expected at least 1ms"));
-    if (max_in_flight == 0) return fail(invalid_field("max_in_flight", "expected at least 1"));
-    return check_percent("percent", percent);
+    FailedChecks failed;
+    if (timeout.count() == 0) failed.refuse("timeout", "expected at least 1ms");
+    if (max_in_flight == 0) failed.refuse("max_in_flight", "expected at least 1");
+    failed.check(check_percent("percent", percent));
+    return failed.result();
   }
 };
 

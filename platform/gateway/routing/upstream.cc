@@ -2,6 +2,7 @@
 #include "platform/gateway/routing/upstream.h"
 
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/service_name.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -54,7 +55,7 @@ void declare_upstream(Fields& fields, Route& route) {
   route.protocol = is_http1 ? http::Protocol::kHttp1 : http::Protocol::kHttp2;
   section<UpstreamTlsKeys>(fields, route.settings);
   if (route.service.size() > kMaxServiceNameBytes ||
-      route.service.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") != std::string::npos) {
+      route.service.find_first_not_of(kServiceNameCharacters) != std::string::npos) {
     fields.check(fail(invalid_field("service",
                                     "expected the name of a service in lower case (a-z, 0-9, - and _); for an address, "
                                     "write url: http://host:port")));

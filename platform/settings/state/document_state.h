@@ -16,6 +16,11 @@
 
 namespace skerry::platform {
 
+struct DeferredValue {
+  std::string path;
+  bool is_secret = false;
+};
+
 struct DocumentState {
   boost::json::value root;
   /// The source, if it is YAML.
@@ -27,10 +32,10 @@ struct DocumentState {
   std::vector<Error> mistakes;
   std::vector<std::string> warnings;
   std::set<std::string> warned;
-  /// The paths of the values that were refused or deferred, and how often each of the two has happened.
+  /// The paths of the values that were refused or deferred.
   std::set<std::string> unsound;
   std::size_t refusals = 0;
-  std::size_t deferrals = 0;
+  std::vector<DeferredValue> deferrals;
 };
 
 }  // namespace skerry::platform

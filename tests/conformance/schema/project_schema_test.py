@@ -41,6 +41,12 @@ class ProjectSchema(unittest.TestCase):
         jsonschema.Draft7Validator.check_schema(self.schema)
         self.assertLessEqual(set(re.findall(r'"#/definitions/([^"]+)"', self.printed)), set(self.schema["definitions"]))
 
+    def test_editors_get_words_instead_of_patterns(self) -> None:
+        definitions = self.schema["definitions"]
+        for name, definition in definitions.items():
+            self.assertEqual("pattern" in definition, "patternErrorMessage" in definition, name)
+        self.assertIn({"enum": ["http1", "http2"]}, definitions["services"]["properties"]["protocol"]["anyOf"])
+
     def test_all_project_files_and_samples_are_valid(self) -> None:
         texts = list(project_texts())
         self.assertGreater(len(texts), 50)
