@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "platform/operations/config/config_routes.h"
+#include "platform/operations/dead_letters/dead_letter_routes.h"
 #include "platform/operations/events/event_routes.h"
 #include "platform/operations/gateway/gateway_routes.h"
 #include "platform/operations/queues/queue_routes.h"
@@ -51,7 +52,10 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
   const skerry::kafka::ConnectionOptions connection{options.kafka, "skerry-dashboard", options.kafka_properties};
   const auto broker = std::make_shared<BrokerAccess>(
       [connection, registry = options.read_registry] { return BrokerSession::open(connection, registry); });
-  if (!options.kafka.empty()) options.groups.push_back(std::make_shared<EventRoutes>(broker, scaled_to_zero));
+  if (!options.kafka.empty()) {
+    options.groups.push_back(std::make_shared<EventRoutes>(broker, scaled_to_zero));
+    options.groups.push_back(std::make_shared<DeadLetterRoutes>(broker));
+  }
   if (!options.amqp.empty()) {
     const auto names = [collector = options.trace_query, token = options.query_token] {
       return queues_in_metrics(collector, token);

@@ -9,17 +9,10 @@
 #include "platform/operations/events/survey_view.h"
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
-#include "platform/operations/selection.h"
 #include "skerry/events/replays.h"
 
 namespace skerry::platform {
 namespace {
-
-struct KeyRelease {
-  std::string key;
-  static constexpr std::array<std::string_view, 1> kRequiredFields{"key"};
-};
-BOOST_DESCRIBE_STRUCT(KeyRelease, (), (key))
 
 std::string letters_link(const events::DeadLetterQueue& queue) {
   return page_link({"events", "dead-letters", queue.topic, queue.group});
@@ -91,16 +84,6 @@ void EventRoutes::add_routes(http::Routes& routes) {
   for (const char* path : {"/groups", "/groups/{group}"}) {
     api.get(path, [this](http::Request request) { return groups(std::move(request)); });
   }
-  api.get("/dead-letters", [this](http::Request request) { return letter_queues(std::move(request)); });
-  for (const char* path : {"/dead-letters/{topic}/{group}", "/dead-letters/{topic}/{group}/{id}"}) {
-    api.get(path, [this](http::Request request) { return letters(std::move(request)); });
-  }
-  api.post("/dead-letters/{topic}/{group}/redrive",
-           [this](http::Request request) { return settle(Settlement::kRedrive, std::move(request)); });
-  api.post("/dead-letters/{topic}/{group}/discard",
-           [this](http::Request request) { return settle(Settlement::kDiscard, std::move(request)); });
-  api.post("/dead-letters/{topic}/{group}/release",
-           [this](http::Request request) { return release(std::move(request)); });
 }
 
 Task<http::Response> EventRoutes::topics(http::Request request) {
@@ -146,68 +129,6 @@ Task<http::Response> EventRoutes::groups(http::Request request) {
     if (!view.serves_queue(group)) list.push_back(describe(group, false));
   }
   co_return json_reply(boost::json::object{{"groups", std::move(list)}});
-}
-
-Task<http::Response> EventRoutes::letter_queues(http::Request request) {
-  const std::optional<std::string> topic = co_await request.query_param("topic");
-  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
-  const BrokerSession::LetterSummaries summaries = co_await session->letter_summaries(co_await session->survey());
-  std::vector<events::DeadLetterQueue> queues;
-  for (const LetterSummary& summary : *summaries) {
-    if (!topic || *topic == summary.queue.topic) queues.push_back(summary.queue);
-  }
-  co_return json_reply(queues_json(queues));
-}
-
-Task<http::Response> EventRoutes::letters(http::Request request) {
-  const ListQuery query = co_await http::parse_query<ListQuery>(request);
-  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
-  const std::vector<std::string> ids(1, request.param("id"));
-  const bool is_list = ids.front().empty();
-  LetterPage page;
-  if (is_list) {
-    page = co_await session->letters().list(request.param("topic"), request.param("group"), query.limit);
-  } else {
-    page.letters = co_await session->letters().show(request.param("topic"), request.param("group"), ids);
-  }
-  boost::json::array list;
-  for (const events::DeadLetter& letter : page.letters) {
-    const std::shared_ptr<const grpc::RemoteType> type = co_await session->types().of(&letter.record);
-    boost::json::value shown = letter_json(letter, type.get());
-    // The page polls the list, so a large letter has only `data` there, which is cut.
-    if (is_list && letter.record.value && letter.record.value->size() > kMaxShownBytes) {
-      shown.get_object().erase("value");
-      shown.get_object().erase("value_base64");
-    }
-    list.push_back(std::move(shown));
-  }
-  co_return json_reply(letters_json(std::move(list), is_list ? std::optional(page.more) : std::nullopt));
-}
-
-Task<http::Response> EventRoutes::settle(Settlement settlement, http::Request request) {
-  const Selection selection = co_await read_change<Selection>(request);
-  const std::string topic = request.param("topic");
-  const std::string group = request.param("group");
-  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
-  const Mutex::Guard guard = co_await session->settling().lock();
-  std::size_t settled = 0;
-  Result<> ended = co_await session->letters().settle(settlement, topic, group, selection.ids, settled).result();
-  const std::string done =
-      fmt::format("{} {} of {} for {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
-                  counted(static_cast<std::int64_t>(settled), "dead letter"), topic, group);
-  if (!ended && settled > 0) co_return std::move(ended).error().annotate(done + ", then failed");
-  co_await std::move(ended);
-  co_return dashboard::describe_change(json_reply(settlement_json(settlement, settled)), done);
-}
-
-Task<http::Response> EventRoutes::release(http::Request request) {
-  const KeyRelease body = co_await read_change<KeyRelease>(request);
-  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
-  co_await session->letters().release_key(request.param("topic"), request.param("group"), body.key);
-  const std::string key = escaped_bytes(body.key);
-  co_return dashboard::describe_change(
-      json_reply(boost::json::object{{"released", key}}),
-      fmt::format("released the key {} of {} for {}", key, request.param("topic"), request.param("group")));
 }
 
 Task<Problems> EventRoutes::problems() {

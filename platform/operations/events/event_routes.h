@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The dashboard's routes under /api/events: topics, messages, consumer groups and dead letters, on any Kafka broker.
+// The dashboard's routes under /api/events: topics, messages and consumer groups, on any Kafka broker. Its problems
+// and search results include the dead letters, which come from the same survey of the broker.
 #pragma once
 
 #include <memory>
@@ -29,10 +30,6 @@ class EventRoutes final : public dashboard::ApiGroup {
   Task<http::Response> topics(http::Request request);
   Task<http::Response> messages(http::Request request);
   Task<http::Response> groups(http::Request request);
-  Task<http::Response> letter_queues(http::Request request);
-  Task<http::Response> letters(http::Request request);
-  Task<http::Response> settle(Settlement settlement, http::Request request);
-  Task<http::Response> release(http::Request request);
 
   const std::shared_ptr<BrokerAccess> broker_;
   const std::set<std::string> scaled_to_zero_;
