@@ -6,6 +6,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/redis/client/dispatcher.h"
+#include "skerry/redis/routing/remedy.h"
 
 // The coroutines look up their dispatcher when they start: a task may be created on one worker and awaited on another.
 namespace skerry::redis {
@@ -51,7 +52,7 @@ Task<> run_pipeline_part(Dispatcher* dispatcher, internal::Batch batch) {
   Request request{.batch = batch, .operation = batch.commands[0][0]};
   co_await dispatcher->classify(request, batch.commands);
   const Result<> executed = co_await dispatcher->execute(request).result();
-  if (executed || batch.replies[0].error() == executed.error()) co_return;
+  if (executed || request.was_refused) co_return;
   // Other parts may have run.
   co_await Error(executed.error()).with_detail("outcome", "unknown");
 }

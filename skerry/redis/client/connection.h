@@ -32,9 +32,6 @@ struct Batch {
   bool subscribes = false;
 };
 
-/// Whether the connection failed after the commands may have reached the server.
-inline bool may_have_run(const Error& error) { return error.detail("outcome") == "unknown"; }
-
 class Connection {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;

@@ -135,12 +135,15 @@ Task<> Dispatcher::deliver(Request& request) {
     if (sent && refusal == request.batch.replies.end()) co_return;
 
     const Error error = sent ? refusal->error() : sent.error();
+    request.was_refused = sent.has_value();
+    const FailedAttempt failed{settings_->deployment, attempt, request.is_repeatable};
     const Remedy remedy =
-        sent ? remedy_for_refusal(request, *refusal, attempt) : remedy_for_failure(request, error, attempt);
+        sent ? remedy_for_refusal(failed, *refusal, request.node->address()) : remedy_for_failure(failed, error);
+    apply(remedy, request);
     if (sent && !request.is_atomic) co_return;
-    if (remedy == Remedy::kNone || is_pinned) co_await counted_error(error);
+    if (remedy.repeat == Repeat::kNever || is_pinned) co_await counted_error(error);
     request.lease.reset();
-    if (remedy == Remedy::kRepeatNow) continue;
+    if (remedy.repeat == Repeat::kNow) continue;
 
     const auto deadline = start + settings_->options.timeout;
     const auto next_attempt = steady_now() + backoff_delay(kFailoverBackoff, attempt);
@@ -162,36 +165,13 @@ Task<> Dispatcher::send_dedicated(Request& request) {
   co_await std::move(sent);
 }
 
-Dispatcher::Remedy Dispatcher::remedy_for_failure(const Request& request, const Error& error,
-                                                  std::uint32_t attempt) const {
-  if (error.code() != Code::kUnavailable) return Remedy::kNone;
-  if (settings_->deployment == Deployment::kStandalone) {
-    return attempt == 1 && may_have_run(error) && request.is_repeatable ? Remedy::kRepeatNow : Remedy::kNone;
-  }
-  // Later calls should find a new primary even if this one gives up.
-  topology_->refresh_in_background();
-  return may_have_run(error) && !request.is_repeatable ? Remedy::kNone : Remedy::kRepeatLater;
-}
-
-// The server sends each of these errors instead of running the command.
-Dispatcher::Remedy Dispatcher::remedy_for_refusal(Request& request, const Reply& refusal, std::uint32_t attempt) {
-  const std::string_view prefix = refusal.error_prefix();
-  if (prefix == "READONLY" || prefix == "MASTERDOWN") {
-    // The primary has become a replica. Its host name may point to the new primary by now.
-    request.node->reconnect();
-    if (settings_->deployment != Deployment::kStandalone) return Remedy::kRepeatLater;
-    return attempt == 1 ? Remedy::kRepeatNow : Remedy::kNone;
-  }
-  if (prefix == "LOADING") return Remedy::kRepeatLater;
-  if (!is_cluster()) return Remedy::kNone;
-  if (prefix == "CLUSTERDOWN") topology_->doubt(*request.node);
-  if (prefix == "TRYAGAIN" || prefix == "CLUSTERDOWN") return Remedy::kRepeatLater;
-  if (prefix != "MOVED" && prefix != "ASK") return Remedy::kNone;
-  std::shared_ptr<Node> target = topology_->follow(refusal, *request.node);
-  if (!target || attempt % (kMaxPromptRedirections + 1) == 0) return Remedy::kRepeatLater;
-  request.node = std::move(target);
-  request.batch.asking = prefix == "ASK";
-  return Remedy::kRepeatNow;
+void Dispatcher::apply(const Remedy& remedy, Request& request) {
+  if (remedy.repair == Repair::kReconnect) request.node->reconnect();
+  if (remedy.repair == Repair::kRefresh) topology_->refresh_in_background();
+  if (remedy.repair == Repair::kAskOtherNodes) topology_->doubt(*request.node);
+  if (!remedy.target) return;
+  request.node = topology_->node_at(*remedy.target);
+  request.batch.asking = remedy.asking;
 }
 
 }  // namespace skerry::redis::internal

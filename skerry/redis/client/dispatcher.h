@@ -12,6 +12,7 @@
 
 #include "skerry/redis/client/topology.h"
 #include "skerry/redis/protocol/command_traits.h"
+#include "skerry/redis/routing/remedy.h"
 #include "skerry/telemetry/ambient.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -19,8 +20,6 @@ namespace skerry::redis::internal {
 
 inline constexpr std::size_t kMaxClientWorkers = 1024;
 inline constexpr std::size_t kMaxCachedCommandNames = 512;
-/// How many redirections in a row are followed before the client pauses and reloads the slot map.
-inline constexpr std::uint32_t kMaxPromptRedirections = 4;
 
 struct Request {
   Batch batch;
@@ -32,6 +31,8 @@ struct Request {
   /// Whether an error reply means that the request failed as a whole. False for a pipeline.
   bool is_atomic = true;
   bool needs_dedicated_connection = false;
+  /// Whether the last failed attempt ended with an error reply, as opposed to none.
+  bool was_refused = false;
   /// The server that got the request. If set beforehand, it gets the only attempt.
   std::shared_ptr<Node> node = {};
   /// The dedicated connection that got the request. If set beforehand, it gets the only attempt.
@@ -63,14 +64,12 @@ class Dispatcher {
   struct NameHash : std::hash<std::string_view> {
     using is_transparent = void;
   };
-  enum class Remedy : std::uint8_t { kNone, kRepeatNow, kRepeatLater };
 
   const KnownCommand& known(std::string_view name);
   Task<> deliver_in_span(Request& request);
   Task<> deliver(Request& request);
   Task<> send_dedicated(Request& request);
-  Remedy remedy_for_failure(const Request& request, const Error& error, std::uint32_t attempt) const;
-  Remedy remedy_for_refusal(Request& request, const Reply& refusal, std::uint32_t attempt);
+  void apply(const Remedy& remedy, Request& request);
 
   const std::shared_ptr<const Settings> settings_;
   const std::shared_ptr<Topology> topology_;

@@ -9,10 +9,9 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/redis/client_options.h"
+#include "skerry/redis/routing/deployment.h"
 
 namespace skerry::redis::internal {
-
-enum class Deployment : std::uint8_t { kStandalone, kCluster, kSentinel };
 
 struct Settings {
   /// Includes the credentials and TLS files of the URL.
