@@ -1,10 +1,10 @@
 skerry_library(queue
   SRCS broker.cc internal/untyped_queue.cc storage/envelope.cc storage/kafka_storage.cc storage/kafka_subscription.cc
        storage/partition_progress.cc storage/rabbitmq.cc worker/queue_worker.cc internal/layout.cc
-       internal/task_fit.cc
+       internal/task_fit.cc storage/lease_table.cc worker/decisions.cc
   DEPS skerry::async skerry::resilience
   PRIVATE_DEPS skerry::amqp skerry::kafka skerry::telemetry
-  TESTS queue_test.cc storage/storage_test.cc
-  TEST_DEPS protobuf::libprotobuf)
+  TESTS queue_test.cc storage/storage_test.cc worker/decisions_test.cc
+  TEST_DEPS skerry::kafka protobuf::libprotobuf)
 skerry_header_samples(queue SRC header_samples.cc)
 skerry_fuzzer(queue SRC queue_fuzzer.cc DEPS skerry::queue CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/queue)

@@ -7,6 +7,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/internal/record_sender.h"
+#include "skerry/queue/internal/layout.h"
 #include "skerry/queue/storage/kafka_subscription.h"
 #include "skerry/telemetry/log.h"
 
@@ -31,6 +32,24 @@ Task<> read_partition(kafka::Admin& admin, kafka::TopicPartition partition, kafk
     }
   }
 }
+
+class ConsumerMember final : public GroupMember {
+ public:
+  explicit ConsumerMember(std::shared_ptr<kafka::Consumer> consumer) : consumer_(std::move(consumer)) {}
+
+  Task<std::optional<kafka::Incoming>> receive() override { return consumer_->receive(); }
+  void confirm(const kafka::Revoked& revoked) override { consumer_->confirm(revoked); }
+  void pause(kafka::TopicPartition partition) override { consumer_->pause({std::move(partition)}); }
+  void resume(kafka::TopicPartition partition) override { consumer_->resume({std::move(partition)}); }
+  Task<> commit(std::vector<kafka::PartitionOffset> offsets) override { return consumer_->commit(std::move(offsets)); }
+  Task<std::vector<kafka::PartitionOffset>> committed(std::vector<kafka::TopicPartition> partitions) override {
+    return consumer_->committed(std::move(partitions));
+  }
+  Task<> close() override { return consumer_->close(); }
+
+ private:
+  const std::shared_ptr<kafka::Consumer> consumer_;
+};
 
 }  // namespace
 
@@ -68,6 +87,17 @@ class KafkaBroker final : public Broker {
 
 std::shared_ptr<Broker> make_kafka_broker(BrokerOptions options) {
   return std::make_shared<KafkaBroker>(std::move(options));
+}
+
+kafka::Record pack_record(std::string topic, Envelope task) {
+  kafka::Record record{.topic = std::move(topic)};
+  write_headers(task, [&](std::string_view name, std::string value) {
+    record.headers.push_back({std::string(name), std::move(value)});
+  });
+  record.headers.push_back({std::string(kContentTypeHeader), std::move(task.content_type)});
+  record.key = std::move(task.id);
+  record.value = std::move(task.body);
+  return record;
 }
 
 Envelope unpack_record(kafka::Record record) {
@@ -122,13 +152,7 @@ Task<> KafkaStorage::send(kafka::Record record) {
 }
 
 Task<> KafkaStorage::put(Lane lane, Envelope task) {
-  kafka::Record record{.topic = name_of(lane)};
-  write_headers(task, [&](std::string_view name, std::string value) {
-    record.headers.push_back({std::string(name), std::move(value)});
-  });
-  record.headers.push_back({std::string(kContentTypeHeader), std::move(task.content_type)});
-  record.key = std::move(task.id);
-  record.value = std::move(task.body);
+  kafka::Record record = pack_record(name_of(lane), std::move(task));
   if (lane == kDeadLane) record.partition = 0;
   Result<> sent = co_await send(std::move(record)).result();
   if (!sent && sent.error().code() == Code::kDeadlineExceeded) {
@@ -139,7 +163,19 @@ Task<> KafkaStorage::put(Lane lane, Envelope task) {
 }
 
 std::unique_ptr<Subscription> KafkaStorage::subscribe(std::uint32_t concurrency) {
-  return std::make_unique<KafkaSubscription>(*this, concurrency);
+  return std::make_unique<KafkaSubscription>(*this, concurrency, [this] { return join(); });
+}
+
+Task<std::unique_ptr<GroupMember>> KafkaStorage::join() {
+  co_await ensure_topics();
+  kafka::ConsumerOptions options{.connection = connection(),
+                                 .group = worker_group(queue()),
+                                 .revoke_limit = kMaxDrainTimeout + 3 * kHandBackTimeout,
+                                 .close_limit = kHandBackTimeout};
+  for (const Lane lane : kConsumedLanes) options.topics.push_back(name_of(lane));
+  std::ranges::sort(options.topics);
+  std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
+  co_return std::make_unique<ConsumerMember>(std::move(consumer));
 }
 
 Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {

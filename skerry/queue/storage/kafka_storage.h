@@ -7,6 +7,7 @@
 
 #include "skerry/async/once.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/queue/storage/group_member.h"
 #include "skerry/queue/storage/storage.h"
 
 namespace skerry::queue::internal {
@@ -23,11 +24,11 @@ class KafkaStorage final : public Storage {
   std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) override;
   Task<> sweep_dead(std::size_t limit, Visitor visit) override;
 
+ private:
   /// Creates the missing topics, once.
   Task<> ensure_topics();
   const kafka::ConnectionOptions& connection() const;
-
- private:
+  Task<std::unique_ptr<GroupMember>> join();
   Task<> create_topics(kafka::Admin& admin);
   Result<kafka::TopicSpec> topic_spec(Lane lane) const;
   Task<> send(kafka::Record record);
@@ -37,6 +38,7 @@ class KafkaStorage final : public Storage {
   Once topics_;
 };
 
+kafka::Record pack_record(std::string topic, Envelope task);
 Envelope unpack_record(kafka::Record record);
 
 }  // namespace skerry::queue::internal

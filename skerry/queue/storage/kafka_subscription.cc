@@ -4,22 +4,18 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
-#include "skerry/queue/internal/layout.h"
+#include "skerry/queue/storage/kafka_storage.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
 
 class KafkaSubscription::RecordLease final : public Lease {
  public:
-  RecordLease(KafkaSubscription& owner, Topic& topic, kafka::Record record)
-      : owner_(owner),
-        topic_(&topic),
-        partition_(record.where()),
-        offset_(record.offset),
-        progress_(owner.progress_.at(partition_)) {
-    lane = topic.lane;
+  RecordLease(KafkaSubscription& owner, LeaseTable::Grant grant, kafka::Record record)
+      : owner_(owner), partition_(record.where()), offset_(record.offset), progress_(std::move(grant.progress)) {
+    lane = grant.lane;
+    interrupted = grant.interrupted;
     task = unpack_record(std::move(record));
-    --topic.free_slots;
   }
   ~RecordLease() override { leave_slot(); }
 
@@ -35,7 +31,7 @@ class KafkaSubscription::RecordLease final : public Lease {
 
  private:
   void leave_slot() {
-    if (topic_ != nullptr) owner_.free_slot(*std::exchange(topic_, nullptr));
+    if (std::exchange(has_slot_, false)) owner_.free_slot(partition_.topic);
   }
 
   // The consumer merges concurrent commits into one request with the latest state.
@@ -52,29 +48,19 @@ class KafkaSubscription::RecordLease final : public Lease {
   }
 
   KafkaSubscription& owner_;
-  Topic* topic_;
+  bool has_slot_ = true;
   const kafka::TopicPartition partition_;
   const std::int64_t offset_;
   const std::weak_ptr<PartitionProgress> progress_;
 };
 
-KafkaSubscription::KafkaSubscription(KafkaStorage& storage, std::uint32_t concurrency) : storage_(storage) {
-  for (const Lane lane : kConsumedLanes)
-    topics_.emplace(storage.name_of(lane), Topic{lane, lane_capacity(lane, concurrency)});
-}
-
-Task<> KafkaSubscription::join() {
-  co_await storage_.ensure_topics();
-  kafka::ConsumerOptions options{.connection = storage_.connection(),
-                                 .group = worker_group(storage_.queue()),
-                                 .revoke_limit = kMaxDrainTimeout + 3 * kHandBackTimeout,
-                                 .close_limit = kHandBackTimeout};
-  for (const auto& entry : topics_) options.topics.push_back(entry.first);
-  consumer_ = co_await kafka::Consumer::create(std::move(options));
+KafkaSubscription::KafkaSubscription(const Storage& storage, std::uint32_t concurrency, Join join)
+    : join_(std::move(join)) {
+  for (const Lane lane : kConsumedLanes) leases_.add_lane(storage.name_of(lane), lane, concurrency);
 }
 
 Task<> KafkaSubscription::deliver(Start start) {
-  if (!consumer_) co_await join();
+  if (!consumer_) consumer_ = co_await join_();
   start_ = std::move(start);
   const Defer stop([this] { start_ = nullptr; });
   while (!revoked_) {
@@ -93,55 +79,47 @@ Task<> KafkaSubscription::deliver(Start start) {
       revoked_ = std::get<kafka::Revoked>(std::move(*incoming));
     }
   }
-  if (revoked_->lost) progress_.clear();
+  if (revoked_->lost) leases_.expire_grants();
 }
 
 Task<> KafkaSubscription::restore_progress(std::vector<kafka::TopicPartition> partitions) {
   const std::vector<kafka::PartitionOffset> commits = co_await consumer_->committed(std::move(partitions));
-  for (const kafka::PartitionOffset& commit : commits) {
-    progress_[commit.partition] = std::make_shared<PartitionProgress>(commit.offset, commit.metadata);
-  }
+  for (const kafka::PartitionOffset& commit : commits) leases_.restore(commit);
 }
 
 void KafkaSubscription::offer(kafka::Record record) {
-  Topic& topic = topics_.at(record.topic);
-  if (topic.free_slots > 0) return lend(topic, std::move(record));
-  consumer_->pause({record.where()});
-  topic.waiting.push_back(std::move(record));
+  if (leases_.has_slot(record.topic)) return lend(std::move(record));
+  consumer_->pause(record.where());
+  leases_.park(std::move(record));
 }
 
-void KafkaSubscription::lend(Topic& topic, kafka::Record record) {
-  std::shared_ptr<PartitionProgress>& progress = progress_[record.where()];
-  if (!progress || progress->is_rewind(record.offset)) progress = std::make_shared<PartitionProgress>();
-  const PartitionProgress::Status status = progress->start(record.offset);
-  if (status == PartitionProgress::Status::kFinished) return;
-  auto lease = std::make_unique<RecordLease>(*this, topic, std::move(record));
-  lease->interrupted = status == PartitionProgress::Status::kInterrupted;
-  start_(std::move(lease));
+void KafkaSubscription::lend(kafka::Record record) {
+  if (std::optional<LeaseTable::Grant> grant = leases_.lend(record)) {
+    start_(std::make_unique<RecordLease>(*this, *std::move(grant), std::move(record)));
+  }
 }
 
-void KafkaSubscription::free_slot(Topic& topic) {
-  ++topic.free_slots;
-  while (start_ && topic.free_slots > 0 && !topic.waiting.empty()) {
-    kafka::Record record = std::move(topic.waiting.front());
-    topic.waiting.pop_front();
-    consumer_->resume({record.where()});
-    lend(topic, std::move(record));
+void KafkaSubscription::free_slot(const std::string& topic) {
+  leases_.free_slot(topic);
+  if (!start_) return;
+  while (std::optional<kafka::Record> record = leases_.unpark(topic)) {
+    consumer_->resume(record->where());
+    lend(*std::move(record));
   }
 }
 
 Task<> KafkaSubscription::stop_delivery(Start) {
-  for (auto& entry : topics_) entry.second.waiting.clear();
+  leases_.drop_parked();
   co_return;
 }
 
 Task<> KafkaSubscription::release() {
-  progress_.clear();
+  leases_.expire_grants();
   if (revoked_) {
     consumer_->confirm(*std::exchange(revoked_, std::nullopt));
   } else if (consumer_) {
     // Only a new member reads the unfinished records again.
-    const std::shared_ptr<kafka::Consumer> leaving = std::exchange(consumer_, nullptr);
+    const std::unique_ptr<GroupMember> leaving = std::exchange(consumer_, nullptr);
     co_await with_scope([&](Scope& scope) -> Task<> {
       scope.go([&] { return leaving->close(); });
       while (const std::optional<kafka::Incoming> incoming = co_await leaving->receive()) {

@@ -6,6 +6,7 @@
 #include <random>
 
 #include "skerry/queue/storage/envelope.h"
+#include "skerry/queue/storage/lease_table.h"
 #include "skerry/queue/storage/partition_progress.h"
 
 namespace skerry::queue::internal {
@@ -44,6 +45,53 @@ TEST(PartitionProgress, follows_retention_truncation_and_offsets_that_an_operato
   EXPECT_EQ(progress.offset(), 15);
   EXPECT_TRUE(progress.is_rewind(12));
   EXPECT_EQ(PartitionProgress(10, "").start(10), Status::kNew);
+}
+
+kafka::Record record_at(std::int64_t offset, std::int32_t partition = 0) {
+  return {.topic = "jobs", .partition = partition, .offset = offset};
+}
+
+LeaseTable::Grant granted(LeaseTable& table, const kafka::Record& record) {
+  const std::optional<LeaseTable::Grant> grant = table.lend(record);
+  EXPECT_TRUE(grant) << record.offset;
+  return grant.value_or(LeaseTable::Grant{});
+}
+
+TEST(LeaseTable, a_new_owner_spends_its_slots_only_on_unfinished_tasks) {
+  LeaseTable table;
+  table.add_lane("jobs", kNormalLane, 2);
+  table.restore({{"jobs", 0}, 10, "skerry-queue-1 2"});
+  EXPECT_TRUE(granted(table, record_at(10)).interrupted);
+  EXPECT_FALSE(table.lend(record_at(11)));
+  EXPECT_TRUE(table.has_slot("jobs"));
+  EXPECT_FALSE(granted(table, record_at(12)).interrupted);
+  EXPECT_FALSE(table.has_slot("jobs"));
+}
+
+TEST(LeaseTable, parked_records_get_the_free_slots_in_turn_until_a_drain) {
+  LeaseTable table;
+  table.add_lane("jobs", kIsolatedLane, 16);
+  granted(table, record_at(0));
+  table.park(record_at(0, 1));
+  table.park(record_at(1));
+  EXPECT_FALSE(table.unpark("jobs"));
+  table.free_slot("jobs");
+  EXPECT_EQ(table.unpark("jobs"), record_at(0, 1));
+  table.drop_parked();
+  EXPECT_FALSE(table.unpark("jobs"));
+}
+
+TEST(LeaseTable, a_truncated_log_or_a_lost_assignment_ends_the_leases) {
+  LeaseTable table;
+  table.add_lane("jobs", kNormalLane, 3);
+  const LeaseTable::Grant truncated = granted(table, record_at(5));
+  const LeaseTable::Grant elsewhere = granted(table, record_at(5, 1));
+  EXPECT_FALSE(granted(table, record_at(5)).interrupted);
+  EXPECT_TRUE(truncated.progress.expired());
+  EXPECT_FALSE(elsewhere.progress.expired());
+  table.expire_grants();
+  EXPECT_TRUE(elsewhere.progress.expired());
+  EXPECT_FALSE(table.has_slot("jobs"));
 }
 
 TEST(Lanes, a_delayed_task_arrives_on_time_with_its_priority) {

@@ -1,36 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/worker/queue_worker.h"
 
-#include <algorithm>
-
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/utf8.h"
+#include "skerry/queue/worker/decisions.h"
 #include "skerry/queue/worker/span.h"
-#include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/in_span.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::queue::internal {
 namespace {
 
-constexpr std::size_t kMaxErrorBytes = 1024;
-
 Task<> until_set(Event& event) { co_await event.wait(); }
 
 Task<bool> false_when_set(Event& event) {
   co_await event.wait();
   co_return false;
-}
-
-bool is_malformed_task(Code code) { return code == Code::kInvalidArgument || code == Code::kUnimplemented; }
-
-bool is_misconfiguration(Code code) {
-  return code == Code::kInvalidArgument || code == Code::kFailedPrecondition || code == Code::kUnauthenticated ||
-         code == Code::kPermissionDenied;
 }
 
 }  // namespace
@@ -65,16 +53,16 @@ Task<> QueueWorker::stop_on_cancellation() {
 }
 
 Task<> QueueWorker::run_until_stopped() {
-  for (Backoff backoff(kBrokerBackoff); !stopping_.is_set();) {
+  for (Reconnection reconnection(kBrokerBackoff); !stopping_.is_set();) {
     const auto began = steady_now();
     const Result<> worked = co_await work_and_drain().result();
     (void)co_await with_timeout(kHandBackTimeout, subscription_->release()).result();
     if (worked) continue;
-    if (is_misconfiguration(worked.error().code())) co_await worked.error();
+    const auto pause = reconnection.pause_after(worked.error().code(), steady_now() - began, random_fraction());
+    if (!pause) co_return co_await worked;
     log::warning("queue worker lost its broker and will retry",
                  {{"queue", storage_.queue()}, {"error", worked.error().to_string()}});
-    if (steady_now() - began > kBrokerBackoff.max) backoff.reset();
-    (void)co_await with_timeout(backoff.next(), until_set(stopping_)).result();
+    (void)co_await with_timeout(*pause, until_set(stopping_)).result();
   }
 }
 
@@ -109,8 +97,9 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
     const std::shared_ptr<Event> moved = found->second;
     co_await moved->wait();
   }
-  if (lease->lane.is_delay()) co_return co_await hold(*lease);
-  if (lease->interrupted) {
+  const FirstStep step = first_step(lease->lane, lease->interrupted);
+  if (step == FirstStep::kHold) co_return co_await hold(*lease);
+  if (step == FirstStep::kCountInterruption) {
     co_return co_await retry_or_set_aside(*lease, Error::aborted("the worker crashed or lost its connection"));
   }
   const Result<bool> completed = co_await race(attempt(*lease), false_when_set(drain_expired_)).result();
@@ -122,7 +111,7 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
 }
 
 Task<> QueueWorker::hold(Lease& lease) {
-  const auto left = std::clamp(lease.task.held_until - current_time(), std::chrono::milliseconds(0), lease.lane.hold);
+  const auto left = remaining_hold(lease.task, lease.lane, current_time());
   (void)co_await with_timeout(left, until_set(draining_)).result();
   if (!draining_.is_set()) co_await move_to(route(lease.task, current_time()), lease);
 }
@@ -164,23 +153,14 @@ Task<> QueueWorker::call_handler(Envelope& task) {
 
 Task<> QueueWorker::retry_or_set_aside(Lease& lease, Error error) {
   Envelope& task = lease.task;
-  ++task.attempts;
-  task.error.clear();
-  append_valid_utf8(task.error, error.to_string().substr(0, kMaxErrorBytes));
-  const bool dead = lease.interrupted ? lease.lane == kIsolatedLane
-                                      : task.attempts >= options_.max_attempts || is_malformed_task(error.code());
+  const FailedAttempt failed{std::move(error), lease.lane, lease.interrupted};
+  const Lane next = route_after_failure(task, failed, options_, current_time(), random_fraction());
+  const bool dead = next == kDeadLane;
   (dead ? set_aside_ : retried_).increment();
   log::write(dead ? telemetry::LogLevel::kError : telemetry::LogLevel::kWarning,
              dead ? "task set aside" : "task failed and will be retried",
              {{"queue", storage_.queue()}, {"task", task.id}, {"attempts", task.attempts}, {"error", task.error}});
-  if (dead) co_return co_await move_to(kDeadLane, lease);
-
-  task.isolated = lease.interrupted && task.attempts + 1 >= options_.max_attempts;
-  const auto delay = std::max(backoff_delay(options_.backoff, task.attempts),
-                              retry_after(error).value_or(std::chrono::nanoseconds(0)));
-  const Time now = current_time();
-  task.due = due_after(now, std::chrono::ceil<std::chrono::milliseconds>(delay));
-  co_await move_to(route(task, now), lease);
+  co_await move_to(next, lease);
 }
 
 Task<> QueueWorker::move_to(Lane lane, Lease& lease) {
