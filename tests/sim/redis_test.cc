@@ -327,6 +327,17 @@ TEST(RedisSentinelSimulation, a_busy_client_leaves_a_replaced_primary_and_does_n
   });
 }
 
+TEST(RedisSentinelSimulation, a_sentinel_that_missed_two_failovers_is_ignored) {
+  simulate(Servers::kSentinels, [](World& world) -> Task<> {
+    const std::size_t outdated = split_brain(world.model);
+    co_await world.load_for(kSentinelLag);
+    world.model.fail_over(world.model.current.primaries[0]);
+    co_await world.load_for(kSentinelLag);
+    kill_sentinels_except(world.model, outdated);
+    co_await world.expect_service();
+  });
+}
+
 TEST(RedisSentinelSimulation, the_primary_stays_in_use_without_any_sentinel) {
   simulate(Servers::kSentinels, [](World& world) -> Task<> {
     for (std::size_t i = 0; i < RedisModel::kSentinels; ++i) world.strike(i);

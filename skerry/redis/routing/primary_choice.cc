@@ -15,12 +15,14 @@ std::optional<SentinelReport> read_sentinel_report(const Reply& state, const Rep
 
 // Sentinels that are set up anew also have a low epoch, so it alone does not make a report outdated.
 bool PrimaryChoice::has_missed_failover(const SentinelReport& report) const {
-  return primary_ && report.epoch && *report.epoch < epoch_ && report.primary == replaced_;
+  return report.epoch && *report.epoch < epoch_ && std::ranges::count(replaced_, report.primary) > 0;
 }
 
 void PrimaryChoice::follow(const SentinelReport& report) {
   if (primary_ && *primary_ != report.primary) {
-    replaced_ = *primary_;
+    std::erase(replaced_, report.primary);
+    replaced_.push_back(*primary_);
+    if (replaced_.size() > kMaxReplacedPrimaries) replaced_.pop_front();
     epoch_ = 0;
     has_warned_ = false;
   }

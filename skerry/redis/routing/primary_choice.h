@@ -3,7 +3,9 @@
 // Decides which sentinel to believe when they name different primaries. Does no I/O.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 #include <utility>
 
@@ -11,6 +13,9 @@
 #include "skerry/redis/reply.h"
 
 namespace skerry::redis::internal {
+
+/// How many former primaries a worker remembers.
+inline constexpr std::size_t kMaxReplacedPrimaries = 16;
 
 struct SentinelReport {
   net::HostPort primary;
@@ -34,8 +39,8 @@ class PrimaryChoice {
  private:
   std::optional<net::HostPort> primary_;
   std::int64_t epoch_ = 0;
-  /// The primary before the chosen one.
-  net::HostPort replaced_;
+  /// The primaries before the chosen one, oldest first.
+  std::deque<net::HostPort> replaced_;
   bool has_warned_ = false;
 };
 

@@ -181,6 +181,16 @@ TEST(PrimaryChoice, only_a_former_primary_with_an_older_epoch_is_outdated) {
   EXPECT_FALSE(choice.has_missed_failover({at("new"), 0}));
 }
 
+TEST(PrimaryChoice, remembers_a_limited_number_of_former_primaries) {
+  PrimaryChoice choice;
+  for (std::size_t i = 0; i <= kMaxReplacedPrimaries + 1; ++i)
+    choice.follow({at(std::to_string(i)), static_cast<std::int64_t>(i)});
+  EXPECT_FALSE(choice.has_missed_failover({at("0"), 0}));
+  EXPECT_TRUE(choice.has_missed_failover({at("1"), 1}));
+  choice.follow({at("5"), 99});
+  EXPECT_FALSE(choice.has_missed_failover({at("5"), 5}));
+}
+
 TEST(PrimaryChoice, the_epoch_and_the_warning_start_over_with_each_primary) {
   PrimaryChoice choice;
   choice.follow({at("a"), 5});
