@@ -309,6 +309,19 @@ TEST(RedisClusterSimulation, resharding_fails_no_call_and_the_redirections_end) 
   });
 }
 
+TEST(RedisClusterSimulation, a_separated_node_does_not_hide_the_failover_of_another) {
+  simulate(Servers::kCluster, [](World& world) -> Task<> {
+    // The client has its slot map from node 0. As a replica, it gets no command that it could refuse.
+    world.model.fail_over(0);
+    co_await world.load_for(kRecovery);
+    world.model.servers[0].is_separated = true;
+    co_await world.under_load(lose_primary(world));
+    // The client picks the node to ask at random.
+    co_await world.load_for(3 * kRecovery);
+    co_await world.expect_service();
+  });
+}
+
 TEST(RedisSentinelSimulation, a_quiet_client_sends_no_write_to_a_replaced_primary) {
   simulate(Servers::kSentinels, [](World& world) -> Task<> {
     co_await sleep(kSentinelLag);

@@ -136,7 +136,8 @@ Task<> Dispatcher::deliver(Request& request) {
 
     const Error error = sent ? refusal->error() : sent.error();
     request.was_refused = sent.has_value();
-    const FailedAttempt failed{settings_->deployment, attempt, request.is_repeatable};
+    const FailedAttempt failed{settings_->deployment, attempt, request.is_repeatable,
+                               is_cluster() && request.node == topology_->node_for(request.slot)};
     const Remedy remedy =
         sent ? remedy_for_refusal(failed, *refusal, request.node->address()) : remedy_for_failure(failed, error);
     apply(remedy, request);

@@ -20,7 +20,7 @@ namespace skerry::redis::internal {
 inline constexpr std::size_t kMaxKnownNodes = 1000;
 /// How long a round waits for the other sentinels after one has answered. Later answers still count.
 inline constexpr std::chrono::milliseconds kCrossCheckTimeout{50};
-/// How long each other node may take to answer after one has called the cluster down. Some may well be frozen.
+/// How long each other node may take to answer after one was doubted. Some may well be frozen.
 inline constexpr std::chrono::milliseconds kSecondOpinionTimeout{500};
 
 class Topology : public std::enable_shared_from_this<Topology> {
@@ -37,7 +37,7 @@ class Topology : public std::enable_shared_from_this<Topology> {
   /// Asks the sentinels or the cluster's nodes in turn until one answers. Concurrent calls share one round.
   Task<> refresh();
   void refresh_in_background();
-  /// Asks the other nodes first, because a node that is cut off from them does not know that it was replaced.
+  /// Asks the other nodes first, starting at a random one, because a node that is cut off hears of no failover.
   void doubt(const Node& node);
   /// Waits for a refresh. If that fails, the previous view stays in use.
   Task<> catch_up();

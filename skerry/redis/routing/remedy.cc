@@ -12,6 +12,8 @@ Remedy remedy_for_failure(FailedAttempt attempt, const Error& error) {
   if (attempt.deployment == Deployment::kStandalone) {
     return {attempt.number == 1 && may_have_run(error) && attempt.is_repeatable ? Repeat::kNow : Repeat::kNever};
   }
+  // The node that names an unreachable primary may itself be cut off, and would never name the successor.
+  if (attempt.is_still_mapped && !may_have_run(error)) return {Repeat::kLater, Repair::kAskOtherNodes};
   return {may_have_run(error) && !attempt.is_repeatable ? Repeat::kNever : Repeat::kLater, Repair::kRefresh};
 }
 

@@ -24,6 +24,8 @@ struct FailedAttempt {
   std::uint32_t number = 1;
   /// Whether the commands may run twice.
   bool is_repeatable = false;
+  /// Whether the slot map of a cluster would send the request to the same server again.
+  bool is_still_mapped = false;
 };
 
 /// kLater means after a pause and a refresh of the topology.

@@ -69,6 +69,14 @@ TEST(Remedy, a_write_that_may_have_run_is_never_repeated) {
   EXPECT_EQ(remedy_for_failure({kStandalone}, in_flight), Remedy());
 }
 
+TEST(Remedy, a_slot_map_that_names_an_unreachable_primary_needs_a_second_opinion) {
+  const FailedAttempt attempt{.deployment = kCluster, .is_still_mapped = true};
+  EXPECT_EQ(remedy_for_failure(attempt, Error::unavailable("refused")),
+            (Remedy{Repeat::kLater, Repair::kAskOtherNodes}));
+  EXPECT_EQ(remedy_for_failure(attempt, Error::unavailable("reset").with_detail("outcome", "unknown")),
+            (Remedy{Repeat::kNever, Repair::kRefresh}));
+}
+
 TEST(Remedy, a_single_server_gets_one_more_attempt_on_a_new_connection) {
   const Error in_flight = Error::unavailable("reset").with_detail("outcome", "unknown");
   EXPECT_EQ(remedy_for_failure({kStandalone, 1, true}, in_flight).repeat, Repeat::kNow);
