@@ -14,8 +14,7 @@
 namespace skerry::queue::internal {
 namespace {
 
-Task<> until_set(Event& event) { co_await event.wait(); }
-
+// Unlike the plain wait, it tells a race which side has won.
 Task<bool> false_when_set(Event& event) {
   co_await event.wait();
   co_return false;
@@ -62,7 +61,7 @@ Task<> QueueWorker::run_until_stopped() {
     if (!pause) co_return co_await worked;
     log::warning("queue worker lost its broker and will retry",
                  {{"queue", storage_.queue()}, {"error", worked.error().to_string()}});
-    (void)co_await with_timeout(*pause, until_set(stopping_)).result();
+    (void)co_await with_timeout(*pause, stopping_.wait()).result();
   }
 }
 
@@ -75,7 +74,7 @@ Task<> QueueWorker::work_and_drain() {
       leases_.add(1);
       scope.go([this](std::unique_ptr<Lease> own) { return handle(std::move(own)); }, std::move(lease));
     };
-    delivered = co_await race(subscription_->deliver(start), until_set(stopping_)).result();
+    delivered = co_await race(subscription_->deliver(start), stopping_.wait()).result();
     draining_.set();
     const auto deadline = steady_now() + options_.drain_timeout;
     (void)co_await with_timeout(kHandBackTimeout, subscription_->stop_delivery(start)).result();
@@ -112,7 +111,7 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
 
 Task<> QueueWorker::hold(Lease& lease) {
   const auto left = remaining_hold(lease.task, lease.lane, current_time());
-  (void)co_await with_timeout(left, until_set(draining_)).result();
+  (void)co_await with_timeout(left, draining_.wait()).result();
   if (!draining_.is_set()) co_await move_to(route(lease.task, current_time()), lease);
 }
 

@@ -19,8 +19,6 @@ namespace {
 constexpr std::size_t kReadBufferBytes = 2 * kMaxReplyLineBytes;
 constexpr std::size_t kMaxKeptWriteBufferBytes = 1024 * 1024;
 
-Task<> wait_for_event(Event& event) { co_await event.wait(); }
-
 std::size_t memory_of_message(const Reply& message) {
   std::size_t bytes = sizeof(Reply);
   for (const Reply& part : message.elements()) bytes += sizeof(Reply) + part.text().size();
@@ -71,8 +69,7 @@ Connection::Connection(std::shared_ptr<const Settings> settings, net::HostPort a
 
 Task<> Connection::run(std::shared_ptr<Connection> self) {
   const Defer closing([&] { self->close(Error::cancelled("the client is closed")); });
-  Result<> served =
-      co_await race(self->serve(), wait_for_event(self->closed_), wait_for_event(self->settings_->closed)).result();
+  Result<> served = co_await race(self->serve(), self->closed_.wait(), self->settings_->closed.wait()).result();
   if (!served) self->close(std::move(served).error());
 }
 

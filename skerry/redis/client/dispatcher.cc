@@ -8,6 +8,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
 

@@ -9,7 +9,6 @@
 #include <optional>
 #include <string_view>
 
-#include "skerry/base/internal/text.h"
 #include "skerry/redis/command.h"
 
 namespace skerry::redis::internal {
