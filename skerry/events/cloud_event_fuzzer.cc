@@ -9,8 +9,8 @@
 #include "skerry/base/check.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/dead_letter.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/replay/replay_format.h"
-#include "skerry/events/retry/retry_topic.h"
 
 namespace skerry::events::cloud_event_fuzzer {
 

@@ -8,7 +8,7 @@
 //   dlq_group, dlq_died_at                               which group gave up, and when
 //   dlq_key_held                                         whether later events with the same key are held
 //
-// This file does no I/O. The bus writes dead letters in skerry/events/dead_letters/writer.cc. To list, redrive or
+// This file does no I/O. The bus writes dead letters in skerry/events/bus/dead_letter_writer.cc. To list, redrive or
 // discard them, use skerry/events/dead_letters.h.
 #pragma once
 

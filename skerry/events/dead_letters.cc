@@ -8,7 +8,7 @@
 
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/dead_letters/redrive_router.h"
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/producer.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // DeadLetters lets operators list, redrive and discard the events that a group could not handle. The record format is
-// in skerry/events/dead_letter.h, and the bus writes the letters in skerry/events/dead_letters/writer.cc.
+// in skerry/events/dead_letter.h, and the bus writes the letters in skerry/events/bus/dead_letter_writer.cc.
 //
 //   DeadLetters dead(producer, admin);
 //   for (const DeadLetter& letter : co_await dead.list("shop.orders", "payment")) print(letter);

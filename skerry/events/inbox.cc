@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events {

@@ -8,9 +8,9 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
-#include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/replay/replay_format.h"
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/storage/wall_clock.h"
 
 namespace skerry::events {
 namespace {

@@ -50,21 +50,6 @@ PLATFORM: dict[str, set[str]] = {
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")
 
-# The includes that close a cycle inside a module and are tolerated, as (folder, header).
-KNOWN_CYCLES = {
-    # Every table of the module stores time in this form.
-    ("skerry/events/replay", "skerry/events/bus/wall_clock.h"),
-    ("skerry/events/retry", "skerry/events/bus/wall_clock.h"),
-    ("skerry/events/subscriber", "skerry/events/bus/wall_clock.h"),
-    # A retried dead letter travels through the retry topic, which the writer of dead letters uses in turn.
-    ("skerry/events/retry", "skerry/events/dead_letters/letter_format.h"),
-    # Dead letters, replays and retries are steps of a subscriber's delivery, and work on its state.
-    ("skerry/events/dead_letters", "skerry/events/subscriber/attempts.h"),
-    ("skerry/events/replay", "skerry/events/subscriber/group_handler.h"),
-    ("skerry/events/retry", "skerry/events/subscriber/group_handler.h"),
-    ("skerry/events/retry", "skerry/events/subscriber/keyed_dispatcher.h"),
-}
-
 # A library of which the rest of the code sees nothing: who may include its headers.
 CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
@@ -176,25 +161,18 @@ def shortest_way(edges: Collection[tuple[str, str]], start: str, goal: str) -> l
     return ways.get(goal)
 
 
-def check_folder_cycles(tree: Tree, known: Collection[tuple[str, str]] = KNOWN_CYCLES) -> Iterator[Problem]:
+def check_folder_cycles(tree: Tree) -> Iterator[Problem]:
     """Folders that lie side by side in a module, each with all that is below it, do not include each other, directly or
     through others. Tests may include any folder."""
     first_includes: dict[tuple[str, str], tuple[str, int, str]] = {}
-    unused = set(known)
     for file in tree.cpp:
         for number, target, _ in includes(file):
-            if file.is_test or not (edge := sibling_folders(file.path, target)):
-                continue
-            if (edge[0], target) in known:
-                unused.discard((edge[0], target))
-            else:
+            if not file.is_test and (edge := sibling_folders(file.path, target)):
                 first_includes.setdefault(edge, (file.path, number, target))
     for (here, there), (path, number, target) in first_includes.items():
         if way_back := shortest_way(first_includes, there, here):
             cycle = " > ".join(folder.rpartition("/")[2] for folder in [here, *way_back])
             yield Problem(path, number, f'#include "{target}": these folders form a cycle: {cycle}')
-    for folder, header in sorted(unused):
-        yield Problem("tests/tidy/layers.py", 1, f"{folder} does not include {header}; remove it from KNOWN_CYCLES")
 
 
 def check_confined_libraries(tree):

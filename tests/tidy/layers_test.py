@@ -82,10 +82,9 @@ class LayersTest(unittest.TestCase):
 
 
 class FolderCyclesTest(unittest.TestCase):
-    def cycles(self, includes: dict[str, str], module: str = "platform/m",
-               known: tuple[tuple[str, str], ...] = ()) -> list[str]:
+    def cycles(self, includes: dict[str, str], module: str = "platform/m") -> list[str]:
         files = {f"{module}/{path}": f'#include "{module}/{target}"\n' for path, target in includes.items()}
-        return sorted(str(problem) for problem in layers.check_folder_cycles(Tree(files), known))
+        return sorted(str(problem) for problem in layers.check_folder_cycles(Tree(files)))
 
     def test_two_folders_may_not_include_each_other(self) -> None:
         for module in ("platform/m", "skerry/m", "cmd/skerry"):
@@ -113,13 +112,6 @@ class FolderCyclesTest(unittest.TestCase):
 
     def test_tests_close_no_cycle(self) -> None:
         self.assertEqual(self.cycles({"a/x.cc": "b/x.h", "b/x_test.cc": "a/x.h", "b/x_fuzzer.cc": "a/x.h"}), [])
-
-    def test_a_known_cycle_excuses_one_header_while_it_is_included(self) -> None:
-        known = (("platform/m/b", "platform/m/a/x.h"),)
-        includes = {"a/x.cc": "b/x.h", "b/x.cc": "a/x.h"}
-        self.assertEqual(self.cycles(includes, known=known), [])
-        self.assertEqual(len(self.cycles({**includes, "b/y.cc": "a/y.h"}, known=known)), 2)
-        self.assertIn("remove it from KNOWN_CYCLES", self.cycles({"a/x.cc": "b/x.h"}, known=known)[0])
 
 
 class ConfinedLibrariesTest(unittest.TestCase):

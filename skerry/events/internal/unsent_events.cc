@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 
 namespace skerry::events::internal {
 namespace {

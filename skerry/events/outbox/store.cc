@@ -9,7 +9,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 
 namespace skerry::events::internal {
 namespace {

@@ -10,7 +10,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
 

@@ -9,7 +9,7 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/json.h"
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "skerry/events/bus/wall_clock.h"
-#include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/publish.h"
+#include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events::internal {

@@ -2,7 +2,7 @@
 //
 // GroupHandler processes one delivery until it is done or needs a retry. It decodes the record, finds the handler for
 // its type, runs an attempt in a span, and passes a final failure on as a dead letter
-// (skerry/events/dead_letters/writer.h). It keeps no state between deliveries and may run on any worker.
+// (skerry/events/bus/dead_letter_writer.h). It keeps no state between deliveries and may run on any worker.
 #pragma once
 
 #include <chrono>

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "skerry/base/utf8.h"
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 #include "skerry/events/subscriber/data_fit.h"
 #include "skerry/events/subscriber/plain_record.h"
 

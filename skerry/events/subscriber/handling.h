@@ -18,10 +18,10 @@
 
 #include "skerry/events/inbox.h"
 #include "skerry/events/internal/erased_handler.h"
-#include "skerry/events/retry/retry_queue.h"
 #include "skerry/events/subscriber/attempts.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/ordering_guard.h"
+#include "skerry/events/subscriber/retry_queue.h"
 
 namespace skerry::events::internal {
 

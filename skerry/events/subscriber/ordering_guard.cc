@@ -5,8 +5,8 @@
 
 #include <utility>
 
-#include "skerry/events/bus/wall_clock.h"
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 

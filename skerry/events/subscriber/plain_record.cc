@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 
 namespace skerry::events::internal {
 

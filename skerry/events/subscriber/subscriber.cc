@@ -8,7 +8,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/moved_keys.h"
 #include "skerry/telemetry/log.h"

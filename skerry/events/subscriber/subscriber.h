@@ -25,11 +25,11 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
-#include "skerry/events/replay/replay_control.h"
-#include "skerry/events/retry/retry_gate.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/record_source.h"
+#include "skerry/events/subscriber/replay_control.h"
+#include "skerry/events/subscriber/retry_gate.h"
 #include "skerry/events/subscriber/tenure.h"
 
 namespace skerry::events::internal {

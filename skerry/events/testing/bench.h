@@ -17,7 +17,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/disk/temporary_directory.h"
-#include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/storage/wall_clock.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/testing/simulated_kafka.h"
 #include "skerry/sql/testing/test_databases.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/retry/retry_gate.h"
+#include "skerry/events/subscriber/retry_gate.h"
 
 #include <utility>
 

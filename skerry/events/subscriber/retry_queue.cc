@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/retry/retry_queue.h"
+#include "skerry/events/subscriber/retry_queue.h"
 
 #include <boost/describe/class.hpp>
 
@@ -8,9 +8,9 @@
 #include <limits>
 
 #include "skerry/base/clock.h"
-#include "skerry/events/bus/wall_clock.h"
-#include "skerry/events/outbox/record_storage.h"
 #include "skerry/events/replay/replay_format.h"
+#include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 

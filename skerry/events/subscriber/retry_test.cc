@@ -3,7 +3,7 @@
 // Tests of the retry queue and of the retry topic.
 #include <gtest/gtest.h>
 
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 #include "skerry/events/testing/bench.h"
 
 namespace skerry::events {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/replay/replay_control.h"
+#include "skerry/events/subscriber/replay_control.h"
 
 #include <algorithm>
 
 #include "skerry/base/clock.h"
-#include "skerry/events/bus/wall_clock.h"
+#include "skerry/events/storage/wall_clock.h"
 
 namespace skerry::events::internal {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/outbox/record_storage.h"
+#include "skerry/events/storage/record_storage.h"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/dead_letters/writer.h"
+#include "skerry/events/bus/dead_letter_writer.h"
 
 #include <boost/describe/class.hpp>
 
@@ -10,8 +10,8 @@
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/dead_letters.h"
 #include "skerry/events/dead_letters/letter_format.h"
-#include "skerry/events/outbox/record_storage.h"
-#include "skerry/events/retry/retry_topic.h"
+#include "skerry/events/dead_letters/retry_topic.h"
+#include "skerry/events/storage/record_storage.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
