@@ -626,6 +626,41 @@ TEST_F(EventsOnBroker, a_redrive_runs_on_the_instance_that_has_its_key_after_par
   });
 }
 
+TEST_F(EventsOnBroker, a_waiting_redrive_follows_its_key_to_an_added_partition) {
+  run([this]() -> Task<> {
+    properties_ = {{"topic.metadata.refresh.interval.ms", "500"}};
+    const std::string moved = key_of_partition(1);
+    bool healed = false;
+    int handled = 0;
+    const auto before = co_await bus("order");
+    const auto after = co_await bus("order");
+    for (Bus* member : {before.get(), after.get()}) {
+      member->subscribe<Paid>("orders", "order", [&](Paid) -> Task<> {
+        if (!healed) co_await Error::invalid_argument("not yet");
+        ++handled;
+      });
+    }
+    co_await before->publish(Paid{}, moved, {.topic = "orders"});
+    co_await before->publish(Paid{}, key_of_partition(0), {.topic = "orders"});
+    co_await beside([&] { return before->run(); },
+                    [&]() -> Task<> {
+                      co_await until([this]() -> Task<bool> {
+                        const auto commits = co_await admin_->committed("order");
+                        co_return !commits.empty() && commits.front().offset == 2;
+                      });
+                    });
+    healed = true;
+    events::DeadLetters letters(*producer_, *admin_);
+    co_await letters.redrive("orders", "order", {});
+    co_await admin_->add_partitions("orders", 2);
+    co_await beside([&] { return after->run(); }, [&]() -> Task<> { co_await until([&] { return handled >= 2; }); });
+    const kafka::TopicPartition added{"orders.order.retry", 1};
+    const auto forwarded = co_await admin_->read_range(added, 0, 100);
+    EXPECT_FALSE(forwarded.empty());
+    for (const kafka::Record& record : forwarded) EXPECT_EQ(record.key, moved);
+  });
+}
+
 TEST_F(EventsOnBroker, a_moved_key_is_not_redriven_while_its_former_partition_has_events_of_it) {
   run([this]() -> Task<> {
     const std::string moved = key_of_partition(1);

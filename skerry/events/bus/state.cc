@@ -13,6 +13,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/events/bus/partition_watch.h"
 #include "skerry/events/bus/pruning.h"
+#include "skerry/events/dead_letters/redrive_forwarder.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
@@ -249,6 +250,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   MovedKeys moved_keys(*admin_, group);
   const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
   PartitionWatch partitions(*admin_, group, has_chosen ? Topics() : topics);
+  RedriveForwarder forwarder(*producer_, *admin_, group);
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -272,6 +274,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   const auto on_assignment = [&] {
     assigned.try_send(true);
+    forwarder.note_assignment();
     partitions.note_assignment();
   };
   Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
@@ -279,7 +282,9 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                          .stop_limit = options_.stop_limit,
                          .revoke_limit = revoke_limit,
                          .moved_keys = watches_keys ? &moved_keys : nullptr,
-                         .on_record = std::bind_front(&PartitionWatch::note, &partitions)});
+                         .on_record = std::bind_front(&PartitionWatch::note, &partitions),
+                         .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
+                         .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder)});
   co_await race(subscriber.run(std::move(stop)), watches_keys ? moved_keys.run() : partitions.run());
 }
 

@@ -56,6 +56,29 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
     // The age of existing rows is unknown.
     co_await tx.execute("update skerry_ordering set changed_at = ?", now_ms());
   });
+  co_await database.fill_once("skerry_key_leases_1", [](sql::Transaction& tx) {
+    return sql::internal::portable_script(
+        tx,
+        "create table skerry_key_leases (consumer text not null, topic text not null, lane {int64} not null, "
+        "partition {int64} not null, leased_until {int64} not null, primary key (consumer, topic, lane)) {strict};");
+  });
+}
+
+Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,
+                                    std::chrono::milliseconds duration) const {
+  const std::int64_t now = co_await sql::internal::DatabaseClock::read(database);
+  const std::int64_t taken = co_await database.execute(
+      "insert into skerry_key_leases as l values (?, ?, ?, ?, ?) on conflict (consumer, topic, lane) "
+      "do update set partition = excluded.partition, leased_until = excluded.leased_until "
+      "where l.partition = excluded.partition or l.leased_until <= ?",
+      group_, holder.topic, key_hash(key), holder.partition, now + duration.count(), now);
+  co_return taken == 1;
+}
+
+Task<> OrderingGuard::end_lease(sql::Database& database, kafka::TopicPartition holder, std::string key) const {
+  co_await database.execute(
+      "delete from skerry_key_leases where consumer = ? and topic = ? and lane = ? and partition = ?", group_,
+      holder.topic, key_hash(key), holder.partition);
 }
 
 Task<AggregatePosition> OrderingGuard::position(sql::Executor& executor, AggregateKey aggregate) const {

@@ -69,6 +69,11 @@ class OrderingGuard {
   /// returns the count. Keeps those with parked events.
   static Task<std::int64_t> prune(sql::Database& database, Time horizon);
 
+  /// Reserves a key for the owner of this partition. Returns false while the lease of another partition lasts.
+  Task<bool> lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,
+                       std::chrono::milliseconds duration) const;
+  Task<> end_lease(sql::Database& database, kafka::TopicPartition holder, std::string key) const;
+
   /// Events parked in the partition.
   Task<std::int64_t> count(sql::Executor& executor, kafka::TopicPartition partition) const;
 

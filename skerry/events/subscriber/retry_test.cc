@@ -53,6 +53,11 @@ class SubscriberRetryTest : public testing::EventsTest {
     record.partition = partition;
     return record;
   }
+  /// Stands in for a forwarder that leaves every redrive where it is.
+  static Task<bool> count_turn(int* turns) {
+    ++*turns;
+    co_return false;
+  }
   /// Stores an event as an earlier log of the topic left it.
   static Task<> leave_queued(Bench& bench, kafka::Record record, std::int64_t offset) {
     record.offset = offset;
@@ -247,18 +252,18 @@ TEST_F(SubscriberRetryTest, the_retry_topic_redrives_discards_and_releases_held_
   });
 }
 
-TEST_F(SubscriberRetryTest, a_redrive_waits_for_a_while_if_the_member_lacks_its_partition_of_the_topic) {
+TEST_F(SubscriberRetryTest, a_redrive_waits_as_long_as_the_member_lacks_its_partition_of_the_topic) {
   run([this](Bench& bench) -> Task<> {
     subscribe(bench, Code::kInternal);
     bench.kafka.create(retry_topic("orders", "payment"), 3);
     bench.instruct(redrive_via(bench, 2));
-    bench.subscriber_options.pairing_timeout = 1h;
-    const auto has_read = [&] {
-      return bench.metrics.oldest.with({"payment"}).value() > 0 || bench.kafka.all_committed();
-    };
-    co_await bench.with_member([&] { return eventually(has_read); });
+    bench.subscriber_options.unpaired_report_interval = 0ms;
+    int turns = 0;
+    bench.subscriber_options.forward = [&turns](const kafka::Record&, std::int32_t) { return count_turn(&turns); };
+    const auto has_waited = [&] { return turns >= 3 || bench.kafka.all_committed(); };
+    co_await bench.with_member([&] { return eventually(has_waited); });
     EXPECT_EQ(bench.count("handled"), 0);
-    bench.subscriber_options.pairing_timeout = 1ms;
+    bench.kafka.create("orders", 3);
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(bench.count("handled"), 1);
   });
@@ -285,6 +290,54 @@ TEST_F(SubscriberRetryTest, the_redrive_of_a_moved_key_does_not_overlap_a_queued
       });
     });
     EXPECT_EQ(started, (Texts{"queued", "redriven"}));
+  });
+}
+
+TEST_F(SubscriberRetryTest, the_redrive_of_a_moved_key_does_not_overlap_a_parked_event_on_another_member) {
+  run([](Bench& bench) -> Task<> {
+    bench.options.ordering = Ordering::kBySequence;
+    bench.options.park_limit = 0ms;
+    int turns = 0;
+    bench.subscriber_options.forward = [&turns](const kafka::Record&, std::int32_t) { return count_turn(&turns); };
+    bench.subscriber_options.looks_moved = [](kafka::Record) -> Task<bool> { co_return true; };
+    Texts started;
+    Event proceed;
+    bench.on<StringValue>([&](StringValue message) -> Task<> {
+      started.push_back(message.value());
+      if (message.value() == "parked") co_await proceed.wait();
+    });
+    StringValue message;
+    message.set_value("parked");
+    kafka::Record early = bench.record(message, "a", {.sequence = 3});
+    early.partition = 0;
+    co_await bench.with_member([&] {
+      return bench.with_member([&]() -> Task<> {
+        bench.kafka.append(early);
+        co_await eventually([&] { return !started.empty(); });
+        bench.instruct(redrive_via(bench, 1));
+        co_await eventually([&] { return turns >= 3 || started.size() > 1; });
+        EXPECT_EQ(started, Texts{"parked"});
+        proceed.set();
+        co_await bench.until_all_committed();
+      });
+    });
+    EXPECT_EQ(started, (Texts{"parked", "redriven"}));
+    const auto leases = co_await bench.database.one<int>("select count(*) from skerry_key_leases");
+    EXPECT_EQ(leases, 0);
+  });
+}
+
+TEST_F(SubscriberRetryTest, a_key_lease_passes_to_the_next_owner_of_its_partition_and_to_others_once_expired) {
+  run([](Bench& bench) -> Task<> {
+    const auto lease = [&](std::int32_t partition, std::chrono::milliseconds duration) {
+      return bench.store.ordering.lease_key(bench.database, {"orders", partition}, "a", duration);
+    };
+    std::vector<bool> taken;
+    taken.push_back(co_await lease(0, 1h));
+    taken.push_back(co_await lease(1, 1h));
+    taken.push_back(co_await lease(0, -1h));
+    taken.push_back(co_await lease(1, 1h));
+    EXPECT_EQ(taken, (std::vector{true, false, true, true}));
   });
 }
 

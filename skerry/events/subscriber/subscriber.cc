@@ -20,6 +20,14 @@ constexpr std::chrono::milliseconds kCommitLimit{5'000};
 constexpr std::chrono::milliseconds kCommitRetryPause{500};
 constexpr std::chrono::milliseconds kReceiveRetryPause{1'000};
 constexpr std::chrono::milliseconds kMovedKeyPause{100};
+constexpr std::chrono::milliseconds kUnpairedDelay{500};
+constexpr std::chrono::milliseconds kMaxKeyLease = std::chrono::hours(24);
+// For what precedes the handler, such as waiting for an event that runs alone.
+constexpr std::chrono::milliseconds kKeyLeaseMargin{60'000};
+
+bool is_redrive(const Delivery& delivery) {
+  return delivery.via || ((delivery.queued || delivery.parked) && delivery.record.header("dlq_redrive") != nullptr);
+}
 
 // Such handlers run one at a time. Spreading them over the workers would only add a thread switch to each.
 bool handlers_hold_sqlite_writer(const GroupParts& parts) {
@@ -184,15 +192,22 @@ Moment Subscriber::next_wake() const {
 }
 
 // True if another member may be at work on the delivery's key.
-bool Subscriber::must_wait(const Delivery& delivery, Moment now) {
-  if (delivery.parked || delivery.queued || !delivery.record.key) return false;
-  if (!delivery.via) return options_.moved_keys != nullptr && options_.moved_keys->must_wait(delivery.record);
-  // The partitions of the two topics pair up only once the group knows that they are equally many, which may be never.
-  if (dispatcher_.assigned({delivery.record.topic, delivery.via->partition})) return false;
+bool Subscriber::must_wait(const Delivery& delivery) const {
+  if (delivery.parked || delivery.queued || delivery.via) return false;
+  return options_.moved_keys != nullptr && options_.moved_keys->must_wait(delivery.record);
+}
+
+// False for a redrive whose partition of the original topic this member lacks. The partitions of the two topics pair up
+// only once the group knows that they are equally many.
+bool Subscriber::check_pairing(const Delivery& delivery, Moment now) {
+  if (!delivery.via || !delivery.record.key) return true;
+  if (dispatcher_.assigned({delivery.record.topic, delivery.via->partition})) return true;
   if (!unpaired_since_) unpaired_since_ = now;
-  if (now - *unpaired_since_ < options_.pairing_timeout) return true;
-  log::warning(
-      "a redrive may overlap other events of its key; give the topic and its retry topic equally many partitions",
+  if (now - *unpaired_since_ < options_.unpaired_report_interval) return false;
+  unpaired_since_ = now;
+  log::error(
+      "a redrive waits because another instance has its key; give the topic and its retry topic equally many "
+      "partitions, or run one instance",
       {{"position", delivery.via->to_string()}, {"group", handler_.parts().group}});
   return false;
 }
@@ -201,24 +216,65 @@ void Subscriber::start_handlers(Scope& scope) {
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
-    if (must_wait(*delivery, now)) {
+    if (must_wait(*delivery)) {
       dispatcher_.retry(*std::move(delivery), now + kMovedKeyPause);
       continue;
     }
     Worker& worker = on_one_worker_ ? *Worker::current() : runtime.worker(delivery->lane % runtime.worker_count());
     Tenure* const tenure = &tenures_[delivery->origin()];
+    const bool paired = check_pairing(*delivery, now);
     scope.go_on(
-        worker, [this, tenure](Delivery taken) { return run_handler(std::move(taken), tenure); }, *std::move(delivery));
+        worker, [this, tenure, paired](Delivery taken) { return run_handler(std::move(taken), tenure, paired); },
+        *std::move(delivery));
   }
 }
 
-Task<> Subscriber::run_handler(Delivery delivery, Tenure* tenure) {
+Task<Outcome> Subscriber::handle_redrive(Delivery delivery, bool paired) {
+  Result<bool> forwarded = false;
+  if (options_.forward) forwarded = co_await options_.forward(delivery.record, delivery.origin().partition).result();
+  if (!forwarded) co_return handler_.postpone(std::move(delivery), forwarded.error());
+  if (*forwarded) co_return Outcome{.delivery = std::move(delivery), .pause = {}, .released = {}};
+  if (!paired) co_return Outcome{.delivery = std::move(delivery), .pause = kUnpairedDelay, .released = {}};
+  co_return co_await handle_here(std::move(delivery));
+}
+
+Task<Outcome> Subscriber::handle_here(Delivery delivery) {
+  const GroupParts& parts = handler_.parts();
+  const bool may_overlap = (delivery.parked || is_redrive(delivery)) && delivery.record.key && parts.store != nullptr &&
+                           parts.topics.at(delivery.record.topic).options.ordering == Ordering::kBySequence;
+  return may_overlap ? handle_leased(std::move(delivery)) : gate_.handle(std::move(delivery));
+}
+
+// A parked event stays with its partition when its key moves, and no sequence keeps a redrive from running beside it.
+// The lease covers one attempt, so nobody waits for an event that is itself waiting.
+Task<Outcome> Subscriber::handle_leased(Delivery delivery) {
+  Result<bool> needed = is_redrive(delivery);
+  if (!*needed && options_.looks_moved) needed = co_await options_.looks_moved(delivery.record).result();
+  if (!needed.value_or(true)) co_return co_await gate_.handle(std::move(delivery));
+  GroupStore& store = *handler_.parts().store;
+  const kafka::TopicPartition holder{delivery.record.topic, delivery.origin().partition};
+  const std::string key = delivery.record.key.value_or("");
+  const auto handler_limit = handler_.parts().topics.at(holder.topic).options.handler_limit;
+  const auto duration = std::min(handler_limit, kMaxKeyLease) + kKeyLeaseMargin;
+  const Result<bool> leased = co_await store.ordering.lease_key(store.database, holder, key, duration).result();
+  if (!leased) co_return handler_.postpone(std::move(delivery), leased.error());
+  if (!*leased) co_return Outcome{.delivery = std::move(delivery), .pause = kMovedKeyPause, .released = {}};
+  Outcome outcome = co_await gate_.handle(std::move(delivery));
+  // After a failure, the lease expires.
+  (void)co_await store.ordering.end_lease(store.database, holder, key).result();
+  co_return outcome;
+}
+
+Task<> Subscriber::run_handler(Delivery delivery, Tenure* tenure, bool paired) {
   Signal signal = Cancelled{delivery.lane};
   delivery.tenure = tenure;
   (void)co_await with_scope([&](Scope& scope) -> Task<> {
     tenure->enter(scope);
     const Defer leave([&] { tenure->leave(scope); });
-    Outcome outcome = co_await gate_.handle(std::move(delivery));
+    const bool follows_key = delivery.via && delivery.record.key && !delivery.condemned;
+    Task<Outcome> handling =
+        follows_key ? handle_redrive(std::move(delivery), paired) : handle_here(std::move(delivery));
+    Outcome outcome = co_await std::move(handling);
     signal = Handled{std::move(outcome)};
   }).result();
   co_await signals_.send(std::move(signal));

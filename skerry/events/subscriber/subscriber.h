@@ -46,12 +46,16 @@ struct SubscriberOptions {
   std::chrono::milliseconds max_in_place_delay = kMaxInPlaceDelay;
   /// How long a revocation waits for running handlers before it cancels them.
   std::chrono::milliseconds revoke_limit{35'000};
-  /// How long redrives wait for a rebalance while another member has their partition of the original topic.
-  std::chrono::milliseconds pairing_timeout{30'000};
+  /// How often it is logged that redrives wait because another member has their partition of the original topic.
+  std::chrono::milliseconds unpaired_report_interval{30'000};
   /// If set, records wait for those of their key in other partitions. Must outlive the subscriber.
   MovedKeys* moved_keys = nullptr;
   /// Sees each record that arrives from a subscribed topic. May be null.
   std::function<void(const kafka::Record&)> on_record = nullptr;
+  /// See RedriveForwarder::forward. May be null.
+  std::function<Task<bool>(kafka::Record, std::int32_t)> forward = nullptr;
+  /// See RedriveForwarder::looks_moved. May be null.
+  std::function<Task<bool>(kafka::Record)> looks_moved = nullptr;
 };
 
 class Subscriber {
@@ -95,11 +99,15 @@ class Subscriber {
   Task<std::vector<kafka::PartitionOffset>> read_commits(std::vector<kafka::TopicPartition> partitions);
   Task<> wait_for_something(bool accept);
 
-  bool must_wait(const Delivery& delivery, Moment now);
+  bool must_wait(const Delivery& delivery) const;
+  bool check_pairing(const Delivery& delivery, Moment now);
   void start_handlers(Scope& scope);
   void start_commit(Scope& scope);
   void start_sweep(Scope& scope);
-  Task<> run_handler(Delivery delivery, Tenure* tenure);
+  Task<> run_handler(Delivery delivery, Tenure* tenure, bool paired);
+  Task<Outcome> handle_redrive(Delivery delivery, bool paired);
+  Task<Outcome> handle_here(Delivery delivery);
+  Task<Outcome> handle_leased(Delivery delivery);
   Task<> run_commit(std::vector<kafka::PartitionOffset> offsets);
   Task<> run_sweep(std::vector<kafka::TopicPartition> partitions);
   Task<> sweep_parked(kafka::TopicPartition partition, Swept& swept);
@@ -139,7 +147,7 @@ class Subscriber {
   bool stopping_ = false;
   std::optional<kafka::Revoked> revoked_;
   Moment cancel_handlers_at_ = Moment::max();
-  std::optional<Moment> unpaired_since_;  // when a redrive first had to wait under this assignment
+  std::optional<Moment> unpaired_since_;  // since when redrives have waited without a report
   std::map<kafka::TopicPartition, Tenure> tenures_;
   std::map<kafka::TopicPartition, std::int64_t> to_commit_;
   bool committing_ = false;
