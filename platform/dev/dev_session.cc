@@ -94,7 +94,7 @@ Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
   issuer_.emplace(*settings_.project.mtls, settings_.data, std::move(subjects),
                   [this](const std::string& text) { terminal_->say(text); });
   co_await issuer_->start();
-  run_beside(*scope, [this] { return race(issuer_->run(), wait_for_event(&stop_)); });
+  run_beside(*scope, [this] { return race(issuer_->run(), stop_.wait()); });
   const internal::Identity own =
       co_await internal::load_identity(IdentityIssuer::identity_of(settings_.data, kPlatformIdentity));
   platform->service_tls = own.client;
@@ -111,16 +111,16 @@ Task<> DevSession::start(Scope& scope) {
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
   terminal_->say("times are in " + local_time_zone());
-  if (settings_.watch) co_await race(build_sources(), wait_for_event(&stop_));
+  if (settings_.watch) co_await race(build_sources(), stop_.wait());
   if (stop_.is_set()) co_return;
   co_await supervisor_.plan(platform_->endpoints());
   co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
   wake_for_rest_paths();
   run_beside(scope, [this] { return supervisor_.run(); });
-  run_beside(scope, [this] { return race(housekeeping(), wait_for_event(&stop_)); });
-  run_beside(scope, [this] { return race(watch_startup(), wait_for_event(&stop_)); });
-  run_beside(scope, [this] { return race(check_routes(), wait_for_event(&stop_)); });
-  if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), wait_for_event(&stop_)); });
+  run_beside(scope, [this] { return race(housekeeping(), stop_.wait()); });
+  run_beside(scope, [this] { return race(watch_startup(), stop_.wait()); });
+  run_beside(scope, [this] { return race(check_routes(), stop_.wait()); });
+  if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), stop_.wait()); });
 }
 
 Task<> DevSession::build_sources() {

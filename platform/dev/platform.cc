@@ -11,7 +11,6 @@
 #include "platform/operations/operation_groups.h"
 #include "platform/supervisor/activator.h"
 #include "platform/supervisor/supervised_instance.h"
-#include "platform/supervisor/supervisor_context.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
@@ -20,6 +19,7 @@
 #include "skerry/base/version.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/net/internal/certificate_watch.h"
+#include "skerry/net/internal/port_in_use.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/options.h"
@@ -36,8 +36,7 @@ net::Address loopback(std::uint16_t port) { return *net::Address::from_ip("127.0
 std::string url_of(const net::Address& address) { return "http://" + address.to_string(); }
 
 Error cannot_start(std::string_view what, const Error& error) {
-  // A locked data directory has the same error code.
-  const bool taken = error.code() == Code::kFailedPrecondition && error.message().contains("the port is in use");
+  const bool taken = !error.detail(net::kPortInUseDetail).empty();
   const std::string_view hint = taken ? ", or pick free ports with --ports auto" : "";
   return Error::make(error.code(), "the {} cannot start: {}{}", what, error.message(), hint);
 }
@@ -273,7 +272,7 @@ Task<> Platform::deliver_events() {
   options.triggers = options_.triggers;
   options.client.tls = options_.service_tls;
   options.kafka = *broker_.get();
-  co_await race(events::internal::run_triggers(std::move(options)), wait_for_event(&triggers_stopping_));
+  co_await race(events::internal::run_triggers(std::move(options)), triggers_stopping_.wait());
 }
 
 Task<> Platform::run() {

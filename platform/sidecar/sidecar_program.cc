@@ -8,7 +8,6 @@
 #include "platform/project/project_file.h"
 #include "platform/sidecar/caller_headers.h"
 #include "platform/supervisor/command_port.h"
-#include "platform/supervisor/supervisor_context.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
@@ -70,8 +69,7 @@ Task<> SidecarProgram::start(Environment environment) {
 
   std::string last_failure = "no response";
   const Result<> started =
-      co_await with_timeout(settings_.start_timeout, race(probe_until_healthy(&last_failure), wait_for_event(&exited_)))
-          .result();
+      co_await with_timeout(settings_.start_timeout, race(probe_until_healthy(&last_failure), exited_.wait())).result();
   if (exit_) co_await Error::failed_precondition("{} {} before it became healthy", command.front(), exit_->to_string());
   if (!started) {
     co_await Error::deadline_exceeded(
@@ -107,20 +105,11 @@ Task<> SidecarProgram::copy_output() {
 }
 
 Task<> SidecarProgram::probe() {
-  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
-  const discovery::HealthCheck& check = settings_.health_check;
-  const net::HostPort address{.host = address_.host, .port = check.port != 0 ? check.port : address_.port};
-  const http::RequestHead head{
-      .target = check.path.empty() ? "/ready" : check.path, .authority = address.to_string(), .scheme = "http"};
-  Task<> probing = check.kind == discovery::CheckKind::kHttp ? discovery::probe_http(relay_.http1(), head, address)
-                   : check.kind == discovery::CheckKind::kGrpc
-                       ? discovery::probe_grpc(relay_.http2(), head, address, check.path)
-                       : discovery::probe_tcp(address);
-  Result<> probed = co_await with_timeout(std::chrono::milliseconds(check.timeout_ms), std::move(probing)).result();
-  if (!probed && probed.error().code() == Code::kDeadlineExceeded) {
-    co_await Error::unavailable("no response within {} ms", check.timeout_ms);
-  }
-  co_await std::move(probed);
+  discovery::HealthCheck check = settings_.health_check;
+  // The relay reaches the program in plain text.
+  check.tls = false;
+  const discovery::ProbeClients clients{.http1 = &relay_.http1(), .http2 = &relay_.http2(), .user_agent = {}};
+  return discovery::with_probe_timeout(check, discovery::probe_instance(clients, check, address_));
 }
 
 Task<> SidecarProgram::probe_until_healthy(std::string* last_failure) {
@@ -135,7 +124,7 @@ Task<> SidecarProgram::probe_until_healthy(std::string* last_failure) {
 }
 
 Task<> SidecarProgram::watch() {
-  co_await race(probe_forever(), wait_for_event(&exited_));
+  co_await race(probe_forever(), exited_.wait());
   log::write(exit_->clean() ? telemetry::LogLevel::kInfo : telemetry::LogLevel::kError, "the program has ended",
              {{"exit", exit_->to_string()}});
 }

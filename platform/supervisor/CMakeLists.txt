@@ -5,5 +5,6 @@ skerry_library(platform_supervisor
   DEPS skerry::platform_dashboard_api skerry::platform_gateway skerry::platform_hosting skerry::platform_identity
        skerry::platform_project skerry::platform_scaling skerry::platform_terminal skerry::config skerry::discovery
        skerry::disk skerry::events skerry::kafka skerry::kafka_properties skerry::otlp skerry::process
+       skerry::resilience
   TESTS direct_calls_test.cc process_test.cc service_problems_test.cc supervised_instance_test.cc)
 skerry_header_samples(platform_supervisor SRC header_samples.cc)

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/supervisor/supervisor_context.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/events/dead_letter.h"
@@ -28,7 +27,7 @@ Task<> LagWatcher::run(skerry::kafka::ConnectionOptions connection, Event* stop)
     co_return;
   }
   admin_ = *std::move(admin);
-  co_await race(keep_polling(), wait_for_event(stop));
+  co_await race(keep_polling(), stop->wait());
   (void)co_await admin_->close().result();
   admin_.reset();
 }

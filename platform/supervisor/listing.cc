@@ -42,7 +42,7 @@ Task<> Listing::run(discovery::Instance entry) {
         is_registered_ = false;
         is_kept_.set(false);
       });
-      co_await race(keep(entry), wait_for_event(&toggled_));
+      co_await race(keep(entry), toggled_.wait());
     }
     co_await toggled_.wait();
   }

@@ -90,7 +90,7 @@ MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPla
 Task<> MonitoredInstance::run() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return process_.run(); });
-    scope.go([this] { return race(report_slow_start(), wait_for_event(&retiring_)); });
+    scope.go([this] { return race(report_slow_start(), retiring_.wait()); });
     co_await retiring_.wait();
     const std::chrono::milliseconds limit = options_.drain_timeout();
     co_await drain(limit);

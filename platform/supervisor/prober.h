@@ -24,8 +24,6 @@ class Prober {
   static std::string describe(const discovery::HealthCheck& check, const std::string& address);
 
  private:
-  Task<> ask(discovery::HealthCheck check, std::string address);
-
   http::Client http1_;
   http::Client http2_{http::ClientOptions{.protocol = http::Protocol::kHttp2}};
 };

@@ -15,6 +15,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
+#include "skerry/resilience/backoff.h"
 
 namespace skerry::platform {
 namespace {
@@ -41,7 +42,7 @@ SupervisedInstance::SupervisedInstance(InstanceOptions options, std::shared_ptr<
 
 Task<> SupervisedInstance::run() {
   const RestartPolicy& policy = options_.restart;
-  std::chrono::milliseconds delay = policy.first;
+  Backoff backoff({.first = policy.first, .max = policy.longest, .jitter = 0});
   Defer announce([this] { ended_.set(); });
   while (!stopping_.is_set()) {
     const auto started = steady_now();
@@ -50,13 +51,13 @@ Task<> SupervisedInstance::run() {
     if (stopping_.is_set()) co_return;
     last_run_ = steady_now() - started;
     if (!was_ready_) count_failed_start(exit);
-    if (last_run_ >= policy.healthy) delay = policy.first;
+    if (last_run_ >= policy.healthy) backoff.reset();
+    const auto delay = std::chrono::round<std::chrono::milliseconds>(backoff.next());
     std::string cause = std::exchange(kill_cause_, {});
     if (cause.empty()) cause = exit ? exit->to_string() : exit.error().message();
     terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
     if (hooks_.on_exit) hooks_.on_exit(cause);
     (void)co_await with_timeout(delay, stopping_.wait()).result();
-    delay = std::min(delay * 2, policy.longest);
   }
 }
 

@@ -54,8 +54,8 @@ Task<> SupervisedService::run(LaunchPlan plan, skerry::kafka::ConnectionOptions 
   // The activator relays calls for as long as an instance may be serving them.
   Event drained;
   co_await with_scope([&](Scope& scope) -> Task<> {
-    if (autoscaler_) scope.go([this] { return race(keep_scaling(), wait_for_event(&shutting_down_)); });
-    if (activator_) scope.go([this, &drained] { return race(activator_->run(entry_.name), wait_for_event(&drained)); });
+    if (autoscaler_) scope.go([this] { return race(keep_scaling(), shutting_down_.wait()); });
+    if (activator_) scope.go([this, &drained] { return race(activator_->run(entry_.name), drained.wait()); });
     if (lag_watcher_) scope.go([this, &broker] { return lag_watcher_->run(broker, &shutting_down_); });
     for (;;) {
       changed_.reset();

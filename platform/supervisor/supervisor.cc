@@ -139,7 +139,7 @@ Task<> Supervisor::run() {
 Task<> Supervisor::run_services(Scope& scope) {
   context_.run_in_background = [this, &scope](std::function<Task<>()> task) {
     if (stopping_.is_set()) return;
-    scope.go([this, task = std::move(task)] { return race(task(), wait_for_event(&stopping_)); });
+    scope.go([this, task = std::move(task)] { return race(task(), stopping_.wait()); });
   };
   skerry::kafka::ConnectionOptions broker;
   broker.brokers = endpoints_.kafka;
@@ -151,7 +151,7 @@ Task<> Supervisor::run_services(Scope& scope) {
   if (std::ranges::any_of(settings_.project.services, &ServiceEntry::restart_on_secret_change)) {
     context_.run_in_background([this] { return follow_secrets(); });
   }
-  co_await race(release_dependents(), wait_for_event(&stopping_));
+  co_await race(release_dependents(), stopping_.wait());
   for (const auto& service : services_) scope.go([this, &service] { return stop_after_dependents(service.get()); });
 }
 

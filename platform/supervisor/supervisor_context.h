@@ -34,7 +34,4 @@ struct SupervisorContext {
   Event changed = {};
 };
 
-/// For race().
-inline Task<> wait_for_event(Event* event) { co_await event->wait(); }
-
 }  // namespace skerry::platform

@@ -9,7 +9,6 @@
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/discovery/internal/probes.h"
@@ -17,8 +16,6 @@
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/lock.h"
 #include "skerry/net/internal/service_tls_client.h"
-#include "skerry/telemetry/ambient.h"
-#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::discovery {
 namespace {
@@ -87,14 +84,12 @@ class ActiveChecker {
       check->instance = std::move(instance);
       scope.go([this, started = check] {
         const bool is_ttl = started->instance.check->kind == CheckKind::kTtl;
-        return race(is_ttl ? await_heartbeats(*started) : probe_repeatedly(*started), until_stopped(*started));
+        return race(is_ttl ? await_heartbeats(*started) : probe_repeatedly(*started), started->stop.wait());
       });
     }
     for (const auto& [key, check] : before) check->stop.set();
     for (const auto& [key, check] : before) co_await commit(etcd::Operation::remove(key));
   }
-
-  static Task<> until_stopped(Check& check) { co_await check.stop.wait(); }
 
   // A checker that has lost the lock without noticing must not overwrite its successor's results.
   Task<> commit(etcd::Operation operation) {
@@ -115,57 +110,35 @@ class ActiveChecker {
     if (options_.on_result) options_.on_result(check.instance, healthy, verdict.reason);
   }
 
-  // Over TLS, the certificate must be valid for `authority`.
-  Task<> probe_as(std::string authority, HealthCheck check, net::HostPort address) {
-    // Checks are frequent and would flood the trace store.
-    const telemetry::AttachTelemetry none(telemetry::Telemetry::none());
-    http::RequestHead head{.method = "GET",
-                           .target = check.path,
-                           .authority = std::move(authority),
-                           .scheme = check.tls ? "https" : "http"};
-    head.headers.add_validated("user-agent", "skerry-health-check");
-    if (check.kind == CheckKind::kTcp) co_await probe_tcp(address);
-    if (check.kind == CheckKind::kHttp) co_await probe_http(http1_, head, address);
-    if (check.kind == CheckKind::kGrpc) co_await probe_grpc(http2_, head, address, check.path);
-  }
-
   // Calls verify the service's name, so a certificate need not have the instance's address. Under mutual TLS it never
   // has, and only a service name gets the project's CA and this process's identity.
   Task<> probe(std::string service, HealthCheck check, net::HostPort address) {
-    const std::string location = address.is_unix() ? "localhost" : address.to_string();
-    if (!check.tls || options_.tls == nullptr) co_return co_await probe_as(location, check, address);
+    const ProbeClients clients{&http1_, &http2_};
+    if (!check.tls || options_.tls == nullptr) co_return co_await probe_instance(clients, check, address);
     const bool has_identity = net::internal::ServiceTlsClient::encrypts(options_.tls.get(), service);
-    Result<> first = co_await probe_as(has_identity ? service : location, check, address).result();
+    const std::string by_address;
+    Result<> first = co_await probe_instance(clients, check, address, has_identity ? service : by_address).result();
     if (!refuses_certificate(first)) co_return co_await std::move(first);
-    Result<> second = co_await probe_as(has_identity ? location : service, check, address).result();
+    Result<> second = co_await probe_instance(clients, check, address, has_identity ? by_address : service).result();
     co_await std::move(refuses_certificate(second) ? first : second);
   }
 
   Task<> probe_repeatedly(Check& check) {
-    HealthCheck how = *check.instance.check;
-    net::HostPort address = co_await net::HostPort::parse(check.instance.address);
-    if (how.port != 0) address.port = how.port;
-    if (how.kind == CheckKind::kHttp && how.path.empty()) how.path = "/ready";
-    const std::string what =
-        how.kind == CheckKind::kHttp
-            ? fmt::format("HTTP GET {}{}", address.to_string(), how.path)
-            : fmt::format("{} {}", how.kind == CheckKind::kTcp ? "TCP" : "gRPC", address.to_string());
+    const HealthCheck how = *check.instance.check;
+    const net::HostPort address = co_await net::HostPort::parse(check.instance.address);
+    const std::string what = describe_probe(how, address);
     for (std::uint32_t failures = 0;;) {
       Result<> probed;
       {
         co_await slots_.acquire();
         const Defer release([this] { slots_.release(); });
-        probed =
-            co_await with_timeout(milliseconds(how.timeout_ms), probe(check.instance.service, how, address)).result();
+        probed = co_await with_probe_timeout(how, probe(check.instance.service, how, address)).result();
       }
       failures = probed ? 0 : std::min(failures + 1, how.failures);
       if (probed) {
         co_await record(check, true, what + " passed");
       } else if (failures == how.failures) {
-        const bool timed_out = probed.error().code() == Code::kDeadlineExceeded;
-        const std::string why =
-            timed_out ? fmt::format("no response within {} ms", how.timeout_ms) : probed.error().message();
-        co_await record(check, false, fmt::format("{} failed: {}", what, why));
+        co_await record(check, false, fmt::format("{} failed: {}", what, probed.error().message()));
       }
       // Jitter spreads the checks of instances that were found together.
       co_await sleep(backoff_delay(

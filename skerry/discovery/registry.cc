@@ -10,11 +10,6 @@
 #include "skerry/discovery/internal/settings.h"
 
 namespace skerry::discovery {
-namespace {
-
-Task<> until_listed(Event& listed) { co_await listed.wait(); }
-
-}  // namespace
 
 Task<RegistryListing> Registry::list(std::string service, std::string namespace_name) {
   co_await check_name("namespace", namespace_name);
@@ -36,7 +31,7 @@ Task<RegistryListing> Registry::list(std::string service, std::string namespace_
     outcome = connected;
     done.set();
   };
-  co_await race(watch(std::move(watcher)), until_listed(done));
+  co_await race(watch(std::move(watcher)), done.wait());
   co_await std::move(outcome);
   for (const std::string& name : service.empty() ? state.services() : std::vector{service}) {
     for (Instance& instance : state.instances(name)) listing.instances.push_back(std::move(instance));

@@ -4,10 +4,12 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <string>
 #include <utility>
 
 #include "skerry/async/internal/worker.h"
 #include "skerry/async/sleep.h"
+#include "skerry/net/internal/port_in_use.h"
 #include "skerry/net/network.h"
 #include "skerry/net/socket/socket_file.h"
 #include "skerry/net/socket/tcp.h"
@@ -25,9 +27,10 @@ Result<UniqueFd> bound_socket(const Address& address, Sharing sharing) {
   if (sharing == Sharing::kReusePort) ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
   if (::bind(fd.get(), address.data(), address.size()) == 0) return fd;
   if (errno == EADDRINUSE) {
-    return fail(Error::failed_precondition(
+    Error taken = Error::failed_precondition(
         "cannot listen on {}: the port is in use; stop the process that uses it or choose another port",
-        address.to_string()));
+        address.to_string());
+    return fail(std::move(taken).with_detail(kPortInUseDetail, std::to_string(address.port())));
   }
   return fail(system_error(errno, "cannot listen on " + address.to_string()));
 }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/discovery/internal/probes.h"
 
+#include <chrono>
 #include <utility>
 
 #include "grpc/health/v1/health.pb.h"
 
+#include "skerry/async/timeout.h"
 #include "skerry/grpc/framing.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/stream.h"
@@ -22,9 +24,58 @@ Error unhealthy_answer(std::string message) {
   return Error(Code::kUnavailable, std::move(message)).with_detail(kAnswerDetail, "unhealthy");
 }
 
+net::HostPort probed_address(const HealthCheck& check, net::HostPort address) {
+  if (check.port != 0) address.port = check.port;
+  return address;
+}
+
+std::string probed_path(const HealthCheck& check) { return check.path.empty() ? "/ready" : check.path; }
+
+Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort address) {
+  http::Response response = co_await client.send(http::Request(std::move(head)), std::move(address));
+  // Reading the body also keeps the connection reusable.
+  const std::string body = (co_await response.body.read_all(kMaxProbeResponseBytes).result()).value_or("");
+  if (response.status / 100 == 2) co_return;
+  co_await unhealthy_answer(
+      fmt::format("status {}{}{}", response.status, body.empty() ? "" : ": ", body.substr(0, kMaxQuotedBytes)));
+}
+
 }  // namespace
 
 bool is_unhealthy_answer(const Error& error) { return !error.detail(kAnswerDetail).empty(); }
+
+Task<> probe_instance(ProbeClients clients, HealthCheck check, net::HostPort address, std::string authority) {
+  // Checks are frequent and would flood the trace store.
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  const net::HostPort target = probed_address(check, std::move(address));
+  if (authority.empty()) authority = target.is_unix() ? "localhost" : target.to_string();
+  http::RequestHead head{.method = "GET",
+                         .target = probed_path(check),
+                         .authority = std::move(authority),
+                         .scheme = check.tls ? "https" : "http"};
+  if (!clients.user_agent.empty()) head.headers.add_validated("user-agent", clients.user_agent);
+  if (check.kind == CheckKind::kHttp) {
+    co_await probe_http(*clients.http1, std::move(head), target);
+  } else if (check.kind == CheckKind::kGrpc) {
+    co_await probe_grpc(*clients.http2, std::move(head), target, check.path);
+  } else {
+    co_await probe_tcp(target);
+  }
+}
+
+Task<> with_probe_timeout(HealthCheck check, Task<> probing) {
+  Result<> probed = co_await with_timeout(std::chrono::milliseconds(check.timeout_ms), std::move(probing)).result();
+  if (!probed && probed.error().code() == Code::kDeadlineExceeded) {
+    co_await Error::deadline_exceeded("no response within {} ms", check.timeout_ms);
+  }
+  co_await std::move(probed);
+}
+
+std::string describe_probe(const HealthCheck& check, net::HostPort address) {
+  const std::string target = probed_address(check, std::move(address)).to_string();
+  if (check.kind == CheckKind::kHttp) return "HTTP GET " + target + probed_path(check);
+  return (check.kind == CheckKind::kGrpc ? "gRPC " : "TCP ") + target;
+}
 
 Task<> probe_tcp(net::HostPort address) { (void)co_await net::connect(std::move(address)); }
 
@@ -34,15 +85,6 @@ Task<std::string> probe_service(http::Client& client, std::string expected, net:
       {.method = "GET", .target = "/health", .authority = std::move(expected)}, true, std::move(address));
   const http::ResponseHead head = co_await exchange.head();
   co_return http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("");
-}
-
-Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort address) {
-  http::Response response = co_await client.send(http::Request(std::move(head)), std::move(address));
-  // Reading the body also keeps the connection reusable.
-  const std::string body = (co_await response.body.read_all(kMaxProbeResponseBytes).result()).value_or("");
-  if (response.status / 100 == 2) co_return;
-  co_await unhealthy_answer(
-      fmt::format("status {}{}{}", response.status, body.empty() ? "" : ": ", body.substr(0, kMaxQuotedBytes)));
 }
 
 Task<> probe_grpc(http::Client& client, http::RequestHead head, net::HostPort address, std::string service) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The requests with which health checks ask an instance. Each fails with the reason, and has no timeout of its own.
+// The requests with which health checks ask an instance. Each fails with the reason. None has a timeout of its own: use
+// with_probe_timeout().
 #pragma once
 
 #include <string>
 #include <string_view>
 
 #include "skerry/async/task.h"
+#include "skerry/discovery/instance.h"
 #include "skerry/http/client.h"
 #include "skerry/net/address.h"
 
@@ -18,13 +20,28 @@ inline constexpr std::string_view kServiceHeader = "skerry-service";
 /// Whether a probe failed because the instance answered that it is not healthy, rather than for lack of an answer.
 bool is_unhealthy_answer(const Error& error);
 
+struct ProbeClients {
+  http::Client* http1;
+  http::Client* http2;
+  /// Not sent if empty.
+  std::string_view user_agent = "skerry-health-check";
+};
+
+/// Runs an HTTP, gRPC or TCP check of the instance at `address`, untraced. An HTTP check expects a 2xx status, and its
+/// error quotes the beginning of the body. Over TLS, the certificate must be valid for `authority`, which defaults to
+/// the probed address.
+Task<> probe_instance(ProbeClients clients, HealthCheck check, net::HostPort address, std::string authority = {});
+
+/// Fails with DEADLINE_EXCEEDED and "no response within 2000 ms" after the check's timeout.
+Task<> with_probe_timeout(HealthCheck check, Task<> probing);
+
+/// "HTTP GET 127.0.0.1:40001/ready"
+std::string describe_probe(const HealthCheck& check, net::HostPort address);
+
 Task<> probe_tcp(net::HostPort address);
 
 /// Returns the name of the service that gets the calls for `expected` at this address; empty if it does not say.
 Task<std::string> probe_service(http::Client& client, std::string expected, net::HostPort address);
-
-/// Expects a 2xx status. The error quotes the beginning of the body.
-Task<> probe_http(http::Client& client, http::RequestHead head, net::HostPort address);
 
 /// Calls grpc.health.v1.Health/Check and expects SERVING. `client` must use HTTP/2; `head` supplies the scheme, the
 /// authority and any headers.

@@ -9,11 +9,6 @@
 #include "skerry/async/scope.h"
 
 namespace skerry::discovery {
-namespace {
-
-Task<> until_service_leaves(std::shared_ptr<Event> left) { co_await left->wait(); }
-
-}  // namespace
 
 Task<> watch_each_service(Live<std::set<std::string>> services, bool is_everything, RegistryWatch watcher,
                           WatchService watch_service) {
@@ -52,9 +47,8 @@ Task<> watch_each_service(Live<std::set<std::string>> services, bool is_everythi
         one.on_update = [&report, service, left](const RegistryUpdate& update) {
           if (!left->is_set()) report(service, update);
         };
-        scope.go([&watch_service, service, one, left] {
-          return race(watch_service(service, one), until_service_leaves(left));
-        });
+        // The capture keeps the event alive after the service has left `running`.
+        scope.go([&watch_service, service, one, left] { return race(watch_service(service, one), left->wait()); });
       }
       std::erase_if(running, [&](const auto& entry) {
         if (current->contains(entry.first)) return false;
