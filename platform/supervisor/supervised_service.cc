@@ -19,6 +19,19 @@ constexpr std::size_t kMaxRecentExits = 1'000;
 constexpr std::chrono::minutes kRecentExitsWindow{10};
 constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
+std::vector<InstanceFacts> facts_of(const SupervisedService::Instances& instances) {
+  std::vector<InstanceFacts> facts;
+  for (const auto& instance : instances) {
+    facts.push_back({.number = instance->number(),
+                     .is_serving = instance->is_serving(),
+                     .was_ready = instance->process().was_ready(),
+                     .has_failed_to_start = instance->has_failed_to_start(),
+                     .is_outdated = instance->is_outdated,
+                     .is_retiring = instance->is_retiring()});
+  }
+  return facts;
+}
+
 }  // namespace
 
 SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEntry& entry,
@@ -73,9 +86,15 @@ std::chrono::milliseconds SupervisedService::drain_timeout() const {
   return supervision_.drain_timeout_behind(context_.gateway_drain_timeout());
 }
 
-std::uint32_t SupervisedService::desired() const {
-  if (is_stopped_ || shutting_down_.is_set()) return 0;
-  return pinned_.value_or(autoscaler_ ? autoscaler_->decision().instances : entry_.instances);
+ServiceGoal SupervisedService::goal() const {
+  return {.planned = autoscaler_ ? autoscaler_->decision().instances : entry_.instances,
+          .pinned = pinned_,
+          .max_instances = autoscaler_ ? policy_.max : 0,
+          .starts_first = supervision_.starts_first,
+          .is_off = is_stopped_ || shutting_down_.is_set(),
+          .is_held = is_held(),
+          .awaits_activator = activator_ && !activator_->listing().is_registered(),
+          .is_restarting = is_restarting_};
 }
 
 std::string SupervisedService::desired_reason() const {
@@ -91,37 +110,23 @@ SupervisedService::Instances SupervisedService::active() const {
   return kept;
 }
 
-// The last instance leaves only when callers can find the activator instead.
-bool SupervisedService::can_sleep() const {
-  return is_stopped_ || shutting_down_.is_set() || !activator_ || activator_->listing().is_registered();
-}
-
 void SupervisedService::reconcile(Scope& scope) {
   std::erase_if(instances_, [](const auto& instance) { return instance->has_ended(); });
-  const bool any_serving = std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
-  if (any_serving) wake_failure_.clear();
-  const bool can_wake = !is_stopped_ && !shutting_down_.is_set();
-  if (activator_) activator_->listing().set_wanted(can_wake && (desired() == 0 || !any_serving));
-  const bool has_outdated = std::ranges::any_of(active(), &MonitoredInstance::is_outdated);
-  const std::uint32_t surge = supervision_.starts_first && has_outdated && desired() > 0 ? 1 : 0;
-  retire_excess(surge);
-  // Instances that are stopping count too: they may hold a port or a lock that their successor needs.
-  const std::uint32_t limit = std::max(desired(), autoscaler_ ? policy_.max : 0) + surge;
-  while (!is_held() && active().size() < desired() + surge && instances_.size() < limit) add_instance(scope);
-  replace_outdated();
+  if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) wake_failure_.clear();
+  const Reconciliation decided = reconcile_instances(goal(), facts_of(instances_));
+  if (activator_) activator_->listing().set_wanted(decided.lists_activator);
+  for (const std::uint32_t number : decided.retire) {
+    retire(**std::ranges::find(instances_, number, &MonitoredInstance::number));
+  }
+  for (const std::uint32_t number : decided.start) add_instance(scope, number);
+  if (decided.repeats) changed_.set();
+  is_restarting_ = decided.is_restarting;
   if (autoscaler_) {
     direct_requests();
   } else {
-    hold_requests_during_restart();
+    // Requests that pass may reach instances that were started elsewhere, and fail at once if there is none.
+    gate_->set_capacity(decided.holds_requests ? 0 : kUnlimitedCapacity);
   }
-}
-
-void SupervisedService::retire_excess(std::uint32_t surge) {
-  const std::uint32_t kept = desired() == 0 && !can_sleep() ? 1 : desired() + surge;
-  Instances running = active();
-  // Those that do not serve go first, and then those with the highest numbers.
-  std::ranges::sort(running, {}, [](const auto& one) { return std::pair(!one->is_serving(), one->number()); });
-  for (std::size_t i = kept; i < running.size(); ++i) retire(*running[i]);
 }
 
 void SupervisedService::retire(MonitoredInstance& instance) {
@@ -129,12 +134,10 @@ void SupervisedService::retire(MonitoredInstance& instance) {
   instance.retire();
 }
 
-void SupervisedService::add_instance(Scope& scope) {
-  std::size_t index = 0;
-  while (index < instances_.size() && instances_[index]->number() == index + 1) ++index;
+void SupervisedService::add_instance(Scope& scope, std::uint32_t number) {
   const auto instance = std::make_shared<MonitoredInstance>(
       context_, plan_,
-      MonitoringOptions{.number = static_cast<std::uint32_t>(index + 1),
+      MonitoringOptions{.number = number,
                         .start_timeout = start_timeout_,
                         .supervision = supervision_,
                         .drain_timeout = [this] { return drain_timeout(); },
@@ -142,19 +145,8 @@ void SupervisedService::add_instance(Scope& scope) {
                         .activator = activator_.get(),
                         .on_change = [this] { changed_.set(); },
                         .on_exit = [this](ExitStatus exit) { record_exit(std::move(exit)); }});
-  instances_.insert(instances_.begin() + static_cast<std::ptrdiff_t>(index), instance);
+  instances_.insert(std::ranges::lower_bound(instances_, number, {}, &MonitoredInstance::number), instance);
   scope.go([instance] { return instance->run(); });
-}
-
-void SupervisedService::replace_outdated() {
-  const auto is_in_transition = [](const auto& instance) {
-    return instance->is_retiring() || (!instance->is_outdated && !instance->process().was_ready());
-  };
-  if (std::ranges::any_of(instances_, is_in_transition)) return;
-  const auto outdated = std::ranges::find_if(instances_, &MonitoredInstance::is_outdated);
-  if (outdated == instances_.end()) return;
-  (*outdated)->retire();
-  changed_.set();
 }
 
 // Refused requests keep the service from falling asleep, so nothing else would end such a process.
@@ -186,16 +178,6 @@ void SupervisedService::direct_requests() {
     const auto ready = static_cast<std::size_t>(std::ranges::count_if(running, &MonitoredInstance::is_serving));
     gate_->set_capacity(ready * policy_.concurrency);
   }
-}
-
-// At other times requests pass, also to instances that were started elsewhere, and fail at once if there is none.
-void SupervisedService::hold_requests_during_restart() {
-  const Instances running = active();
-  const bool is_serving = std::ranges::any_of(running, &MonitoredInstance::is_serving);
-  const bool is_replaced = is_serving && std::ranges::none_of(running, &MonitoredInstance::is_outdated);
-  const bool has_failed = std::ranges::any_of(running, &MonitoredInstance::has_failed_to_start);
-  if (is_replaced || has_failed || desired() == 0) is_restarting_ = false;
-  gate_->set_capacity(is_restarting_ && !is_serving ? 0 : kUnlimitedCapacity);
 }
 
 Task<> SupervisedService::keep_scaling() {
@@ -320,12 +302,12 @@ Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
 
 bool SupervisedService::is_available() const {
   if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) return true;
-  return autoscaler_ && !is_held() && !is_stopped_ && desired() == 0 && can_sleep();
+  return autoscaler_ && !is_held() && !is_stopped_ && desired() == 0 && goal().can_sleep();
 }
 
 bool SupervisedService::is_starting() const {
   const Instances running = active();
-  if (desired() == 0) return !can_sleep();
+  if (desired() == 0) return !goal().can_sleep();
   return running.size() < desired() || std::ranges::any_of(running, &MonitoredInstance::is_starting);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // SupervisedService keeps the desired number of instances of one service running. The project file, the autoscaler and
-// the operator's commands only change what is desired; reconcile() then starts and retires instances to match.
+// the operator's commands only change what is desired; reconciliation.h decides which instances start and retire.
 #pragma once
 
 #include <chrono>
@@ -17,6 +17,7 @@
 #include "platform/supervisor/activator.h"
 #include "platform/supervisor/lag_watcher.h"
 #include "platform/supervisor/monitored_instance.h"
+#include "platform/supervisor/reconciliation.h"
 #include "skerry/async/scope.h"
 
 namespace skerry::platform {
@@ -65,18 +66,15 @@ class SupervisedService {
   ProjectService status(bool detailed) const;
 
  private:
-  std::uint32_t desired() const;
+  ServiceGoal goal() const;
+  std::uint32_t desired() const { return goal().desired(); }
   std::string desired_reason() const;
   Instances active() const;
-  bool can_sleep() const;
   void reconcile(Scope& scope);
-  void retire_excess(std::uint32_t surge);
   void retire(MonitoredInstance& instance);
-  void add_instance(Scope& scope);
-  void replace_outdated();
+  void add_instance(Scope& scope, std::uint32_t number);
   void replace_hanging();
   void direct_requests();
-  void hold_requests_during_restart();
   void read_secrets_again();
   Task<> keep_scaling();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);

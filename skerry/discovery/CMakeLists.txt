@@ -11,7 +11,7 @@ skerry_library(discovery
   PRIVATE_DEPS skerry::disk skerry::grpc skerry_grpc_services_proto
   TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc
         instance_traits_test.cc policy_balancer_test.cc directory/cache_file_test.cc registries/formats_test.cc
-        directory/faults_test.cc registries/trouble_test.cc
+        directory/faults_test.cc registries/trouble_test.cc internal/directory_state_simulation_test.cc
   TEST_DEPS skerry::disk skerry::sim skerry::testing_tls)
 
 skerry_header_samples(discovery SRC header_samples.cc)
