@@ -135,7 +135,12 @@ Task<> DevSession::build_sources() {
 }
 
 Task<> DevSession::watch_sources() {
-  return rebuilder_->run([this](const std::string& service) { supervisor_.find(service)->restart(); });
+  return rebuilder_->run([this](std::string service) { return restart(std::move(service)); });
+}
+
+Task<> DevSession::restart(std::string service) {
+  const Result<DevSettings> current = co_await supervisor_.read_secrets().result();
+  supervisor_.restart(*supervisor_.find(service), current);
 }
 
 // The gateway learns the paths of such a route only from a running instance.

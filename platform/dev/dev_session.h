@@ -42,6 +42,7 @@ class DevSession {
   Task<> issue_identities(Scope* scope, PlatformOptions* platform);
   Task<> build_sources();
   Task<> watch_sources();
+  Task<> restart(std::string service);
   Task<> watch_startup();
   void wake_for_rest_paths();
   Task<> check_routes();

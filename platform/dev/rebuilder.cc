@@ -68,7 +68,7 @@ Task<> Rebuilder::run(Restart restart) {
       const bool is_stale = co_await needs_restart(watched, was_built);
       if (!is_stale) continue;
       say(watched, "restarting with the new program");
-      restart(watched.service.name);
+      co_await restart(watched.service.name);
     }
   }
 }

@@ -24,7 +24,7 @@ namespace skerry::platform {
 class Rebuilder {
  public:
   /// Restarts all instances of the named service.
-  using Restart = std::function<void(const std::string& service)>;
+  using Restart = std::function<Task<>(std::string service)>;
   /// Called after each build, with nullopt if it succeeded.
   using Report = std::function<void(const std::string& service, std::optional<BuildFailure>)>;
 

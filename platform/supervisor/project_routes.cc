@@ -25,12 +25,6 @@ Task<> call_as_task(const std::function<void()>* work) {
   co_return;
 }
 
-Result<> restart_service(SupervisedService& service) {
-  service.restart();
-  service.start();
-  return {};
-}
-
 Result<> stop_service(SupervisedService& service) {
   service.stop();
   return {};
@@ -118,7 +112,12 @@ Task<http::Response> ProjectRoutes::restart(std::string name) {
           name, trouble);
     }
   }
-  co_return co_await control(name, "restarted " + name, restart_service);
+  const Result<DevSettings> current = co_await supervisor_.read_secrets().result();
+  const Command command = [this, &current](SupervisedService& service) {
+    supervisor_.restart(service, current);
+    return start_service(service);
+  };
+  co_return co_await control(name, "restarted " + name, command);
 }
 
 Task<http::Response> ProjectRoutes::scale(http::Request request) {

@@ -247,19 +247,13 @@ void SupervisedService::command(std::string_view text) {
   changed_.set();
 }
 
-void SupervisedService::read_secrets_again() {
-  if (!context_.current_environment) return;
-  const Result<Environment> current = context_.current_environment(entry_.name);
-  if (!current) {
+void SupervisedService::restart(const Result<Environment>& current) {
+  if (current) {
+    for (const auto& [name, value] : *current) plan_.instance.program.environment[name] = value;
+  } else {
     context_.terminal->note(entry_.name, "restarting with the previous secrets: " + current.error().message(),
                             Tone::kWarning);
-    return;
   }
-  for (const auto& [name, value] : *current) plan_.instance.program.environment[name] = value;
-}
-
-void SupervisedService::restart() {
-  read_secrets_again();
   is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   for (const auto& instance : instances_) {
     instance->is_outdated = true;

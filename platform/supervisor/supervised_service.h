@@ -41,7 +41,8 @@ class SupervisedService {
   bool is_held() const { return !hold_reason_.empty(); }
 
   /// Replaces the instances one at a time. If a replacement does not become ready, the remaining ones keep running.
-  void restart();
+  /// The new ones get the `current` variables, or the previous ones after an error.
+  void restart(const Result<Environment>& current);
   void stop();
   /// Undoes stop(), stops waiting for dependencies, and wakes a sleeping service.
   void start();
@@ -75,7 +76,6 @@ class SupervisedService {
   void add_instance(Scope& scope, std::uint32_t number);
   void replace_hanging();
   void direct_requests();
-  void read_secrets_again();
   Task<> keep_scaling();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);

@@ -95,19 +95,26 @@ std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
 
 Result<> Supervisor::plan(const Endpoints& endpoints) {
   endpoints_ = endpoints;
-  context_.current_environment = [this](const std::string& name) -> Result<Environment> {
-    const Result<DevSettings> current = with_current_secrets(settings_);
-    if (!current) return fail(current.error());
-    const auto entry = std::ranges::find(current->project.services, name, &ServiceEntry::name);
-    if (entry == current->project.services.end()) return fail(Error::not_found("the service has another name now"));
-    return service_environment(*current, *entry, endpoints_).environment;
-  };
   for (const auto& service : services_) {
     Result<LaunchPlan> planned = plan_launch(settings_, service->entry(), endpoints);
     if (!planned) return fail(std::move(planned));
     plans_.push_back(*std::move(planned));
   }
   return {};
+}
+
+Task<DevSettings> Supervisor::read_secrets() const {
+  return blocking([this] { return with_current_secrets(settings_); });
+}
+
+void Supervisor::restart(SupervisedService& service, const Result<DevSettings>& current) {
+  // Until plan(), there is no instance to replace, and the endpoints are unknown.
+  if (plans_.empty()) return;
+  if (!current) return service.restart(fail(current.error()));
+  const std::vector<ServiceEntry>& entries = current->project.services;
+  const auto entry = std::ranges::find(entries, service.entry().name, &ServiceEntry::name);
+  if (entry == entries.end()) return service.restart(fail(Error::not_found("the service has another name now")));
+  service.restart(service_environment(*current, *entry, endpoints_).environment);
 }
 
 std::map<std::string, std::vector<std::string>> Supervisor::outdated_variables(const DevSettings& current) const {
@@ -203,7 +210,7 @@ Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* s
     if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
     context_.terminal->note(entry.name,
                             fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
-    find(entry.name)->restart();
+    find(entry.name)->restart(wanted);
   }
 }
 

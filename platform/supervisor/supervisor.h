@@ -58,6 +58,10 @@ class Supervisor {
   StartupProgress startup_progress() const;
   /// Constant, so any thread may read them.
   const DevSettings& settings() const { return settings_; }
+  /// Runs with_current_secrets() on the blocking pool. Any worker may call it.
+  Task<DevSettings> read_secrets() const;
+  /// Restarts one of the services with the outcome of read_secrets().
+  void restart(SupervisedService& service, const Result<DevSettings>& current);
   /// By service, the variables that would have other values with `current`, a result of with_current_secrets().
   std::map<std::string, std::vector<std::string>> outdated_variables(const DevSettings& current) const;
   /// Counts the changes of any service.

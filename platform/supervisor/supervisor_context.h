@@ -9,7 +9,6 @@
 #include <string>
 
 #include "platform/supervisor/prober.h"
-#include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/sync.h"
 #include "skerry/discovery/directory.h"
@@ -22,8 +21,6 @@ struct SupervisorContext {
   discovery::Directory* directory = nullptr;
   /// How long the requests that the gateway has just sent may take. Set together with `directory`.
   std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
-  /// A service's variables, with the present contents of the files that they come from. Null until it can start.
-  std::function<Result<Environment>(const std::string& service)> current_environment = {};
   /// Starts a task that may outlast its instance, and is cancelled when the supervisor stops. Set while services run.
   std::function<void(std::function<Task<>()>)> run_in_background = {};
   Prober prober = {};

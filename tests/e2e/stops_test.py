@@ -223,6 +223,21 @@ class OwnProject(Standalone):
         self.assertTrue("TOKEN=new" in variables_after_restart())
         wait_until("the warning", lambda: "restarting with the previous secrets" in dev.output())
 
+    def test_the_supervisor_answers_while_a_restart_waits_for_the_file_of_a_secret(self) -> None:
+        token = self.folder / "token"
+        token.write_text("old")
+        dev = self.run_dev(app("single", env={"TOKEN": "${file:token}"}))
+        path = "/api/project/services/single"
+        os.mkfifo(self.folder / "pipe")
+        (self.folder / "pipe").replace(token)
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            restart = pool.submit(dev.request, "POST", path + "/restart", {}, to="dashboard")
+            # Opening waits for the reader, which then waits for the end of the pipe.
+            with token.open("w") as pipe:
+                self.assertEqual(dev.request("GET", path, to="dashboard").json["ready"], 1)
+                pipe.write("new")
+            self.assertEqual(restart.result().status, 200)
+
     def test_a_service_follows_the_file_of_its_secret_if_told_to(self) -> None:
         token, hold = self.folder / "token", self.folder / "follows.hold"
         token.write_text("old")
