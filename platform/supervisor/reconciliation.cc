@@ -61,7 +61,7 @@ Reconciliation reconcile_instances(const ServiceGoal& goal, std::vector<Instance
   const std::uint32_t surge = goal.starts_first && has_outdated && desired > 0 ? 1 : 0;
   retire_excess(instances, desired == 0 && !goal.can_sleep() ? 1 : desired + surge, decided);
   if (!goal.is_held) start_missing(instances, desired + surge, std::max(desired, goal.max_instances) + surge, decided);
-  replace_outdated(instances, decided);
+  if (desired > 0) replace_outdated(instances, decided);
 
   const bool is_serving = any_active(instances, &InstanceFacts::is_serving);
   const bool is_replaced = is_serving && !any_active(instances, &InstanceFacts::is_outdated);

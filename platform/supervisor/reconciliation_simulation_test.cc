@@ -98,7 +98,7 @@ class SimulatedService {
     instance->is_retiring = true;
     if (!instance->is_serving) return;
     instance->is_serving = false;
-    if (instance->is_outdated) {
+    if (instance->is_outdated && goal_.desired() > 0) {
       EXPECT_GE(active(&InstanceFacts::was_ready) + (goal_.starts_first ? 0 : 1), goal_.desired())
           << "a restart did not wait for a new instance";
       return;

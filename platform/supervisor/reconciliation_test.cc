@@ -67,6 +67,7 @@ TEST(Reconciliation, start_first_keeps_the_old_instance_until_the_new_one_is_rea
 
 TEST(Reconciliation, the_last_instance_waits_for_the_activator) {
   EXPECT_EQ(steps_for({.planned = 0, .awaits_activator = true}, {serving(1), serving(2)}), "-2");
+  EXPECT_EQ(steps_for({.planned = 0, .awaits_activator = true}, {outdated(1)}), "");
   EXPECT_EQ(steps_for({.planned = 0}, {serving(1)}), "-1");
   EXPECT_EQ(steps_for({.is_off = true, .awaits_activator = true}, {serving(1)}), "-1");
 }
