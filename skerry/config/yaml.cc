@@ -7,10 +7,12 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <optional>
 #include <sstream>
+#include <vector>
 
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
@@ -125,15 +127,30 @@ Result<> check_node(const YAML::Node& node) {
   return {};
 }
 
+// yaml-cpp turns the escapes \_ and \N into single Latin-1 bytes. A copy of a node shares its content.
+void encode_latin1_escapes(YAML::Node node) {
+  if (!node.IsScalar() || is_utf8(node.Scalar())) return;
+  std::string encoded;
+  for (std::string_view rest = node.Scalar(); !rest.empty();) {
+    const int ones = std::countl_one(static_cast<unsigned char>(rest.front()));
+    if (ones == 1) encoded.push_back('\xC2');
+    const std::string_view character = rest.substr(0, static_cast<std::size_t>(std::max(ones, 1)));
+    encoded.append(character);
+    rest.remove_prefix(character.size());
+  }
+  node = encoded;
+}
+
 class Converter {
  public:
-  explicit Converter(bool as_strings) : as_strings_(as_strings) {}
+  Converter(bool as_strings, bool is_from_utf8) : as_strings_(as_strings), is_from_utf8_(is_from_utf8) {}
 
   Result<json::value> convert(const YAML::Node& node, std::size_t depth) {
     if (depth > kMaxYamlDepth) return fail(too_deep());
     if (++nodes_ > kMaxYamlNodes) {
       return fail(Error::resource_exhausted("the document has more than {} values", kMaxYamlNodes));
     }
+    if (is_from_utf8_) encode_latin1_escapes(node);
     if (Result<> checked = check_node(node); !checked) return fail(std::move(checked));
     switch (node.Type()) {
       case YAML::NodeType::Scalar:
@@ -165,6 +182,7 @@ class Converter {
     for (const auto& member : node) {
       const YAML::Mark mark = member.first.Mark();
       if (!member.first.IsScalar()) return fail(at_mark(mark, "expected a name before the colon"));
+      if (is_from_utf8_) encode_latin1_escapes(member.first);
       if (Result<> checked = check_node(member.first); !checked) return fail(std::move(checked));
       const std::string& key = member.first.Scalar();
       const bool is_merge = key == "<<" && !is_string(member.first);
@@ -189,39 +207,48 @@ class Converter {
   }
 
   const bool as_strings_;
+  const bool is_from_utf8_;
   std::size_t nodes_ = 0;
 };
 
-// yaml-cpp limits its own recursion, but reports that limit as "bad file". The depth tells the two apart.
-class DepthCounter final : public YAML::EventHandler {
+// Notes what the loaded nodes do not tell: where a document starts, and where an alias is.
+class Outline final : public YAML::EventHandler {
  public:
-  void OnDocumentStart(const YAML::Mark&) override {}
+  void OnDocumentStart(const YAML::Mark& mark) override { latest_document_ = mark; }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    if (!cycle_ && std::ranges::count(open_, anchor) > 0) cycle_ = mark;
+  }
   void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
-  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
-    ++depth_;
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    open_.push_back(anchor);
   }
-  void OnSequenceEnd() override { --depth_; }
-  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
-    ++depth_;
+  void OnSequenceEnd() override { open_.pop_back(); }
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t anchor, YAML::EmitterStyle::value) override {
+    open_.push_back(anchor);
   }
-  void OnMapEnd() override { --depth_; }
+  void OnMapEnd() override { open_.pop_back(); }
 
-  std::size_t depth() const { return depth_; }
+  // yaml-cpp limits its own recursion, but reports that limit as "bad file". The depth tells the two apart.
+  std::size_t depth() const { return open_.size(); }
+  const YAML::Mark& latest_document() const { return latest_document_; }
+  const std::optional<YAML::Mark>& cycle() const { return cycle_; }
 
  private:
-  std::size_t depth_ = 0;
+  std::vector<YAML::anchor_t> open_;
+  YAML::Mark latest_document_;
+  std::optional<YAML::Mark> cycle_;
 };
 
 // Reads at most two documents. For some inputs the parser yields empty documents forever, so YAML::LoadAll would hang.
-bool has_second_document(const std::string& text, DepthCounter& counter) {
+bool has_second_document(const std::string& text, Outline& outline) {
   // yaml-cpp overlooks an unclosed quote if the text ends with white space, and takes the rest of the file as a string.
   const bool ends_blank = text.ends_with('\n') || text.ends_with(' ') || text.ends_with('\t');
   std::istringstream stream(ends_blank ? text + "#" : text);
   YAML::Parser parser(stream);
-  return parser.HandleNextDocument(counter) && parser.HandleNextDocument(counter);
+  return parser.HandleNextDocument(outline) && parser.HandleNextDocument(outline);
 }
 
 // What may have caused a syntax error in or after this line; empty if nothing is suspicious.
@@ -247,6 +274,9 @@ std::string suspicion(std::string_view line) {
 
 Error syntax_error(const std::string& text, const YAML::Exception& error) {
   if (error.msg == YAML::ErrorMsg::EOF_IN_SCALAR) return at_mark(error.mark, "a quote above is never closed");
+  if (error.msg.starts_with(YAML::ErrorMsg::INVALID_UNICODE)) {
+    return at_mark(error.mark, error.msg + R"(; write the character itself, or one escape such as \U0001F600)");
+  }
   std::string hint;
   std::istringstream lines(text);
   std::string line;
@@ -258,7 +288,7 @@ Error syntax_error(const std::string& text, const YAML::Exception& error) {
   return at_mark(error.mark, error.msg + hint);
 }
 
-Result<json::value> parse_document(std::string_view bytes, Converter converter) {
+Result<json::value> parse_document(std::string_view bytes, bool as_strings) {
   if (bytes.size() > kMaxYamlBytes) {
     return fail(Error::resource_exhausted("the document is longer than {} bytes", kMaxYamlBytes));
   }
@@ -267,23 +297,27 @@ Result<json::value> parse_document(std::string_view bytes, Converter converter) 
   if (text->contains('\0')) {
     return fail(Error::invalid_argument("the text has NUL bytes: it is binary or mixes encodings; save it as UTF-8"));
   }
-  DepthCounter counter;
+  Outline outline;
   // yaml-cpp reports errors by throwing.
   try {
-    if (has_second_document(*text, counter)) return fail(Error::invalid_argument("expected one document, got several"));
-    return converter.convert(YAML::Load(*text), 0);
+    if (has_second_document(*text, outline)) {
+      return fail(
+          at_mark(outline.latest_document(), "expected one document, got several; remove the one that starts here"));
+    }
+    if (const std::optional<YAML::Mark>& alias = outline.cycle()) {
+      return fail(at_mark(*alias, "this alias is inside the value that it refers to; move it out or remove it"));
+    }
+    return Converter(as_strings, is_utf8(*text)).convert(YAML::Load(*text), 0);
   } catch (const YAML::Exception& error) {
-    return fail(counter.depth() > kMaxYamlDepth ? too_deep() : syntax_error(*text, error));
+    return fail(outline.depth() > kMaxYamlDepth ? too_deep() : syntax_error(*text, error));
   }
 }
 
 }  // namespace
 
-Result<boost::json::value> parse_yaml(std::string_view text) { return parse_document(text, Converter(false)); }
+Result<boost::json::value> parse_yaml(std::string_view text) { return parse_document(text, false); }
 
-Result<boost::json::value> parse_yaml_as_strings(std::string_view text) {
-  return parse_document(text, Converter(true));
-}
+Result<boost::json::value> parse_yaml_as_strings(std::string_view text) { return parse_document(text, true); }
 
 Result<boost::json::value> read_yaml_file(const std::string& path) {
   const Result<std::string> text = internal::read_small_file(path, kMaxYamlBytes);

@@ -48,9 +48,11 @@ TEST(Yaml, error_includes_location) {
   EXPECT_TRUE(yaml_as_json("a: [1, 2\nb: 3").starts_with("INVALID_ARGUMENT: line 2"));
   EXPECT_EQ(yaml_as_json("a: 1\na: 2\n"), "INVALID_ARGUMENT: line 2, column 1: duplicate key a");
   EXPECT_EQ(yaml_as_json("[.inf]"), "INVALID_ARGUMENT: line 1, column 2: expected a finite number");
-  EXPECT_EQ(yaml_as_json("a: 1\n---\nb: 2\n"), "INVALID_ARGUMENT: expected one document, got several");
+  EXPECT_EQ(yaml_as_json("a: 1\n---\nb: 2\n"),
+            "INVALID_ARGUMENT: line 2, column 1: expected one document, got several; remove the one that starts here");
   // The underlying parser treats this as an infinite sequence of documents.
-  EXPECT_EQ(yaml_as_json(","), "INVALID_ARGUMENT: expected one document, got several");
+  EXPECT_EQ(yaml_as_json(","),
+            "INVALID_ARGUMENT: line 1, column 1: expected one document, got several; remove the one that starts here");
   EXPECT_EQ(yaml_as_json("? [a]\n: 1\n"), "INVALID_ARGUMENT: line 1, column 3: expected a name before the colon");
 }
 
@@ -64,8 +66,15 @@ TEST(Yaml, aliases_are_resolved_and_their_expansion_is_bounded) {
 }
 
 TEST(Yaml, rejects_self_referential_alias) {
-  const std::string answer = yaml_as_json("a: &a [*a]\n");
-  EXPECT_TRUE(answer.starts_with("INVALID_ARGUMENT") || answer.starts_with("RESOURCE_EXHAUSTED")) << answer;
+  for (const char* text : {"a: &a\n  b: [*a]\n", "a: &a\n  <<: *a\n"}) {
+    EXPECT_TRUE(yaml_as_json(text).starts_with("INVALID_ARGUMENT: line 2, column 7: this alias is inside")) << text;
+  }
+}
+
+TEST(Yaml, escapes_yield_utf8_or_advice) {
+  EXPECT_EQ(yaml_as_json(R"({"\_": "à\_\N"})"), "{\"\u00a0\":\"à\u00a0\xC2\x85\"}");
+  EXPECT_FALSE(config::parse_yaml("\"\xA0\""));
+  EXPECT_TRUE(yaml_as_json(R"("\ud83d\ude00")").contains("write the character itself"));
 }
 
 TEST(Yaml, nesting_and_length_are_bounded) {
