@@ -73,6 +73,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   plan.options = options;
   plan.folder = std::filesystem::absolute(options.project_file).parent_path();
   plan.project = *std::move(project);
+  plan.warnings.insert(plan.project.warnings.begin(), plan.project.warnings.end());
   plan.written = *std::move(written);
   plan.triggers = plan.project.triggers;
   json::array pairs;

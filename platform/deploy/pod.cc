@@ -32,6 +32,13 @@ json::value secret_variable(const std::string& name, const std::string& secret, 
   return from_pattern("{name: $0, valueFrom: {secretKeyRef: {name: $1, key: $2}}}", name, secret, key);
 }
 
+/// A service's program often lies beside the project file under the same name, but the name does not refer to it.
+bool is_plain_name(std::string_view key, const json::value& value) {
+  constexpr std::string_view kNamingKeys[] = {"service", "name", "release_of", "auth", "receiver", "job", "topic"};
+  return std::ranges::count(kNamingKeys, key) > 0 && value.is_string() &&
+         !find_reference(as_reference(std::string(std::string_view(value.get_string()))));
+}
+
 }  // namespace
 
 Pod::Pod(Plan& plan, std::string name, const std::string& image)
@@ -164,7 +171,9 @@ void Pod::mount_identity(const std::string& name) {
 
 void Pod::note_references(const json::value& value, json::array& files) {
   if (value.is_object()) {
-    for (const auto& member : value.get_object()) note_references(member.value(), files);
+    for (const auto& member : value.get_object()) {
+      if (!is_plain_name(member.key(), member.value())) note_references(member.value(), files);
+    }
   } else if (value.is_array()) {
     for (const json::value& element : value.get_array()) note_references(element, files);
   }

@@ -103,6 +103,30 @@ void warn_of_missing_credentials(Plan& plan) {
   }
 }
 
+void refuse_malformed_references(const SettingValue& value) {
+  if (value.is_mapping()) {
+    for (const std::string& key : value.keys()) refuse_malformed_references(value[key]);
+  } else if (value.is_list()) {
+    for (const SettingValue& element : value.elements()) refuse_malformed_references(element);
+  }
+  const std::string text = value.is_text() ? value.text() : "";
+  for (std::size_t at = text.find("${"); at != std::string::npos; at = text.find("${", at + 1)) {
+    if (at > 0 && text[at - 1] == '$') continue;
+    const std::optional<SecretReference> found = find_reference(text, at);
+    if (found && found->begin == at && text.find("${", at + 1) >= found->end) continue;
+    value.refuse("expected ${NAME}, ${NAME:-default}, ${NAME:?message} or ${file:PATH}, or $${ for a literal ${");
+  }
+}
+
+/// The gateway and the collector expand their sections themselves, and do not start with a malformed reference.
+Result<> check_reference_syntax(const Plan& plan) {
+  const SettingsDocument written(plan.at(""));
+  const SettingValue root = written.root();
+  refuse_malformed_references(root["gateway"]);
+  if (root["platform"]["otlp"].text().empty()) refuse_malformed_references(root["telemetry"]);
+  return written.check();
+}
+
 }  // namespace
 
 std::optional<std::string> own_cluster_namespace(const Plan& plan, std::string_view url) {
@@ -148,6 +172,7 @@ Result<> check_pods_can_start(Plan& plan) {
       return fail(std::move(checked).error().annotate("the registry"));
     }
   }
+  if (Result<> checked = check_reference_syntax(plan); !checked) return checked;
   const SettingsDocument rewritten(gateway_section(plan));
   gateway::check_section(rewritten.root("gateway", {.references = References::kDeferred}));
   if (Result<> checked = rewritten.check(); !checked) {

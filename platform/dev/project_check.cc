@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/settings.h"
 #include "platform/supervisor/dev_settings.h"
+#include "skerry/config/internal/references.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/http/resolver.h"
@@ -81,6 +83,29 @@ void check_engine_addresses(ExaminedProject& examined) {
   }
 }
 
+void check_working_directories(ExaminedProject& examined, const std::filesystem::path& folder) {
+  for (std::size_t i = 0; i < examined.project.services.size(); ++i) {
+    const ServiceEntry& service = examined.project.services[i];
+    const std::filesystem::path path = folder / service.working_directory;
+    if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) continue;
+    // The build may create it.
+    (service.build.empty() ? examined.mistakes : examined.project.warnings)
+        .push_back(fmt::format("services[{}].working_directory: {} is not a directory; create it or correct the path",
+                               i, path.string()));
+  }
+}
+
+void check_authority_files(ExaminedProject& examined) {
+  const std::optional<MtlsSettings>& mtls = examined.project.mtls;
+  if (!mtls || mtls->authority.empty()) return;
+  for (const char* name : {"ca.crt", "ca.key"}) {
+    const Result<std::string> text = config::internal::read_secret(mtls->authority / name);
+    if (text) continue;
+    examined.mistakes.push_back(
+        fmt::format("platform.mtls.authority: {}; name a directory with ca.crt and ca.key", text.error().message()));
+  }
+}
+
 /// Each pod has its own ports, so this is no mistake.
 void warn_of_shared_ports(ProjectFile& project) {
   std::map<std::uint16_t, std::string> owners;
@@ -109,7 +134,10 @@ void warn_of_env_conflicts(ProjectFile& project) {
 Result<ExaminedProject> check_project(const std::string& path) {
   Result<ExaminedProject> examined = examine_project_file(path);
   if (!examined) return examined;
-  check_gateway_stages(*examined, std::filesystem::absolute(path).parent_path());
+  const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
+  check_gateway_stages(*examined, folder);
+  check_working_directories(*examined, folder);
+  check_authority_files(*examined);
   check_rule_files(*examined);
   check_engine_addresses(*examined);
   warn_of_shared_ports(examined->project);

@@ -65,6 +65,16 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   read_setting(section.with(std::move(rules)), options);
 }
 
+/// Building the stages finds these too, but needs the providers' secrets.
+void check_provider_names(const SettingValue& section, const SettingValue& route) {
+  const SettingValue auth = route["auth"].is_written() ? route["auth"] : section["defaults"]["auth"];
+  if (!auth.is_set() || (auth.is_text() && (auth.as_switch().has_value() || auth.text() == "none"))) return;
+  for (const SettingValue& name : auth.is_mapping() ? auth["any_of"].elements() : std::vector{auth}) {
+    if (!name.is_text() || !name.is_sound() || section["auth"][name.text()].is_written()) continue;
+    name.refuse(fmt::format("unknown provider \"{}\"; define it in gateway.auth", name.text()));
+  }
+}
+
 }  // namespace
 
 Result<GatewayOptions> read_settings(const boost::json::value& section, const SettingsSource& source,
@@ -83,8 +93,12 @@ Result<GatewayOptions> read_settings(const boost::json::value& section, const Se
 void check_section(const SettingValue& section) {
   GatewayOptions options;
   read_section(section, options);
-  if (options.routes.empty() || !section["defaults"].is_sound()) return;
+  if (options.routes.empty()) return;
   const std::vector<SettingValue> written = section["routes"].one_or_more();
+  for (const SettingValue& route : written) {
+    if (section.rules().references == References::kDeferred && route.is_mapping()) check_provider_names(section, route);
+  }
+  if (!section["defaults"].is_sound()) return;
   std::vector<Route> valid;
   for (std::size_t i = 0; i < options.routes.size(); ++i) {
     Route& route = options.routes[i];

@@ -24,11 +24,22 @@ struct CheckKeys {
     add_time("interval", "interval_ms", check.interval_ms, "The time between checks.");
     add_time("timeout", "timeout_ms", check.timeout_ms, "How long a check may take.");
     fields.add("failures", check.failures, "The failures in a row that make an instance unhealthy.");
-    const Result<> valid = check.validate();
-    if (!valid && valid.error().detail("field") == "interval_ms" && fields.lookup("interval").is_set()) {
-      return fields.refuse("interval", "expected at least 100ms");
+    // validate() stops at the first mistake, so it gets one value at a time.
+    const auto alone = [&](auto discovery::HealthCheck::* member) {
+      discovery::HealthCheck usual;
+      usual.kind = check.kind;
+      usual.*member = check.*member;
+      return usual.validate();
+    };
+    const Result<> interval = alone(&discovery::HealthCheck::interval_ms);
+    if (!interval && fields.lookup("interval").is_set()) {
+      fields.refuse("interval", "expected at least 100ms");
+    } else {
+      fields.check(interval);
     }
-    fields.check(valid);
+    fields.check(alone(&discovery::HealthCheck::timeout_ms));
+    fields.check(alone(&discovery::HealthCheck::failures));
+    fields.check(alone(&discovery::HealthCheck::path));
   }
 };
 

@@ -11,6 +11,9 @@
 namespace skerry::platform {
 namespace {
 
+/// A detail of a failed check: the path of a deferred value that it may depend on.
+constexpr const char* kDoubtedBy = "doubted_by";
+
 void describe_as(SettingShape& shape, SettingShape::Kind kind, std::string default_value) {
   shape.kind = kind;
   shape.default_value = std::move(default_value);
@@ -129,7 +132,18 @@ std::optional<std::chrono::milliseconds> Fields::duration_or(std::string_view ke
 void Fields::check(Result<> outcome) {
   if (outcome) return;
   const Error failure = std::move(outcome).error();
-  for (Error& error : FailedChecks::listed_in(failure)) failed_checks_.push_back(std::move(error));
+  // A check may depend on any deferred value that was read before it, except on a secret of an inner mapping.
+  const std::string prefix = mapping_.child("").path_;
+  std::string doubt;
+  for (const DeferredValue& value : std::span(mapping_.document_->deferrals).subspan(deferrals_before_)) {
+    const bool is_inner = value.path.starts_with(prefix) && value.path.find('.', prefix.size()) != std::string::npos;
+    // Valid mappings fail their checks without their own secret.
+    if (value.is_secret && !is_inner) return;
+    if (!value.is_secret) doubt = value.path;
+  }
+  for (Error& error : FailedChecks::listed_in(failure)) {
+    failed_checks_.push_back(std::move(error).with_detail(kDoubtedBy, doubt));
+  }
 }
 
 void Fields::refuse(std::string_view key, std::string_view problem) { check(fail(invalid_field(key, problem))); }
@@ -144,22 +158,23 @@ void Fields::finish(bool accepts_true) {
   for (const std::string_view key : missing_) {
     if (std::ranges::count(meant, key) == 0) mapping_.child(key).refuse("this field is required");
   }
-  // Any check may depend on a deferred value, except on a secret of an inner mapping.
-  const auto deferred = std::span(mapping_.document_->deferrals).subspan(deferrals_before_);
-  const std::string prefix = mapping_.child("").path_;
-  const auto is_inner_secret = [&](const DeferredValue& value) {
-    return value.is_secret && value.path.starts_with(prefix) &&
-           value.path.find('.', prefix.size()) != std::string::npos;
-  };
-  if (!std::ranges::all_of(deferred, is_inner_secret)) return;
-  // After a mistake or such a secret, a check counts only if it is about a value that was read.
+  // After a mistake or a deferred value, a check counts only if it is about a value that was read.
+  const bool has_deferred = mapping_.document_->deferrals.size() > deferrals_before_;
   const bool has_mistakes = mapping_.document_->refusals > refusals_before_;
   std::erase_if(failed_checks_, [&](const Error& error) {
     const std::string field(error.detail("field"));
     const SettingValue value = lookup(field.substr(0, field.find_first_of(".[")));
-    return (has_mistakes || !deferred.empty()) && !(value.is_set() && value.is_sound());
+    return (has_mistakes || has_deferred) && !(value.is_set() && value.is_sound());
   });
-  for (const Error& error : failed_checks_) mapping_.refuse(error);
+  for (const Error& error : failed_checks_) {
+    const std::string doubt(error.detail(kDoubtedBy));
+    if (doubt.empty()) {
+      mapping_.refuse(error);
+    } else {
+      warn(fmt::format("{}, unless a reference such as that in {} makes it valid; run `skerry check` to find out",
+                       error.message(), doubt));
+    }
+  }
 }
 
 void describe_scalar(SettingShape& shape, bool value) {

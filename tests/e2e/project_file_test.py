@@ -175,6 +175,10 @@ class Check(unittest.TestCase):
                 (route.replace("@", "fault: {@}"), "status: 1, header: a b, percent: 101"),
                 (route.replace("@", "mirror: {service: b, @}"), "timeout: 0, max_in_flight: 0, percent: 101"),
                 (route.replace("@", "cors: {@}"), "origins: [a], methods: [a b], exposed_headers: [a b]"),
+                (route.replace("@", "request_headers: {set: {@}}"), "x_request_id: a, x_trace_id: a"),
+                (route.replace("@", "rewrite: {path: /a, @}"), "prefix: '/#', paht: a"),
+                ("services: [{name: a, command: a, health_check: {kind: http, @}}]",
+                 "interval: 1ms, failures: 0, path: a"),
                 (provider.replace("@", "jwt: {@}"), "issuer: a, algorithms: [a], min_refresh_interval: 0"),
                 (provider.replace("@", "forward: {@}"), "url: a, subject_header: a b"),
                 ("telemetry: {analysis: {span_metrics: {@}}}", "interval: 1h, max_operations: 0, max_edges: 0"),
@@ -196,6 +200,55 @@ class Check(unittest.TestCase):
         self.assert_refused_keys(self.skerry(text.replace("@", "0"), *self.DEPLOY), "timeout retention receiver")
         done = self.skerry(text.replace("@", "1m"), *self.DEPLOY)
         self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_deploy_reports_wrong_values_beside_a_reference(self) -> None:
+        text = "gateway: {upstreams: {a: {health_check: {path: a, interval: '${PAUSE}'}}}}"
+        self.assert_refused_keys(self.skerry(text, *self.DEPLOY), "path")
+        done = self.skerry("telemetry: {alerts: {route: {receiver: a}, receivers: [{name: '${NAME}'}]}}", *self.DEPLOY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn('no receiver is named "a", unless a reference', done.stderr)
+
+    def test_deploy_refuses_what_would_stop_a_pod_from_starting(self) -> None:
+        gateway = "gateway: {auth: {main: {jwt: {issuer: a, secret: '${KEY}'}}}, routes: [{path: /, service: a"
+        for text, right, wrong, problem in (
+                (gateway + ", auth: @}]}", "none", "mian", "unknown provider"),
+                (gateway + ", auth: {any_of: [@]}}]}", "main", "mian", "unknown provider"),
+                (gateway + "}], defaults: {auth: '@'}}", "${NAME}", "mian", "unknown provider"),
+                (gateway + ", hosts: ['@']}]}", "${A:-a}.${B}", "${A:-${B}}", "expected ${NAME}"),
+                ("telemetry: {logs: {retention: '@'}}", "${A}", "${env:A}", "expected ${NAME}")):
+            with self.subTest(text):
+                done = self.skerry(text.replace("@", right), *self.DEPLOY)
+                self.assertEqual(done.returncode, 0, done.stderr)
+                done = self.skerry(text.replace("@", wrong), *self.DEPLOY)
+                self.assertEqual((done.returncode, done.stdout), (2, ""))
+                self.assertIn(problem, done.stderr)
+
+    def test_deploy_warns_of_a_protection_without_a_value(self) -> None:
+        text = """
+            gateway: {routes: [{path: /, hosts: ['${SITE}'], service: a, auth: @}]}
+            services: [{name: a, command: a, env: {A: '${UNSET}'}, config: {a: '${UNSET}'}}]
+            """
+        self.assertIn("auth: the key has no value", self.skerry(text.replace("@", ""), *self.DEPLOY).stderr)
+        done = self.skerry(text.replace("@", "none"), *self.DEPLOY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotRegex(done.stderr, r"warning: (gateway|services)[.\[]")
+
+    def test_deploy_does_not_take_a_program_for_a_secret(self) -> None:
+        (self.folder / "a").touch()
+        done = self.skerry("gateway: {routes: [{path: /, service: a}]}\nservices: [{name: a, program: a}]",
+                           *self.DEPLOY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("file_a", done.stdout)
+
+    def test_check_looks_for_the_directories(self) -> None:
+        text = "platform: {mtls: {authority: a}}\nservices: [{name: a, program: a, working_directory: a}]"
+        self.assert_refused_keys(self.skerry(text, "check"), "authority authority working_directory")
+        built = self.skerry("services: [{name: a, command: a, working_directory: a, build: mkdir a}]", "check")
+        self.assertEqual(built.returncode, 0, built.stderr)
+        (self.folder / "a").mkdir()
+        for file, name in zip(self_signed(str(self.folder), "own"), ("ca.crt", "ca.key"), strict=True):
+            file.rename(self.folder / "a" / name)
+        self.assertEqual(self.skerry(text, "check").returncode, 0)
 
     def test_check_reads_the_addresses_of_the_engines(self) -> None:
         for url in ("a b", "ftp://a:hunter2@b"):

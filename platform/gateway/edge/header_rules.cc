@@ -8,6 +8,7 @@
 #include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/http/internal/trailer_filter.h"
 
 namespace skerry::platform::gateway {
@@ -45,6 +46,17 @@ void remove_matching_headers(http::Headers& headers, std::string_view pattern, H
   }
 }
 
+/// Empty if a rule may name this header.
+std::string header_rule_problem(const std::string& name, bool removes) {
+  if (!removes && name.contains('*')) return fmt::format("\"{}\": only remove accepts a wildcard", name);
+  if (!removes && is_forwarding_header(name))
+    return fmt::format("the gateway manages {}; a rule can only remove it", name);
+  if (!http::is_valid_field_name(name)) return fmt::format("\"{}\" is not a header name", name);
+  if (name.substr(0, name.size() - 1).contains('*')) return fmt::format("\"{}\": a wildcard must come last", name);
+  if (is_managed_header(name)) return fmt::format("the gateway manages {}; use another header name", name);
+  return {};
+}
+
 struct HeaderRules {
   std::vector<std::string> remove;
   std::map<std::string, HeaderTemplate> set;
@@ -57,23 +69,14 @@ struct HeaderRules {
   }
 
   Result<> validate() const {
-    std::vector<std::string> names = remove;
-    for (const auto* rules : {&set, &add}) {
-      for (const auto& [name, value] : *rules) {
-        if (name.contains('*')) return fail(Error::invalid_argument("\"{}\": only remove accepts a wildcard", name));
-        if (is_forwarding_header(name))
-          return fail(Error::invalid_argument("the gateway manages {}; a rule can only remove it", name));
-        names.push_back(name);
-      }
-    }
-    for (const std::string& name : names) {
-      if (!http::is_valid_field_name(name)) return fail(Error::invalid_argument("\"{}\" is not a header name", name));
-      if (name.substr(0, name.size() - 1).contains('*'))
-        return fail(Error::invalid_argument("\"{}\": a wildcard must come last", name));
-      if (is_managed_header(name))
-        return fail(Error::invalid_argument("the gateway manages {}; use another header name", name));
-    }
-    return {};
+    FailedChecks failed;
+    const auto check = [&](const std::string& key, const std::string& name, bool removes) {
+      if (const std::string problem = header_rule_problem(name, removes); !problem.empty()) failed.refuse(key, problem);
+    };
+    for (std::size_t i = 0; i < remove.size(); ++i) check(fmt::format("remove[{}]", i), remove[i], true);
+    for (const auto& [name, value] : set) check("set." + name, name, false);
+    for (const auto& [name, value] : add) check("add." + name, name, false);
+    return failed.result();
   }
 
   /// Skips a value that is empty, or invalid because of what a variable contains.

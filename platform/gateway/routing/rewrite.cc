@@ -8,10 +8,20 @@
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/routing/target_template.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/settings/failed_checks.h"
 #include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {
 namespace {
+
+Result<> check_rewrite_target(std::string_view key, const std::string& text) {
+  if (text.empty()) return {};
+  if (text.contains('#')) return fail(invalid_field(key, "remove the fragment; a request cannot have one"));
+  const Result<std::string> canonical = canonical_path(text.substr(0, text.find('?')));
+  if (!canonical) return fail(invalid_field(key, canonical.error().message()));
+  if (!is_internal_path(*canonical)) return {};
+  return fail(invalid_field(key, "this is an admin path, which the gateway never forwards"));
+}
 
 struct RewriteSettings {
   std::string prefix;
@@ -23,16 +33,15 @@ struct RewriteSettings {
                "Replaces the whole path. May have a query, and use path parameters, `{rest}`, `{path}` and `{host}`.");
   }
   Result<> validate() const {
-    if (prefix.empty() == path.empty()) return fail(Error::invalid_argument("set either prefix or path"));
-    if (prefix.find_first_of("{?") != std::string::npos)
-      return fail(invalid_field("prefix", "use path for variables or a query"));
-    const std::string& text = prefix.empty() ? path : prefix;
-    if (text.contains('#')) return fail(Error::invalid_argument("remove the fragment; a request cannot have one"));
-    Result<std::string> canonical = canonical_path(text.substr(0, text.find('?')));
-    if (!canonical) return fail(std::move(canonical));
-    if (is_internal_path(*canonical))
-      return fail(Error::invalid_argument("this is an admin path, which the gateway never forwards"));
-    return {};
+    FailedChecks failed;
+    if (prefix.empty() == path.empty()) failed.check(fail(Error::invalid_argument("set either prefix or path")));
+    if (prefix.find_first_of("{?") != std::string::npos) {
+      failed.refuse("prefix", "use path for variables or a query");
+    } else {
+      failed.check(check_rewrite_target("prefix", prefix));
+    }
+    failed.check(check_rewrite_target("path", path));
+    return failed.result();
   }
 };
 

@@ -46,6 +46,9 @@ class ProjectSchema(unittest.TestCase):
         for name, definition in definitions.items():
             self.assertEqual("pattern" in definition, "patternErrorMessage" in definition, name)
         self.assertIn({"enum": ["http1", "http2"]}, definitions["services"]["properties"]["protocol"]["anyOf"])
+        for name in ("services", "service_defaults"):
+            self.assertIn({"enum": ["start_first", "stop_first"]},
+                          definitions[name]["properties"]["restart_order"]["anyOf"])
 
     def test_all_project_files_and_samples_are_valid(self) -> None:
         texts = list(project_texts())
