@@ -102,8 +102,9 @@ TEST(GatewayAttack, prevents_http2_to_http1_request_smuggling) {
 
 // All requests share one upstream connection.
 TEST(GatewayAttack, stalled_reader_does_not_block_other_clients) {
+  // The service keeps writing until the fixture stops.
+  std::size_t given = 0;
   with_gateway([&](Fixture* fixture) -> Task<> {
-    std::size_t given = 0;
     co_await fixture->serve("order", [&](http::Request request) -> Task<http::Response> {
       if (request.target == "/small") co_return http::text(std::string(100'000, 'x'));
       http::Response response;
