@@ -58,7 +58,13 @@ Task<bool> RedriveForwarder::send_if_moved(kafka::Record record, std::int32_t pa
   RetryTopic retries(producer_, admin_, record.topic, group_);
   Result<kafka::Record> routed = co_await router.route_redrive(std::move(record)).result();
   // The key's unfinished events may be queued behind this one, so it must not wait for them.
-  if (!routed && routed.error().code() == Code::kFailedPrecondition) co_return false;
+  if (!routed && routed.error().code() == Code::kFailedPrecondition) {
+    log::warning(
+        "a redrive may overlap other events of its moved key, which has a backlog in its former partition; "
+        "finish redrives before adding partitions",
+        {{"position", letters.front().death.position.to_string()}, {"group", group_}});
+    co_return false;
+  }
   if (!routed) co_await routed.error();
   if (routed->partition == partition) co_return false;
   co_await retries.send(*std::move(routed));
