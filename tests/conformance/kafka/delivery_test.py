@@ -170,7 +170,9 @@ def a_breaking_schema_change_is_refused(setup: Setup) -> None:
 
 def lag_ends_behind_transaction_markers(setup: Setup) -> None:
     command = ["kcat", "-P", "-b", setup.kafka.address, "-t", setup.topic, "-X", f"transactional.id={setup.topic}"]
-    subprocess.run(command, input=b'{"text":"one"}\n', capture_output=True, timeout=TIMEOUT_SECONDS, check=True)
+    # Kafka first creates its topic of transactions, and by default kcat waits only five seconds for that.
+    command += ["-m", str(TIMEOUT_SECONDS)]
+    subprocess.run(command, input=b'{"text":"one"}\n', timeout=TIMEOUT_SECONDS, check=True)
     with ledger(setup) as service:
         service.wait_for_events(["one"])
         setup.wait_for_commit(2)
