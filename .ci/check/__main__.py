@@ -3,6 +3,7 @@
 
 import argparse
 import math
+import shutil
 import sys
 import time
 from pathlib import Path
@@ -16,13 +17,18 @@ from record import CODE, PATH, Part, Pass, Record, changed_files, clean_commit
 CPU_SECONDS_PER_COMPILATION = 15
 TEST_TIME_MARGIN = 1.5
 UNKNOWN_TEST_SECONDS = 400
+# The same for disk space. An object is also copied into its library and into the compiler's cache.
+BYTES_PER_COMPILATION = 40 * 2**20
+BYTES_PER_PROGRAM = 300 * 2**20
+BYTES_FOR_TESTS = 2 * 2**30
 INTERRUPTED = 130
 
 
-def summarize(passed: list[Part], failed: list[Part], left_out: list[Part]) -> bool:
-    for title, parts in (("left out for lack of time", left_out), ("FAILED", failed)):
-        for part in parts:
-            print(f"{title}: {part}")
+def summarize(passed: list[Part], failed: list[Part], left_out: dict[Part, str]) -> bool:
+    for part, lack in left_out.items():
+        print(f"left out for lack of {lack}: {part}")
+    for part in failed:
+        print(f"FAILED: {part}")
     print(f"check: {len(passed)} parts passed, {len(failed)} failed, {len(left_out)} left out")
     return not failed
 
@@ -68,17 +74,29 @@ def run_and_record(names: list[str], everything: bool) -> bool:
             record.update(part, Pass(commit, seconds))
         elif part.suite != "clang-tidy":  # its last pass remains the base to compare with
             record.update(part, None)
-    return summarize(passed, failed, [])
+    return summarize(passed, failed, {})
 
 
 def run_sanitizers_within(seconds: int) -> bool:
     deadline = time.monotonic() + seconds
     record = Record()
 
-    def fits(part: Part) -> bool:
+    def lack_of(part: Part) -> str:
         tests = record.passes[part].seconds if part in record.passes else UNKNOWN_TEST_SECONDS
         spare = deadline - time.monotonic() - tests * TEST_TIME_MARGIN
-        return spare > 0 and spare > suites.pending_compilations(part) * CPU_SECONDS_PER_COMPILATION / suites.JOBS
+        if spare <= 0:
+            return "time"
+        compilations, programs = suites.pending_steps(part)
+        if spare <= compilations * CPU_SECONDS_PER_COMPILATION / suites.JOBS:
+            return "time"
+        needed = compilations * BYTES_PER_COMPILATION + programs * BYTES_PER_PROGRAM + BYTES_FOR_TESTS
+        return "disk space" if needed > shutil.disk_usage(suites.configured(part.suite)).free else ""
+
+    lacks: dict[Part, str] = {}
+
+    def fits(part: Part) -> bool:
+        lacks[part] = lack_of(part)
+        return not lacks[part]
 
     waiting = sorted(select(list(suites.SANITIZERS)), key=lambda part: not record.folder_changed(part))
     passed: list[Part] = []
@@ -88,7 +106,7 @@ def run_sanitizers_within(seconds: int) -> bool:
         waiting.remove(part)
         print(f"\n--- {part} ({deadline - time.monotonic():.0f} s left)")
         (passed if suites.build(part) and suites.run_tests(*part, allow_skips=True) else failed).append(part)
-    return summarize(passed, failed, waiting)
+    return summarize(passed, failed, {part: lacks[part] for part in waiting})
 
 
 def run_clang_tidy(everything: bool) -> bool:

@@ -69,9 +69,10 @@ def target(part: Part) -> str:
     return "all" if part.folder.startswith("tests/") and part.folder not in SELF_CONTAINED else f"{part.folder}/all"
 
 
-def pending_compilations(part: Part) -> int:
+def pending_steps(part: Part) -> tuple[int, int]:
+    """How many objects and how many programs the part has yet to build."""
     plan = subprocess.run(ninja(part.suite, "-n", target(part)), stdout=subprocess.PIPE, text=True, check=True)
-    return plan.stdout.count("Building CXX object")
+    return plan.stdout.count("Building CXX object"), plan.stdout.count("Linking CXX executable")
 
 
 def build(part: Part) -> bool:

@@ -4,6 +4,7 @@
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -140,6 +141,13 @@ class CheckTest(unittest.TestCase):
         large = FOLDER.replace("@", "base").replace("Building CXX object", "Building CXX object" * 100_000)
         self.commit({"skerry/base/CMakeLists.txt": large})
         self.assertEqual(self.check("within", "1000"), [SIM])
+
+    def test_leaves_out_a_part_whose_programs_would_fill_the_disk(self) -> None:
+        programs = shutil.disk_usage(self.root).total // 2**28 + 1
+        large = FOLDER.replace("@", "base").replace("Building CXX object", "Linking CXX executable" * programs)
+        self.commit({"skerry/base/CMakeLists.txt": large})
+        self.assertEqual(self.check("within", "3600"), [SIM])
+        self.assertIn(f"left out for lack of disk space: {BASE}", self.output)
 
     def test_clang_tidy_selects_what_changed_since_its_last_pass_even_after_a_rebase(self) -> None:
         def selected() -> list[str]:
