@@ -9,7 +9,7 @@ skerry_library(cmd
   DEPS skerry::cmd_ctl skerry::platform_collector skerry::platform_dashboard skerry::platform_deploy
        skerry::platform_dev skerry::platform_etcd skerry::platform_gateway skerry::platform_hosting
        skerry::platform_kafka skerry::platform_mcp skerry::platform_operations skerry::platform_project
-       skerry::platform_settings skerry::platform_sidecar)
+       skerry::platform_settings skerry::platform_sidecar skerry::platform_check)
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
 add_custom_target(skerry_commit BYPRODUCTS ${commit_source} COMMENT "Reading the commit" VERBATIM

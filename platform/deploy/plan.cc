@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "platform/check/project_check.h"
 #include "platform/deploy/local_urls.h"
 #include "platform/deploy/pod_checks.h"
 #include "platform/deploy/secret_references.h"
@@ -65,7 +66,7 @@ Result<> check_deployable(const Plan& plan) {
 }  // namespace
 
 Result<Plan> Plan::read(const DeployOptions& options) {
-  Result<ProjectFile> project = read_project_file(options.project_file, ProjectUse::kManifests);
+  Result<ProjectFile> project = read_checked_project(options.project_file, {.use = ProjectUse::kManifests});
   if (!project) return fail(std::move(project));
   Result<json::value> written = read_as_written(project->text);
   if (!written) return fail(std::move(written));

@@ -1,5 +1,5 @@
 skerry_library(platform_dev
-  SRCS dev_finder.cc dev_session.cc disk_problems.cc platform.cc project_check.cc rebuilder.cc source_files.cc
+  SRCS dev_finder.cc dev_session.cc disk_problems.cc platform.cc rebuilder.cc source_files.cc
   DEPS skerry::platform_collector skerry::platform_dashboard skerry::platform_etcd skerry::platform_gateway
        skerry::platform_hosting skerry::platform_identity skerry::platform_kafka skerry::platform_operations
        skerry::platform_project skerry::platform_supervisor skerry::platform_terminal skerry::disk skerry::otlp

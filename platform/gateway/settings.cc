@@ -5,7 +5,9 @@
 
 #include <utility>
 
+#include "platform/gateway/gateway.h"
 #include "platform/gateway/route_table.h"
+#include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
 
 namespace skerry::platform::gateway {
@@ -65,7 +67,7 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   read_setting(section.with(std::move(rules)), options);
 }
 
-/// Building the stages finds these too, but needs the providers' secrets.
+/// check_stages() finds these too, but not in a route with a reference.
 void check_provider_names(const SettingValue& section, const SettingValue& route) {
   const SettingValue auth = route["auth"].is_written() ? route["auth"] : section["defaults"]["auth"];
   if (!auth.is_set() || (auth.is_text() && (auth.as_switch().has_value() || auth.text() == "none"))) return;
@@ -73,6 +75,33 @@ void check_provider_names(const SettingValue& section, const SettingValue& route
     if (!name.is_text() || !name.is_sound() || section["auth"][name.text()].is_written()) continue;
     name.refuse(fmt::format("unknown provider \"{}\"; define it in gateway.auth", name.text()));
   }
+}
+
+Result<> build_gateway(GatewayOptions options, std::vector<Route> routes) {
+  options.routes = std::move(routes);
+  options.resolver = std::make_shared<http::StaticResolver>();
+  const auto made = Gateway::make(std::move(options));
+  return made ? Result<>() : fail(made.error());
+}
+
+/// The settings other than routes, of a section that has been read with its references deferred. A key with a reference
+/// keeps its default, except `auth`, whose names the routes need, and `cache_size`, which limits their values.
+GatewayOptions options_for_dry_run(const SettingValue& section) {
+  DryRun dry_run{.is_on = true};
+  for (const std::string& name : section["auth"].keys()) {
+    if (!section["auth"][name].is_sound()) dry_run.incomplete_providers.insert(name);
+  }
+  boost::json::object known;
+  for (const std::string& key : section.keys()) {
+    if (key == "routes" || (key != "auth" && !section[key].is_sound())) continue;
+    known[key] = section[key].with(References::kVerbatim).json();
+  }
+  if (!section["cache_size"].is_sound()) known["cache_size"] = "1TiB";
+  const SettingsDocument document(known);
+  GatewayOptions options;
+  read_section(document.root("gateway", section.rules()), options);
+  options.settings.set(std::move(dry_run));
+  return options;
 }
 
 }  // namespace
@@ -105,6 +134,37 @@ void check_section(const SettingValue& section) {
     if (written[i].is_sound() && written[i].take(RouteTable::make({route}))) valid.push_back(std::move(route));
   }
   section["routes"].take(RouteTable::make(std::move(valid)));
+}
+
+void check_stages(const SettingValue& section) {
+  if (!section.is_mapping()) return;
+  GatewayOptions options;
+  read_section(section, options);
+  const std::vector<SettingValue> written = section["routes"].elements();
+  std::vector<SettingValue> places;
+  std::vector<Route> routes;
+  for (std::size_t i = 0; i < options.routes.size() && section["defaults"].is_sound(); ++i) {
+    if (!written[i].is_sound()) continue;
+    places.push_back(written[i]);
+    routes.push_back(std::move(options.routes[i]));
+  }
+  options.routes.clear();
+  if (section.rules().references == References::kDeferred) {
+    options = options_for_dry_run(section);
+  } else if (!section.is_sound()) {
+    return;
+  }
+  const Result<> whole = build_gateway(options, routes);
+  if (whole) return;
+  if (const Result<> bare = build_gateway(options, {}); !bare) return section.refuse(bare.error().message());
+  // Building stops at the first mistake, so the routes are tried one by one.
+  bool is_placed = false;
+  for (std::size_t i = 0; i < routes.size(); ++i) {
+    const Result<> built = build_gateway(options, {routes[i]});
+    if (!built) places[i].refuse(built.error().message());
+    is_placed = is_placed || !built;
+  }
+  if (!is_placed) section.refuse(whole.error().message());
 }
 
 std::vector<std::string> keys_that_need_a_restart() {

@@ -29,6 +29,10 @@ Result<GatewayOptions> read_settings(const boost::json::value& section, const Se
 /// Records all mistakes of the section in its document, also those that RouteTable finds. Blocks.
 void check_section(const SettingValue& section);
 
+/// Records the mistakes that only building the stages finds. Under References::kDeferred it loads no files, and leaves
+/// out the routes with a reference. Precondition: check_section() found none. Call it in a task with Telemetry. Blocks.
+void check_stages(const SettingValue& section);
+
 /// The section's keys that a running gateway cannot change.
 std::vector<std::string> keys_that_need_a_restart();
 

@@ -110,6 +110,8 @@ void add_embedded_collector(Environment& environment, const Endpoints& endpoints
   }
 }
 
+}  // namespace
+
 Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
                                      const Environment& inherited) {
   if (!project) return fail(std::move(project));
@@ -149,8 +151,6 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
   return settings;
 }
 
-}  // namespace
-
 std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
                               const std::string& value) {
   if (name.empty() || name.contains('=') || name.contains('\0') || value.contains('\0')) {
@@ -168,10 +168,6 @@ std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry&
   if (name == "SKERRY_DRAIN_TIMEOUT") return "skerry dev must know this limit too; set the service's drain_timeout";
   if (name == "SKERRY_SERVICE_CONFIG" && service.config.is_object()) return "conflicts with `config`; keep one of them";
   return {};
-}
-
-Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited) {
-  return combine_settings(read_project_file(options.project_file), options, inherited);
 }
 
 Result<DevSettings> with_current_secrets(const DevSettings& settings) {

@@ -41,8 +41,9 @@ struct DevSettings {
 std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
                               const std::string& value);
 
-/// Reads the project file and the Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.
-Result<DevSettings> read_dev_settings(const DevOptions& options, const Environment& inherited);
+/// Also reads the files of Kafka properties. INVALID_ARGUMENT names an `env` entry that cannot take effect.
+Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
+                                     const Environment& inherited);
 
 /// The same settings with the present contents of the secret files and of the files of Kafka properties.
 Result<DevSettings> with_current_secrets(const DevSettings& settings);

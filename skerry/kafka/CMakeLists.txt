@@ -8,7 +8,7 @@ skerry_library(kafka
        consumer/commit_queue.cc consumer/core.cc consumer/unassigned_topics.cc consumer/wire.cc librdkafka/doorbell.cc
        librdkafka/errors.cc librdkafka/instance.cc librdkafka/library.cc librdkafka/settings.cc producer/core.cc
        producer/wire.cc internal/json_fit.cc internal/record_sender.cc internal/topic_limit.cc
-       librdkafka/credential_watch.cc internal/partitioner.cc
+       librdkafka/credential_watch.cc internal/partitioner.cc internal/property_names.cc
   DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry
   PRIVATE_DEPS PkgConfig::rdkafka
   TESTS admin_test.cc consumer_test.cc producer_test.cc properties_test.cc consumer/commit_queue_test.cc

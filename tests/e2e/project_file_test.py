@@ -149,17 +149,57 @@ class Check(unittest.TestCase):
                         "11:23: telemetry.metrics.retention", "11:38: telemetry.metrics.quota",
                         "12:52: triggers[0].retry.maxDelay: unknown field (did you mean max_delay?)")
 
-    def test_check_also_builds_the_routes_and_reads_the_rule_files(self) -> None:
+    def test_all_three_build_the_routes_and_read_the_rule_files(self) -> None:
         (self.folder / "a.rules").write_text("groups: 3")
-        done = self.skerry(textwrap.dedent("""\
+        text = textwrap.dedent("""\
             gateway:
               routes:
-                - {path: /a, service: a, auth: nobody}
+                - {path: /a, service: a, allow: [{roles: [admin]}]}
                 - {path: /b, service: a}
                 - {path: /c, redirect: '/{id}'}
             telemetry: {alerts: {rule_files: a.rules}}
-            """), "check")
-        self.assert_mistakes(done, "3:7: gateway.routes[0]", "5:7: gateway.routes[2]", "6:22: telemetry.alerts")
+            platform: {otlp: '', etcd: a b}
+            """)
+        for words in (("check",), ("dev", "--ports", "auto"), self.DEPLOY):
+            with self.subTest(words[0]):
+                self.assert_mistakes(self.skerry(text, *words), "3:7: gateway.routes[0]", "5:7: gateway.routes[2]",
+                                     "6:22: telemetry.alerts", "7:22: platform.etcd")
+        self.assert_mistakes(self.skerry("gateway: {routes: [{path: /a, service: a, auth: nobody}]}", "check"),
+                             "1:20: gateway.routes[0]")
+
+    def test_deploy_builds_the_routes_without_their_secrets_and_files(self) -> None:
+        text = textwrap.dedent("""\
+            gateway:
+              tls: {cert: /tls/a.crt, key: /tls/a.key}
+              cache_size: ${CACHE}
+              proxy_protocol: {from: ['${BALANCER}']}
+              limit_store: {redis: 'rediss://redis.example', ca: /tls/ca.crt}
+              auth:
+                main: {jwt: {issuer: a, secret: '${KEY}'}}
+                other: {ca: /tls/ca.crt, jwt: {issuer: 'https://login.example', audience: a}}
+              routes:
+                - {path: /a, service: a, auth: main, split: [{service: b, percent: 60}, {service: c, percent: @}]}
+                - {path: /b, url: 'https://b.example', upstream_tls: {ca: /tls/ca.crt}, auth: other}
+                - {path: /c, service: a, cache: {max_body_size: 100MiB}, limits: [{requests: 5, per: 1s}]}
+                - {path: /d, service: '${SERVICE}'}
+            """)
+        self.assert_mistakes(self.skerry(text.replace("@", "60"), *self.DEPLOY), "10:7: gateway.routes[0]")
+        done = self.skerry(text.replace("@", "40"), *self.DEPLOY)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_deploy_warns_of_rules_that_the_pod_will_not_have(self) -> None:
+        (self.folder / "a.rules").write_text("groups: []")
+        done = self.skerry("telemetry: {alerts: {rule_files: [a.rules, '*.rules']}}", *self.DEPLOY)
+        self.assertEqual(re.findall(r"line 1, column 22: \S+ (\S+) is no file here", done.stderr), ["*.rules"])
+
+    def test_a_misspelt_kafka_property_gets_a_warning(self) -> None:
+        text = """platform: {kafka: {brokers: 'kafka.example:9092', properties: {
+  sasl.pasword: hunter2, acks: all, topic.acks: all, plugin.library.paths: a, skerry.topic.partitions: 3}}}"""
+        for words in (("check",), self.DEPLOY):
+            done = self.skerry(text, *words)
+            self.assertEqual((done.returncode, done.stderr.count("refuse this name")), (0, 1), done.stderr)
+            self.assertRegex(done.stderr, r"line 2, column 3: .*did you mean sasl.password")
+            self.assertNotIn("hunter2", done.stderr)
 
     def assert_refused_keys(self, done: subprocess.CompletedProcess[str], keys: str) -> None:
         self.assertEqual(re.findall(r"column \d+: \S*\.(\w+): ", done.stderr), keys.split(), done.stderr)
@@ -231,7 +271,7 @@ class Check(unittest.TestCase):
         self.assertIn("auth: the key has no value", self.skerry(text.replace("@", ""), *self.DEPLOY).stderr)
         done = self.skerry(text.replace("@", "none"), *self.DEPLOY)
         self.assertEqual(done.returncode, 0, done.stderr)
-        self.assertNotRegex(done.stderr, r"warning: (gateway|services)[.\[]")
+        self.assertNotRegex(done.stderr, r"warning: .*\b(gateway|services)[.\[]")
 
     def test_deploy_does_not_take_a_program_for_a_secret(self) -> None:
         (self.folder / "a").touch()

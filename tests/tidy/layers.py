@@ -44,7 +44,8 @@ PLATFORM: dict[str, set[str]] = {
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},
     "sidecar": {"project", "supervisor"},
-    "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar"},
+    "check": {"settings", "collector", "gateway", "project", "supervisor"},
+    "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
 }
 # The parts of the program that are a Service.

@@ -3,30 +3,21 @@
 
 #include <cstdio>
 
-#include "platform/dev/project_check.h"
+#include "platform/check/project_check.h"
 #include "platform/settings/settings_document.h"
 #include "platform/settings/yaml_positions.h"
-#include "skerry/async/runtime.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {
 
 int run_check(const std::string& project_file) {
-  telemetry::Telemetry telemetry({.service = "gateway"});
-  Runtime runtime({.workers = 1});
-  const Result<platform::ExaminedProject> examined = runtime.run([&]() -> Task<platform::ExaminedProject> {
-    const telemetry::AttachTelemetry attached(telemetry);
-    co_return co_await platform::check_project(project_file);
-  });
+  const Result<platform::ExaminedProject> examined = platform::check_project(project_file);
   if (!examined) {
     print_to(stderr, "{}\n", examined.error().message());
     return 2;
   }
   const auto& [project, mistakes] = *examined;
-  if (!project.warnings.empty()) {
-    print_to(stderr, "{}\n", platform::located_lines("warning: " + project_file, project.text, project.warnings));
-  }
+  for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
   if (mistakes.empty()) return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
   print_to(stderr, "{}\n{} has {}{} mistake{}\n", platform::located_lines(project_file, project.text, mistakes),
            project_file, mistakes.size() < platform::kMaxMistakes ? "" : "at least ", mistakes.size(),

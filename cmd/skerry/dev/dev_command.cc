@@ -4,6 +4,7 @@
 #include <csignal>
 #include <cstring>
 
+#include "platform/check/project_check.h"
 #include "platform/dev/dev_session.h"
 #include "platform/hosting/stop_signals.h"
 #include "platform/supervisor/dev_settings.h"
@@ -20,7 +21,8 @@ int run_dev(const platform::DevOptions& options) {
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
   auto terminal = std::make_shared<platform::Terminal>();
-  Result<platform::DevSettings> settings = platform::read_dev_settings(options, platform::this_environment());
+  Result<platform::DevSettings> settings = platform::combine_settings(
+      platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
   if (!settings) {
     print_to(stderr, "skerry dev: {}\n", settings.error().message());
     return 2;

@@ -2,6 +2,7 @@
 //
 // The settings of the client-facing listener.
 #include "platform/gateway/listener_flags.h"
+#include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/telemetry/log.h"
 
@@ -84,7 +85,7 @@ Result<> configure_listener(const Sections& settings, http::ServerOptions& serve
       return peers.contains(peer.ip());
     };
   }
-  if (!tls || server.tls) return {};
+  if (!tls || server.tls || settings.get<DryRun>().is_on) return {};
   const ListenerFlags& flags = settings.get<ListenerFlags>();
   Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(tls_options_of(*tls, flags));
   if (!made) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "platform/gateway/protection/mechanism_board.h"
+#include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/setup.h"
 #include "skerry/async/go.h"
 #include "skerry/async/sync.h"
@@ -103,7 +104,7 @@ SharedCounters::SharedCounters(redis::Client client, const LimitStoreSettings& s
 
 Result<std::shared_ptr<SharedCounters>> SharedCounters::of(Setup& setup) {
   const LimitStoreSettings& settings = setup.settings<LimitStoreKeys>().limit_store;
-  if (settings.redis.value.empty()) return nullptr;
+  if (settings.redis.value.empty() || setup.settings<DryRun>().is_on) return nullptr;
   const MechanismPtr mechanism = MechanismBoard::of(setup)->get("limit_store", "redis");
   return setup.component<SharedCounters>("", settings, [&]() -> Result<std::shared_ptr<SharedCounters>> {
     redis::ClientOptions options{.url = settings.redis.value, .timeout = settings.timeout};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/routing/upstream.h"
 
+#include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/service_name.h"
 #include "skerry/http/uri.h"
@@ -86,6 +87,7 @@ Result<> load_upstream_tls(Setup& setup, Route& route) {
   if (!route.url.starts_with("https://")) {
     return fail(invalid_field("upstream_tls", "needs an https url; services are called with the --tls-* flags"));
   }
+  if (setup.settings<DryRun>().is_on) return {};
   auto loaded =
       setup.component<UpstreamTlsClient>(tls->server_name, *tls, [&]() -> Result<std::shared_ptr<UpstreamTlsClient>> {
         auto client = net::TlsClient::make({.ca = tls->ca.value,

@@ -3,8 +3,7 @@
 
 #include <utility>
 
-#include "skerry/kafka/admin.h"
-#include "skerry/kafka/internal/partitioner.h"
+#include "skerry/kafka/internal/property_names.h"
 
 namespace skerry::kafka::internal {
 namespace {
@@ -53,9 +52,7 @@ void Settings::fix(const std::string& name, std::string value) {
 Result<std::map<std::string, std::string>> Settings::merged() const {
   std::map<std::string, std::string> merged = values_;
   for (const auto& [given, value] : overrides_) {
-    if (given.starts_with(kTopicPropertyPrefix) || given.starts_with(kDeadLetterPropertyPrefix)) continue;
-    if (given == kCheckDatabaseProperty || given.starts_with(kSchemaPropertyPrefix)) continue;
-    if (given == kOrderMovedKeysProperty) continue;
+    if (is_own_property(given)) continue;
     const std::string name = canonical_name(given);
     if (fixed_.contains(name) && value != values_.at(name)) {
       const char* advice = name == "bootstrap.servers"

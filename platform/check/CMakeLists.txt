@@ -1,0 +1,4 @@
+skerry_library(platform_check
+  SRCS project_check.cc
+  DEPS skerry::platform_collector skerry::platform_gateway skerry::platform_project skerry::platform_settings
+       skerry::platform_supervisor skerry::kafka skerry::otlp)

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/check/project_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "platform/collector/rule_tools.h"
+#include "platform/gateway/settings.h"
+#include "platform/settings/fields.h"
+#include "platform/settings/nearest_key.h"
+#include "platform/settings/settings_document.h"
+#include "platform/settings/yaml_positions.h"
+#include "platform/supervisor/dev_settings.h"
+#include "skerry/async/runtime.h"
+#include "skerry/config/internal/references.h"
+#include "skerry/discovery/registry.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/kafka/internal/property_names.h"
+#include "skerry/otlp/internal/settings.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform {
+namespace {
+
+bool has_mistake_in(const ExaminedProject& examined, std::string_view path) {
+  return std::ranges::any_of(examined.mistakes, [&](const std::string& mistake) { return mistake.starts_with(path); });
+}
+
+/// The collector's pod gets the files of the project's directory that are named one by one.
+void find_deployed_rule_files(const SettingValue& root, ProjectFile& project) {
+  const SettingValue alerts = root["telemetry"].is_mapping() ? root["telemetry"]["alerts"] : root["telemetry"];
+  if (!alerts.is_mapping() || !alerts["rule_files"].is_set()) return;
+  for (const SettingValue& written : alerts["rule_files"].one_or_more()) {
+    FilePath file;
+    written.with(ReadingRules()).read(file);
+    if (file.value.contains("${") || file.value.starts_with('/')) continue;
+    const std::filesystem::path path = root.rules().folder / file.value;
+    if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
+      project.telemetry.alerts.rule_files.push_back({path.string()});
+    } else if (!written.text().starts_with(config::internal::kFileReference)) {
+      project.warnings.push_back(fmt::format(
+          "telemetry.alerts.rule_files: {} is no file here, so the collector's pod will not have those rules; name "
+          "each file, without wildcards",
+          file.value));
+    }
+  }
+}
+
+void check_rule_files(ExaminedProject& examined) {
+  const auto refuse = [&](const Error& error) {
+    examined.mistakes.push_back("telemetry.alerts.rule_files: " + error.message());
+  };
+  const Result<std::vector<std::string>> files = collector::list_rule_files(examined.project.telemetry.alerts);
+  if (!files) return refuse(files.error());
+  for (const std::string& file : *files) {
+    if (const Result<std::size_t> count = collector::check_rule_file(file); !count) refuse(count.error());
+  }
+}
+
+/// Such a registry may exist only where the project is deployed.
+bool registry_needs_local_files(const std::string& url) {
+  return url.starts_with("file:") || url.contains("_file=") || url.starts_with("kubernetes:") ||
+         url.starts_with("dns:///");
+}
+
+/// The reader leaves these alone, because flags can override them.
+void check_engine_addresses(ExaminedProject& examined, const PlatformEntry& platform) {
+  const auto is_address = [](const std::string& url) { return !url.empty() && url != "none"; };
+  const auto check = [&](std::string_view key, const auto& outcome) {
+    if (!outcome) examined.mistakes.push_back(fmt::format("platform.{}: {}", key, outcome.error().message()));
+  };
+  if (const std::string url = platform.etcd.value_or(""); is_address(url))
+    check("etcd", skerry::etcd::parse_endpoints(url));
+  if (const std::string url = platform.registry.value_or(""); is_address(url) && !registry_needs_local_files(url)) {
+    check("registry", discovery::open_registry(url));
+  }
+  if (const std::string url = platform.otlp.value_or(""); is_address(url)) {
+    check("otlp", otlp::read_settings(url, [](const std::string&) { return std::optional<std::string>(); }));
+  }
+}
+
+/// Only a warning, because a service may have a newer librdkafka.
+void warn_of_kafka_properties(const PlatformEntry& platform, ProjectFile& project) {
+  for (const auto& [name, value] : platform.kafka_properties) {
+    if (skerry::kafka::internal::is_known_property(name)) continue;
+    const std::vector<std::string> names = skerry::kafka::internal::documented_properties();
+    const std::string_view nearest = nearest_key(name, std::vector<std::string_view>(names.begin(), names.end()));
+    project.warnings.push_back(
+        fmt::format("platform.kafka.properties.{}: Kafka clients refuse this name{}; use the names of librdkafka", name,
+                    nearest.empty() ? "" : fmt::format(" (did you mean {}?)", nearest)));
+  }
+}
+
+void check_working_directories(ExaminedProject& examined, const std::filesystem::path& folder) {
+  const bool has_builds =
+      std::ranges::any_of(examined.project.services, [](const ServiceEntry& one) { return !one.build.empty(); });
+  for (std::size_t i = 0; i < examined.project.services.size(); ++i) {
+    const ServiceEntry& service = examined.project.services[i];
+    const std::filesystem::path path = folder / service.working_directory;
+    if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) continue;
+    // A build may create it.
+    (has_builds ? examined.project.warnings : examined.mistakes)
+        .push_back(fmt::format("services[{}].working_directory: {} is not a directory; create it or correct the path",
+                               i, path.string()));
+  }
+}
+
+void check_authority_files(ExaminedProject& examined) {
+  const std::optional<MtlsSettings>& mtls = examined.project.mtls;
+  if (!mtls || mtls->authority.empty()) return;
+  for (const char* name : {"ca.crt", "ca.key"}) {
+    const Result<std::string> text = config::internal::read_secret(mtls->authority / name);
+    if (text) continue;
+    examined.mistakes.push_back(
+        fmt::format("platform.mtls.authority: {}; name a directory with ca.crt and ca.key", text.error().message()));
+  }
+}
+
+/// Each pod has its own ports, so this is no mistake.
+void warn_of_shared_ports(ProjectFile& project) {
+  std::map<std::uint16_t, std::string> owners;
+  for (std::size_t i = 0; i < project.services.size(); ++i) {
+    const ServiceEntry& service = project.services[i];
+    const auto [owner, is_first] = owners.emplace(service.port, service.name);
+    if (service.port == 0 || is_first) continue;
+    project.warnings.push_back(fmt::format(
+        "services[{}].port: {} has the same port, so `skerry dev` cannot run both; choose another", i, owner->second));
+  }
+}
+
+/// These are no mistakes, because `skerry deploy` accepts them.
+void warn_of_env_conflicts(ProjectFile& project) {
+  for (std::size_t i = 0; i < project.services.size(); ++i) {
+    for (const auto& [name, value] : project.services[i].env) {
+      const std::string_view conflict = env_conflict(project.platform, project.services[i], name, value);
+      if (conflict.empty()) continue;
+      project.warnings.push_back(fmt::format("services[{}].env.{}: `skerry dev` refuses this: {}", i, name, conflict));
+    }
+  }
+}
+
+void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path& folder, const CheckOptions& options) {
+  ProjectFile& project = examined.project;
+  const bool for_pods = options.use == ProjectUse::kManifests;
+  const SettingsDocument document = *SettingsDocument::from_yaml(project.text);
+  const SettingValue written = document.root({}, {.folder = folder});
+  if (!written.is_mapping()) return;
+  const SettingValue root = written.with(for_pods ? References::kDeferred : References::kExpanded);
+  if (!has_mistake_in(examined, "gateway")) gateway::check_stages(root["gateway"]);
+  for (const std::string& mistake : document.mistakes()) {
+    // A stage may name its key in full, which places the mistake better.
+    examined.mistakes.push_back(mistake.substr(mistake.starts_with("gateway: gateway.") ? mistake.find(' ') + 1 : 0));
+  }
+  PlatformEntry platform = project.platform;
+  if (for_pods) {
+    read_setting(root["platform"], platform);
+    if (written["platform"]["otlp"].text().empty()) find_deployed_rule_files(written, project);
+  } else {
+    check_working_directories(examined, folder);
+    check_authority_files(examined);
+    warn_of_shared_ports(project);
+    if (options.flags == nullptr) warn_of_env_conflicts(project);
+  }
+  if (options.flags != nullptr && options.flags->etcd) platform.etcd.reset();
+  if (options.flags != nullptr && !options.flags->registry.empty()) platform.registry.reset();
+  // A list of addresses with a reference among them is incomplete.
+  if (!root["platform"]["etcd"].is_sound()) platform.etcd.reset();
+  check_rule_files(examined);
+  check_engine_addresses(examined, platform);
+  warn_of_kafka_properties(platform, project);
+}
+
+}  // namespace
+
+Result<ExaminedProject> check_project(const std::string& path, const CheckOptions& options) {
+  Result<ExaminedProject> examined = examine_project_file(path, options.use);
+  if (!examined) return examined;
+  telemetry::TelemetryOptions own{.service = "gateway"};
+  // The gateway of `skerry dev` logs the same when it starts.
+  if (options.flags != nullptr) own.log.target = telemetry::LogTarget::kNone;
+  telemetry::Telemetry telemetry(std::move(own));
+  Runtime runtime({.workers = 1});
+  Result<> checked = runtime.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry);
+    check_beyond_reading(*examined, std::filesystem::absolute(path).parent_path(), options);
+    co_return;
+  });
+  if (!checked) return fail(std::move(checked));
+  ProjectFile& project = examined->project;
+  for (const LocatedMessage& warning : locate_messages(project.text, std::exchange(project.warnings, {}))) {
+    project.warnings.push_back(
+        fmt::format("{}: line {}, column {}: {}", path, warning.line, warning.column, warning.message));
+  }
+  return examined;
+}
+
+Result<ProjectFile> read_checked_project(const std::string& path, const CheckOptions& options) {
+  Result<ExaminedProject> examined = check_project(path, options);
+  if (!examined) return fail(std::move(examined));
+  if (examined->mistakes.empty()) return std::move(examined->project);
+  return fail(Error::invalid_argument("{}", located_lines(path, examined->project.text, examined->mistakes)));
+}
+
+}  // namespace skerry::platform

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Tells which client properties exist, without making a client.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace skerry::kafka::internal {
+
+/// Whether this library reads the property itself and does not pass it on to librdkafka.
+bool is_own_property(const std::string& name);
+bool is_known_property(const std::string& name);
+/// The names that librdkafka documents.
+std::vector<std::string> documented_properties();
+
+}  // namespace skerry::kafka::internal
