@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdint>
 #include <filesystem>
 #include <map>
 #include <optional>
@@ -14,6 +13,7 @@
 
 #include "platform/collector/rule_tools.h"
 #include "platform/gateway/settings.h"
+#include "platform/project/sidecar_entry.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/nearest_key.h"
 #include "platform/settings/settings_document.h"
@@ -126,13 +126,18 @@ void check_authority_files(ExaminedProject& examined) {
 
 /// Each pod has its own ports, so this is no mistake.
 void warn_of_shared_ports(ProjectFile& project) {
-  std::map<std::uint16_t, std::string> owners;
+  std::map<std::string, std::string> owners;
   for (std::size_t i = 0; i < project.services.size(); ++i) {
     const ServiceEntry& service = project.services[i];
-    const auto [owner, is_first] = owners.emplace(service.port, service.name);
-    if (service.port == 0 || is_first) continue;
-    project.warnings.push_back(fmt::format(
-        "services[{}].port: {} has the same port, so `skerry dev` cannot run both; choose another", i, owner->second));
+    const auto claim = [&](std::string_view key, const std::string& port) {
+      const auto [owner, is_first] = owners.emplace(port, service.name);
+      if (port.empty() || port == "0" || is_first) return;
+      project.warnings.push_back(
+          fmt::format("services[{}].{}: {} has the same port, so `skerry dev` cannot run both; choose another", i, key,
+                      owner->second));
+    };
+    claim("port", std::to_string(service.port));
+    claim("sidecar.api_port", sidecar_option(service, "--api-port"));
   }
 }
 

@@ -140,7 +140,15 @@ void AlertRoute::declare(Fields& fields) {
   fields.add("continue", continue_, "Whether a matching alert also tries the following routes.");
   const SettingValue inner =
       fields.custom("routes", "Routes for some of these alerts. They inherit what they do not set.");
-  if (inner.is_set()) read_setting(inner, routes);
+  if (inner.is_set() && !inner.is_list()) read_setting(inner, routes);
+  for (const SettingValue& entry : inner.is_list() ? inner.elements() : std::vector<SettingValue>()) {
+    if (entry.is_set()) {
+      read_setting(entry, routes.emplace_back());
+    } else {
+      // As a route, it would take every alert from those that follow.
+      entry.warn("the entry is empty, so it is ignored; remove it");
+    }
+  }
   if (SettingShape* shape = fields.described()) {
     shape->kind = SettingShape::Kind::kList;
     shape->parts.push_back({.name = "alert_route"});

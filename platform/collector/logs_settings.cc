@@ -10,7 +10,6 @@ namespace {
 
 // Several times the longest line.
 constexpr std::uint64_t kMinLogsQuota = 1024 * 1024;
-constexpr std::chrono::years kMaxLogsRetention{100};
 constexpr std::size_t kMaxIndexNameBytes = 250;
 
 Result<> check_logs_quota(std::string_view field, ByteSize quota) {
@@ -76,9 +75,7 @@ void LogsSettings::declare(Fields& fields) {
   fields.add("elasticsearch", elasticsearch, "An Elasticsearch or OpenSearch cluster that gets a copy of every line.");
   fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
   fields.add("max_query_series", max_query_series, "The most series of a LogQL metric query.");
-  if (retention < std::chrono::minutes(1) || retention > kMaxLogsRetention) {
-    fields.refuse("retention", "expected 1m to 100y");
-  }
+  if (retention < std::chrono::minutes(1)) fields.refuse("retention", "expected at least 1m");
   if (max_query_series == 0) fields.refuse("max_query_series", "expected at least 1");
   if (max_services == 0) fields.refuse("max_services", "expected at least 1");
   fields.check(check_logs_quota("quota", quota));

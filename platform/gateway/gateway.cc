@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
 #include "platform/gateway/load_balancing/upstream.h"
@@ -73,6 +74,21 @@ void retire_removed_series(const Chain& previous, const Chain& next, telemetry::
   for (const auto& [label, value] : removed) metrics.retire(label, value);
 }
 
+/// A file that was cut off may still be valid.
+void warn_of_opened_routes(const Chain& previous, const Chain& next) {
+  if (next.options().settings.get<GatewayAuthKeys>().default_access == DefaultAccess::kDeny) return;
+  std::set<std::string_view> guarded;
+  for (const Route& route : previous.routes()) {
+    const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
+    if (auth && !auth->any_of.empty()) guarded.insert(route.id);
+  }
+  for (const Route& route : next.routes()) {
+    if (!guarded.contains(route.id) || route.settings.get<RouteAuthKeys>().auth) continue;
+    log::warning("a route has lost its auth and is now public; restore the key, or write `auth: none`",
+                 {{"route", route.id}});
+  }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
@@ -128,6 +144,7 @@ Result<> Gateway::reconfigure(GatewayOptions options) {
   options.server = previous->options().server;
   Result<std::unique_ptr<const Chain>> next = Chain::make(std::move(options), metrics_, previous->components());
   if (!next) return fail(std::move(next));
+  warn_of_opened_routes(*previous, **next);
   retire_removed_series(*previous, **next, metrics_);
   chain_.set(*std::move(next));
   return {};

@@ -107,7 +107,10 @@ std::optional<MtlsSettings> read_mtls_settings(const SettingValue& root) {
   if (!mtls.is_mapping() && !mtls.as_switch().has_value()) mtls.refuse("expected true, false or a mapping");
   std::optional<MtlsSettings> settings;
   read_setting(mtls, settings);
-  const SettingValue list = policies.with({.needs_values = true, .is_unused = !settings});
+  const SettingValue list = policies.with({.folder = root.rules().folder,
+                                           .references = References::kForService,
+                                           .needs_values = true,
+                                           .is_unused = !settings});
   std::vector<Policy> read;
   for (const SettingValue& policy : list.elements()) read_setting(policy, read.emplace_back());
   if (read.size() > kMaxPolicies) list.refuse(fmt::format("expected at most {} policies", kMaxPolicies));

@@ -17,6 +17,7 @@
 #include "platform/settings/fields.h"
 #include "platform/settings/json_schema.h"
 #include "platform/settings/nearest_key.h"
+#include "platform/settings/project_sections.h"
 #include "platform/settings/yaml_positions.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -39,7 +40,7 @@ struct ProjectSections {
         {" etcd kafka database redis amqp otlp registry mtls ", "indent it under platform"},
         {" metrics logs traces alerts ", "indent it under telemetry"}};
     fields.advise(kAdvice);
-    fields.ignore_prefix("x-");
+    fields.ignore_prefix(kFreeSectionPrefix);
     fields.custom<PlatformEntry>("platform", "The engines that replace the embedded ones.");
     fields.custom<gateway::GatewayOptions>("gateway", "The routes and the other settings of the gateway.");
     if (SettingShape* shape = fields.described()) shape->guards_access = true;
@@ -164,7 +165,8 @@ ProjectFile read_for_manifests(const SettingValue& root, const boost::json::valu
 
 /// `typed` is the same document with numbers and booleans.
 ProjectFile read_sections(const SettingValue& root, const boost::json::value& typed, ProjectUse use) {
-  if (!root.is_set()) root.warn("the file is empty: there are no services and no routes");
+  if (!root.is_set())
+    root.warn("the file is empty: there are no services and no routes, and the default retention applies");
   ProjectSections sections;
   if (use != ProjectUse::kTriggers) read_setting(root, sections);
   if (use == ProjectUse::kManifests) return read_for_manifests(root, typed);

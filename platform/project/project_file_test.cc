@@ -10,6 +10,7 @@
 #include "platform/gateway/settings.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/supervision.h"
+#include "platform/settings/project_sections.h"
 
 namespace skerry::platform {
 namespace {
@@ -17,6 +18,22 @@ namespace {
 std::string problem_with(const std::string& text) {
   Result<ProjectFile> project = parse_project_file(text);
   return project ? "no problem" : project.error().message();
+}
+
+TEST(ProjectFile, a_reload_knows_the_same_sections) {
+  const boost::json::value schema = *parse_json_value(project_file_schema());
+  std::vector<std::string_view> declared;
+  for (const auto& member : schema.at("properties").as_object()) declared.emplace_back(member.key());
+  EXPECT_EQ(declared, std::vector(kProjectSections.begin(), kProjectSections.end()));
+}
+
+TEST(ProjectFile, a_stray_dash_is_no_route_for_all_alerts) {
+  const Result<ProjectFile> project =
+      parse_project_file("telemetry: {alerts: {receivers: [{name: a}], route: {routes: [null, {receiver: a}]}}}");
+  ASSERT_TRUE(project) << project.error().message();
+  ASSERT_EQ(project->telemetry.alerts.route.routes.size(), 1U);
+  EXPECT_EQ(project->telemetry.alerts.route.routes[0].receiver, "a");
+  EXPECT_EQ(project->warnings.size(), 1U);
 }
 
 TEST(ProjectFile, reads_services_routes_and_platform) {

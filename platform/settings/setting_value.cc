@@ -228,7 +228,9 @@ void SettingValue::read(std::chrono::milliseconds& out) const {
 }
 
 void SettingValue::read(ByteSize& out) const {
-  out = take(ByteSize::parse(text())).value_or(out);
+  const std::optional<std::uint64_t> count = as_count();
+  const bool has_exponent = count && text().contains('e');
+  out = take(ByteSize::parse(has_exponent ? std::to_string(*count) : text())).value_or(out);
   if (out.value == 0) refuse_if_rounded(*this, "expected a size of 0 or at least 1 byte");
 }
 

@@ -42,8 +42,7 @@ struct ReadingRules {
   References references = References::kVerbatim;
   /// Whether a key without a value is a mistake. Otherwise it counts as missing.
   bool needs_values = false;
-  /// For settings that decide about access: a key without a value causes a warning, a single text is no list, and
-  /// nothing is rounded to 0.
+  /// For settings that decide about access: a single text is no list, and nothing is rounded to 0.
   bool guards_access = false;
   /// For settings that take no effect: their mistakes are only warnings.
   bool is_unused = false;

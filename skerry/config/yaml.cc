@@ -251,6 +251,16 @@ bool has_second_document(const std::string& text, Outline& outline) {
   return parser.HandleNextDocument(outline) && parser.HandleNextDocument(outline);
 }
 
+std::string without_quoted_texts(std::string_view line) {
+  std::string plain;
+  for (std::size_t i = 0; i < line.size(); ++i) {
+    const std::size_t end = line[i] == '"' || line[i] == '\'' ? line.find(line[i], i + 1) : std::string_view::npos;
+    if (end != std::string_view::npos) i = end;
+    plain += line[i];
+  }
+  return plain;
+}
+
 // What may have caused a syntax error in or after this line; empty if nothing is suspicious.
 std::string suspicion(std::string_view line) {
   line = line.substr(0, line.find('#'));
@@ -263,6 +273,11 @@ std::string suspicion(std::string_view line) {
   if (line.substr(indent).starts_with("//")) return "begins with //, but YAML comments begin with #";
   for (std::size_t i = indent; i < line.size(); ++i) {
     if (const std::optional<Lookalike> found = leading_lookalike(line.substr(i))) return "has " + found->advice();
+  }
+  const std::string plain = without_quoted_texts(line);
+  line = plain;
+  if (line.contains('?') && line.find_first_of("{[") < line.find('?') && !line.contains("${")) {
+    return "has a value with ?, which needs quotes inside {...} or [...]";
   }
   const std::size_t brace = line.rfind('{');
   if (brace != std::string_view::npos && line.find_first_of("{[") < brace &&

@@ -54,6 +54,17 @@ class Configuration(Standalone):
         until_it_says(gateway.url, "four")
         self.assertEqual(gateway.stop(), 0)
 
+    def test_a_reload_does_not_open_a_route_in_silence(self) -> None:
+        section = says("one") | {"auth": {"main": {"jwt": {"issuer": "a", "secret": "s" * 32}}}}
+        defaults = {"defaults": {"auth": "main"}}
+        gateway = self.server("gateway", self.write(section | defaults))
+        (self.folder / "new").write_text(json.dumps({"gateway": section, "x-own": 1} | defaults))
+        (self.folder / "new").replace(self.folder / "skerry.yaml")
+        until_state(gateway.admin, "file", "refused", "defaults: unknown field")
+        self.assertEqual(gateway.get("/").status, 401)
+        self.write(section)
+        gateway.wait_for("a route has lost its auth")
+
     def test_dev_and_a_standalone_gateway_follow_the_registry(self) -> None:
         file = self.write(says("file") | {"registry_config": True})
         with Running(file, EndToEnd.binaries) as dev:

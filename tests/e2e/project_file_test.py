@@ -180,7 +180,7 @@ class Check(unittest.TestCase):
               routes:
                 - {path: /a, service: a, auth: main, split: [{service: b, percent: 60}, {service: c, percent: @}]}
                 - {path: /b, url: 'https://b.example', upstream_tls: {ca: /tls/ca.crt}, auth: other}
-                - {path: /c, service: a, cache: {max_body_size: 100MiB}, limits: [{requests: 5, per: 1s}]}
+                - {path: /c, service: a, cache: {max_body_size: 100MiB}, rate_limit: [{requests: 5, per: 1s}]}
                 - {path: /d, service: '${SERVICE}'}
             """)
         self.assert_mistakes(self.skerry(text.replace("@", "60"), *self.DEPLOY), "10:7: gateway.routes[0]")
@@ -307,6 +307,12 @@ class Check(unittest.TestCase):
                 (policy.replace("@", "path_prefix: ''"), 0, "every path is allowed"),
                 ("services: [{name: a, command: a, port: 80}, {name: b, command: b, port: 80}]", 0,
                  "services[1].port: a has the same port"),
+                ("services: [{name: a, command: a, port: 80}, {name: b, command: b, sidecar: {api_port: 80}}]", 0,
+                 "services[1].sidecar.api_port: a has the same port"),
+                ("telemetry:\n  metrics:\n    quota: 1e9\n    retention:\n", 0, "retention: the key has no value"),
+                (policy.replace("@", "path_prefix: '/${UNSET}'"), 0, "UNSET is not set"),
+                ("gateway: {routes: [{path: /a, redirect: /b?c=d}]}", 2, "a value with ?, which needs quotes"),
+                ("x-a: {path: '/u/{id}'}\nx-b:\n   c: 1\n  d: 2", 2, "end of map not found\n"),
                 ("gateway:\nroutes: []", 2, "indent it under gateway"),
                 ("services: [{name: order, command: a}, {name: b, command: b, depends_on: ordr}]", 2,
                  "(did you mean order?)")):

@@ -2,6 +2,8 @@
 #include "platform/gateway/settings/documents.h"
 
 #include "platform/gateway/settings/registry_config.h"
+#include "platform/settings/project_sections.h"
+#include "platform/settings/settings_document.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
@@ -18,9 +20,12 @@ boost::json::value member_or_null(const boost::json::value& mapping, std::string
 Result<boost::json::value> read_gateway_section(const std::string& file) {
   Result<std::string> text = config::internal::read_small_file(file, config::kMaxYamlBytes);
   if (!text) return fail(std::move(text));
-  Result<boost::json::value> project = config::parse_yaml_as_strings(*text);
-  if (!project) return project;
-  boost::json::value section = member_or_null(*project, "gateway");
+  const Result<SettingsDocument> project = SettingsDocument::from_yaml(*text);
+  if (!project) return fail(project.error());
+  // A key that has lost its indentation is missing from the section, and may be the one that protects the routes.
+  project->root().expect_keys({kProjectSections.begin(), kProjectSections.end()}, {}, kFreeSectionPrefix);
+  if (Result<> valid = project->check(); !valid) return fail(std::move(valid));
+  boost::json::value section = project->root()["gateway"].json();
   if (section.is_null())
     return fail(Error::invalid_argument("the gateway section is missing; write gateway: {{}} to remove all routes"));
   return section;

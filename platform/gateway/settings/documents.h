@@ -13,7 +13,7 @@
 
 namespace skerry::platform::gateway {
 
-/// Fails if the section is missing, as in a file that is being rewritten. Blocks.
+/// Fails if the section is missing, as in a file that is being rewritten, or if the file has an unknown one. Blocks.
 Result<boost::json::value> read_gateway_section(const std::string& file);
 
 /// Like read_settings(), with the registry's `document` (or null) applied. Blocks.
