@@ -11,7 +11,7 @@ add_subdirectory(traces/requests)
 
 # The settings of the parts that have libraries of their own.
 skerry_library(collector_settings
-  SRCS metrics_settings.cc query_settings.cc trace_settings.cc
+  SRCS telemetry_keys/metrics_settings.cc telemetry_keys/query_settings.cc telemetry_keys/trace_settings.cc
   DEPS skerry::base skerry::platform_settings
   PRIVATE_DEPS skerry::config)
 
@@ -26,7 +26,7 @@ skerry_library(platform_collector
     otlp/otlp_receiver.cc
     traces/query_api.cc
     parts/background_tasks.cc
-    telemetry_settings.cc
+    telemetry_keys/telemetry_settings.cc
     alerts/stored_evidence.cc
     otlp/otlp_records.cc
   DEPS skerry::telemetry skerry::http skerry::grpc skerry::proto_otlp
@@ -49,8 +49,8 @@ skerry_library(platform_collector
     otlp/otlp_grpc_test.cc
     otlp/otlp_http_test.cc
     traces/query_api_test.cc
-    telemetry_settings_test.cc
-    trace_settings_test.cc
+    telemetry_keys/telemetry_settings_test.cc
+    telemetry_keys/trace_settings_test.cc
     stores_test.cc
   TEST_DEPS skerry::config skerry::disk skerry::otlp)
 skerry_header_samples(platform_collector SRC header_samples.cc)

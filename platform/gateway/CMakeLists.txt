@@ -1,5 +1,6 @@
 skerry_library(platform_gateway
-  SRCS admin.cc gateway.cc gateway_options.cc live_gateway.cc route.cc route_table.cc settings.cc trusted_proxies.cc
+  SRCS admin.cc gateway.cc top_level_keys/gateway_options.cc live_gateway.cc routing/route.cc route_table.cc settings.cc
+       trusted_proxies.cc
        auth/authentication.cc auth/authorization.cc auth/forward_auth.cc auth/oidc_login.cc auth/provider.cc
        auth/provider_settings.cc auth/reserved_headers.cc
        chain/arrival.cc stage/background_tasks.cc chain/chain.cc stage/features.cc stage/request_context.cc
@@ -7,8 +8,9 @@ skerry_library(platform_gateway
        access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
        cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
        cache/cache_store.cc cache/cached_body.cc cache/freshness.cc
-       edge/compression.cc edge/cors.cc edge/header_rules.cc edge/header_template.cc edge/interim_relay.cc
-       edge/listener.cc
+       compression/compression.cc cors/cors.cc header_rules/header_rules.cc header_rules/header_template.cc
+       edge/interim_relay.cc
+       top_level_keys/listener.cc
        forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
        limits/adaptive_limit.cc limits/limit.cc limits/limit_headers.cc limits/limit_rule.cc limits/limit_settings.cc
        limits/limit_stage.cc limits/shared_counters.cc limits/shedding_stage.cc
@@ -20,10 +22,10 @@ skerry_library(platform_gateway
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
        transcoding/transcoding.cc
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
-       settings/documents.cc
+       reload/documents.cc
        request_gate.cc activation/activation_stage.cc
        routing/publish.cc headers/forwarding_headers.cc
-       load_balancing/dns_instances.cc settings/referenced_files.cc limits/address_header.cc
+       load_balancing/dns_instances.cc reload/referenced_files.cc limits/address_header.cc
        sampling_threshold.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::telemetry
@@ -57,7 +59,7 @@ skerry_fuzzer(gateway_edge SRC edge/edge_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_edge)
 skerry_fuzzer(gateway_path SRC routing/path_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_path)
-skerry_fuzzer(gateway_settings SRC settings/settings_fuzzer.cc DEPS skerry::platform_gateway
+skerry_fuzzer(gateway_settings SRC reload/settings_fuzzer.cc DEPS skerry::platform_gateway
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/gateway_settings)
 
 skerry_header_samples(platform_gateway SRC header_samples.cc)

@@ -8,10 +8,10 @@
 #include <map>
 #include <utility>
 
+#include "platform/gateway/reload/documents.h"
+#include "platform/gateway/reload/referenced_files.h"
+#include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/routing/advertised_routes.h"
-#include "platform/gateway/settings/documents.h"
-#include "platform/gateway/settings/referenced_files.h"
-#include "platform/gateway/settings/registry_config.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"

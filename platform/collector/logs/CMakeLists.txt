@@ -11,7 +11,7 @@ skerry_fuzzer(log_block SRC log_block_fuzzer.cc DEPS skerry::collector_logs
 skerry_library(collector_logs_api
   SRCS ecs_bulk.cc log_api.cc log_parameters.cc log_searcher.cc log_shipper.cc log_time.cc logs_part.cc otlp_logs.cc
        loki/line_labels.cc loki/log_metrics.cc loki/log_pipeline.cc loki/logql.cc loki/loki_api.cc loki/loki_json.cc
-       ../logs_settings.cc
+       ../telemetry_keys/logs_settings.cc
   DEPS skerry::collector_logs skerry::collector_series skerry::collector_settings skerry::http skerry::resilience
        skerry::proto_otlp
   PRIVATE_DEPS skerry_re2

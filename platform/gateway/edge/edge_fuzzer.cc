@@ -6,7 +6,7 @@
 #include "platform/gateway/access_log/access_record.h"
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/cache/freshness.h"
-#include "platform/gateway/edge/header_template.h"
+#include "platform/gateway/header_rules/header_template.h"
 #include "skerry/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {

@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "platform/gateway/settings/range_checks.h"
+#include "platform/gateway/stage/range_checks.h"
 #include "skerry/http/headers.h"
 
 namespace skerry::platform::gateway {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/gateway/settings/range_checks.h"
+#include "platform/gateway/stage/range_checks.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/uri.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/reload/documents.h"
 #include "platform/gateway/settings.h"
-#include "platform/gateway/settings/documents.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "platform/settings/fields.h"
 #include "skerry/config/yaml.h"

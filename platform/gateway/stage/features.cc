@@ -14,7 +14,7 @@ Feature authentication_feature();
 Feature authorization_feature();
 Feature reserved_headers_feature();
 
-// cache/, edge/ and access_log/
+// cache/, compression/, cors/, edge/, header_rules/, top_level_keys/ and access_log/
 Feature access_log_feature();
 Feature cache_feature();
 Feature compression_feature();

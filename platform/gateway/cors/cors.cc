@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "platform/gateway/edge/run_middleware.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/gateway/stage/run_middleware.h"
 #include "platform/settings/failed_checks.h"
 #include "skerry/http/internal/characters.h"
 

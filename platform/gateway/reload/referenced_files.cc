@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/settings/referenced_files.h"
+#include "platform/gateway/reload/referenced_files.h"
 
 #include <filesystem>
 #include <string_view>

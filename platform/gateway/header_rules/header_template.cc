@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/edge/header_template.h"
+#include "platform/gateway/header_rules/header_template.h"
 
 #include <fmt/ranges.h>
 

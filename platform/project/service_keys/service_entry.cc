@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "platform/collector/alert_settings.h"
-#include "platform/project/check_entry.h"
 #include "platform/project/name_pairs.h"
+#include "platform/project/service_keys/check_entry.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/supervision.h"
 #include "platform/settings/fields.h"

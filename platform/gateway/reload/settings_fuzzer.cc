@@ -5,9 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "platform/gateway/reload/documents.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/routing/target_template.h"
-#include "platform/gateway/settings/documents.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::gateway {

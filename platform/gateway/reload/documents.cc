@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/settings/documents.h"
+#include "platform/gateway/reload/documents.h"
 
-#include "platform/gateway/settings/registry_config.h"
+#include "platform/gateway/reload/registry_config.h"
 #include "platform/settings/project_sections.h"
 #include "platform/settings/settings_document.h"
 #include "skerry/config/internal/small_file.h"

@@ -9,9 +9,9 @@
 #include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/limits/address_header.h"
 #include "platform/gateway/limits/limit_settings.h"
-#include "platform/gateway/settings/range_checks.h"
-#include "platform/gateway/settings/registry_config.h"
+#include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/stage/range_checks.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Compresses responses with http::compress.
-#include "platform/gateway/edge/run_middleware.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/gateway/stage/run_middleware.h"
 #include "skerry/http/compress.h"
 
 namespace skerry::platform::gateway {

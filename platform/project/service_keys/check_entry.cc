@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/project/check_entry.h"
+#include "platform/project/service_keys/check_entry.h"
 
 #include <boost/json/value.hpp>
 

@@ -4,7 +4,7 @@
 // Response rules run outside it, so they also apply to the gateway's refusals.
 #include <algorithm>
 
-#include "platform/gateway/edge/header_template.h"
+#include "platform/gateway/header_rules/header_template.h"
 #include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/stage/feature.h"
