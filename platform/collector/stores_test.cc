@@ -33,10 +33,14 @@ class StallingDisk final : public disk::Disk {
   Result<std::unique_ptr<disk::Reader>> open_reader(Path path) override { return late().open_reader(path); }
   Result<std::uint64_t> size(Path path) override { return late().size(path); }
   Result<> rename(Path from, Path to) override { return late().rename(from, to); }
-  Result<> remove(Path path) override { return late().remove(path); }
+  Result<> remove(Path path) override {
+    return path == undeletable ? fail(Error::permission_denied("immutable")) : late().remove(path);
+  }
   Result<std::vector<std::string>> list(Path directory) override { return late().list(directory); }
   Result<> create_directories(Path directory) override { return late().create_directories(directory); }
   Result<> sync_directory(Path directory) override { return late().sync_directory(directory); }
+
+  std::string undeletable;
 
  private:
   disk::Disk& late() {
@@ -88,6 +92,11 @@ class EveryStore : public ::testing::TestWithParam<std::string> {
       if (number_ % 10 == 0) store_.maintain();
     }
     return true;
+  }
+  std::vector<std::string> paths() {
+    std::vector<std::string> all = disk_->list(fixtures::kNumberedDirectory).value();
+    for (std::string& name : all) name.insert(0, std::string(fixtures::kNumberedDirectory) + "/");
+    return all;
   }
   void expect_all_of(const std::string& service) { EXPECT_EQ(store_.read(service), acknowledged_[service]); }
   /// Expects at least `count` of the latest records, without a gap.
@@ -221,6 +230,59 @@ TEST_P(EveryStore, a_new_service_gets_the_place_of_an_idle_one) {
   EXPECT_EQ(store_.read("idle").empty(), !is_metrics);
 }
 
+TEST_P(EveryStore, a_file_that_cannot_be_deleted_does_not_hold_up_the_quota_and_goes_later) {
+  StallingDisk disk(*disk_, [] {});
+  ASSERT_TRUE(open_on(disk) && write("order", 40));
+  disk.undeletable = paths().at(0);
+  EXPECT_TRUE(write("order", 300));
+  EXPECT_LT(disk_->used_bytes(), 100 * kKiB);
+  expect_latest_of("order", 10);
+  disk.undeletable.clear();
+  expect_everything_to_expire();
+  store_ = {};
+}
+
+TEST_P(EveryStore, goes_on_after_somebody_has_deleted_its_files) {
+  ASSERT_TRUE(open() && write("order", 3));
+  store_.maintain();
+  for (const std::string& path : paths()) ASSERT_TRUE(disk_->remove(path));
+  store_.maintain();
+  ASSERT_TRUE(write("order") && open());
+  EXPECT_TRUE(store_.read("order").contains(number_));
+}
+
+TEST_P(EveryStore, a_flood_that_fills_the_disk_long_before_its_quota_costs_no_other_service) {
+  limits_.service_quota_bytes = limits_.total_quota_bytes = 256 * kKiB * kKiB;
+  set_capacity(400 * kKiB);
+  ASSERT_TRUE(open() && write("quiet", 5));
+  pass(3h);
+  store_.maintain();
+  EXPECT_TRUE(write("noisy", 600));
+  expect_all_of("quiet");
+  expect_latest_of("noisy", 1);
+}
+
+TEST_P(EveryStore, the_total_quota_does_not_wait_for_the_maintenance) {
+  ASSERT_TRUE(open());
+  store_.maintain = [] {};
+  for (char name = 'a'; name < 'm'; ++name) ASSERT_TRUE(write({name}, 40));
+  EXPECT_LT(disk_->used_bytes(), limits_.total_quota_bytes * 3 / 2);
+}
+
+TEST_P(EveryStore, below_the_floor_a_service_with_a_large_quota_loses_its_data_in_small_steps) {
+  limits_.service_quota_bytes = 128 * kKiB;
+  limits_.total_quota_bytes = 256 * kKiB * kKiB;
+  limits_.services["order"].quota_bytes = limits_.total_quota_bytes;
+  limits_.min_free_bytes = UINT64_MAX;
+  set_capacity(limits_.total_quota_bytes);
+  ASSERT_TRUE(open());
+  for (int round = 0; round < 30; ++round) {
+    ASSERT_TRUE(write("order", 10));
+    expect_latest_of("order", 40);
+  }
+  EXPECT_LT(disk_->used_bytes(), 160 * kKiB);
+}
+
 // Workers read the statistics for the collector's own metrics.
 TEST_P(EveryStore, the_statistics_never_wait_for_the_disk) {
   std::vector<std::future<std::uint64_t>> readings;
@@ -235,6 +297,18 @@ TEST_P(EveryStore, the_statistics_never_wait_for_the_disk) {
   EXPECT_FALSE(readings.empty());
   readings.clear();
   store_ = {};
+}
+
+TEST(TraceStoreFaults, a_sender_may_retry_whatever_went_wrong_with_the_disk) {
+  disk::MemoryDisk disk;
+  const std::unique_ptr<TraceStore> store = TraceStore::open(disk, "traces", {}).value();
+  ASSERT_TRUE(store->append(fixtures::make_request("order", {{.trace = 1}})));
+  std::string next = "traces/" + disk.list("traces").value().at(0);
+  ++next[next.find('.') - 1];
+  ASSERT_TRUE(disk.create(next));
+  const Result<AppendOutcome> refused = store->append(fixtures::make_request("user", {{.trace = 2}}));
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code(), Code::kUnavailable);
 }
 
 INSTANTIATE_TEST_SUITE_P(Stores, EveryStore, ::testing::Values("traces", "metrics", "logs"),

@@ -105,7 +105,8 @@ Result<> LogStore::load() {
 ServiceLogs& LogStore::service_named(const std::string& name) {
   std::unique_ptr<ServiceLogs>& service = services_[name];
   if (service == nullptr) {
-    service = std::make_unique<ServiceLogs>(disk_, directory_, name, rule_.quota_of(name), rule_.retention_of(name));
+    service = std::make_unique<ServiceLogs>(disk_, remover_, directory_, name, rule_.quota_of(name),
+                                            rule_.retention_of(name));
   }
   return *service;
 }
@@ -156,6 +157,7 @@ void LogStore::append_to(const std::string& name, std::span<LogLine> lines, std:
   }
   if (is_new) forget_empty_services();
   ServiceLogs& service = service_named(name);
+  service.set_quota(rule_.present_quota_of(name));
   for (int failures = 0; !lines.empty();) {
     Result<> written = service.room() == 0 ? service.seal() : Result<>();
     std::size_t count = 0;
@@ -195,6 +197,7 @@ void LogStore::forget_empty_services() {
 }
 
 void LogStore::maintain() {
+  remover_.retry();
   const RetentionClock::Time now = clock_.read();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {

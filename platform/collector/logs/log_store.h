@@ -24,6 +24,7 @@
 
 #include "platform/collector/logs/log_query.h"
 #include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/file_system.h"
 #include "platform/collector/storage/storage_rule.h"
 #include "skerry/base/result.h"
@@ -127,6 +128,8 @@ class LogStore {
   /// The sequence number of the newest line, or 0.
   std::uint64_t last_sequence() const { return last_sequence_.load(); }
   LogStoreStatistics statistics() const;
+  /// The latest failure to delete a file since the previous call. Does not block.
+  std::optional<Error> take_removal_failure() { return remover_.take_failure(); }
 
  private:
   LogStore(disk::Disk& disk, std::string directory, LogStoreOptions options, FreeSpace free_space);
@@ -143,6 +146,7 @@ class LogStore {
   Result<std::string> read_bytes(const BlockRun& run) const;
 
   disk::Disk& disk_;
+  FileRemover remover_{disk_};
   const std::string directory_;
   const LogStoreOptions options_;
   const FreeSpace free_space_;

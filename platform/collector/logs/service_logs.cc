@@ -26,10 +26,11 @@ StoredService::Time last_arrival_in(const LogFile& file) {
 
 }  // namespace
 
-ServiceLogs::ServiceLogs(disk::Disk& disk, std::string directory, std::string service, std::uint64_t quota_bytes,
-                         std::chrono::nanoseconds retention)
+ServiceLogs::ServiceLogs(disk::Disk& disk, FileRemover& remover, std::string directory, std::string service,
+                         std::uint64_t quota_bytes, std::chrono::nanoseconds retention)
     : StoredService(std::move(service)),
       disk_(disk),
+      remover_(remover),
       directory_(std::move(directory)),
       quota_bytes_(quota_bytes),
       retention_(retention.count()) {}
@@ -77,7 +78,9 @@ Result<> ServiceLogs::append(std::string_view block) {
 }
 
 Result<> ServiceLogs::append_sealed(std::string_view block) {
-  const std::uint64_t limit = std::min(quota_bytes_ / kFilesPerService, kMaxLogSegmentBytes);
+  // The floor of free space or the total quota may stop the service at its present size, far below its own quota.
+  const std::uint64_t share = std::max(segment_bytes_ / kFilesPerService, kMaxHeadLineBytes);
+  const std::uint64_t limit = std::min({quota_bytes_ / kFilesPerService, share, kMaxLogSegmentBytes});
   const std::int64_t since = read_block_header(block)->arrival_time - retention_ / kFilesPerService;
   if (segments_.empty() || segments_.back().bytes() + block.size() > limit ||
       segments_.back().blocks().front().header.arrival_time < since) {
@@ -107,7 +110,7 @@ Result<> ServiceLogs::seal() {
     if (!sealed) return sealed;
   }
   // If this fails, the next start deletes the file.
-  (void)head_->remove();
+  (void)remover_.remove(head_->path());
   head_.reset();
   return {};
 }
@@ -132,9 +135,9 @@ std::chrono::milliseconds ServiceLogs::age_of_oldest(Time now) const {
 }
 
 Result<std::uint64_t> ServiceLogs::remove_oldest() {
-  LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
+  const LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
   const std::uint64_t dropped = oldest.lines();
-  if (Result<> removed = oldest.remove(); !removed) return fail(std::move(removed));
+  if (Result<> removed = remover_.remove(oldest.path()); !removed) return fail(std::move(removed));
   if (segments_.empty()) {
     head_.reset();
   } else {

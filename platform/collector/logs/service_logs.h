@@ -14,6 +14,7 @@
 
 #include "platform/collector/logs/log_file.h"
 #include "platform/collector/logs/log_query.h"
+#include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/stored_service.h"
 
 namespace skerry::platform::collector {
@@ -34,13 +35,15 @@ struct BlockRun {
 /// Not thread-safe.
 class ServiceLogs final : public StoredService {
  public:
-  ServiceLogs(disk::Disk& disk, std::string directory, std::string service, std::uint64_t quota_bytes,
-              std::chrono::nanoseconds retention);
+  ServiceLogs(disk::Disk& disk, FileRemover& remover, std::string directory, std::string service,
+              std::uint64_t quota_bytes, std::chrono::nanoseconds retention);
 
   /// Takes over a recovered file, or deletes it if it is a head that has been sealed. Precondition: the file has a
   /// block; segments come first, and oldest first.
   void adopt(LogFile file);
 
+  /// Sizes the files from now on.
+  void set_quota(std::uint64_t bytes) { quota_bytes_ = bytes; }
   /// The size in memory of the lines that the head still takes.
   std::size_t room() const;
   /// Appends an uncompressed block to the head.
@@ -72,8 +75,9 @@ class ServiceLogs final : public StoredService {
   void count_segments();
 
   disk::Disk& disk_;
+  FileRemover& remover_;
   const std::string directory_;
-  const std::uint64_t quota_bytes_;
+  std::uint64_t quota_bytes_;
   const std::int64_t retention_;
   /// No file is without blocks.
   std::deque<LogFile> segments_;

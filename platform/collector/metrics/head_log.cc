@@ -49,7 +49,10 @@ Result<std::unique_ptr<HeadLog>> HeadLog::recover(disk::Disk& disk, std::string 
     const Result<bool> valid = read_record(**file, log->bytes_, *size, record);
     if (!valid) return fail(valid.error());
     if (log->bytes_ > 0) {
-      if (!*valid || !head.replay(record)) break;
+      if (*valid && head.replay(record)) continue;
+      const std::uint64_t next = log->bytes_ + kRecordHeaderBytes + record.size();
+      log->was_damaged_ = next < *size && read_record(**file, next, *size, record).value_or(false);
+      break;
     } else if (*valid && record.starts_with(kLogMagic)) {
       log->service_ = record.substr(kLogMagic.size());
     } else {
@@ -104,6 +107,9 @@ Result<> HeadLog::sync() {
   return {};
 }
 
-Result<> HeadLog::remove() { return exists_ ? disk_.remove(path_) : Result<>(); }
+bool HeadLog::is_deleted() const {
+  const Result<std::uint64_t> size = exists_ ? disk_.size(path_) : Result<std::uint64_t>(0);
+  return !size && size.error().code() == Code::kNotFound;
+}
 
 }  // namespace skerry::platform::collector::tsdb

@@ -28,13 +28,17 @@ class HeadLog {
   /// After a failure, the record is not in the log, and later appends may succeed.
   Result<> append(std::string_view record);
   Result<> sync();
-  Result<> remove();
+  bool exists() const { return exists_; }
+  /// Whether somebody else has deleted the file.
+  bool is_deleted() const;
 
   const std::string& path() const { return path_; }
   const std::string& service() const { return service_; }
   std::uint64_t bytes() const { return bytes_; }
   /// How much recover() discarded.
   std::uint64_t torn_bytes() const { return torn_bytes_; }
+  /// Whether that was more than the last record.
+  bool was_damaged() const { return was_damaged_; }
 
  private:
   Result<> prepare_file();
@@ -45,6 +49,7 @@ class HeadLog {
   std::unique_ptr<disk::File> file_;
   std::uint64_t bytes_ = 0;
   std::uint64_t torn_bytes_ = 0;
+  bool was_damaged_ = false;
   bool exists_ = false;
   /// The file may be longer than bytes_.
   bool needs_truncation_ = false;

@@ -26,6 +26,7 @@ constexpr std::size_t kMaxKnownDamagedFiles = 4096;
 constexpr std::size_t kMaxSelectedExemplars = 100'000;
 /// Bounds the memory with which a listing skips the series that it has visited.
 constexpr std::size_t kMaxRememberedSeries = 1'000'000;
+constexpr std::uint64_t kMaxUncheckedLogBytes = 4 * 1024 * 1024;
 /// A write-ahead log of this size cannot hold a sample.
 constexpr std::uint64_t kMaxSamplelessLogBytes = 32;
 
@@ -97,7 +98,7 @@ Result<> SeriesStore::load() {
     const std::string path = context_->directory + "/" + name;
     Result<> loaded;
     if (name == replaced_log || name.ends_with(tsdb::kUnfinishedSuffix)) {
-      loaded = context_->disk.remove(path);
+      loaded = context_->remover.remove(path);
     } else if (name.ends_with(tsdb::kLogSuffix)) {
       loaded = load_log(path);
     } else if (name.ends_with(tsdb::kBlockSuffix)) {
@@ -131,7 +132,10 @@ Result<> SeriesStore::load_log(const std::string& path) {
     return context_->disk.remove(path);
   }
   if (!log) return fail(std::move(log));
-  if (const std::uint64_t torn = (*log)->torn_bytes(); torn > 0) {
+  if (const std::uint64_t torn = (*log)->torn_bytes(); (*log)->was_damaged()) {
+    note_damage(
+        Error::data_loss("{} is damaged, so the samples in its last {} bytes are lost; check the disk", path, torn));
+  } else if (torn > 0) {
     note(Error::data_loss("discarded {} bytes of incomplete writes at the end of {}", torn, path));
   }
   const Service service = service_named((*log)->service(), SIZE_MAX);
@@ -173,6 +177,7 @@ Result<WriteReport> SeriesStore::write(const std::string& service, const SeriesW
     written = owner->write(write, sample_time_now(), report);
   }
   if (owner->block_bytes() > block_bytes) trim(*owner);
+  if (context_->unchecked_bytes >= std::min(rule_.total_quota() / 4, kMaxUncheckedLogBytes)) keep_total_quota();
   count(name, report);
   if (report.unsaved) note(Error(*report.unsaved).annotate("samples are kept only in memory"));
   if (written) return report;
@@ -318,6 +323,7 @@ void SeriesStore::check_free_space() {
   const bool was_below = rule_.is_below_floor();
   const std::uint64_t free_bytes = free_space_(context_->directory);
   rule_.note_free_space(free_bytes, stored_services_in(all));
+  context_->total_quota = rule_.total_quota();
   if (rule_.is_below_floor() && !was_below) {
     note(Error::resource_exhausted(
         "the disk is nearly full, so new samples replace old ones; see telemetry.min_free_space"));
@@ -327,6 +333,8 @@ void SeriesStore::check_free_space() {
 }
 
 void SeriesStore::keep_total_quota() {
+  context_->unchecked_bytes = 0;
+  check_free_space();
   const std::vector<Service> all = services();
   const std::uint64_t quota = rule_.total_quota();
   // Only blocks can be evicted, so the logs together get at most half of the quota.
@@ -364,8 +372,9 @@ void SeriesStore::maintain() {
     if (!done) note(done.error());
     trim(*service);
   }
-  check_free_space();
   keep_total_quota();
+  context_->remover.retry();
+  if (const std::optional<Error> failure = context_->remover.take_failure()) note(*failure);
   cache_->expire();
   const std::scoped_lock lock(mutex_);
   std::erase_if(services_, [](const auto& entry) { return entry.second.use_count() == 1 && entry.second->empty(); });

@@ -387,6 +387,17 @@ TEST_F(SeriesStoreTest, a_damaged_block_is_reported_and_never_gives_wrong_values
   }
 }
 
+TEST_F(SeriesStoreTest, damage_inside_a_log_is_not_taken_for_an_incomplete_write) {
+  ASSERT_EQ(scrape("order", 10, 7), 10U);
+  const std::string path = "metrics/" + files(".wal").at(0);
+  const std::uint64_t end_of_first = disk_->size(path).value();
+  pass(1min);
+  ASSERT_EQ(scrape("order", 10, 8), 10U);
+  disk_->corrupt(path, end_of_first - 1, 0x10);
+  reopen();
+  EXPECT_EQ(store_->statistics().damaged_files, 1U);
+}
+
 TEST_F(SeriesStoreTest, a_log_with_a_damaged_header_is_set_aside) {
   ASSERT_EQ(scrape("order", 10, 7), 10U);
   disk_->corrupt("metrics/" + files(".wal").at(0), 10, 0x10);

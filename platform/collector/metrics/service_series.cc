@@ -16,6 +16,8 @@ namespace {
 constexpr std::uint64_t kMaxLogBytes = 64 * 1024 * 1024;
 /// Replaying a shorter log takes less time than writing a block.
 constexpr std::uint64_t kMaxLogBytesAtClose = 256 * 1024;
+/// A shorter log frees too little to be worth the latest samples.
+constexpr std::uint64_t kMinEvictedLogBytes = 256 * 1024;
 /// Bounds the memory of series with long labels.
 constexpr std::size_t kIndexBytesPerSeries = 1024;
 constexpr std::size_t kMinIndexBytes = 1024 * 1024;
@@ -109,7 +111,8 @@ bool ServiceSeries::is_cut_due(Timestamp now) const {
       (ended >= kMinEndedSeries || 2 * head_->index().memory_bytes() >= room(0).max_index_bytes)) {
     return true;
   }
-  if (log_->bytes() >= max_log_bytes_ || now - opened_ >= block_span(context_.settings)) return true;
+  if (log_->bytes() >= std::min(max_log_bytes_, context_.total_quota / 4)) return true;
+  if (now - opened_ >= block_span(context_.settings)) return true;
   return head_->samples() >= std::max(kMinBlockSamples, kMinBlockSamplesPerSeries * head_->index().size()) &&
          head_->range().to - head_->range().from >= kBlockSpan;
 }
@@ -127,11 +130,15 @@ Result<> ServiceSeries::cut(Timestamp now) {
     // A sender of history is active at the time of its samples.
     if (now - opened_ < block_span(context_.settings)) active_at = std::min(now, head_->range().to);
   }
+  return replace_head(std::move(block), active_at, now);
+}
+
+Result<> ServiceSeries::replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now) {
   std::unique_ptr<Head> next =
       head_->successor(active_at - kActiveSeriesWindow, has_clock_gone_back(now) ? now - 1 : INT64_MAX);
   written_at_ = now;
   // The next start removes a log that is left beside its block.
-  Result<> removed = log_->remove();
+  Result<> removed = log_->exists() ? context_.remover.remove(log_->path()) : Result<>();
   const std::unique_lock lock(read_mutex_);
   // The log goes first, or bytes() would count the samples twice for a moment, and a quota might evict for them.
   start_head(std::move(next), make_log(), now);
@@ -141,13 +148,24 @@ Result<> ServiceSeries::cut(Timestamp now) {
 
 Result<std::uint64_t> ServiceSeries::remove_oldest() {
   const std::scoped_lock writing(write_mutex_);
+  if (blocks_.empty()) {
+    const std::uint64_t samples = head_->samples();
+    const Timestamp now = sample_time_now();
+    if (Result<> replaced = replace_head(nullptr, now, now); !replaced) return fail(std::move(replaced));
+    return samples;
+  }
   const std::shared_ptr<const Block> block = blocks_.front();
-  Result<> removed = context_.disk.remove(block->path());
-  if (!removed && removed.error().code() != Code::kNotFound) return fail(std::move(removed));
+  if (Result<> removed = context_.remover.remove(block->path()); !removed) return fail(std::move(removed));
   const std::unique_lock lock(read_mutex_);
   blocks_.erase(blocks_.begin());
   block_bytes_ -= block->bytes();
   return block->samples();
+}
+
+// Samples that wait in memory keep the alerts working while the disk is full.
+bool ServiceSeries::can_give_up_log() const {
+  const std::shared_lock lock(read_mutex_);
+  return log_bytes_ >= kMinEvictedLogBytes && !unsaved_;
 }
 
 Result<> ServiceSeries::make_removable() { return compact(0, sample_time_now()); }
@@ -230,7 +248,7 @@ Result<> ServiceSeries::store(const SeriesWrite& write, Timestamp now, WriteRepo
     report.dropped[static_cast<std::size_t>(SampleDrop::kDisk)] += std::exchange(report.stored, 0);
   }
   count_active_series();
-  log_bytes_ = log_->bytes();
+  context_.unchecked_bytes += log_->bytes() - log_bytes_.exchange(log_->bytes());
   return logged;
 }
 
@@ -254,14 +272,14 @@ Result<> ServiceSeries::maintain(Timestamp now) {
     }
   }
   next_cut_attempt_ = 0;
-  const Result<> done = is_cut_due(now) ? cut(now) : Result<>();
+  const Result<> done = is_cut_due(now) || log_->is_deleted() ? cut(now) : Result<>();
   const Result<> synced = log_->sync();
   return done ? synced : done;
 }
 
 Result<> ServiceSeries::close(Timestamp now) {
   const std::scoped_lock writing(write_mutex_);
-  if (!unsaved_ && log_->bytes() <= kMaxLogBytesAtClose) return log_->sync();
+  if (!unsaved_ && !log_->is_deleted() && log_->bytes() <= kMaxLogBytesAtClose) return log_->sync();
   Result<> done = cut(now);
   if (done) return done;
   const Result<> synced = log_->sync();

@@ -20,6 +20,7 @@
 #include "platform/collector/metrics/head_log.h"
 #include "platform/collector/metrics_settings.h"
 #include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/stored_service.h"
 
 namespace skerry::platform::collector::tsdb {
@@ -42,6 +43,11 @@ struct StoreContext {
   /// The size of the log records that are only in memory.
   std::atomic<std::uint64_t> unsaved_bytes{0};
   RetentionClock clock = {};
+  /// The total quota that applies at present.
+  std::atomic<std::uint64_t> total_quota{UINT64_MAX};
+  /// How much the logs have grown since the total quota was checked.
+  std::atomic<std::uint64_t> unchecked_bytes{0};
+  FileRemover remover{disk};
 };
 
 /// Thread-safe.
@@ -72,6 +78,7 @@ class ServiceSeries final : public StoredService {
   bool has_removable_file() const override { return block_bytes_ > 0; }
   Result<std::uint64_t> remove_oldest() override;
   Result<> make_removable() override;
+  bool can_give_up_log() const override;
 
   /// Calls `use` while the head and the blocks (oldest first) cannot change.
   void read(const std::function<void(const Head&, const Blocks&)>& use) const;
@@ -96,6 +103,7 @@ class ServiceSeries final : public StoredService {
   bool has_clock_gone_back(Timestamp now) const;
   bool is_cut_due(Timestamp now) const;
   Result<> cut(Timestamp now);
+  Result<> replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now);
   void start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened);
   std::unique_ptr<HeadLog> make_log() const;
   void insert(std::shared_ptr<const Block> block);

@@ -11,7 +11,7 @@
 
 namespace skerry::platform::collector {
 
-/// Returns the largest number if the file system does not tell.
+/// Returns 0 if no inode is left, and the largest number if the file system does not tell.
 std::uint64_t free_bytes_in(const std::string& directory);
 /// free_bytes_in(), or its counterpart for a disk in memory.
 using FreeSpace = std::function<std::uint64_t(const std::string& directory)>;

@@ -130,7 +130,8 @@ bool StorageRule::make_room_after(const FailedWrite& write, const StoredServices
   const bool is_full =
       write.code == Code::kResourceExhausted && write.free_bytes < std::max(kFullDiskBytes, write.needed_bytes);
   if (!limits_.evict_when_full || !is_full || write.attempts > kMaxEvictionsPerWrite) return false;
-  StoredService* largest = largest_of(services, [](const StoredService& one) { return one.has_removable_file(); });
+  StoredService* largest =
+      largest_of(services, [](const StoredService& one) { return one.has_removable_file() || one.can_give_up_log(); });
   return largest != nullptr && remove_oldest_of(*largest, evicted_records_).has_value();
 }
 

@@ -6,6 +6,7 @@
 // docs/operate/observability/storage.md describes the rule for operators.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -69,6 +70,8 @@ class StorageRule {
 
   /// Never more than the total quota.
   std::uint64_t quota_of(std::string_view service) const;
+  /// The same below the floor of free space. Files are sized by it, because they are removed whole.
+  std::uint64_t present_quota_of(std::string_view service) const { return std::min(quota_of(service), total_quota()); }
   std::chrono::milliseconds retention_of(std::string_view service) const;
   /// The total quota that applies at present.
   std::uint64_t total_quota() const;

@@ -37,10 +37,12 @@ class StoredService {
   virtual bool has_removable_file() const { return bytes() > 0; }
   /// Whether the oldest file stays even if the service exceeds its own quota.
   virtual bool may_exceed_quota() const { return false; }
-  /// Returns how many spans, samples or lines the file had. Precondition: has_removable_file().
+  /// Returns how many spans, samples or lines the file had. Precondition: has_removable_file() or can_give_up_log().
   virtual Result<std::uint64_t> remove_oldest() = 0;
   /// Turns what cannot be removed, such as a write-ahead log, into a file that can.
   virtual Result<> make_removable() { return {}; }
+  /// Whether remove_oldest() may take such a log as it is, on a disk that has no room to convert it.
+  virtual bool can_give_up_log() const { return false; }
 
  private:
   const std::string name_;

@@ -41,11 +41,12 @@ inline std::string noise_for(int number) {
 }
 
 inline Result<NumberedStore> numbered_traces(disk::Disk& disk, const StorageLimits& limits, const FreeSpace& space) {
-  const TraceStoreOptions options{.service_quota_bytes = limits.service_quota_bytes,
-                                  .total_quota_bytes = limits.total_quota_bytes,
-                                  .max_services = limits.max_services,
-                                  .retention = limits.retention,
-                                  .min_free_bytes = limits.min_free_bytes};
+  TraceStoreOptions options{.service_quota_bytes = limits.service_quota_bytes,
+                            .total_quota_bytes = limits.total_quota_bytes,
+                            .max_services = limits.max_services,
+                            .retention = limits.retention,
+                            .min_free_bytes = limits.min_free_bytes};
+  for (const auto& [name, own] : limits.services) options.services[name].quota_bytes = own.quota_bytes;
   auto opened = TraceStore::open(disk, kNumberedDirectory, options, space);
   if (!opened) return fail(std::move(opened));
   const std::shared_ptr<TraceStore> store = *std::move(opened);
@@ -66,12 +67,13 @@ inline Result<NumberedStore> numbered_traces(disk::Disk& disk, const StorageLimi
 }
 
 inline Result<NumberedStore> numbered_logs(disk::Disk& disk, const StorageLimits& limits, const FreeSpace& space) {
-  const LogStoreOptions options{.retention = std::chrono::ceil<std::chrono::seconds>(limits.retention),
-                                .service_quota_bytes = limits.service_quota_bytes,
-                                .total_quota_bytes = limits.total_quota_bytes,
-                                .max_services = limits.max_services,
-                                .min_free_bytes = limits.min_free_bytes,
-                                .evict_when_full = limits.evict_when_full};
+  LogStoreOptions options{.retention = std::chrono::ceil<std::chrono::seconds>(limits.retention),
+                          .service_quota_bytes = limits.service_quota_bytes,
+                          .total_quota_bytes = limits.total_quota_bytes,
+                          .max_services = limits.max_services,
+                          .min_free_bytes = limits.min_free_bytes,
+                          .evict_when_full = limits.evict_when_full};
+  for (const auto& [name, own] : limits.services) options.service_quotas[name] = own.quota_bytes.value();
   auto opened = LogStore::open(disk, kNumberedDirectory, options, space);
   if (!opened) return fail(std::move(opened));
   const std::shared_ptr<LogStore> store = *std::move(opened);
@@ -94,10 +96,11 @@ inline Result<NumberedStore> numbered_logs(disk::Disk& disk, const StorageLimits
 }
 
 inline Result<NumberedStore> numbered_metrics(disk::Disk& disk, const StorageLimits& limits, const FreeSpace& space) {
-  const MetricsSettings settings{.retention = limits.retention,
-                                 .quota = ByteSize{limits.service_quota_bytes},
-                                 .total_quota = ByteSize{limits.total_quota_bytes},
-                                 .max_services = limits.max_services};
+  MetricsSettings settings{.retention = limits.retention,
+                           .quota = ByteSize{limits.service_quota_bytes},
+                           .total_quota = ByteSize{limits.total_quota_bytes},
+                           .max_services = limits.max_services};
+  for (const auto& [name, own] : limits.services) settings.services[name].quota = ByteSize{own.quota_bytes.value()};
   auto opened =
       SeriesStore::open(disk, kNumberedDirectory, settings, {limits.min_free_bytes, limits.evict_when_full}, space);
   if (!opened) return fail(std::move(opened));

@@ -133,7 +133,7 @@ void SealedSegments::close_all() {
 
 void SealedSegments::remove(std::uint64_t number) {
   remove_summary(number);
-  (void)disk_.remove(segment_path(number));
+  (void)remover_.remove(segment_path(number));
   // An open file would keep its disk space.
   const std::lock_guard lock(mutex_);
   std::erase_if(open_, [number](const auto& one) { return one->number() == number; });

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/storage/file_remover.h"
 #include "platform/collector/traces/store/segment_summary.h"
 #include "skerry/disk/disk.h"
 
@@ -30,8 +31,9 @@ struct StoredSummary {
 
 class SealedSegments {
  public:
-  /// `disk` must outlive this object.
-  SealedSegments(disk::Disk& disk, std::string directory) : disk_(disk), directory_(std::move(directory)) {}
+  /// `disk` and `remover` must outlive this object.
+  SealedSegments(disk::Disk& disk, FileRemover& remover, std::string directory)
+      : disk_(disk), remover_(remover), directory_(std::move(directory)) {}
 
   std::string segment_path(std::uint64_t number) const;
   /// Returns the numbers of all segments in ascending order, and deletes the summaries that have no segment.
@@ -57,6 +59,7 @@ class SealedSegments {
   std::string summary_path(std::uint64_t number) const;
 
   disk::Disk& disk_;
+  FileRemover& remover_;
   const std::string directory_;
   std::atomic<std::uint64_t> damaged_bytes_{0};
   std::mutex mutex_;

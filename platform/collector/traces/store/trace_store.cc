@@ -121,7 +121,7 @@ TraceStore::TraceStore(disk::Disk& disk, std::string directory, TraceStoreOption
       directory_(std::move(directory)),
       options_(std::move(options)),
       free_space_(std::move(free_space)),
-      sealed_(std::make_unique<SealedSegments>(disk_, directory_)),
+      sealed_(std::make_unique<SealedSegments>(disk_, remover_, directory_)),
       rule_(storage_limits_of(options_)) {}
 
 TraceStore::~TraceStore() = default;
@@ -255,8 +255,7 @@ Result<AppendOutcome> TraceStore::append(const OtlpTraceRequest& request) {
   if (!appended) ++statistics_.failed_writes;
   publish_statistics();
   if (appended) return outcome;
-  if (appended.error().code() != Code::kResourceExhausted) return fail(std::move(appended));
-  // OTLP clients retry UNAVAILABLE, but not RESOURCE_EXHAUSTED.
+  // OTLP clients retry UNAVAILABLE, and drop their spans after most other codes.
   return fail(Error::unavailable("the collector cannot store spans: {}", appended.error().message()));
 }
 
@@ -277,7 +276,7 @@ ServiceSpans* TraceStore::service_for(const std::string& name) {
 
 // Appends in chunks, so that a segment or quota is never exceeded by more than one chunk.
 Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
-  const std::uint64_t max_portion_bytes = segment_bytes_for(rule_.quota_of(service.name())) / 4;
+  const std::uint64_t max_portion_bytes = segment_bytes_for(rule_.present_quota_of(service.name())) / 4;
   const std::vector<Segment::Item>& items = batch.items.at(service.name());
   for (std::size_t from = 0; from < items.size();) {
     std::vector<Segment::Item> portion;
@@ -303,7 +302,10 @@ Result<> TraceStore::append_to(ServiceSpans& service, const Batch& batch) {
 // Gives the service an active segment with room for `more_bytes`.
 Result<> TraceStore::prepare_segment(ServiceSpans& service, std::uint64_t more_bytes) {
   const Segment* active = service.active();
-  if (active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(rule_.quota_of(service.name()))) return {};
+  const bool has_room =
+      active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(rule_.present_quota_of(service.name()));
+  // Somebody may have deleted the file to free space, and appending to it would still succeed.
+  if (has_room && disk_.size(sealed_->segment_path(active->number()))) return {};
   rule_.note_free_space(free_space_(directory_), stored_services());
   const std::uint64_t number = next_number_++;
   Result<std::unique_ptr<Segment>> segment =
@@ -321,6 +323,7 @@ void TraceStore::forget_empty_services() {
 
 void TraceStore::expire(std::chrono::system_clock::time_point now) {
   sealed_->close_all();
+  remover_.retry();
   // Milliseconds, because a retention of centuries would overflow nanoseconds.
   const auto age = [now](std::chrono::system_clock::time_point time) {
     return std::chrono::floor<std::chrono::milliseconds>(now - time);

@@ -28,6 +28,7 @@
 
 #include "platform/collector/limits.h"
 #include "platform/collector/storage/clock_jumps.h"
+#include "platform/collector/storage/file_remover.h"
 #include "platform/collector/storage/file_system.h"
 #include "platform/collector/storage/storage_rule.h"
 #include "platform/collector/traces/store/stored_span.h"
@@ -131,6 +132,8 @@ class TraceStore {
   /// Call counts between services, for the latest spans that started in [from, to) (nanoseconds since the Unix epoch).
   std::vector<ServiceCall> service_calls(std::uint64_t from, std::uint64_t to) const;
   TraceStoreStatistics statistics() const;
+  /// The latest failure to delete a file since the previous call. Does not block.
+  std::optional<Error> take_removal_failure() { return remover_.take_failure(); }
   std::size_t max_query_bytes() const { return options_.max_query_bytes; }
 
  private:
@@ -155,6 +158,7 @@ class TraceStore {
                                     std::chrono::steady_clock::time_point deadline) const;
 
   disk::Disk& disk_;
+  FileRemover remover_{disk_};
   const std::string directory_;
   const TraceStoreOptions options_;
   const FreeSpace free_space_;

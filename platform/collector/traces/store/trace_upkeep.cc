@@ -27,6 +27,11 @@ Task<> keep_trace_store(TraceStore* store) {
       log::error("cannot write spans to the disk; check its free space and permissions",
                  {{"failed_exports", after.failed_writes - before.failed_writes}});
     }
+    if (after.torn_bytes > before.torn_bytes) {
+      log::warning("skipped spans that were damaged or not completely written",
+                   {{"bytes", after.torn_bytes - before.torn_bytes}});
+    }
+    if (const std::optional<Error> failure = store->take_removal_failure()) log::error(failure->message());
     before = after;
     co_await sleep(kUpkeepInterval);
   }
