@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "platform/project/service_entry.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/address.h"
 
@@ -42,9 +43,12 @@ std::optional<LocalUrl> as_local_url(const Plan& plan, const json::value& writte
   std::string_view text = written.get_string();
   if (text.starts_with("${")) return std::nullopt;
   const bool is_plain_http = text.starts_with("http://");
+  // Not split_url: the scheme is optional, and a list of servers may follow.
   if (const std::size_t scheme = text.find("://"); scheme != std::string_view::npos) text.remove_prefix(scheme + 3);
   const std::string_view server = text.substr(0, text.find_first_of("/?,"));
-  const Result<http::Authority> authority = http::Authority::parse(server.substr(server.rfind('@') + 1));
+  std::string_view host_and_port = server;
+  take_credentials(host_and_port);
+  const Result<http::Authority> authority = http::Authority::parse(host_and_port);
   if (!authority) return std::nullopt;
   LocalUrl url{.port = authority->port.value_or(http::default_port("http")),
                .is_plain_http = is_plain_http,

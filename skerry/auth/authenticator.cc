@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::auth {
@@ -26,7 +27,7 @@ Result<std::string_view> Credentials::authorization(std::string_view scheme) con
   Result<std::string_view> value = header("authorization");
   if (!value) return value;
   if (!http::internal::equals_ignoring_case(value->substr(0, value->find(' ')), scheme)) return std::string_view();
-  return value->substr(std::min(value->find_first_not_of(' ', scheme.size()), value->size()));
+  return trim_start(value->substr(scheme.size()), " ");
 }
 
 Task<IdentityPtr> CertificateAuthenticator::authenticate(Credentials credentials) {

@@ -9,6 +9,8 @@
 #include <cstring>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::http {
@@ -73,7 +75,9 @@ std::string variable(const char* lower, const char* capitals) {
 Result<Proxy> Proxy::parse(std::string_view url) {
   const auto refuse = [&](std::string_view why) {
     // Omit the userinfo, which may contain a password.
-    return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", url.substr(url.rfind('@') + 1), why));
+    std::string_view shown = url;
+    take_credentials(shown);
+    return fail(Error::invalid_argument("invalid proxy URL \"{}\": {}", shown, why));
   };
   std::string_view rest = url;
   if (rest.starts_with(kHttpScheme)) {
@@ -83,11 +87,10 @@ Result<Proxy> Proxy::parse(std::string_view url) {
   }
   if (rest.ends_with('/')) rest.remove_suffix(1);
   Proxy proxy;
-  if (const std::size_t at = rest.rfind('@'); at != std::string_view::npos) {
-    const std::optional<std::string> credentials = percent_decode(rest.substr(0, at));
+  if (const std::optional<std::string_view> encoded = take_credentials(rest)) {
+    const std::optional<std::string> credentials = percent_decode(*encoded);
     if (!credentials) return refuse("invalid percent-encoding in the user name or password");
     proxy.authorization = "Basic " + base64_encode(*credentials);
-    rest.remove_prefix(at + 1);
   }
   Result<Authority> authority = Authority::parse(rest);
   if (!authority) return refuse(authority.error().message());
@@ -118,9 +121,7 @@ Result<ProxyOptions> proxies_from_environment() {
   std::string excepted = variable("no_proxy", "NO_PROXY");
   std::ranges::replace(excepted, ' ', ',');
   for (std::string_view rest = excepted; !rest.empty();) {
-    const std::size_t comma = std::min(rest.find(','), rest.size());
-    if (comma > 0) options.direct.emplace_back(rest.substr(0, comma));
-    rest.remove_prefix(std::min(comma + 1, rest.size()));
+    if (const std::string_view entry = take_until(rest, ','); !entry.empty()) options.direct.emplace_back(entry);
   }
   return options;
 }

@@ -23,6 +23,7 @@ bool is_baggage_octet(char c) { return c > 0x20 && c < 0x7f && c != '"' && c != 
 bool is_baggage_value(std::string_view text) { return std::all_of(text.begin(), text.end(), is_baggage_octet); }
 
 // Returns the text before the first `separator`. Sets `rest` to the text after it, or to nullopt if there is none.
+// Unlike take_until, it tells "a=1" from "a=1;", which is invalid.
 std::string_view cut(std::optional<std::string_view>& rest, char separator) {
   const std::string_view text = *rest;
   const std::size_t at = text.find(separator);

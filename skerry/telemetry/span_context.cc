@@ -28,14 +28,6 @@ bool is_state_value(std::string_view value) {
   return std::all_of(value.begin(), value.end(), [](char c) { return c >= 0x20 && c <= 0x7e && c != ',' && c != '='; });
 }
 
-// Removes and returns the text before the next comma.
-std::string_view take_member(std::string_view& rest) {
-  const std::size_t comma = rest.find(',');
-  const std::string_view member = rest.substr(0, comma);
-  rest = comma == std::string_view::npos ? std::string_view() : rest.substr(comma + 1);
-  return member;
-}
-
 }  // namespace
 
 std::optional<TraceState> TraceState::parse(std::string_view header) {
@@ -44,7 +36,7 @@ std::optional<TraceState> TraceState::parse(std::string_view header) {
   std::size_t count = 0;
   std::string text;
   while (!header.empty()) {
-    const std::string_view member = trim(take_member(header));
+    const std::string_view member = trim(take_until(header, ','));
     if (member.empty()) continue;
     const std::size_t equals = member.find('=');
     if (equals == std::string_view::npos || count == kMaxTraceStateMembers) return std::nullopt;
@@ -63,7 +55,7 @@ std::optional<TraceState> TraceState::parse(std::string_view header) {
 std::optional<std::string_view> TraceState::find(std::string_view key) const {
   std::string_view rest = header();
   while (!rest.empty()) {
-    const std::string_view member = take_member(rest);
+    const std::string_view member = take_until(rest, ',');
     const std::size_t equals = member.find('=');
     if (member.substr(0, equals) == key) return member.substr(equals + 1);
   }

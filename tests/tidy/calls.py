@@ -49,7 +49,8 @@ RULES = [
          "use the form that is bounded and safe with threads"),
     shared_helper("case", r"\bto(lower|upper)\b|'A' [-+] 'a'|'a' [-+] 'A'", "lower_case, to_lower or the like", "text"),
     shared_helper("trim", r"\bstring(_view)? trim\w*\((const )?std::|remove_prefix\(.*find_first_not_of\([^,()]*\)"
-                  r"|while \(.*(' '|isspace).*(remove_(pre|suf)fix\(1\)|pop_back\(\))",
+                  r"|while \(.*(' '|isspace).*(remove_(pre|suf)fix\(1\)|pop_back\(\))"
+                  r"|erase\(.*find_(first|last)_not_of",
                   "trim, trim_start or trim_end", "text"),
     shared_helper("utf8", r"(?i)while \(.*& 0xc0u?\) == 0x80", "utf8_prefix", "text"),
     shared_helper("rfc3339", r"%(d|F)T%|-(\{:02d?\}|%02d)T", "format_rfc3339", "rfc3339"),

@@ -53,6 +53,8 @@ class BannedCallsTest(unittest.TestCase):
                            ("text.h", "std::string_view trimmed(std::string_view text) {"),
                            ("text.h", "while (s.ends_with(' ')) s.remove_suffix(1);"),
                            ("text.h", "s.remove_prefix(std::min(s.find_first_not_of(kBlanks), s.size()));"),
+                           ("text.h", "s.erase(s.find_last_not_of(' ') + 1);"),
+                           ("text.h", "s.erase(0, s.find_first_not_of(kBlanks));"),
                            ("text.h", "while (end > 0 && (s[end] & 0xC0U) == 0x80U) --end;"),
                            ("rfc3339.cc", 'format("{:%Y-%m-%dT%H:%M:%S}", t);'),
                            ("rfc3339.cc", 'format("{:04}-{:02}-{:02}T{:02}", y, m, d, h);'),

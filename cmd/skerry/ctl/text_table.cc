@@ -5,6 +5,7 @@
 
 #include "platform/operations/printable_text.h"
 #include "skerry/base/check.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::cmd {
@@ -50,8 +51,7 @@ std::string TextTable::text() const {
       line += row[at];
       line.append(widths[at] - character_count(row[at]) + kColumnGap, ' ');
     }
-    line.erase(line.find_last_not_of(' ') + 1);
-    text += line + '\n';
+    text.append(trim_end(line, " ")).push_back('\n');
   }
   return text;
 }

@@ -8,6 +8,7 @@
 #include <ctime>
 
 #include "skerry/base/internal/rfc3339.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::gateway {
@@ -104,10 +105,9 @@ std::string loggable_query(std::string_view query, std::span<const std::string> 
 
 std::string loggable_url(std::string_view url) {
   std::string text(url.substr(0, url.find_first_of("?#")));
-  if (const std::size_t scheme = text.find("://"); scheme != std::string::npos) {
-    const std::size_t host = scheme + 3;
-    const std::size_t at = text.rfind('@', text.find('/', host));
-    if (at != std::string::npos && at >= host) text.erase(host, at + 1 - host);
+  UrlParts parts = split_url(text).value_or(UrlParts());
+  if (const auto credentials = take_credentials(parts.authority)) {
+    text.erase(static_cast<std::size_t>(credentials->data() - text.data()), credentials->size() + 1);
   }
   for (std::size_t at = text.find(';'); at != std::string::npos; at = text.find(';', at)) {
     text.erase(at, text.find('/', at) - at);

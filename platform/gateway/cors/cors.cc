@@ -9,6 +9,7 @@
 #include "platform/gateway/stage/feature.h"
 #include "platform/gateway/stage/run_middleware.h"
 #include "platform/settings/failed_checks.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -16,10 +17,8 @@ namespace {
 
 /// Whether a browser could send this in Origin. Any scheme is valid, because apps and extensions have their own.
 bool is_serialized_origin(std::string_view origin) {
-  const std::size_t separator = origin.find("://");
-  if (separator == std::string_view::npos) return false;
-  const std::string_view scheme = origin.substr(0, separator);
-  const std::string_view host = origin.substr(separator + 3);
+  const auto [scheme, host, path, query] = split_url(origin).value_or(UrlParts());
+  if (origin != fmt::format("{}://{}", scheme, host)) return false;
   if ((scheme == "http" && host.ends_with(":80")) || (scheme == "https" && host.ends_with(":443"))) return false;
   return http::internal::is_token(scheme) && !host.empty() &&
          http::internal::all_of_class(host, http::internal::kHostCharacter) &&

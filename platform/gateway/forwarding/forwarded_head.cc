@@ -2,11 +2,13 @@
 #include "platform/gateway/forwarding/forwarded_head.h"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "platform/gateway/headers/forwarding_headers.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
@@ -91,10 +93,9 @@ std::string request_id(const http::Headers& headers) {
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules) {
   http::RequestHead head{
       .method = request.method, .target = request.target, .authority = route.service, .headers = request.headers};
-  if (!route.url.empty()) {
-    constexpr std::string_view kSeparator = "://";
-    head.scheme = route.url.substr(0, route.url.find(kSeparator));
-    head.authority = route.url.substr(head.scheme.size() + kSeparator.size());
+  if (const std::optional<UrlParts> url = split_url(route.url)) {
+    head.scheme = url->scheme;
+    head.authority = url->authority;
   }
   if (route.preserve_host && !request.authority.empty()) head.authority = request.authority;
   http::Headers& headers = head.headers;

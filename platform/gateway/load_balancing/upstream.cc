@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <utility>
 
 #include "platform/gateway/load_balancing/dns_instances.h"
@@ -11,6 +12,7 @@
 #include "platform/gateway/request_gate.h"
 #include "platform/gateway/stage/setup.h"
 #include "skerry/async/scope.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/failing_endpoints.h"
 #include "skerry/http/uri.h"
@@ -61,10 +63,9 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
                           .max_response_header_bytes = gateway.limits.max_response_header_bytes,
                           .settings = settings};
   if (setup.settings<SupervisedServices>().http1.contains(route.service)) options.protocol = http::Protocol::kHttp1;
-  if (!route.url.empty()) {
-    constexpr std::string_view kSeparator = "://";
-    options.scheme = route.url.substr(0, route.url.find(kSeparator));
-    options.authority = route.url.substr(options.scheme.size() + kSeparator.size());
+  if (const std::optional<UrlParts> url = split_url(route.url)) {
+    options.scheme = url->scheme;
+    options.authority = url->authority;
     options.resolver = defaults->resolver;
     options.tls = route.tls ? route.tls : defaults->tls;
     options.max_connections = gateway.limits.max_connections_per_url;

@@ -17,7 +17,7 @@ constexpr std::string_view kUpperDigits = "0123456789ABCDEF";
 
 int digit_value(char digit) {
   if (digit >= '0' && digit <= '9') return digit - '0';
-  const char lower = static_cast<char>(digit | 0x20);
+  const char lower = to_lower(digit);
   return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
 }
 
@@ -160,7 +160,7 @@ std::vector<std::string> lenient_query_names(std::string_view query) {
       name += escaped ? escaped->front() : rest.front();
       rest.remove_prefix(escaped ? 3 : 1);
     }
-    name.erase(0, name.find_first_not_of(" +"));
+    name = std::string(trim_start(name, " +"));
     name.resize(std::min(name.find('\0'), name.size()));
     if (name.contains(']')) name.resize(std::min(name.find('['), name.size()));
     if (!name.empty()) names.push_back(std::move(name));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::discovery {
@@ -69,9 +70,8 @@ Result<std::uint32_t> parse_weight(std::string_view text) {
 std::string as_reason(std::string_view text) {
   std::string line(text.substr(0, kMaxReasonBytes));
   std::ranges::replace_if(line, [](char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7f; }, ' ');
-  line.erase(line.find_last_not_of(' ') + 1);
   std::string valid;
-  append_valid_utf8(valid, line);
+  append_valid_utf8(valid, trim_end(line, " "));
   return valid;
 }
 

@@ -10,6 +10,7 @@
 #include <optional>
 #include <tuple>
 
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 
 // An optional part of SQLite, which Debian's build has.
@@ -47,7 +48,7 @@ std::optional<DecimalParts> split_decimal(std::string_view text) {
   const std::size_t zeros = parts.digits.find_first_not_of('0');
   if (zeros == std::string::npos) return DecimalParts();
   parts.exponent += static_cast<std::int64_t>(point) - static_cast<std::int64_t>(zeros);
-  parts.digits.erase(parts.digits.find_last_not_of('0') + 1).erase(0, zeros);
+  parts.digits = std::string(trim(parts.digits, "0"));
   return parts;
 }
 

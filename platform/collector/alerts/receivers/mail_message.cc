@@ -35,7 +35,7 @@ std::string header_text(std::string_view text) {
 std::string sender_header(const std::string& from) {
   if (is_printable_ascii(from)) return from;
   const std::size_t bracket = from.rfind('<');
-  std::string name = from.substr(0, from.find_last_not_of(' ', bracket - 1) + 1);
+  std::string name(trim_end(std::string_view(from).substr(0, bracket), " "));
   std::erase(name, '"');
   return header_text(name) + " " + from.substr(bracket);
 }

@@ -77,7 +77,7 @@ std::string humanize_duration(double seconds) {
 constexpr double kMaxGoSeconds = 9.2e9;
 
 std::string without_trailing_zeros(std::string decimal) {
-  decimal.erase(decimal.find_last_not_of('0') + 1);
+  decimal.resize(trim_end(decimal, "0").size());
   if (decimal.ends_with('.')) decimal.pop_back();
   return decimal;
 }
