@@ -2,14 +2,14 @@
 """Runs the program `hello` without a platform and looks at all that it gives: its answer, metrics and log lines."""
 
 import json
-import queue
-import signal
-import subprocess
+import pathlib
 import sys
-import threading
 import unittest
 import urllib.error
 import urllib.request
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "tests/support"))
+from processes import Process  # noqa: E402
 
 PROGRAM = sys.argv[1]
 PATIENCE_SECONDS = 20
@@ -17,29 +17,15 @@ PATIENCE_SECONDS = 20
 
 class HelloTest(unittest.TestCase):
     def setUp(self):
-        self.process = subprocess.Popen(
-            [PROGRAM, "--etcd", "none", "--otlp", "none", "--listen", "127.0.0.1:0"],
-            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        self.lines = queue.Queue()
-        self.reader = threading.Thread(target=self.read_lines)
-        self.reader.start()
-        self.addCleanup(self.end)
+        self.process = Process([PROGRAM, "--etcd", "none", "--otlp", "none", "--listen", "127.0.0.1:0"],
+                               limit=PATIENCE_SECONDS)
+        self.addCleanup(self.process.close)
         self.address = self.line("serving")["fields"]["address"]
-
-    def end(self):
-        self.process.kill()
-        self.process.wait()
-        self.reader.join()
-        self.process.stdout.close()
-
-    def read_lines(self):
-        for line in self.process.stdout:
-            self.lines.put(json.loads(line))
 
     def line(self, message):
         """The next log line with this message."""
         while True:
-            line = self.lines.get(timeout=PATIENCE_SECONDS)
+            line = json.loads(self.process.read_line())
             if line["message"] == message:
                 return line
 
@@ -68,8 +54,7 @@ class HelloTest(unittest.TestCase):
             self.assertEqual(json.load(response)["error"]["code"], "NOT_FOUND")
 
     def test_it_stops_in_order_when_it_is_told_to(self):
-        self.process.send_signal(signal.SIGTERM)
-        self.assertEqual(self.process.wait(timeout=PATIENCE_SECONDS), 0)
+        self.assertEqual(self.process.stop(), 0)
         self.line("stopped")
 
 

@@ -69,12 +69,13 @@ TEST_NAME = re.compile(r"^(TEST|TEST_F|TEST_P|TYPED_TEST)\((\w+),\s*(\w+)")
 HARNESS = "tests/support/processes.py"
 PRIVATE_HARNESS = re.compile(r"\b(Popen|posix_spawnp?|create_subprocess_\w+|(os|pty)\.(fork|spawn|popen)\w*)\b"
                              r"|\bdef (?!test_)\w*(free|unused)_(port|address)\w*\(|\bdef _?(wait_until|eventually)\(")
-MAY_START_PROCESSES = (HARNESS, "tests/tidy/")
+# Users copy examples/cluster, so it must run without the rest of the repository.
+MAY_START_PROCESSES = (HARNESS, "tests/tidy/", "examples/cluster/")
 
 
 def check_one_harness(tree: Tree) -> Iterator[Problem]:
     for file in tree.ending(".py"):
-        if file.path.startswith(("tests/", "bench/")) and not file.path.startswith(MAY_START_PROCESSES):
+        if file.path.startswith(("tests/", "bench/", "examples/")) and not file.path.startswith(MAY_START_PROCESSES):
             for number, line in enumerate(file.lines, 1):
                 if PRIVATE_HARNESS.search(line) and not file.allows(number, "harness"):
                     yield Problem(file.path, number, f"harness: use Process, free_ports or wait_until of {HARNESS}")

@@ -42,7 +42,8 @@ class BannedCallsTest(unittest.TestCase):
     def test_scripts_share_one_harness(self):
         for line in ["subprocess.Popen(words)", "from subprocess import Popen", "os.posix_spawn(path)", "os.fork()",
                      "def free_port():", "def find_unused_ports(count):", "    def wait_until(self, what):"]:
-            for path, count in ("tests/e2e/a.py", 1), ("bench/a/b.py", 1), (calls.HARNESS, 0), ("examples/a.py", 0):
+            for path, count in [("tests/e2e/a.py", 1), ("bench/a/b.py", 1), ("examples/a/b.py", 1), (calls.HARNESS, 0),
+                                ("examples/cluster/a.py", 0)]:
                 self.assertEqual(len(problems(calls.check_one_harness, path, line)), count, (path, line))
         for line in ["subprocess.run(words)", "free_ports(2)", "wait_until(what, done)", "def wait_until_idle():"]:
             self.assertEqual(problems(calls.check_one_harness, "tests/e2e/a.py", line), [])
