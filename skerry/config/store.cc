@@ -115,9 +115,11 @@ Result<> enforce(const internal::SchemaSet& schemas, const std::string& value, b
     problems.invalid.emplace_back("expected json, yaml, toml or properties, got plain text");
   }
   if (!problems.exposed.empty()) {
-    return fail(Error::invalid_argument(
-        "{} is a secret; write ${{secret:VARIABLE}} or the output of `skerry ctl config encrypt` in its place",
-        problems.exposed.front()));
+    const std::string& field = problems.exposed.front();
+    Error error = Error::invalid_argument(
+        "{} is a secret; write ${{secret:VARIABLE}} or the output of `skerry ctl config encrypt` in its place", field);
+    // The dashboard hides a document whose check has this detail.
+    return fail(std::move(error).with_detail("exposed_secret", field));
   }
   if (force || problems.invalid.empty()) return {};
   problems.invalid.resize(std::min(problems.invalid.size(), kMaxShownProblems));

@@ -38,7 +38,8 @@ std::optional<etcd::KeyValue> latest_of(etcd::MirrorUpdate& update) {
 
 Error without_secrets(const Error& error, const std::vector<std::string>& secrets) {
   std::string message = error.message();
-  // The JSON mapping quotes what it got, escaped and possibly truncated.
+  // The JSON mapping quotes what it got, escaped and possibly truncated. A detail that marked the place would
+  // reach gRPC clients with every such error, so a test ties this to the mapping's wording.
   if (!secrets.empty()) message = message.substr(0, message.find(", got "));
   for (const std::string& secret : secrets) {
     constexpr std::string_view kMask = "***";

@@ -13,6 +13,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/json.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
@@ -43,7 +44,7 @@ class SubscriptionStart : public ::testing::Test {
   }
 
   /// Runs a new process until its start is decided, and then until `afterwards` ends. Rejects values that begin with
-  /// "bad". Returns what is in effect.
+  /// "bad", and maps those that begin with "[" to numbers. Returns what is in effect.
   std::string start(Start expected = Start::kAccepted, std::function<Task<>(Subscription&)> afterwards = {}) {
     std::string in_effect = "defaults";
     SubscriptionOptions options = options_;
@@ -51,6 +52,7 @@ class SubscriptionStart : public ::testing::Test {
     options.on_rejected = [this](const std::string& reason) { rejection_ = reason; };
     options.apply = decltype(options.apply)([&](std::optional<std::string> document) -> Task<> {
       if (document && document->starts_with("bad")) co_await Error::invalid_argument("it is bad");
+      if (document && document->starts_with('[')) (void)co_await parse_json<std::vector<int>>(*document);
       in_effect = document.value_or("no document");
     });
     const auto client = std::make_shared<etcd::Client>(std::vector{etcd::fake_endpoint("member", member_)},
@@ -207,6 +209,15 @@ TEST_F(SubscriptionStart, keeps_secrets_encrypted_and_cannot_use_the_copy_withou
   EXPECT_EQ(std::filesystem::status(options_.copy_file.parent_path()).permissions(), std::filesystem::perms::owner_all);
   ::unsetenv("SKERRY_SECRET_KEYS");
   EXPECT_EQ(start(Start::kUnusable), "defaults");
+}
+
+TEST_F(SubscriptionStart, a_rejection_does_not_quote_the_beginning_of_a_long_secret) {
+  const std::string key = KeyRing::generate_key();
+  ::setenv("SKERRY_SECRET_KEYS", key.c_str(), 1);
+  const Defer restore([] { ::unsetenv("SKERRY_SECRET_KEYS"); });
+  publish(to_json(std::vector{*KeyRing::parse(key)->encrypt("hunter2" + std::string(500, 'x'))}));
+  start(Start::kUnknown);
+  EXPECT_TRUE(rejection_.contains("integer") && !rejection_.contains("hunter2")) << rejection_;
 }
 // NOLINTEND(concurrency-mt-unsafe)
 

@@ -10,6 +10,8 @@
 #include "platform/collector/traces/store/trace_store.h"
 #include "skerry/async/scope.h"
 #include "skerry/grpc/client.h"
+#include "skerry/grpc/compression.h"
+#include "skerry/http/client.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -68,6 +70,22 @@ TEST_F(OtlpGrpcTest, a_broken_character_loses_no_span) {
         make_request("order", {{.trace = 1}, {.trace = 1, .span = 2, .attributes = {{"a", "caf\xe9"}}}}));
     EXPECT_FALSE(response.has_partial_success());
     co_await expect_spans(1, 2);
+  });
+}
+
+TEST_F(OtlpGrpcTest, names_the_setting_if_a_message_is_too_large_after_decompression) {
+  run([this]() -> Task<> {
+    const std::string packed = grpc::compress(grpc::Compression::kGzip, std::string(kDefaultExportBytes + 1, 'x'));
+    std::string frame = "\x01";
+    for (const unsigned shift : {24U, 16U, 8U, 0U}) frame += static_cast<char>(packed.size() >> shift);
+    http::RequestHead head{.method = "POST",
+                           .target = "/opentelemetry.proto.collector.trace.v1.TraceService/Export",
+                           .authority = endpoints_.otlp_grpc.to_string()};
+    co_await head.headers.set("content-type", "application/grpc");
+    co_await head.headers.set("grpc-encoding", "gzip");
+    http::Client client({.protocol = http::Protocol::kHttp2});
+    const http::Response refused = co_await client.send(http::Request(std::move(head), http::Body(frame + packed)));
+    EXPECT_TRUE(refused.headers.get("grpc-message").value_or("").contains("telemetry.max_export_size"));
   });
 }
 

@@ -201,7 +201,8 @@ Task<http::Response> OtlpReceiver::handle(http::Request request) {
   return handle_grpc(std::move(request));
 }
 
-// The gRPC server refuses an oversized message before any method runs, so only its response tells of it.
+// The gRPC server refuses an oversized message before any method runs, so only its response tells of it. Overload
+// has the same status and a detail would reach every gRPC client, so a test ties this to the server's wording.
 Task<http::Response> OtlpReceiver::handle_grpc(http::Request request) {
   const std::string path(request.path());
   http::Response response = co_await grpc_.handle(std::move(request));

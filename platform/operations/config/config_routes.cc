@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/operations/config/config_routes.h"
 
+#include <algorithm>
+
 #include "platform/operations/document_admin.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/async/timeout.h"
@@ -60,12 +62,12 @@ Task<> refuse_exposed(config::Store& store, config::ConfigKey key, config::Docum
   const Result<std::string> checked = co_await store.check(key, std::move(document), /*force=*/true).result();
   if (checked) co_return;
   if (checked.error().code() != Code::kInvalidArgument) co_await checked.error();
-  const std::string& message = checked.error().message();
-  const std::size_t end = message.find(" is a secret;");
-  if (end == std::string::npos) co_return;
+  const std::vector<Error::Detail>& details = checked.error().details();
+  const auto exposed = std::ranges::find(details, std::string_view("exposed_secret"), &Error::Detail::first);
+  if (exposed == details.end()) co_return;
   co_await Error::permission_denied(
       "the text is hidden, because the secret {} is not encrypted; replace it with `skerry ctl config put {} FILE`",
-      message.substr(0, end), document_name(key));
+      exposed->second, document_name(key));
 }
 
 Task<config::Document> visible_content(config::Store& store, config::ConfigKey key,

@@ -12,6 +12,7 @@ namespace {
 // Such as a size, a property or a forbidden routing key. A missing or forbidden exchange concerns every message.
 bool refuses_one_message(const Error& error) {
   if (error.detail("reply_code").empty()) return false;
+  // RabbitMQ sends the same code for a forbidden routing key and a forbidden exchange; only its text differs.
   return error.code() == Code::kFailedPrecondition ||
          (error.code() == Code::kPermissionDenied && error.message().contains("topic"));
 }

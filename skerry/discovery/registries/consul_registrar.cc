@@ -94,6 +94,7 @@ Task<> ConsulRegistrar::deregister_from(std::size_t agent) {
       co_await client_
           .call_on(agent, {.method = "PUT", .target = "/v1/agent/service/deregister/" + http::percent_encode(id_)})
           .result();
+  // Consul gives no code of its own for a service that the agent does not have.
   if (home_ != agent && (removed || removed.error().message().contains("Unknown service"))) used_.erase(agent);
 }
 
