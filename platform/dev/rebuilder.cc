@@ -128,6 +128,7 @@ Task<ProcessExit> Rebuilder::run_build(Watched& watched) {
   const std::vector<std::string> arguments{"-c", R"(cd "$1" && eval "$2")", "sh", directory_.string(),
                                            watched.service.build};
   build_ = co_await Process::start({.program = "/bin/sh", .arguments = arguments, .environment = {}});
+  co_await build_->started();
   // A compiler's daemon may hold the pipe open after the command has exited.
   (void)co_await with_scope([this, &watched](Scope& scope) -> Task<> {
     scope.go([this, &watched] { return show_output(watched.service.name); });

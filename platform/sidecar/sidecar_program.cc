@@ -64,7 +64,9 @@ Task<> SidecarProgram::start(Environment environment) {
                          .arguments = {command.begin() + 1, command.end()},
                          .environment = std::move(environment)};
   insert_port(options.arguments, address_.port);
-  process_ = co_await Process::start(options);
+  std::unique_ptr<Process> process = co_await Process::start(options);
+  co_await process->started();
+  process_ = std::move(process);
   go_named("program", [this] { return accompany(); });
 
   std::string last_failure = "no response";

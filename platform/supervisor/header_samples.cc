@@ -17,6 +17,7 @@ using namespace std::chrono_literals;
 // process.h
 Task<> echo() {
   std::unique_ptr<Process> child = co_await Process::start({.program = "/bin/echo", .arguments = {"hello"}});
+  co_await child->started();
   while (std::optional<std::string> line = co_await child->read_line()) fmt::print("{}\n", *line);
   ProcessExit exit = co_await child->wait();
 }

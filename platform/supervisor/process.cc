@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/supervisor/process.h"
 
+#include <dirent.h>
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <sys/prctl.h>
@@ -10,7 +11,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
+#include <cstddef>
 #include <cstring>
 #include <filesystem>
 #include <sstream>
@@ -46,6 +49,31 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   return pointers;
 }
 
+// What a child reports if it cannot run the program. The child finds the cause, because that reads the disk.
+struct ExecFailure {
+  int number = 0;
+  bool has_entered_directory = false;
+  bool has_bad_interpreter = false;
+};
+
+// Closes what exec would close, so that a program that is slow to load holds none of the parent's ports and
+// connections.
+void close_private_descriptors(int kept) {
+  const UniqueFd folder(::open("/proc/self/fd", O_RDONLY | O_CLOEXEC));
+  alignas(dirent64) std::array<char, 4096> entries{};
+  for (;;) {
+    const ssize_t size = ::getdents64(folder.get(), entries.data(), entries.size());
+    if (size <= 0) return;
+    for (const char* at = entries.data(); at < entries.data() + size;
+         at += reinterpret_cast<const dirent64*>(at)->d_reclen) {
+      const char* name = at + offsetof(dirent64, d_name);
+      int fd = -1;
+      std::from_chars(name, name + std::strlen(name), fd);
+      if (fd != kept && fd != folder.get() && ::fcntl(fd, F_GETFD) == FD_CLOEXEC) ::close(fd);
+    }
+  }
+}
+
 // The parent is multithreaded, so only async-signal-safe calls are allowed between fork and exec. Never returns.
 [[noreturn]] void run_child(const ProcessOptions& options, char* const* arguments, char* const* environment, int output,
                             int failure, std::array<int, 2> lifeline, pid_t parent) {
@@ -71,22 +99,24 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
-  if (options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0) {
-    ::execve(options.program.c_str(), arguments, environment);
-  }
-  const int error = errno;
-  [[maybe_unused]] const auto ignored = ::write(failure, &error, sizeof error);
+  close_private_descriptors(failure);
+  // This byte lets start() return. Only what follows reads the disk.
+  if (::write(failure, "", 1) != 1) ::_exit(127);
+  const bool has_entered = options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0;
+  if (has_entered) ::execve(options.program.c_str(), arguments, environment);
+  ExecFailure report{.number = errno, .has_entered_directory = has_entered};
+  report.has_bad_interpreter =
+      report.number == ENOEXEC || (report.number == ENOENT && ::access(options.program.c_str(), F_OK) == 0);
+  [[maybe_unused]] const auto ignored = ::write(failure, &report, sizeof report);
   ::_exit(127);
 }
 
-Error exec_error(int number, const ProcessOptions& options) {
-  const std::string& program = options.program;
-  if (!options.working_directory.empty() && ::access(options.working_directory.c_str(), X_OK) != 0) {
-    return system_error(number, "cannot enter the working directory " + options.working_directory);
+Error exec_error(const ExecFailure& failure, const std::string& program, const std::string& working_directory) {
+  if (!failure.has_entered_directory) {
+    return system_error(failure.number, "cannot enter the working directory " + working_directory);
   }
-  Error error = system_error(number, "cannot run " + program);
-  const bool bad_interpreter = number == ENOEXEC || (number == ENOENT && ::access(program.c_str(), F_OK) == 0);
-  if (!bad_interpreter) return error;
+  Error error = system_error(failure.number, "cannot run " + program);
+  if (!failure.has_bad_interpreter) return error;
   return Error::make(error.code(),
                      "{}; a script must start with #! and an installed interpreter, without a BOM or CRLF",
                      error.message());
@@ -151,7 +181,6 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
   if (!lifeline) return fail(std::move(lifeline));
   Result<Pipe> output = make_pipe();
   if (!output) return fail(std::move(output));
-  // Closed by a successful exec; a failed one writes errno into it.
   Result<Pipe> failure = make_pipe();
   if (!failure) return fail(std::move(failure));
   std::vector<std::string> arguments{options.program};
@@ -168,15 +197,11 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
               failure->write_end.get(), {lifeline->read_end.get(), lifeline->write_end.get()}, parent);
   }
   failure->write_end.reset();
-  int error = 0;
+  char prepared = 0;
   ssize_t size = 0;
   do {
-    size = ::read(failure->read_end.get(), &error, sizeof error);
+    size = ::read(failure->read_end.get(), &prepared, 1);
   } while (size < 0 && errno == EINTR);
-  if (size == sizeof error) {
-    ::waitpid(pid, nullptr, 0);
-    return fail(exec_error(error, options));
-  }
   UniqueFd pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
   if (!pidfd) {
     const int open_error = errno;
@@ -185,17 +210,35 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
     return fail(system_error(open_error, "pidfd_open"));
   }
   ::fcntl(output->read_end.get(), F_SETFL, O_NONBLOCK);
-  UniqueFd& reader = output->read_end;
-  return std::unique_ptr<Process>(new Process(pid, std::move(pidfd), std::move(reader), *std::move(lifeline)));
+  ::fcntl(failure->read_end.get(), F_SETFL, O_NONBLOCK);
+  return std::unique_ptr<Process>(new Process(options, pid, std::move(pidfd), std::move(failure->read_end),
+                                              std::move(output->read_end), *std::move(lifeline)));
 }
 
-Process::Process(pid_t pid, UniqueFd pidfd, UniqueFd output, Pipe lifeline)
-    : pid_(pid), pidfd_(std::move(pidfd)), output_(std::move(output)), lifeline_(std::move(lifeline)) {}
+Process::Process(const ProcessOptions& options, pid_t pid, UniqueFd pidfd, UniqueFd failure, UniqueFd output,
+                 Pipe lifeline)
+    : program_(options.program),
+      working_directory_(options.working_directory),
+      pid_(pid),
+      pidfd_(std::move(pidfd)),
+      failure_(std::move(failure)),
+      output_(std::move(output)),
+      lifeline_(std::move(lifeline)) {}
 
 Process::~Process() {
   if (exit_) return;
   ::kill(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
+}
+
+Task<> Process::started() {
+  const UniqueFd pipe = std::move(failure_);
+  internal::ScopedWatch watch(pipe.get());
+  ExecFailure failure;
+  while (::read(pipe.get(), &failure, sizeof failure) < 0 && errno == EAGAIN) co_await watch.readable();
+  if (failure.number == 0) co_return;
+  co_await wait_for_group();
+  co_await exec_error(failure, program_, working_directory_);
 }
 
 Task<ProcessExit> Process::wait() {

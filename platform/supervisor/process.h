@@ -4,6 +4,7 @@
 // task. The whole group dies with this process, even if this process is killed.
 //
 //   std::unique_ptr<Process> child = co_await Process::start({.program = "/bin/echo", .arguments = {"hello"}});
+//   co_await child->started();
 //   while (std::optional<std::string> line = co_await child->read_line()) fmt::print("{}\n", *line);
 //   ProcessExit exit = co_await child->wait();
 #pragma once
@@ -67,7 +68,7 @@ class Process {
   static constexpr std::chrono::seconds kPartialLineDelay{1};
 
   /// Starts the program with standard output and standard error in one pipe and standard input from /dev/null.
-  /// NOT_FOUND or PERMISSION_DENIED when it cannot be run. The object belongs to the calling worker.
+  /// Does not wait for the program to load; see started(). The object belongs to the calling worker.
   /// Makes this process a subreaper: it adopts the orphans among its descendants.
   static Result<std::unique_ptr<Process>> start(const ProcessOptions& options);
   /// Kills what is left of the process group.
@@ -76,6 +77,9 @@ class Process {
   Process& operator=(const Process&) = delete;
 
   pid_t pid() const { return pid_; }
+  /// Waits until the program has been loaded, or a signal has ended the process. NOT_FOUND or PERMISSION_DENIED when it
+  /// cannot be run. Call it once, before wait().
+  Task<> started();
   /// Waits for the process to exit. May be called repeatedly, by one task at a time.
   Task<ProcessExit> wait();
   /// Returns the next output line without its terminator, or nullopt once all writers have closed the pipe.
@@ -94,13 +98,17 @@ class Process {
   };
   static Result<Pipe> make_pipe();
 
-  Process(pid_t pid, UniqueFd pidfd, UniqueFd output, Pipe lifeline);
+  Process(const ProcessOptions& options, pid_t pid, UniqueFd pidfd, UniqueFd failure, UniqueFd output, Pipe lifeline);
   std::optional<std::string> take_line(bool even_partial);
   bool read_available();
   Task<> read_more();
 
+  const std::string program_;
+  const std::string working_directory_;
   const pid_t pid_;
   UniqueFd pidfd_;
+  /// A successful exec closes this pipe; a failed one writes the reason into it.
+  UniqueFd failure_;
   UniqueFd output_;
   /// The kernel kills the group when this pipe is closed.
   Pipe lifeline_;

@@ -63,10 +63,20 @@ TEST(Process, reports_terminating_signal) {
 }
 
 TEST(Process, error_names_missing_program) {
-  Result<> result = run_process_test(
-      []() -> Task<> { std::unique_ptr<Process> process = co_await Process::start({.program = "/no/such/program"}); });
+  Result<> result = run_process_test([]() -> Task<> {
+    std::unique_ptr<Process> process = co_await Process::start({.program = "/no/such/program"});
+    co_await process->started();
+  });
   EXPECT_EQ(result.error().code(), Code::kNotFound);
   EXPECT_NE(result.error().message().find("/no/such/program"), std::string::npos);
+}
+
+TEST(Process, error_names_missing_working_directory) {
+  Result<> result = run_process_test([]() -> Task<> {
+    std::unique_ptr<Process> process = co_await Process::start({.program = "/bin/sh", .working_directory = "/no/such"});
+    co_await process->started();
+  });
+  EXPECT_TRUE(result.error().message().contains("working directory /no/such"));
 }
 
 TEST(Process, wait_can_be_retried_after_timeout) {

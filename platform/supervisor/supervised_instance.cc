@@ -89,6 +89,7 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   port_ = port.number;
   const ProcessOptions program = options_for(id);
   process_ = co_await Process::start(program);
+  co_await process_->started();
   id_.set(std::move(id));
   // The end of the output says nothing about the program: its children may hold the pipe open.
   (void)co_await with_scope([this](Scope& scope) -> Task<> {

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/supervisor/supervised_instance.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 
 #include <csignal>
+#include <filesystem>
 
+#include "platform/supervisor/command_port.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::platform {
@@ -95,6 +99,30 @@ TEST(SupervisedInstance, a_program_that_cannot_be_run_is_reported) {
   const Result<> ended = supervise_during(std::move(options), reported_failure);
   ASSERT_FALSE(ended);
   EXPECT_EQ(ended.error().code(), Code::kNotFound);
+}
+
+TEST(SupervisedInstance, can_be_stopped_while_its_program_is_slow_to_load) {
+  const disk::TemporaryDirectory folder;
+  InstanceOptions options = supervised_shell("");
+  options.program.program = folder.path("sh");
+  std::filesystem::copy_file("/bin/sh", options.program.program);
+  // A lease makes exec wait. Its holder gets a signal, and SIGWINCH is harmless.
+  const UniqueFd lease(::open(options.program.program.c_str(), O_RDONLY | O_CLOEXEC));
+  ASSERT_EQ(::fcntl(lease.get(), F_SETSIG, SIGWINCH), 0);
+  ASSERT_EQ(::fcntl(lease.get(), F_SETLEASE, F_WRLCK), 0);
+  CommandPort port = choose_command_port(0).value();
+  const Result<> ended = supervise_during(std::move(options), [&](SupervisedInstance& instance) -> Task<> {
+    co_await skerry::testing::eventually([&] { return ::fcntl(lease.get(), F_GETLEASE) != F_WRLCK; });
+    const pid_t pid = instance.pid();
+    EXPECT_TRUE(instance.owns(pid));
+    // The child must not keep the claim of another service.
+    port.claim.reset();
+    EXPECT_TRUE(choose_command_port(port.number));
+    EXPECT_EQ(*instance.id().get(), "");
+    co_await instance.stop(30s);
+    EXPECT_EQ(::kill(pid, 0), -1);
+  });
+  EXPECT_TRUE(ended);
 }
 
 TEST(SupervisedInstance, is_killed_after_shutdown_timeout) {
