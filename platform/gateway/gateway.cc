@@ -12,6 +12,7 @@
 #include "platform/gateway/chain/chain.h"
 #include "platform/gateway/load_balancing/upstream.h"
 #include "platform/gateway/stage/features.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/http/internal/screened_handler.h"
@@ -64,6 +65,12 @@ std::set<std::pair<std::string_view, std::string>> metric_labels_of(const Chain&
     if (upstream != nullptr) labels.insert({{"service", upstream->name()}, {"target", upstream->name()}});
   }
   return labels;
+}
+
+Result<std::unique_ptr<const Chain>> successor_of(const Chain& previous, GatewayOptions options,
+                                                  telemetry::Metrics& metrics) {
+  options.server = previous.options().server;
+  return Chain::make(std::move(options), metrics, previous.components());
 }
 
 void retire_removed_series(const Chain& previous, const Chain& next, telemetry::Metrics& metrics) {
@@ -141,13 +148,21 @@ bool Gateway::uses_tls() const { return chain()->options().server.tls != nullptr
 Result<> Gateway::reconfigure(GatewayOptions options) {
   const std::lock_guard lock(reconfiguring_);
   const std::shared_ptr<const Chain> previous = chain();
-  options.server = previous->options().server;
-  Result<std::unique_ptr<const Chain>> next = Chain::make(std::move(options), metrics_, previous->components());
+  Result<std::unique_ptr<const Chain>> next = successor_of(*previous, std::move(options), metrics_);
   if (!next) return fail(std::move(next));
-  warn_of_opened_routes(*previous, **next);
   retire_removed_series(*previous, **next, metrics_);
   chain_.set(*std::move(next));
   return {};
+}
+
+Task<> Gateway::reload(GatewayOptions options) {
+  // The previous chain must end on a worker, because its HTTP clients close their connections only there.
+  const std::shared_ptr<const Chain> previous = chain();
+  std::unique_ptr<const Chain> next =
+      co_await blocking([&] { return successor_of(*previous, std::move(options), metrics_); });
+  warn_of_opened_routes(*previous, *next);
+  retire_removed_series(*previous, *next, metrics_);
+  chain_.set(std::move(next));
 }
 
 Result<> Gateway::set_routes(std::vector<Route> routes) {

@@ -60,6 +60,9 @@ class Gateway {
   /// Replaces the configuration for new requests, except for `server`. Connections and requests in flight are not
   /// affected. Fails like make() and then changes nothing. Call it inside a task, on any worker.
   Result<> reconfigure(GatewayOptions options);
+  /// Like reconfigure(), but reads the files that the settings name on the blocking pool. No other change may overlap
+  /// it.
+  Task<> reload(GatewayOptions options);
   /// Like reconfigure(), for the routes alone.
   Result<> set_routes(std::vector<Route> routes);
   bool uses_tls() const;

@@ -206,8 +206,10 @@ Task<> LiveGateway::watch_rest_paths(std::string service) {
   for (auto endpoints = live.get();; endpoints = co_await watcher.changed()) {
     std::set<std::string> paths = rest_paths_of(*endpoints);
     if (paths.empty() || paths == rest_paths_[service]) continue;
+    const Mutex::Guard guard = co_await publishing_.lock();
     rest_paths_[service].swap(paths);
-    if (const Result<> published = publish(settings_); !published) {
+    const Result<> published = co_await publish(settings_).result();
+    if (!published) {
       rest_paths_[service].swap(paths);
       log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
     }
@@ -252,8 +254,10 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   }
   GatewayOptions settings = co_await blocking(std::move(read));
   co_await check_registry(settings);
+  Mutex::Guard guard = co_await publishing_.lock();
   co_await publish(settings);
   settings_ = std::move(settings);
+  guard.unlock();
   for (const std::string& warning : *warnings) log::warning(warning);
   for (Document* document : changed) {
     document->applied = *std::exchange(document->candidate, std::nullopt);
@@ -266,9 +270,9 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   if (has_registry_answered_ && !options_.copy_file.empty() && changed.back() != &file_) co_await save_copy();
 }
 
-Result<> LiveGateway::publish(GatewayOptions settings) {
+Task<> LiveGateway::publish(GatewayOptions settings) {
   settings.routes = with_advertised_routes(settings.routes, rest_paths_);
-  return gateway_->reconfigure(std::move(settings));
+  return gateway_->reload(std::move(settings));
 }
 
 Result<> LiveGateway::check_registry(const GatewayOptions& settings) const {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "platform/gateway/gateway.h"
+#include "skerry/async/sync.h"
 
 namespace skerry {
 class Scope;
@@ -79,13 +80,15 @@ class LiveGateway {
   Task<> follow(Scope* scope);
   Task<> take(Document* document);
   Task<> apply(std::vector<Document*> changed);
-  Result<> publish(GatewayOptions settings);
+  Task<> publish(GatewayOptions settings);
   Result<> check_registry(const GatewayOptions& settings) const;
   void report();
 
   LiveGatewayOptions options_;
   const std::string folder_;
   std::unique_ptr<Gateway> gateway_;
+  /// Held around publish() and the change of `settings_` or `rest_paths_` that it publishes.
+  Mutex publishing_;
   /// Without the advertised routes.
   GatewayOptions settings_;
   std::map<std::string, std::set<std::string>> rest_paths_;

@@ -2,7 +2,9 @@
 """The gateway's live configuration, its admin routes, and `skerry gateway check` and `reference`."""
 
 import base64
+import contextlib
 import json
+import os
 import re
 import resource
 
@@ -64,6 +66,24 @@ class Configuration(Standalone):
         self.assertEqual(gateway.get("/").status, 401)
         self.write(section)
         gateway.wait_for("a route has lost its auth")
+
+    def test_serves_while_a_reload_reads_a_slow_certificate_file(self) -> None:
+        # With one processor, the gateway has one worker.
+        processors = os.sched_getaffinity(0)
+        gateway = self.start("taskset", "-c", str(min(processors)), binary("skerry"), "gateway",
+                             self.write(says("one")), "--listen", "127.0.0.1:0")
+        address, admin = gateway.wait_for(r"ready: .*?(127\.0\.0\.1:\d+).*admin (\S+)\n").groups()
+        os.mkfifo(self.folder / "ca.crt")
+        self.write({"routes": [{"path": "/unused", "url": f"https://{address}", "upstream_tls": {"ca": "ca.crt"}}]})
+
+        def writer() -> int | None:
+            with contextlib.suppress(OSError):
+                return os.open(self.folder / "ca.crt", os.O_WRONLY | os.O_NONBLOCK)
+            return None
+
+        with open(gateway.wait_until("the gateway reads the file", writer), "wb"):
+            self.assertEqual(request(f"http://{address}", "GET", "/").body, b"one")
+        until_state(admin, "file", "refused", "there is no certificate")
 
     def test_dev_and_a_standalone_gateway_follow_the_registry(self) -> None:
         file = self.write(says("file") | {"registry_config": True})
