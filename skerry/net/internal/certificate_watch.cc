@@ -7,19 +7,34 @@
 #include <mutex>
 #include <utility>
 
+#include "skerry/async/blocking.h"
+#include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::net::internal {
 
 struct CertificateRegistration::Registry {
+  /// A copy, so that nobody waits for the mutex while a check reads files.
+  std::list<Check> snapshot() {
+    const std::lock_guard lock(mutex);
+    return checks;
+  }
+
   std::mutex mutex;
   std::list<Check> checks;
 };
 
 namespace {
 
-constexpr std::chrono::seconds kCertificateWatchInterval{1};
+constexpr std::chrono::seconds kIdleWatchInterval{1};
+/// If the blocking pool delays the watch for this long, connections look at the files themselves.
+constexpr std::chrono::seconds kMaxWatchDelay{1};
+
+std::atomic<int> looking_watches{0};
+std::atomic<std::chrono::steady_clock::time_point> watched_until;
 
 /// Shared with the registrations, which static objects may hold until the process has ended.
 const std::shared_ptr<CertificateRegistration::Registry>& certificate_registry() {
@@ -57,6 +72,25 @@ class CertificateSeries {
   std::vector<telemetry::MetricCallback> callbacks_;
 };
 
+std::vector<CertificateStatus> check_for_watch() {
+  ++looking_watches;
+  const Defer done([] {
+    watched_until = steady_now() + kMaxWatchDelay;
+    --looking_watches;
+  });
+  return check_certificates();
+}
+
+void export_statuses(const std::vector<CertificateStatus>& statuses,
+                     std::map<std::string, CertificateSeries>& exported) {
+  std::erase_if(exported, [&](const auto& entry) {
+    return !std::ranges::binary_search(statuses, entry.first, {}, &CertificateStatus::file);
+  });
+  for (const CertificateStatus& status : statuses) {
+    exported.try_emplace(status.file, telemetry::current().metrics(), status).first->second.set(status);
+  }
+}
+
 }  // namespace
 
 CertificateRegistration::CertificateRegistration(Check check) : registry_(certificate_registry()) {
@@ -70,11 +104,9 @@ CertificateRegistration::~CertificateRegistration() {
 }
 
 std::vector<CertificateStatus> check_certificates() {
-  CertificateRegistration::Registry& registry = *certificate_registry();
   // A server and a client often share a file. The worse of their views counts.
   std::map<std::string, CertificateStatus> by_file;
-  const std::lock_guard lock(registry.mutex);
-  for (const CertificateRegistration::Check& check : registry.checks) {
+  for (const CertificateRegistration::Check& check : certificate_registry()->snapshot()) {
     for (const CertificateStatus& status : check()) {
       CertificateStatus& known = by_file.try_emplace(status.file, status).first->second;
       const std::uint64_t failures = std::max(known.reload_failures, status.reload_failures);
@@ -89,16 +121,22 @@ std::vector<CertificateStatus> check_certificates() {
 
 Task<> watch_certificates() {
   std::map<std::string, CertificateSeries> exported;
+  // The files are real, so they must not affect the schedule of a simulation.
+  while (Runtime::current().is_simulated()) {
+    export_statuses(check_certificates(), exported);
+    co_await sleep(kIdleWatchInterval);
+  }
+  const Defer end([] { watched_until = std::chrono::steady_clock::time_point(); });
   while (true) {
-    const std::vector<CertificateStatus> statuses = check_certificates();
-    std::erase_if(exported, [&](const auto& entry) {
-      return !std::ranges::binary_search(statuses, entry.first, {}, &CertificateStatus::file);
-    });
-    for (const CertificateStatus& status : statuses) {
-      exported.try_emplace(status.file, telemetry::current().metrics(), status).first->second.set(status);
-    }
-    co_await sleep(kCertificateWatchInterval);
+    // A process without certificates needs no pool thread.
+    const bool is_idle = certificate_registry()->snapshot().empty();
+    Result<std::vector<CertificateStatus>> statuses = std::vector<CertificateStatus>();
+    if (!is_idle) statuses = co_await blocking(check_for_watch).result();
+    if (statuses) export_statuses(*statuses, exported);
+    co_await sleep(is_idle ? kIdleWatchInterval : kTlsFileInterval);
   }
 }
+
+bool are_certificates_watched() { return looking_watches > 0 || steady_now() < watched_until.load(); }
 
 }  // namespace skerry::net::internal

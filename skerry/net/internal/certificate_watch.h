@@ -31,11 +31,15 @@ struct CertificateStatus {
 /// Reloads the files that have changed, and returns one status for each file, sorted by name. Thread-safe.
 std::vector<CertificateStatus> check_certificates();
 
-/// Calls check_certificates() until cancelled, so that files are followed and warnings are logged even while no
-/// connection is made, and exports the result as metrics of the current Telemetry. Run one for each Telemetry.
+/// Calls check_certificates() on the blocking pool until cancelled, so that no connection has to read the files, and
+/// exports the result as metrics of the current Telemetry. Run one for each Telemetry.
 Task<> watch_certificates();
 
-/// Makes check_certificates() call a function, on any thread, for as long as this object lives.
+/// Whether watch_certificates() is looking at the files, or has just done so. Thread-safe.
+bool are_certificates_watched();
+
+/// Makes check_certificates() call a function, on any thread. A check that has begun may call it after this object has
+/// been destroyed.
 class CertificateRegistration {
  public:
   using Check = std::function<std::vector<CertificateStatus>()>;

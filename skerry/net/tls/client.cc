@@ -89,7 +89,7 @@ class LiveTlsClient final : public TlsClient {
   Task<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, std::string host,
                                         std::vector<std::string> protocols) override {
     auto peer = std::make_shared<Peer>();
-    peer->context = context_.current();
+    peer->context = context_->current();
     const TlsClientOptions& options = peer->context->options;
     if (!options.server_name.empty()) host = options.server_name;
     peer->host = std::move(host);
@@ -112,10 +112,11 @@ class LiveTlsClient final : public TlsClient {
     if (!peer->refusal.empty()) co_return Error::unauthenticated("{}", peer->refusal);
     co_return Error(shaken.error());
   }
-  Result<> update(TlsClientOptions options) override { return context_.update(std::move(options)); }
+  Result<> update(TlsClientOptions options) override { return context_->update(std::move(options)); }
 
  private:
-  LiveContext<TlsClientOptions, ClientContext> context_{&make_sessions_context};
+  using Context = LiveContext<TlsClientOptions, ClientContext>;
+  const std::shared_ptr<Context> context_ = std::make_shared<Context>(&make_sessions_context);
 };
 
 }  // namespace

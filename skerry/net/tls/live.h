@@ -7,6 +7,7 @@
 #include <chrono>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -19,10 +20,10 @@
 
 namespace skerry::net {
 
-/// Thread-safe. The files are small and local, and checking each takes one system call, so the check runs inline when a
-/// connection is created.
+/// Thread-safe; a shared_ptr must own it. watch_certificates() follows the files, and connections do not wait for it.
+/// Without a watch, a new connection looks at them.
 template <class Options, class Context>
-class LiveContext {
+class LiveContext : public std::enable_shared_from_this<LiveContext<Options, Context>> {
  public:
   using Make = Result<std::shared_ptr<Context>> (*)(const Options&);
   using TimePoint = std::chrono::steady_clock::time_point;
@@ -40,22 +41,44 @@ class LiveContext {
     }
     Result<std::shared_ptr<Context>> made = make_(options);
     if (!made) return fail(std::move(made));
-    const std::lock_guard lock(mutex_);
+    const std::lock_guard lock(renewing_);
     options_ = std::move(options);
     sources_ = std::move(sources);
-    context_ = *std::move(made);
+    publish(*std::move(made));
     made_at_ = looked_at_ = steady_now();
+    if (sources_.empty()) {
+      registration_.reset();
+    } else if (!registration_) {
+      registration_.emplace([weak = this->weak_from_this()] {
+        const std::shared_ptr<LiveContext> self = weak.lock();
+        return self ? self->check() : std::vector<internal::CertificateStatus>();
+      });
+    }
     return {};
   }
 
   /// Null only when the default options cannot be used.
   std::shared_ptr<Context> current() {
-    const std::lock_guard lock(mutex_);
-    renew();
+    std::unique_lock lock(renewing_, std::try_to_lock);
+    if (!lock) {
+      if (std::shared_ptr<Context> context = published()) return context;
+      lock.lock();
+    }
+    if (!registration_ || !internal::are_certificates_watched()) renew();
     return context_;
   }
 
  private:
+  std::shared_ptr<Context> published() {
+    const std::lock_guard lock(context_mutex_);
+    return context_;
+  }
+
+  void publish(std::shared_ptr<Context> context) {
+    const std::lock_guard lock(context_mutex_);
+    context_.swap(context);
+  }
+
   void renew() {
     const TimePoint now = steady_now();
     if (now - looked_at_ < kTlsFileInterval) return;
@@ -71,29 +94,31 @@ class LiveContext {
     made_at_ = now;
     Result<std::shared_ptr<Context>> made = make_(options_);
     if (!made) return log::error("cannot set up TLS", {{"error", made.error().message()}});
-    context_ = *std::move(made);
+    publish(*std::move(made));
   }
 
   std::vector<internal::CertificateStatus> check() {
-    const std::lock_guard lock(mutex_);
-    // The system's CAs are not loaded before a connection needs them.
-    if (!sources_.empty()) renew();
+    const std::lock_guard lock(renewing_);
+    renew();
     std::vector<internal::CertificateStatus> statuses;
     for (const CertificateSource& source : sources_) statuses.push_back(source.status());
     return statuses;
   }
 
   const Make make_;
-  std::mutex mutex_;
+  /// Guards the members below, and is held while files are read.
+  std::mutex renewing_;
   /// With the content of `sources_` in place of paths.
   Options options_;
   /// Parallel to slots_of(options_).
   std::vector<CertificateSource> sources_;
-  std::shared_ptr<Context> context_;
   TimePoint made_at_;
   TimePoint looked_at_;
-  /// Declared last, so that no check can read a destroyed member.
-  const internal::CertificateRegistration registration_{[this] { return check(); }};
+  /// Set while there are sources.
+  std::optional<internal::CertificateRegistration> registration_;
+  std::mutex context_mutex_;
+  /// Written under both mutexes, and read under either.
+  std::shared_ptr<Context> context_;
 };
 
 }  // namespace skerry::net

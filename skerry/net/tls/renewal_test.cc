@@ -1,21 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Certificates that are renewed, lost, or about to expire.
+#include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <functional>
+#include <mutex>
 #include <string>
 #include <vector>
 
+#include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/unique_fd.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/certificates.h"
 #include "skerry/net/testing/tls_pair.h"
+#include "skerry/sim/simulation.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::net::testing {
@@ -42,9 +50,13 @@ class MovedClock {
 class RenewalLog final : public telemetry::LogSink {
  public:
   explicit RenewalLog(std::vector<std::string>* lines) : lines_(lines) {}
-  void write(std::string_view line) override { lines_->emplace_back(line); }
+  void write(std::string_view line) override {
+    const std::lock_guard lock(mutex_);
+    lines_->emplace_back(line);
+  }
 
  private:
+  std::mutex mutex_;
   std::vector<std::string>* const lines_;
 };
 
@@ -235,6 +247,48 @@ TEST_F(TlsRenewal, exports_each_file_once_while_it_is_in_use) {
       scope.cancel();
     }).result();
   });
+}
+
+TEST_F(TlsRenewal, connections_do_not_wait_while_the_watch_reads_a_slow_file) {
+  run_tls([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry_);
+    const TlsCertificate files = write("a", {.common_name = "old"});
+    const std::shared_ptr<TlsServer> server = co_await TlsServer::make({.certificates = {files}});
+    const std::shared_ptr<TlsServer> other = co_await TlsServer::make({.certificates = {files}});
+    std::filesystem::remove(files.chain);
+    EXPECT_EQ(::mkfifo(files.chain.c_str(), 0600), 0);
+    const std::function<Task<>()> connect([&]() -> Task<> {
+      // It opens once the watch is reading, which then lasts until it is closed.
+      UniqueFd writer;
+      while (!writer) {
+        co_await sleep(1ms);
+        writer.reset(::open(files.chain.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC));
+      }
+      co_await sleep(kTlsFileInterval);
+      EXPECT_EQ(co_await served(server.get()), "old");
+      EXPECT_EQ(co_await served(other.get()), "old");
+      std::filesystem::remove(files.chain);
+      write("a", {.common_name = "renewed"});
+      writer.reset();
+      while (co_await served(server.get()) != "renewed") co_await sleep(10ms);
+    });
+    co_await race(internal::watch_certificates(), connect());
+    EXPECT_GE(logged("failed to reload"), 1);
+    EXPECT_FALSE(internal::are_certificates_watched());
+  });
+}
+
+TEST_F(TlsRenewal, the_watch_follows_files_in_a_simulation) {
+  sim::Simulation simulation({.seed = 1});
+  const Result<> outcome = simulation.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry_);
+    const TlsCertificate files = write("a", {});
+    const std::shared_ptr<TlsServer> server = co_await TlsServer::make({.certificates = {files}});
+    std::filesystem::remove(files.chain);
+    (void)co_await with_timeout(2s, internal::watch_certificates()).result();
+  });
+  EXPECT_TRUE(outcome);
+  EXPECT_EQ(logged("failed to reload"), 1);
 }
 
 TEST_F(TlsRenewal, a_session_ends_with_the_certificate_of_either_side) {

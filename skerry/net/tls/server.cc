@@ -13,19 +13,20 @@ namespace {
 class LiveTlsServer final : public TlsServer {
  public:
   std::unique_ptr<Stream> accept(std::unique_ptr<Stream> stream) override {
-    std::shared_ptr<ServerContext> context = context_.current();
+    std::shared_ptr<ServerContext> context = context_->current();
     ConnectionPtr connection(SSL_new(context->by_certificate.front().get()));
     SKERRY_CHECK(connection, "OpenSSL failed to create a connection");
     SSL_set_accept_state(connection.get());
     return std::make_unique<TlsStream>(std::move(stream), std::move(connection), std::move(context), counts_);
   }
-  Result<> update(TlsServerOptions options) override { return context_.update(std::move(options)); }
+  Result<> update(TlsServerOptions options) override { return context_->update(std::move(options)); }
   TlsCounters counters() const override {
     return {.handshakes = counts_->begun, .succeeded = counts_->succeeded, .failed = counts_->failed};
   }
 
  private:
-  LiveContext<TlsServerOptions, ServerContext> context_{&make_context};
+  using Context = LiveContext<TlsServerOptions, ServerContext>;
+  const std::shared_ptr<Context> context_ = std::make_shared<Context>(&make_context);
   const std::shared_ptr<HandshakeCounts> counts_ = std::make_shared<HandshakeCounts>();
 };
 
