@@ -37,10 +37,14 @@ class StallingDisk final : public disk::Disk {
     return path == undeletable ? fail(Error::permission_denied("immutable")) : late().remove(path);
   }
   Result<std::vector<std::string>> list(Path directory) override { return late().list(directory); }
-  Result<> create_directories(Path directory) override { return late().create_directories(directory); }
+  Result<> create_directories(Path directory) override {
+    has_directory = true;
+    return late().create_directories(directory);
+  }
   Result<> sync_directory(Path directory) override { return late().sync_directory(directory); }
 
   std::string undeletable;
+  bool has_directory = false;
 
  private:
   disk::Disk& late() {
@@ -239,6 +243,37 @@ TEST_P(EveryStore, a_file_that_cannot_be_deleted_does_not_hold_up_the_quota_and_
   expect_latest_of("order", 10);
   disk.undeletable.clear();
   expect_everything_to_expire();
+  store_ = {};
+}
+
+TEST_P(EveryStore, a_full_disk_costs_no_data_if_nothing_can_be_deleted) {
+  ASSERT_TRUE(open() && write("order", 30));
+  set_capacity(disk_->used_bytes());
+  disk_->fail_removals(1000);
+  EXPECT_FALSE(write("order"));
+  EXPECT_FALSE(write("new"));
+  expect_all_of("order");
+  ASSERT_TRUE(open());
+  disk_->fail_removals(0);
+  set_capacity(1000 * kKiB);
+  store_.maintain();
+  expect_all_of("order");
+}
+
+TEST_P(EveryStore, data_expires_on_a_full_disk) {
+  limits_.evict_when_full = false;
+  limits_.service_quota_bytes = limits_.total_quota_bytes = 256 * kKiB * kKiB;
+  ASSERT_TRUE(open() && write("order", 400));
+  set_capacity(disk_->used_bytes());
+  expect_everything_to_expire();
+}
+
+TEST_P(EveryStore, makes_its_directory_again) {
+  StallingDisk disk(*disk_, [] {});
+  ASSERT_TRUE(open_on(disk));
+  disk.has_directory = false;
+  store_.maintain();
+  EXPECT_TRUE(disk.has_directory);
   store_ = {};
 }
 

@@ -90,7 +90,7 @@ Result<> LogStore::load() {
       if (!damaged) return fail(std::move(damaged));
       damaged_blocks_ += *damaged;
       if (file.blocks().empty()) {
-        if (Result<> removed = file.remove(); !removed) return removed;
+        if (Result<> removed = remover_.remove(file.path()); !removed) return removed;
         continue;
       }
       last_sequence_ = std::max(last_sequence_.load(), file.blocks().back().header.last_sequence);
@@ -198,6 +198,8 @@ void LogStore::forget_empty_services() {
 
 void LogStore::maintain() {
   remover_.retry();
+  // Somebody may have deleted it to free space. If this fails, the writes report it.
+  (void)disk_.create_directories(directory_);
   const RetentionClock::Time now = clock_.read();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {

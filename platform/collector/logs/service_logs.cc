@@ -134,10 +134,10 @@ std::chrono::milliseconds ServiceLogs::age_of_oldest(Time now) const {
   return {};
 }
 
-Result<std::uint64_t> ServiceLogs::remove_oldest() {
+Result<std::uint64_t> ServiceLogs::remove_oldest(IfStuck if_stuck) {
   const LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
   const std::uint64_t dropped = oldest.lines();
-  if (Result<> removed = remover_.remove(oldest.path()); !removed) return fail(std::move(removed));
+  if (Result<> removed = remover_.remove(oldest.path(), if_stuck); !removed) return fail(std::move(removed));
   if (segments_.empty()) {
     head_.reset();
   } else {

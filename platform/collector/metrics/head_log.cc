@@ -51,7 +51,7 @@ Result<std::unique_ptr<HeadLog>> HeadLog::recover(disk::Disk& disk, std::string 
     if (log->bytes_ > 0) {
       if (*valid && head.replay(record)) continue;
       const std::uint64_t next = log->bytes_ + kRecordHeaderBytes + record.size();
-      log->was_damaged_ = next < *size && read_record(**file, next, *size, record).value_or(false);
+      log->was_damaged_ = record.size() > kRecordHeaderBytes && next < *size;
       break;
     } else if (*valid && record.starts_with(kLogMagic)) {
       log->service_ = record.substr(kLogMagic.size());

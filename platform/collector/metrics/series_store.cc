@@ -129,7 +129,7 @@ Result<> SeriesStore::load_log(const std::string& path) {
     if (!size) return fail(size.error());
     if (*size > kMaxSamplelessLogBytes) return fail(std::move(log));
     note(Error::data_loss("discarded {}, whose first write is incomplete", path));
-    return context_->disk.remove(path);
+    return context_->remover.remove(path);
   }
   if (!log) return fail(std::move(log));
   if (const std::uint64_t torn = (*log)->torn_bytes(); (*log)->was_damaged()) {
@@ -362,6 +362,8 @@ bool SeriesStore::make_room_for(const tsdb::ServiceSeries& service, const Error&
 }
 
 void SeriesStore::maintain() {
+  // Somebody may have deleted it to free space. If this fails, the writes report it.
+  (void)context_->disk.create_directories(context_->directory);
   for (const Service& service : services()) {
     // Trimming also comes first, because it may free the space for a block.
     trim(*service);

@@ -387,6 +387,26 @@ TEST_F(SeriesStoreTest, a_damaged_block_is_reported_and_never_gives_wrong_values
   }
 }
 
+TEST_F(SeriesStoreTest, a_large_log_makes_room_for_its_own_block_while_samples_wait_in_memory) {
+  store_ = SeriesStore::open(*disk_, "metrics", settings_, {.evict_when_full = true}, [](const std::string&) {
+             return 0U;
+           }).value();
+  ASSERT_EQ(scrape("small", 1, 7), 1U);
+  pass(3h);
+  store_->maintain();
+  std::size_t rounds = 0;
+  for (; disk_->used_bytes() < 400'000; ++rounds, pass(1s)) ASSERT_EQ(scrape("big", 500, 1.5), 500U);
+  disk_->set_capacity(disk_->used_bytes());
+  const Labels up{{"__name__", "up"}};
+  const LabelledSample sample{&up, {sample_time_now(), 1}};
+  ASSERT_TRUE(store_->write("big", {.samples = {&sample, 1}, .origin = WriteOrigin::kScrape}).value().unsaved);
+  store_->maintain();
+  reopen();
+  EXPECT_EQ(samples_of("small").size(), 1U);
+  EXPECT_EQ(samples_of("big").size(), rounds);
+  EXPECT_EQ(newest("up").size(), 1U);
+}
+
 TEST_F(SeriesStoreTest, damage_inside_a_log_is_not_taken_for_an_incomplete_write) {
   ASSERT_EQ(scrape("order", 10, 7), 10U);
   const std::string path = "metrics/" + files(".wal").at(0);

@@ -146,34 +146,38 @@ Result<> ServiceSeries::replace_head(std::shared_ptr<const Block> block, Timesta
   return removed;
 }
 
-Result<std::uint64_t> ServiceSeries::remove_oldest() {
+Result<std::uint64_t> ServiceSeries::remove_oldest(IfStuck if_stuck) {
   const std::scoped_lock writing(write_mutex_);
-  if (blocks_.empty()) {
-    const std::uint64_t samples = head_->samples();
-    const Timestamp now = sample_time_now();
-    if (Result<> replaced = replace_head(nullptr, now, now); !replaced) return fail(std::move(replaced));
-    return samples;
-  }
+  if (blocks_.empty()) return give_up_log(if_stuck);
   const std::shared_ptr<const Block> block = blocks_.front();
-  if (Result<> removed = context_.remover.remove(block->path()); !removed) return fail(std::move(removed));
+  if (Result<> removed = context_.remover.remove(block->path(), if_stuck); !removed) return fail(std::move(removed));
   const std::unique_lock lock(read_mutex_);
   blocks_.erase(blocks_.begin());
   block_bytes_ -= block->bytes();
   return block->samples();
 }
 
-// Samples that wait in memory keep the alerts working while the disk is full.
-bool ServiceSeries::can_give_up_log() const {
-  const std::shared_lock lock(read_mutex_);
-  return log_bytes_ >= kMinEvictedLogBytes && !unsaved_;
+// The block is usually smaller than the log, so it fits into the log's space and nothing is lost.
+Result<std::uint64_t> ServiceSeries::give_up_log(IfStuck if_stuck) {
+  if (Result<> removed = context_.remover.remove(log_->path(), if_stuck); !removed) return fail(std::move(removed));
+  log_ = make_log();
+  log_bytes_ = 0;
+  const Timestamp now = sample_time_now();
+  // Samples that wait in memory keep the alerts working while the disk is full.
+  if (cut(now) || unsaved_) return 0;
+  const std::uint64_t samples = head_->samples();
+  if (Result<> replaced = replace_head(nullptr, now, now); !replaced) return fail(std::move(replaced));
+  return samples;
 }
+
+bool ServiceSeries::can_give_up_log() const { return log_bytes_ >= kMinEvictedLogBytes; }
 
 Result<> ServiceSeries::make_removable() { return compact(0, sample_time_now()); }
 
 std::chrono::milliseconds ServiceSeries::age_of_oldest(Time now) const {
   const std::shared_lock lock(read_mutex_);
-  if (blocks_.empty()) return {};
-  const std::chrono::milliseconds newest_sample(blocks_.front()->range().to);
+  if (blocks_.empty() && head_->samples() == 0) return {};
+  const std::chrono::milliseconds newest_sample(blocks_.empty() ? head_->range().to : blocks_.front()->range().to);
   return std::chrono::floor<std::chrono::milliseconds>(now.time_since_epoch()) - newest_sample;
 }
 

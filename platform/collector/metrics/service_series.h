@@ -76,7 +76,7 @@ class ServiceSeries final : public StoredService {
   bool holds_place() const override { return block_bytes_ == 0 || log_bytes_ > 0; }
   std::chrono::milliseconds age_of_oldest(Time now) const override;
   bool has_removable_file() const override { return block_bytes_ > 0; }
-  Result<std::uint64_t> remove_oldest() override;
+  Result<std::uint64_t> remove_oldest(IfStuck if_stuck) override;
   Result<> make_removable() override;
   bool can_give_up_log() const override;
 
@@ -103,6 +103,7 @@ class ServiceSeries final : public StoredService {
   bool has_clock_gone_back(Timestamp now) const;
   bool is_cut_due(Timestamp now) const;
   Result<> cut(Timestamp now);
+  Result<std::uint64_t> give_up_log(IfStuck if_stuck);
   Result<> replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now);
   void start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened);
   std::unique_ptr<HeadLog> make_log() const;

@@ -5,7 +5,7 @@
 
 namespace skerry::platform::collector {
 
-Result<> FileRemover::remove(const std::string& path) {
+Result<> FileRemover::remove(const std::string& path, IfStuck if_stuck) {
   Result<> removed = disk_.remove(path);
   const std::scoped_lock lock(mutex_);
   if (removed || removed.error().code() == Code::kNotFound) {
@@ -14,7 +14,7 @@ Result<> FileRemover::remove(const std::string& path) {
   }
   if (stuck_.contains(path)) return {};
   failure_ = Error(removed.error()).annotate("an old file stays on the disk until its permissions allow deleting it");
-  if (stuck_.size() >= kMaxStuckFiles) return removed;
+  if (if_stuck == IfStuck::kKeep || stuck_.size() >= kMaxStuckFiles) return removed;
   stuck_.insert(path);
   return {};
 }

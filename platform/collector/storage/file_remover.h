@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 
+#include "platform/collector/storage/stored_service.h"
 #include "skerry/disk/disk.h"
 
 namespace skerry::platform::collector {
@@ -22,7 +23,7 @@ class FileRemover {
   explicit FileRemover(disk::Disk& disk) : disk_(disk) {}
 
   /// Succeeds if the store may forget the file: it is gone, or retry() will see to it.
-  Result<> remove(const std::string& path);
+  Result<> remove(const std::string& path, IfStuck if_stuck = IfStuck::kForget);
   void retry();
   /// The latest failure since the previous call.
   std::optional<Error> take_failure();

@@ -13,12 +13,15 @@ namespace {
 constexpr std::uint64_t kMinLowQuotaBytes = std::uint64_t{128} * 1024;
 constexpr std::uint64_t kMaxLowQuotaBytes = std::uint64_t{32} * 1024 * 1024;
 
-Result<> remove_oldest_of(StoredService& service, std::atomic<std::uint64_t>& records) {
-  Result<std::uint64_t> removed = service.remove_oldest();
+Result<> remove_oldest_of(StoredService& service, std::atomic<std::uint64_t>& records,
+                          IfStuck if_stuck = IfStuck::kForget) {
+  Result<std::uint64_t> removed = service.remove_oldest(if_stuck);
   if (!removed) return fail(std::move(removed));
   records += *removed;
   return {};
 }
+
+bool can_free_space(const StoredService& service) { return service.has_removable_file() || service.can_give_up_log(); }
 
 // Null if no service with data is eligible.
 template <class Predicate>
@@ -93,7 +96,7 @@ Result<> StorageRule::keep_quota(StoredService& service) {
 
 Result<> StorageRule::keep_retention_and_quota(StoredService& service, Time now) {
   const std::chrono::milliseconds retention = retention_of(service.name());
-  while (service.has_removable_file() && service.age_of_oldest(now) > retention) {
+  while (can_free_space(service) && service.age_of_oldest(now) > retention) {
     if (Result<> removed = remove_oldest_of(service, expired_records_); !removed) return removed;
   }
   return keep_quota(service);
@@ -130,9 +133,8 @@ bool StorageRule::make_room_after(const FailedWrite& write, const StoredServices
   const bool is_full =
       write.code == Code::kResourceExhausted && write.free_bytes < std::max(kFullDiskBytes, write.needed_bytes);
   if (!limits_.evict_when_full || !is_full || write.attempts > kMaxEvictionsPerWrite) return false;
-  StoredService* largest =
-      largest_of(services, [](const StoredService& one) { return one.has_removable_file() || one.can_give_up_log(); });
-  return largest != nullptr && remove_oldest_of(*largest, evicted_records_).has_value();
+  StoredService* largest = largest_of(services, can_free_space);
+  return largest != nullptr && remove_oldest_of(*largest, evicted_records_, IfStuck::kKeep).has_value();
 }
 
 }  // namespace skerry::platform::collector

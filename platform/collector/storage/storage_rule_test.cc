@@ -25,7 +25,7 @@ struct ListedService final : StoredService {
   }
   bool has_removable_file() const override { return !files.empty(); }
   bool may_exceed_quota() const override { return files.size() <= spared_files; }
-  Result<std::uint64_t> remove_oldest() override {
+  Result<std::uint64_t> remove_oldest(IfStuck /*if_stuck*/) override {
     if (is_broken) return fail(Error::internal("cannot remove"));
     files.pop_front();
     return kFileRecords;

@@ -15,6 +15,9 @@
 
 namespace skerry::platform::collector {
 
+/// What becomes of a file that cannot be deleted. Forgetting it keeps a quota, but makes no room on the disk.
+enum class IfStuck : std::uint8_t { kForget, kKeep };
+
 class StoredService {
  public:
   using Time = std::chrono::system_clock::time_point;
@@ -38,10 +41,10 @@ class StoredService {
   /// Whether the oldest file stays even if the service exceeds its own quota.
   virtual bool may_exceed_quota() const { return false; }
   /// Returns how many spans, samples or lines the file had. Precondition: has_removable_file() or can_give_up_log().
-  virtual Result<std::uint64_t> remove_oldest() = 0;
+  virtual Result<std::uint64_t> remove_oldest(IfStuck if_stuck) = 0;
   /// Turns what cannot be removed, such as a write-ahead log, into a file that can.
   virtual Result<> make_removable() { return {}; }
-  /// Whether remove_oldest() may take such a log as it is, on a disk that has no room to convert it.
+  /// Whether remove_oldest() may delete such a log first, on a disk that has no room to convert it.
   virtual bool can_give_up_log() const { return false; }
 
  private:

@@ -115,7 +115,7 @@ std::shared_ptr<const Segment> SealedSegments::open(std::uint64_t number) {
   }
   Result<std::unique_ptr<Segment>> opened =
       Segment::open(disk_, segment_path(number), number, Segment::Access::kReadOnly);
-  if (!opened && opened.error().code() == Code::kDataLoss) {
+  if (!opened && opened.error().code() != Code::kNotFound) {
     damaged_bytes_ += disk_.size(segment_path(number)).value_or(0);
   }
   if (!opened) return nullptr;
@@ -131,12 +131,13 @@ void SealedSegments::close_all() {
   open_.clear();
 }
 
-void SealedSegments::remove(std::uint64_t number) {
+Result<> SealedSegments::remove(std::uint64_t number, IfStuck if_stuck) {
+  if (Result<> removed = remover_.remove(segment_path(number), if_stuck); !removed) return removed;
   remove_summary(number);
-  (void)remover_.remove(segment_path(number));
   // An open file would keep its disk space.
   const std::lock_guard lock(mutex_);
   std::erase_if(open_, [number](const auto& one) { return one->number() == number; });
+  return {};
 }
 
 }  // namespace skerry::platform::collector

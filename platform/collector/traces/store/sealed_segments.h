@@ -52,8 +52,8 @@ class SealedSegments {
   /// The bytes that open() has had to leave out, counted each time.
   std::uint64_t damaged_bytes() const { return damaged_bytes_; }
   void close_all();
-  /// Deletes the segment and its summary. If that fails, the next start finds them again.
-  void remove(std::uint64_t number);
+  /// Deletes the segment and its summary.
+  Result<> remove(std::uint64_t number, IfStuck if_stuck);
 
  private:
   std::string summary_path(std::uint64_t number) const;

@@ -88,16 +88,13 @@ void ServiceSpans::close_reader() {
   if (active_ != nullptr) active_->close_reader();
 }
 
-Result<std::uint64_t> ServiceSpans::remove_oldest() {
-  if (sealed_.empty()) {
-    const std::shared_ptr<Segment> active = std::exchange(active_, nullptr);
-    files_.remove(active->number());
-    return active->index().entries().size();
-  }
+Result<std::uint64_t> ServiceSpans::remove_oldest(IfStuck if_stuck) {
+  Result<> removed = files_.remove(sealed_.empty() ? active_->number() : sealed_.front().number, if_stuck);
+  if (!removed) return fail(std::move(removed));
+  if (sealed_.empty()) return std::exchange(active_, nullptr)->index().entries().size();
   const Sealed oldest = sealed_.front();
   sealed_.pop_front();
   sealed_bytes_ -= oldest.bytes;
-  files_.remove(oldest.number);
   std::erase_if(operations_, [&](const auto& one) { return one.second == oldest.number; });
   std::erase_if(releases_, [&](const auto& one) { return one.second.last_segment == oldest.number; });
   return oldest.spans;

@@ -183,7 +183,7 @@ Result<> TraceStore::load_segment(std::uint64_t number) {
     if (segment.error().code() != Code::kDataLoss) return fail(std::move(segment));
     // The header was never written or was lost, so the file holds no usable spans.
     statistics_.torn_bytes += size;
-    sealed_->remove(number);
+    (void)sealed_->remove(number, IfStuck::kForget);
     return {};
   }
   statistics_.torn_bytes += (*segment)->torn_bytes();
@@ -324,6 +324,8 @@ void TraceStore::forget_empty_services() {
 void TraceStore::expire(std::chrono::system_clock::time_point now) {
   sealed_->close_all();
   remover_.retry();
+  // Somebody may have deleted it to free space. If this fails, the writes report it.
+  (void)disk_.create_directories(directory_);
   // Milliseconds, because a retention of centuries would overflow nanoseconds.
   const auto age = [now](std::chrono::system_clock::time_point time) {
     return std::chrono::floor<std::chrono::milliseconds>(now - time);

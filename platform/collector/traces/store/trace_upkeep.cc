@@ -28,7 +28,7 @@ Task<> keep_trace_store(TraceStore* store) {
                  {{"failed_exports", after.failed_writes - before.failed_writes}});
     }
     if (after.torn_bytes > before.torn_bytes) {
-      log::warning("skipped spans that were damaged or not completely written",
+      log::warning("skipped spans that are damaged, unreadable or incomplete",
                    {{"bytes", after.torn_bytes - before.torn_bytes}});
     }
     if (const std::optional<Error> failure = store->take_removal_failure()) log::error(failure->message());
