@@ -10,7 +10,7 @@ skerry_library(collector_alerts
     rules/rule_group.cc
     rules/generated_rules.cc
     rules/rule_unit_tests.cc
-    ../telemetry_keys/alert_settings.cc
+    alert_keys/alert_settings.cc
     ../rule_tools.cc
     notify/alert_matchers.cc
     notify/inhibitor.cc
