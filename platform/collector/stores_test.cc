@@ -268,6 +268,23 @@ TEST_P(EveryStore, data_expires_on_a_full_disk) {
   expect_everything_to_expire();
 }
 
+TEST_P(EveryStore, a_refused_write_leaves_the_free_space_to_others) {
+  limits_.evict_when_full = false;
+  ASSERT_TRUE(open() && write("order"));
+  const std::uint64_t used = disk_->used_bytes();
+  set_capacity(used + 200);
+  disk_->fail_removals(1000);
+  ASSERT_FALSE(write("order"));
+  EXPECT_EQ(disk_->used_bytes(), used);
+}
+
+TEST_P(EveryStore, files_that_somebody_has_deleted_do_not_count) {
+  ASSERT_TRUE(open() && write("order", 50));
+  for (const std::string& path : paths()) ASSERT_TRUE(disk_->remove(path));
+  store_.maintain();
+  EXPECT_EQ(store_.bytes(), disk_->used_bytes());
+}
+
 TEST_P(EveryStore, makes_its_directory_again) {
   StallingDisk disk(*disk_, [] {});
   ASSERT_TRUE(open_on(disk));

@@ -58,7 +58,8 @@ Task<> LogsPart::maintain() {
     co_await sleep(kLogMaintenanceInterval);
     co_await blocking([this] { store_->maintain(); });
     const std::uint64_t before = std::exchange(failed, store_->statistics().failed_lines);
-    if (failed > before) log::error("cannot write log lines; check the free disk space", {{"failed", failed - before}});
+    if (failed > before)
+      log::error("cannot write log lines; check the free disk space and the directory", {{"failed", failed - before}});
     if (const std::optional<Error> failure = store_->take_removal_failure()) log::error(failure->message());
     const bool is_low = store_->statistics().disk_low;
     if (!std::exchange(was_low, is_low) && is_low) {

@@ -134,6 +134,10 @@ std::chrono::milliseconds ServiceLogs::age_of_oldest(Time now) const {
   return {};
 }
 
+bool ServiceLogs::is_oldest_deleted() const {
+  return is_missing(disk_, (segments_.empty() ? *head_ : segments_.front()).path());
+}
+
 Result<std::uint64_t> ServiceLogs::remove_oldest(IfStuck if_stuck) {
   const LogFile& oldest = segments_.empty() ? *head_ : segments_.front();
   const std::uint64_t dropped = oldest.lines();

@@ -55,6 +55,7 @@ class ServiceLogs final : public StoredService {
   std::uint64_t bytes() const override { return segment_bytes_ + (head_ ? head_->bytes() : 0); }
   Time last_written() const override;
   std::chrono::milliseconds age_of_oldest(Time now) const override;
+  bool is_oldest_deleted() const override;
   Result<std::uint64_t> remove_oldest(IfStuck if_stuck) override;
 
   /// Adds the blocks whose headers admit the query.

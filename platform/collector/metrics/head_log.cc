@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "platform/collector/storage/file_remover.h"
 #include "skerry/base/byte_order.h"
 #include "skerry/base/encoding.h"
 
@@ -89,6 +90,8 @@ Result<> HeadLog::append(std::string_view record) {
   Result<> appended = file_->append(bytes);
   needs_truncation_ = !appended;
   needs_sync_ = true;
+  // What was written of the record holds the last free space. If this fails, the next append tries again.
+  if (!appended) (void)prepare_file();
   if (appended) bytes_ += bytes.size();
   return appended;
 }
@@ -107,9 +110,6 @@ Result<> HeadLog::sync() {
   return {};
 }
 
-bool HeadLog::is_deleted() const {
-  const Result<std::uint64_t> size = exists_ ? disk_.size(path_) : Result<std::uint64_t>(0);
-  return !size && size.error().code() == Code::kNotFound;
-}
+bool HeadLog::is_deleted() const { return exists_ && is_missing(disk_, path_); }
 
 }  // namespace skerry::platform::collector::tsdb

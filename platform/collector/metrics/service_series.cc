@@ -146,6 +146,12 @@ Result<> ServiceSeries::replace_head(std::shared_ptr<const Block> block, Timesta
   return removed;
 }
 
+bool ServiceSeries::is_oldest_deleted() const {
+  std::string path;
+  read([&](const Head&, const Blocks& blocks) { path = blocks.front()->path(); });
+  return is_missing(context_.disk, path);
+}
+
 Result<std::uint64_t> ServiceSeries::remove_oldest(IfStuck if_stuck) {
   const std::scoped_lock writing(write_mutex_);
   if (blocks_.empty()) return give_up_log(if_stuck);

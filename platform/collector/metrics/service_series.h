@@ -76,6 +76,7 @@ class ServiceSeries final : public StoredService {
   bool holds_place() const override { return block_bytes_ == 0 || log_bytes_ > 0; }
   std::chrono::milliseconds age_of_oldest(Time now) const override;
   bool has_removable_file() const override { return block_bytes_ > 0; }
+  bool is_oldest_deleted() const override;
   Result<std::uint64_t> remove_oldest(IfStuck if_stuck) override;
   Result<> make_removable() override;
   bool can_give_up_log() const override;

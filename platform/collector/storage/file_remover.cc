@@ -5,6 +5,11 @@
 
 namespace skerry::platform::collector {
 
+bool is_missing(disk::Disk& disk, const std::string& path) {
+  const Result<std::uint64_t> size = disk.size(path);
+  return !size && size.error().code() == Code::kNotFound;
+}
+
 Result<> FileRemover::remove(const std::string& path, IfStuck if_stuck) {
   Result<> removed = disk_.remove(path);
   const std::scoped_lock lock(mutex_);

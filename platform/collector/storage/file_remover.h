@@ -18,6 +18,9 @@ namespace skerry::platform::collector {
 /// With more, the whole disk is probably in trouble, and a store does better to keep its data.
 inline constexpr std::size_t kMaxStuckFiles = 16;
 
+/// Blocks.
+bool is_missing(disk::Disk& disk, const std::string& path);
+
 class FileRemover {
  public:
   explicit FileRemover(disk::Disk& disk) : disk_(disk) {}

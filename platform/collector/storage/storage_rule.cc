@@ -96,6 +96,9 @@ Result<> StorageRule::keep_quota(StoredService& service) {
 
 Result<> StorageRule::keep_retention_and_quota(StoredService& service, Time now) {
   const std::chrono::milliseconds retention = retention_of(service.name());
+  while (service.has_removable_file() && service.is_oldest_deleted()) {
+    if (Result<> removed = remove_oldest_of(service, evicted_records_); !removed) return removed;
+  }
   while (can_free_space(service) && service.age_of_oldest(now) > retention) {
     if (Result<> removed = remove_oldest_of(service, expired_records_); !removed) return removed;
   }

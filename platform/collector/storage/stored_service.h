@@ -38,6 +38,8 @@ class StoredService {
   virtual std::chrono::milliseconds age_of_oldest(Time now) const = 0;
 
   virtual bool has_removable_file() const { return bytes() > 0; }
+  /// Whether somebody else has deleted the oldest file. Precondition: has_removable_file().
+  virtual bool is_oldest_deleted() const { return false; }
   /// Whether the oldest file stays even if the service exceeds its own quota.
   virtual bool may_exceed_quota() const { return false; }
   /// Returns how many spans, samples or lines the file had. Precondition: has_removable_file() or can_give_up_log().

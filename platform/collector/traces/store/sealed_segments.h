@@ -36,6 +36,7 @@ class SealedSegments {
       : disk_(disk), remover_(remover), directory_(std::move(directory)) {}
 
   std::string segment_path(std::uint64_t number) const;
+  bool is_deleted(std::uint64_t number) const { return is_missing(disk_, segment_path(number)); }
   /// Returns the numbers of all segments in ascending order, and deletes the summaries that have no segment.
   Result<std::vector<std::uint64_t>> list() const;
 

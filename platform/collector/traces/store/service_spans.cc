@@ -88,6 +88,10 @@ void ServiceSpans::close_reader() {
   if (active_ != nullptr) active_->close_reader();
 }
 
+bool ServiceSpans::is_oldest_deleted() const {
+  return files_.is_deleted(sealed_.empty() ? active_->number() : sealed_.front().number);
+}
+
 Result<std::uint64_t> ServiceSpans::remove_oldest(IfStuck if_stuck) {
   Result<> removed = files_.remove(sealed_.empty() ? active_->number() : sealed_.front().number, if_stuck);
   if (!removed) return fail(std::move(removed));

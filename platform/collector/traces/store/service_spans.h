@@ -44,6 +44,7 @@ class ServiceSpans final : public StoredService {
   std::chrono::milliseconds age_of_oldest(Time now) const override;
   /// Only the total quota evicts the newest segment.
   bool may_exceed_quota() const override { return segment_count() == 1; }
+  bool is_oldest_deleted() const override;
   Result<std::uint64_t> remove_oldest(IfStuck if_stuck) override;
 
   std::size_t segment_count() const { return sealed_.size() + (active_ != nullptr ? 1 : 0); }

@@ -213,6 +213,18 @@ TEST_F(TraceRetentionTest, segments_of_an_earlier_release_get_a_full_retention) 
   EXPECT_EQ(store_->statistics().stored_spans, 100U);
 }
 
+TEST_F(TraceRetentionTest, a_restart_does_not_keep_an_idle_segment_open) {
+  open();
+  fill("order", 1, 100);
+  store_.reset();
+  for (const auto& path : files(".spans")) {
+    std::filesystem::last_write_time(path, std::filesystem::last_write_time(path) - 2h);
+  }
+  open();
+  store_->expire(system_now());
+  EXPECT_EQ(files(".summary").size(), files(".spans").size());
+}
+
 TEST_F(TraceRetentionTest, a_service_may_have_its_own_quota) {
   options_.services["noisy"].quota_bytes = 128 * 1024;
   open();

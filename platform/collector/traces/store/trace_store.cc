@@ -305,7 +305,7 @@ Result<> TraceStore::prepare_segment(ServiceSpans& service, std::uint64_t more_b
   const bool has_room =
       active != nullptr && active->bytes() + more_bytes <= segment_bytes_for(rule_.present_quota_of(service.name()));
   // Somebody may have deleted the file to free space, and appending to it would still succeed.
-  if (has_room && disk_.size(sealed_->segment_path(active->number()))) return {};
+  if (has_room && !sealed_->is_deleted(active->number())) return {};
   rule_.note_free_space(free_space_(directory_), stored_services());
   const std::uint64_t number = next_number_++;
   Result<std::unique_ptr<Segment>> segment =
@@ -336,8 +336,9 @@ void TraceStore::expire(std::chrono::system_clock::time_point now) {
         std::min(kMaxSegmentAge, rule_.retention_of(name) / static_cast<int>(kSegmentsPerQuota));
     const bool has_clock_gone_back = service->active_since() > system_now() + kMinClockJump;
     const bool has_left = !service->oldest_sealed(now) && age(service->last_written()) >= kFirstSegmentIdleTimeout;
-    if (service->active() != nullptr && (age(service->active_since()) >= max_age || has_clock_gone_back || has_left))
-      service->seal();
+    // Each start opens the last segment anew, which must not keep an idle one from expiring.
+    const bool is_old = age(std::min(service->active_since(), service->last_written())) >= max_age;
+    if (service->active() != nullptr && (is_old || has_clock_gone_back || has_left)) service->seal();
     service->close_reader();
     (void)rule_.keep_retention_and_quota(*service, now);
   }
