@@ -168,9 +168,13 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
   if (for_pods) {
     read_setting(root["platform"], platform);
     if (written["platform"]["otlp"].text().empty()) find_deployed_rule_files(written, project);
+    // `skerry deploy` refuses credentials itself, and says how to pass them to the pods.
+    if (platform.etcd.value_or("").contains('@')) platform.etcd.reset();
+    if (platform.registry.value_or("").contains('@')) platform.registry.reset();
   } else {
     check_working_directories(examined, folder);
-    check_authority_files(examined);
+    // `skerry dev` can start without the authority, with the certificates of its previous run.
+    if (options.flags == nullptr) check_authority_files(examined);
     warn_of_shared_ports(project);
     if (options.flags == nullptr) warn_of_env_conflicts(project);
   }

@@ -13,7 +13,7 @@ namespace skerry::platform {
 struct CheckOptions {
   /// kEverything or kManifests, which leaves out what needs the secrets and directories of the place where it runs.
   ProjectUse use = ProjectUse::kEverything;
-  /// If not null, the keys that these flags override are not checked.
+  /// Set by `skerry dev`. The keys that its flags override are not checked.
   const DevOptions* flags = nullptr;
 };
 
