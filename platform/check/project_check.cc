@@ -13,6 +13,7 @@
 
 #include "platform/collector/rule_tools.h"
 #include "platform/gateway/settings.h"
+#include "platform/hosting/platform_ports.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/nearest_key.h"
@@ -20,9 +21,11 @@
 #include "platform/settings/yaml_positions.h"
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/async/runtime.h"
+#include "skerry/base/internal/url_parts.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/http/uri.h"
 #include "skerry/kafka/internal/property_names.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/telemetry/telemetry.h"
@@ -99,6 +102,30 @@ void warn_of_kafka_properties(const PlatformEntry& platform, ProjectFile& projec
   }
 }
 
+/// Only a warning, because a client needs just one usable broker.
+void warn_of_broker_addresses(std::string_view brokers, ProjectFile& project) {
+  while (!brokers.empty()) {
+    const std::string_view broker = trim(take_until(brokers, ','));
+    const std::optional<UrlParts> url = split_url(broker);
+    if (broker.empty() || http::Authority::parse(url ? url->authority : broker)) continue;
+    project.warnings.emplace_back("platform.kafka: expected host:port for each broker, with a port up to 65535");
+    return;
+  }
+}
+
+/// Defaults are read with each route, and the routes may come later, from the registry.
+void warn_of_unused_defaults(const SettingValue& section, ProjectFile& project) {
+  if (!section.is_mapping() || !section["defaults"].is_mapping()) return;
+  if (section["routes"].is_mapping() || !section["routes"].elements().empty()) return;
+  boost::json::value with_route = section.with(References::kVerbatim).json();
+  with_route.as_object()["routes"] = *parse_json_value(R"([{"path": "/", "service": "any"}])");
+  const SettingsDocument document(with_route);
+  gateway::check_section(document.root("gateway", section.rules()));
+  for (std::string& mistake : document.mistakes()) {
+    if (mistake.starts_with("gateway.defaults")) project.warnings.push_back(std::move(mistake));
+  }
+}
+
 void check_working_directories(ExaminedProject& examined, const std::filesystem::path& folder) {
   const bool has_builds =
       std::ranges::any_of(examined.project.services, [](const ServiceEntry& one) { return !one.build.empty(); });
@@ -125,8 +152,16 @@ void check_authority_files(ExaminedProject& examined) {
 }
 
 /// Each pod has its own ports, so this is no mistake.
-void warn_of_shared_ports(ProjectFile& project) {
+void warn_of_shared_ports(ProjectFile& project, const DevOptions& flags) {
   std::map<std::string, std::string> owners;
+  const PlatformPorts ports = flags.free_ports ? PlatformPorts::free() : PlatformPorts();
+  owners[std::to_string(ports.gateway)] = "the gateway";
+  if (flags.dashboard_listen.empty()) owners[std::to_string(ports.dashboard)] = "the dashboard";
+  if (!flags.etcd && !project.platform.etcd) owners[std::to_string(ports.etcd)] = "the registry";
+  if (!flags.kafka && !project.platform.kafka) owners[std::to_string(ports.kafka)] = "the broker";
+  for (const std::uint16_t port : {ports.otlp_grpc, ports.otlp_http, ports.trace_query}) {
+    if (project.platform.otlp.value_or("").empty()) owners[std::to_string(port)] = "the collector";
+  }
   for (std::size_t i = 0; i < project.services.size(); ++i) {
     const ServiceEntry& service = project.services[i];
     const auto claim = [&](std::string_view key, const std::string& port) {
@@ -175,7 +210,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
     check_working_directories(examined, folder);
     // `skerry dev` can start without the authority, with the certificates of its previous run.
     if (options.flags == nullptr) check_authority_files(examined);
-    warn_of_shared_ports(project);
+    warn_of_shared_ports(project, options.flags != nullptr ? *options.flags : DevOptions());
     if (options.flags == nullptr) warn_of_env_conflicts(project);
   }
   if (options.flags != nullptr && options.flags->etcd) platform.etcd.reset();
@@ -185,6 +220,8 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
   check_rule_files(examined);
   check_engine_addresses(examined, platform);
   warn_of_kafka_properties(platform, project);
+  warn_of_broker_addresses(platform.kafka.value_or(""), project);
+  if (!has_mistake_in(examined, "gateway")) warn_of_unused_defaults(root["gateway"], project);
 }
 
 }  // namespace

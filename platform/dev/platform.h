@@ -23,6 +23,7 @@
 #include "platform/etcd/server.h"
 #include "platform/gateway/live_gateway.h"
 #include "platform/hosting/endpoints_file.h"
+#include "platform/hosting/platform_ports.h"
 #include "platform/kafka/server.h"
 #include "platform/project/project_file.h"
 #include "platform/terminal/output_exporter.h"
@@ -38,19 +39,6 @@
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform {
-
-/// The platform's listening ports on 127.0.0.1; 0 picks a free port.
-struct PlatformPorts {
-  std::uint16_t gateway = 8080;
-  std::uint16_t dashboard = 8000;
-  std::uint16_t etcd = 2379;
-  std::uint16_t kafka = 9092;
-  std::uint16_t otlp_grpc = 4317;
-  std::uint16_t otlp_http = 4318;
-  std::uint16_t trace_query = 16686;
-
-  static PlatformPorts free() { return {0, 0, 0, 0, 0, 0, 0}; }
-};
 
 struct PlatformOptions {
   /// Each server gets its own subdirectory.

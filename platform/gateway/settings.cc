@@ -140,7 +140,7 @@ void check_stages(const SettingValue& section) {
   if (!section.is_mapping()) return;
   GatewayOptions options;
   read_section(section, options);
-  const std::vector<SettingValue> written = section["routes"].elements();
+  const std::vector<SettingValue> written = section["routes"].one_or_more();
   std::vector<SettingValue> places;
   std::vector<Route> routes;
   for (std::size_t i = 0; i < options.routes.size() && section["defaults"].is_sound(); ++i) {

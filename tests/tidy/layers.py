@@ -44,7 +44,7 @@ PLATFORM: dict[str, set[str]] = {
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},
     "sidecar": {"project", "supervisor"},
-    "check": {"settings", "collector", "gateway", "project", "supervisor"},
+    "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
 }
