@@ -32,8 +32,8 @@ def prometheus_bytes_per_sample(data: pathlib.Path) -> float:
 def our_bytes_per_sample(day: Loaded) -> float:
     """Of the finished blocks, which have every sample before the heads' first."""
     stored = re.findall(rb"\nskerry_collector_samples_total (\S+)", day.collector.request("/metrics"))[0]
-    if float(stored) != day.series * HOURS * SCRAPES_PER_HOUR:
-        raise SystemExit(f"the collector stored only {float(stored)} samples")
+    if float(stored) != (sent := day.series * HOURS * SCRAPES_PER_HOUR):
+        raise SystemExit(f"the collector stored {float(stored):.0f} samples, but {sent} were sent")
     head = json.loads(day.collector.request("/api/v1/status/tsdb"))["data"]["headStats"]
     hours_in_blocks = (head["minTime"] - day.start_ms) / 3_600_000
     return float(size_of(day.collector.data, "*.block") / (day.series * hours_in_blocks * SCRAPES_PER_HOUR))

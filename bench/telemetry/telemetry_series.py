@@ -135,7 +135,10 @@ def wait_for_compaction(prometheus: Server) -> None:
 @functools.cache
 def loaded(bench: Bench) -> Loaded:
     """Loads the data once for all parts."""
-    servers = bench.collector("{metrics: {scrape: {enabled: false}}}"), bench.prometheus()
+    # Like its peer, the collector writes no samples of its own, so that its count can be checked.
+    settings = ("{metrics: {scrape: {enabled: false}}, alerts: {generated_rules: {enabled: false}}, "
+                "analysis: {anomalies: {annotate: false}}}")
+    servers = bench.collector(settings), bench.prometheus()
     end_ms = int(time.time() * 1000) - INTERVAL_MS
     start_ms = end_ms - HOURS * 3_600_000
     instances = [Instance(service, number, start_ms) for service in SERVICES for number in range(INSTANCES)]
