@@ -294,6 +294,16 @@ TEST(Http2Rules, ignores_unknown_frames_and_late_frames_on_reset_streams) {
   EXPECT_EQ(peer.session.open_streams(), 0u);
 }
 
+TEST(Http2Rules, a_client_ignores_frames_on_a_stream_that_the_server_has_closed) {
+  const std::string end = frame(FrameType::kHeaders, kEndHeadersFlag | kEndStreamFlag, 1, "\x88") +
+                          frame(FrameType::kReset, 0, 1, big_endian(0, 4));
+  Peer peer(Http2Session::Side::kClient);
+  peer.take(end);
+  peer.take(end + frame(FrameType::kData, 0, 1, "late"));
+  EXPECT_TRUE(peer.alive);
+  EXPECT_TRUE(peer.session.request({.method = "GET", .authority = "h"}, true));
+}
+
 TEST(Http2Rules, frame_on_known_closed_stream_closes_connection) {
   // Stream 5 has ended on both sides, 7 was reset by the peer, and 3 can no longer be opened.
   for (const std::uint32_t id : {3U, 5U, 7U}) {

@@ -408,6 +408,8 @@ bool Http2Session::is_idle(std::int32_t id) const {
 }
 
 void Http2Session::expect_late_frame(std::int32_t id) {
+  // After a deadline, grpc++ may send trailers on a stream that it has closed. That must not fail the other calls.
+  if (side_ == Side::kClient) return;
   // Streams opened after the final GOAWAY were never processed.
   if (goaway_sent_ || reset_streams_.may_contain(id)) return;
   fail_with(Http2Error::kStreamClosed, "frame on a closed stream");
