@@ -84,6 +84,8 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
         most = std::max(most, kept());
       }
       co_await server.until_limit("max_buffered_bytes", closed_before + 1);
+      // Other workers may not have read anything until now.
+      most = std::max(most, kept());
       co_await eventually([&] { return kept() <= kBudget; });
       EXPECT_GT(most, kBudget / 2) << stall.trick;
       // Other workers take a moment to make room.

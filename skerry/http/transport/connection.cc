@@ -221,10 +221,11 @@ void Connection::close_after_flush() {
 }
 
 void Connection::close_now() {
+  // Also for a connection that has just ended by itself, or the eviction would choose it for ever.
+  set_counted_bytes(0);
   if (over_) return;
   over_ = true;
   closing_ = true;
-  set_counted_bytes(0);
   if (group_ != nullptr) group_->cancel(skerry::internal::CancelState::kCancelled);
 }
 
