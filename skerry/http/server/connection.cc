@@ -45,10 +45,12 @@ void ServerWorker::make_room() {
       return connection->eviction_weight(now);
     };
     Connection* heaviest = *std::ranges::max_element(connections, {}, weight);
-    if (weight(heaviest) == 0) return;
+    if (weight(heaviest) == 0) break;
     telemetry->count_limit("max_buffered_bytes");
     heaviest->close_now();
   }
+  // This worker has nothing left, so any excess is with another, which may get no further input to notice it.
+  if (buffered_bytes.value() == 0) change(0);
 }
 
 namespace {
