@@ -126,15 +126,16 @@ void warn_of_unused_defaults(const SettingValue& section, ProjectFile& project) 
   }
 }
 
-void check_working_directories(ExaminedProject& examined, const std::filesystem::path& folder) {
-  const bool has_builds =
-      std::ranges::any_of(examined.project.services, [](const ServiceEntry& one) { return !one.build.empty(); });
+void check_working_directories(ExaminedProject& examined, const std::filesystem::path& folder, bool watches) {
+  // With --watch, all builds run before any service starts.
+  const bool builds_first = watches && std::ranges::any_of(examined.project.services,
+                                                           [](const ServiceEntry& one) { return !one.build.empty(); });
   for (std::size_t i = 0; i < examined.project.services.size(); ++i) {
     const ServiceEntry& service = examined.project.services[i];
     const std::filesystem::path path = folder / service.working_directory;
     if (std::error_code ignored; std::filesystem::is_directory(path, ignored)) continue;
     // A build may create it.
-    (has_builds ? examined.project.warnings : examined.mistakes)
+    (builds_first || !service.build.empty() ? examined.project.warnings : examined.mistakes)
         .push_back(fmt::format("services[{}].working_directory: {} is not a directory; create it or correct the path",
                                i, path.string()));
   }
@@ -207,7 +208,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
     if (platform.etcd.value_or("").contains('@')) platform.etcd.reset();
     if (platform.registry.value_or("").contains('@')) platform.registry.reset();
   } else {
-    check_working_directories(examined, folder);
+    check_working_directories(examined, folder, options.flags != nullptr && options.flags->watch);
     // `skerry dev` can start without the authority, with the certificates of its previous run.
     if (options.flags == nullptr) check_authority_files(examined);
     warn_of_shared_ports(project, options.flags != nullptr ? *options.flags : DevOptions());

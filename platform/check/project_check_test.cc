@@ -43,6 +43,16 @@ TEST(ProjectCheck, skips_an_address_that_a_flag_overrides) {
   EXPECT_EQ(warnings_about("platform: {etcd: a b}", {.flags = &flags}), "");
 }
 
+TEST(ProjectCheck, the_build_of_another_service_excuses_a_missing_directory_only_under_watch) {
+  const std::string text =
+      "services: [{name: a, command: a, working_directory: a}, {name: b, command: b, build: make}]";
+  const DevOptions flags{.watch = true};
+  EXPECT_TRUE(warnings_about(text, {.flags = &flags}).contains("working_directory"));
+  const disk::TemporaryDirectory folder;
+  std::ofstream(folder.path("skerry.yaml")) << text;
+  EXPECT_EQ(check_project(folder.path("skerry.yaml")).value().mistakes.size(), 1U);
+}
+
 TEST(ProjectCheck, accepts_the_short_forms_of_the_reader) {
   for (const char* text : {"gateway: {routes: {path: /, service: a}}", "gateway: true", "gateway: {routes: false}",
                            "gateway: {routes: }", "gateway:", ""}) {
