@@ -285,6 +285,18 @@ TEST_P(EveryStore, files_that_somebody_has_deleted_do_not_count) {
   EXPECT_EQ(store_.bytes(), disk_->used_bytes());
 }
 
+TEST_P(EveryStore, a_postponed_deletion_takes_no_new_data) {
+  ASSERT_TRUE(open() && write("lost"));
+  StallingDisk disk(*disk_, [] {});
+  disk.undeletable = paths().at(0);
+  ASSERT_TRUE(disk_->open(disk.undeletable).value()->truncate(0));
+  ASSERT_TRUE(open_on(disk) && write("order"));
+  disk.undeletable.clear();
+  store_.maintain();
+  ASSERT_TRUE(open());
+  expect_all_of("order");
+}
+
 TEST_P(EveryStore, makes_its_directory_again) {
   StallingDisk disk(*disk_, [] {});
   ASSERT_TRUE(open_on(disk));

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <charconv>
 #include <ranges>
 
 #include "platform/collector/logs/log_filter.h"
@@ -91,6 +92,10 @@ Result<> LogStore::load() {
       damaged_blocks_ += *damaged;
       if (file.blocks().empty()) {
         if (Result<> removed = remover_.remove(file.path()); !removed) return removed;
+        // If its deletion was postponed, no new file may get its name, which is the number of its first line.
+        std::uint64_t sequence = 0;
+        std::from_chars(name.data(), name.data() + name.size(), sequence);
+        if (!is_missing(disk_, file.path())) last_sequence_ = std::max(last_sequence_.load(), sequence);
         continue;
       }
       last_sequence_ = std::max(last_sequence_.load(), file.blocks().back().header.last_sequence);
