@@ -179,6 +179,14 @@ class EventsOnBroker : public ::testing::Test {
     events::SchemaEntry entry{"orders", role, std::move(owner), std::move(schema)};
     co_await schemas.add(std::move(entry));
   }
+  Task<> until_committed(std::int64_t offset) {
+    const kafka::TopicPartition first{"orders", 0};
+    co_await until([&]() -> Task<bool> {
+      const auto commits = co_await admin_->committed("order");
+      const auto found = std::ranges::find(commits, first, &kafka::PartitionOffset::partition);
+      co_return found != commits.end() && found->offset == offset;
+    });
+  }
   Task<> until_members(std::size_t count) {
     co_await until([&]() -> Task<bool> {
       const kafka::GroupDescription group = co_await admin_->describe_group("order");
@@ -689,6 +697,115 @@ TEST_F(EventsOnBroker, a_redrive_keeps_its_partition_under_another_partitioner) 
     co_await letters.redrive("orders", "order", {});
     const Texts stayed = co_await keys_in("orders.order.retry");
     EXPECT_EQ(stayed, Texts{key_of_partition(1)});
+  });
+}
+
+TEST_F(EventsOnBroker, a_redrive_that_cannot_follow_its_key_becomes_a_dead_letter_again) {
+  run([this]() -> Task<> {
+    properties_ = {{"topic.metadata.refresh.interval.ms", "500"}};
+    const std::string moved = key_of_partition(1);
+    bool healed = false;
+    Event proceed;
+    Texts handled;
+    const auto before = co_await bus("order");
+    const auto after = co_await bus("order");
+    for (Bus* member : {before.get(), after.get()}) {
+      member->subscribe<Paid>("orders", "order", [&](Paid paid) -> Task<> {
+        if (!healed) co_await Error::invalid_argument("not yet");
+        if (paid.order == "blocks the commit") co_await proceed.wait();
+        if (paid.order == "letter") handled.push_back(paid.order);
+      });
+    }
+    const auto publish = [&](std::string order, std::string key) -> Task<> {  // tidy: allow(capture) awaited at once
+      const Paid paid{.order = std::move(order)};
+      co_await after->publish(paid, std::move(key), {.topic = "orders"});
+    };
+    co_await publish("letter", moved);
+    co_await beside([&] { return before->run(); }, [this] { return until_committed(1); });
+    healed = true;
+    events::DeadLetters letters(*producer_, *admin_);
+    co_await letters.redrive("orders", "order", {});
+    co_await publish("blocks the commit", key_of_partition(0));
+    co_await publish("backlog", moved);
+    co_await admin_->add_partitions("orders", 2);
+    co_await beside([&] { return after->run(); },
+                    [&]() -> Task<> {
+                      co_await until([&] { return !handled.empty() || log_->count("became a dead letter") >= 2; });
+                      EXPECT_EQ(handled, Texts{});
+                      const auto again = co_await letters.list("orders", "order");
+                      EXPECT_TRUE(again.size() == 1 && again[0].death.error.contains("unfinished events in orders[0]"));
+                      proceed.set();
+                      co_await until_committed(3);
+                      const auto bank = co_await bus("bank");
+                      co_await bank->dead_letters().redrive("orders", "order", {});
+                      co_await until([&] { return !handled.empty(); });
+                    });
+  });
+}
+
+class OtherPartitioner : public EventsOnBroker, public ::testing::WithParamInterface<const char*> {
+ protected:
+  static constexpr std::size_t kKeys = 40;
+
+  /// Grows the topic, and writes a record for each key as another program would. Returns the keys of partition 0.
+  Task<Texts> write_round(int partitions) {
+    co_await admin_->add_partitions("orders", partitions);
+    kafka::ProducerOptions options{.connection = {.brokers = broker_}};
+    options.connection.properties["partitioner"] = GetParam();
+    producer_ = co_await kafka::Producer::create(options);
+    Texts first;
+    for (std::size_t key = 0; key < kKeys; ++key) {
+      const Paid paid{.order = std::to_string(key), .cents = partitions};
+      const kafka::Record record{.topic = "orders", .key = paid.order, .value = to_json(paid)};
+      const kafka::Delivery sent = co_await producer_->send(record);
+      if (sent.partition == 0) first.push_back(paid.order);
+    }
+    co_return first;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(, OtherPartitioner, ::testing::Values("consistent_random", "fnv1a_random"),
+                         [](const auto& tested) { return std::string(tested.param); });
+
+TEST_P(OtherPartitioner, a_redrive_follows_its_key) {
+  run([this]() -> Task<> {
+    for (std::size_t key = 0; key < kKeys; ++key) co_await write_letter(std::to_string(key), 1, false);
+    const Texts unmoved = co_await write_round(2);
+    events::DeadLetters letters(*producer_, *admin_);
+    const std::size_t count = co_await letters.redrive("orders", "order", {});
+    EXPECT_EQ(count, kKeys);
+    const Texts stayed = co_await keys_in("orders.order.retry");
+    EXPECT_EQ(stayed, unmoved);
+  });
+}
+
+TEST_P(OtherPartitioner, a_backlog_keeps_its_order) {
+  run([this]() -> Task<> {
+    properties_ = {{"skerry.order.moved.keys", "true"}};
+    co_await write_round(2);
+    co_await write_round(3);
+    std::map<std::string, std::vector<int>> handled;
+    bool healed = false;
+    const auto one = co_await bus("order");
+    const auto two = co_await bus("order");
+    for (Bus* member : {one.get(), two.get()}) {
+      member->subscribe<Paid>("orders", "order",
+                              [&](Paid paid) -> Task<> {
+                                if (paid.cents == 2 && !healed) co_await Error::unavailable("no bank");
+                                handled[paid.order].push_back(paid.cents);
+                              },
+                              {.accept_plain_records = true});
+    }
+    co_await beside(
+        [&] { return race(one->run(), two->run()); },
+        [&]() -> Task<> {
+          co_await until_members(2);
+          const auto before = log_->count("unavailable dependency");
+          co_await until([&] { return std::cmp_greater(log_->count("unavailable dependency") - before, 2 * kKeys); });
+          healed = true;
+          const auto has_both = [](const auto& key) { return key.second.size() >= 2; };
+          co_await until([&] { return handled.size() == kKeys && std::ranges::all_of(handled, has_both); });
+        });
+    for (const auto& [key, order] : handled) EXPECT_EQ(order, (std::vector<int>{2, 3})) << key;
   });
 }
 

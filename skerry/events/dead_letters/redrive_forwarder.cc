@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "skerry/events/dead_letters/retry_topic.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
 
@@ -13,10 +12,11 @@ Task<bool> RedriveForwarder::forward(kafka::Record original, std::int32_t partit
   const Result<bool> sent = co_await send_if_moved(std::move(original), partition).result();
   if (sent) co_return *sent;
   outdated_ = true;
-  if (sent.error().code() != Code::kPermissionDenied) co_await sent.error();
-  log::warning("a redrive may overlap other events of its moved key; grant Write and Alter on the retry topic",
-               {{"topic", topic}, {"error", sent.error().to_string()}});
-  co_return false;
+  if (sent.error().code() != Code::kPermissionDenied) co_return sent.error();
+  co_return Error::failed_precondition(
+      "its key has moved to another partition, and the group may not forward it: redrive it again, or grant Write and "
+      "Alter on {} ({})",
+      topic, sent.error().message());
 }
 
 void RedriveForwarder::forget_if_outdated() {
@@ -56,18 +56,9 @@ Task<bool> RedriveForwarder::send_if_moved(kafka::Record record, std::int32_t pa
   // Asks again, because members that remember different partition counts would send the record back and forth.
   RedriveRouter router(admin_, record.topic, group_, letters);
   RetryTopic retries(producer_, admin_, record.topic, group_);
-  Result<kafka::Record> routed = co_await router.route_redrive(std::move(record)).result();
-  // The key's unfinished events may be queued behind this one, so it must not wait for them.
-  if (!routed && routed.error().code() == Code::kFailedPrecondition) {
-    log::warning(
-        "a redrive may overlap other events of its moved key, which has a backlog in its former partition; "
-        "finish redrives before adding partitions",
-        {{"position", letters.front().death.position.to_string()}, {"group", group_}});
-    co_return false;
-  }
-  if (!routed) co_await routed.error();
-  if (routed->partition == partition) co_return false;
-  co_await retries.send(*std::move(routed));
+  kafka::Record routed = co_await router.route_redrive(std::move(record));
+  if (routed.partition == partition) co_return false;
+  co_await retries.send(std::move(routed));
   co_return true;
 }
 

@@ -26,6 +26,7 @@ class RedriveForwarder {
 
   void note_assignment() { outdated_ = true; }
   /// Takes a result of restore_original() and its partition in the retry topic. Returns false if it stays there.
+  /// FAILED_PRECONDITION if its key has moved and it cannot follow.
   Task<bool> forward(kafka::Record original, std::int32_t partition);
   /// True if the record's key belongs to another partition under the present assignment.
   Task<bool> looks_moved(kafka::Record record);

@@ -12,8 +12,7 @@ namespace {
 
 using kafka::internal::former_partitions;
 using kafka::internal::partition_for_key;
-
-constexpr std::int64_t kMaxPartitionerSamples = 100;
+using kafka::internal::Partitioner;
 
 // An operator may be allowed to redrive without being allowed to read the topic or the group.
 Result<> pass_refusal(Result<> read, const std::string& topic) {
@@ -40,15 +39,19 @@ Task<kafka::Record> RedriveRouter::route(kafka::Record record) {
   if (!partitions_) co_await describe_topic();
   const std::int32_t partitions = partitions_.value_or(0);
   const std::int32_t died = record.partition.value_or(0);
-  if (partitions == 0 || (died < partitions && !former_partitions(*record.key, partitions).contains(died)))
-    co_return record;
+  if (partitions == 0) co_return record;
+  const auto may_have_moved = [&](Partitioner rule) {
+    return died >= partitions || former_partitions(*record.key, partitions, rule).contains(died);
+  };
+  const bool is_own = is_from_this_library(record);
+  if (!may_have_moved(Partitioner::kMurmur2) && (is_own || died == partitions - 1)) co_return record;
   if (!std::exchange(sampled_, true)) {
     Result<> sampled = co_await sample_last_partition().result();
     co_await pass_refusal(std::move(sampled), topic_);
   }
-  // This library, which uses murmur2, gives every event a correlation id.
-  const bool moved = uses_murmur2_.value_or(record.header("ce_correlationid") != nullptr);
-  record.partition = moved ? partition_for_key(*record.key, partitions) : died % partitions;
+  const std::optional<Partitioner> rule = placement_.rule;
+  const bool moved = (placement_.observed || is_own) && rule && may_have_moved(*rule);
+  record.partition = moved ? partition_for_key(*record.key, partitions, *rule) : died % partitions;
   co_return record;
 }
 
@@ -56,7 +59,8 @@ Task<kafka::Record> RedriveRouter::route_redrive(kafka::Record record) {
   const std::optional<std::int32_t> died = record.partition;
   kafka::Record routed = co_await route(std::move(record));
   if (!routed.key || routed.partition == died) co_return routed;
-  for (const std::int32_t partition : former_partitions(*routed.key, partitions_.value_or(1))) {
+  const Partitioner rule = placement_.rule.value_or(Partitioner::kMurmur2);
+  for (const std::int32_t partition : former_partitions(*routed.key, partitions_.value_or(1), rule)) {
     if (!unfinished_keys_.contains(partition)) {
       Result<> found = co_await find_unfinished(partition).result();
       co_await pass_refusal(std::move(found), topic_);
@@ -76,19 +80,8 @@ Task<> RedriveRouter::describe_topic() {
   partitions_ = found ? static_cast<std::int32_t>(found->partitions.size()) : 0;
 }
 
-// Under another partitioner, a key can look moved although it is not. The last partition shows which one is in use,
-// because all its records were written with the present number of partitions.
 Task<> RedriveRouter::sample_last_partition() {
-  const std::int32_t partitions = partitions_.value_or(1);
-  const kafka::TopicPartition last{topic_, partitions - 1};
-  const kafka::Watermarks marks = co_await admin_.watermarks(last);
-  const std::int64_t from = std::max(marks.first, marks.end - kMaxPartitionerSamples);
-  if (from >= marks.end) co_return;
-  const std::vector<kafka::Record> records = co_await admin_.read_range(last, from, marks.end);
-  for (const kafka::Record& record : records) {
-    if (!record.key) continue;
-    uses_murmur2_ = uses_murmur2_.value_or(true) && partition_for_key(*record.key, partitions) == last.partition;
-  }
+  placement_ = co_await observe_key_placement(admin_, topic_, partitions_.value_or(1));
 }
 
 Task<> RedriveRouter::find_unfinished(std::int32_t partition) {

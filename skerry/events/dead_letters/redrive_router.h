@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "skerry/events/dead_letter.h"
+#include "skerry/events/internal/key_placement.h"
 #include "skerry/kafka/admin.h"
 
 namespace skerry::events::internal {
@@ -37,7 +38,7 @@ class RedriveRouter {
   std::map<std::string, std::map<std::int32_t, std::int64_t>> last_letters_;  // offsets by key and partition
   std::optional<std::int32_t> partitions_;                                    // 0 if the topic is gone
   bool sampled_ = false;
-  std::optional<bool> uses_murmur2_;
+  KeyPlacement placement_;
   std::map<std::int32_t, std::set<std::string>> unfinished_keys_;  // by partition
 };
 

@@ -18,11 +18,13 @@ constexpr std::chrono::milliseconds kStrayRetryDelay{2'000};
 constexpr std::chrono::seconds kStraySettleDelay{30};
 constexpr std::size_t kMaxStraysPerPartition = 250'000;
 
-bool is_stray(const kafka::Record& record, std::int32_t partitions) {
-  return record.key && kafka::internal::partition_for_key(*record.key, partitions) != record.partition;
-}
-
 }  // namespace
+
+// Under an unknown rule, any record may be one.
+bool MovedKeys::is_stray(const Topic& topic, const kafka::Record& record) {
+  const auto rule = topic.placement.rule;
+  return record.key && (!rule || partition_for_key(*record.key, topic.partition_count, *rule) != record.partition);
+}
 
 bool MovedKeys::must_wait(const kafka::Record& record) {
   if (!record.key) return false;
@@ -30,10 +32,10 @@ bool MovedKeys::must_wait(const kafka::Record& record) {
   Topic& topic = topics_[record.topic];
   Partition& own = topic.partitions[record.partition.value_or(0)];
   own.asked = std::max(own.asked, record.offset + 1);
+  if (!is_from_this_library(record)) topic.has_foreign_records = true;
   // A record that looks like a stray may be the first sign of new partitions.
   const bool unknown =
-      !topic.complete ||
-      (record.offset >= own.covered && (steady_now() < topic.settled_at || is_stray(record, topic.partition_count)));
+      !topic.complete || (record.offset >= own.covered && (steady_now() < topic.settled_at || is_stray(topic, record)));
   if (!unknown && !follows_stray(topic, record)) return false;
   topic.wanted = true;
   wake_.try_send(true);
@@ -75,8 +77,10 @@ Task<> MovedKeys::run() {
 
 Task<> MovedKeys::refresh(std::string name) {
   std::map<std::int32_t, std::int64_t> covered;
+  bool has_foreign_records = false;
   {
     const std::lock_guard lock(mutex_);
+    has_foreign_records = topics_[name].has_foreign_records;
     for (const auto& [number, partition] : topics_[name].partitions) covered[number] = partition.asked;
   }
   const kafka::TopicDescription before = co_await admin_.topic(name);
@@ -88,12 +92,17 @@ Task<> MovedKeys::refresh(std::string name) {
   const kafka::TopicDescription after = co_await admin_.topic(name);
   if (all.empty() || after.partitions.size() != all.size()) co_return;
   const std::vector<kafka::PartitionOffset> commits = co_await admin_.committed(group_);
+  const auto count = static_cast<std::int32_t>(all.size());
+  KeyPlacement placement;
+  if (has_foreign_records) placement = co_await observe_key_placement(admin_, name, count);
   {
     const std::lock_guard lock(mutex_);
     Topic& topic = topics_[name];
-    if (std::cmp_not_equal(topic.partition_count, all.size())) {
+    if (!placement.observed) placement = topic.placement;
+    if (topic.partition_count != count || topic.placement.rule != placement.rule) {
       if (topic.partition_count > 0) topic.settled_at = steady_now() + kStraySettleDelay;
-      topic.partition_count = static_cast<std::int32_t>(all.size());
+      topic.partition_count = count;
+      topic.placement = placement;
       topic.partitions.clear();
       topic.complete = false;
     }
@@ -129,7 +138,7 @@ Task<> MovedKeys::scan(kafka::TopicPartition where, std::int64_t committed, std:
     Partition& partition = topic.partitions[where.partition];
     for (const kafka::Record& record : records) {
       partition.latest = std::max(partition.latest, record.timestamp);
-      if (!is_stray(record, topic.partition_count)) continue;
+      if (!is_stray(topic, record)) continue;
       partition.strays[{std::hash<std::string>()(*record.key), partition.latest}] = record.offset;
       topic.settled_at = steady_now() + kStraySettleDelay;
     }

@@ -16,6 +16,7 @@
 #include <utility>
 
 #include "skerry/async/channel.h"
+#include "skerry/events/internal/key_placement.h"
 #include "skerry/kafka/admin.h"
 
 namespace skerry::events::internal {
@@ -44,9 +45,12 @@ class MovedKeys {
     std::map<std::int32_t, Partition> partitions;
     bool complete = false;  // the backlog has been read with this partition count
     bool wanted = false;
+    bool has_foreign_records = false;
+    KeyPlacement placement = {};
     std::chrono::steady_clock::time_point settled_at = {};
   };
 
+  static bool is_stray(const Topic& topic, const kafka::Record& record);
   static bool follows_stray(const Topic& topic, const kafka::Record& record);
   Task<> refresh(std::string name);
   Task<> scan(kafka::TopicPartition where, std::int64_t committed, std::int64_t end);

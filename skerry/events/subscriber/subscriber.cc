@@ -232,6 +232,12 @@ void Subscriber::start_handlers(Scope& scope) {
 Task<Outcome> Subscriber::handle_redrive(Delivery delivery, bool paired) {
   Result<bool> forwarded = false;
   if (options_.forward) forwarded = co_await options_.forward(delivery.record, delivery.origin().partition).result();
+  // Running it here could overlap its key, and waiting could block the very events that it waits for.
+  if (!forwarded && forwarded.error().code() == Code::kFailedPrecondition) {
+    delivery.condemned = Condemned{.reason = DeadReason::kFailed, .error = forwarded.error().message()};
+    delivery.admitted = true;
+    co_return co_await handle_here(std::move(delivery));
+  }
   if (!forwarded) co_return handler_.postpone(std::move(delivery), forwarded.error());
   if (*forwarded) co_return Outcome{.delivery = std::move(delivery), .pause = {}, .released = {}};
   if (!paired) co_return Outcome{.delivery = std::move(delivery), .pause = kUnpairedDelay, .released = {}};
