@@ -43,7 +43,9 @@ Task<bool> has_been_replaced(http::Client& client, Instance instance, net::HostP
   if (instance.admin_address.empty() || instance.started_at.empty()) co_return false;
   const Result<std::string> service =
       co_await with_timeout(kLostProbeTimeout, probe_service(client, instance.service, address)).result();
-  co_return service && !service->empty() && *service != instance.service;
+  if (!service) co_return false;
+  if (service->empty()) co_return instance.status.lost&& instance.metadata.contains(kSaysNameKey);
+  co_return *service != instance.service;
 }
 
 // A lost instance that accepts connections has only lost its way to the registry, unless another service answers.

@@ -54,7 +54,8 @@ class DirectoryFaults : public ::testing::Test {
                             .service = service,
                             .address = "test:80",
                             .admin_address = "test:81",
-                            .started_at = "the start of " + service};
+                            .started_at = "the start of " + service,
+                            .metadata = metadata_};
     registry_->entries[service] = {{.key = instance_key(instance), .value = to_json(instance), .lease = 1}};
   }
 
@@ -63,6 +64,7 @@ class DirectoryFaults : public ::testing::Test {
     directory_->addresses("order");
     const Result<> ended = simulation_.run([&]() -> Task<> {
       http::Server server([this](http::Request request) -> Task<http::Response> {
+        if (nameless_status_ != 0) co_return http::Response(nameless_status_);
         http::Response response = http::text("");
         co_await response.headers.set(kServiceHeader, owner_.empty() ? request.authority : owner_);
         co_return std::move(response);
@@ -88,7 +90,33 @@ class DirectoryFaults : public ::testing::Test {
   std::shared_ptr<Directory> directory_;
   /// The service that answers. Empty: a proxy that leads to each.
   std::string owner_;
+  /// If not zero, the server answers with this status and no name.
+  int nameless_status_ = 0;
+  std::map<std::string, std::string> metadata_;
 };
+
+TEST_F(DirectoryFaults, a_lost_instance_that_says_its_name_gets_no_calls_once_a_nameless_program_answers) {
+  metadata_ = {{kSaysNameKey, "true"}};
+  add("order");
+  run([&]() -> Task<> {
+    EXPECT_TRUE(co_await has_address_later("order"));
+    registry_->entries.clear();
+    nameless_status_ = 503;
+    EXPECT_TRUE(co_await has_address_later("order"));
+    nameless_status_ = 404;
+    EXPECT_FALSE(co_await has_address_later("order"));
+  });
+}
+
+TEST_F(DirectoryFaults, a_lost_instance_of_a_release_that_says_no_name_keeps_its_calls) {
+  add("order");
+  nameless_status_ = 200;
+  run([&]() -> Task<> {
+    EXPECT_TRUE(co_await has_address_later("order"));
+    registry_->entries.clear();
+    EXPECT_TRUE(co_await has_address_later("order"));
+  });
+}
 
 TEST_F(DirectoryFaults, a_lost_instance_gets_calls_only_until_another_service_answers_for_it) {
   add("order");

@@ -84,6 +84,9 @@ Task<std::string> probe_service(http::Client& client, std::string expected, net:
   http::Exchange exchange = co_await client.open(
       {.method = "GET", .target = "/health", .authority = std::move(expected)}, true, std::move(address));
   const http::ResponseHead head = co_await exchange.head();
+  if (!head.headers.get(kServiceHeader) && (head.status >= 500 || head.status == 429)) {
+    co_return Error::unavailable("status {}", head.status);
+  }
   co_return http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("");
 }
 

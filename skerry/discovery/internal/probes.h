@@ -16,6 +16,8 @@ namespace skerry::discovery {
 
 /// The header in which a Service answers GET /health with the name that it registers under.
 inline constexpr std::string_view kServiceHeader = "skerry-service";
+/// In the metadata of an instance whose address is sure to answer with that header.
+inline constexpr const char* kSaysNameKey = "says_name";
 
 /// Whether a probe failed because the instance answered that it is not healthy, rather than for lack of an answer.
 bool is_unhealthy_answer(const Error& error);
@@ -41,6 +43,7 @@ std::string describe_probe(const HealthCheck& check, net::HostPort address);
 Task<> probe_tcp(net::HostPort address);
 
 /// Returns the name of the service that gets the calls for `expected` at this address; empty if it does not say.
+/// Fails if the server is too busy to answer.
 Task<std::string> probe_service(http::Client& client, std::string expected, net::HostPort address);
 
 /// Calls grpc.health.v1.Health/Check and expects SERVING. `client` must use HTTP/2; `head` supplies the scheme, the
