@@ -5,6 +5,7 @@ skerry_library(grpc
        rest/routes.cc server/call.cc server/connect_call.cc server/grpc_web_call.cc server/json_call.cc
        server/protocols.cc server/stream.cc wire/descriptors.cc wire/frame_format.cc wire/http_call.cc
        wire/json_array.cc wire/status_details.cc rest/struct_schema.cc internal/limited_messages.cc
+       rest/route_operation.cc
   DEPS skerry::async skerry::base skerry::http skerry::resilience skerry::telemetry protobuf::libprotobuf
   PRIVATE_DEPS skerry_grpc_config_proto ZLIB::ZLIB
   TESTS compression_test.cc content_type_test.cc dispatcher_test.cc framing_test.cc guide_test.cc json_test.cc

@@ -7,15 +7,17 @@
 #include <algorithm>
 #include <array>
 #include <mutex>
-#include <span>
+#include <set>
 #include <unordered_map>
 
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/grpc/rest/json_schema.h"
+#include "skerry/grpc/rest/route_operation.h"
 #include "skerry/grpc/rest/routes.h"
 #include "skerry/grpc/rest/struct_schema.h"
 #include "skerry/grpc/wire/descriptors.h"
+#include "skerry/http/error_format.h"
 
 namespace skerry::grpc {
 namespace {
@@ -25,6 +27,7 @@ using boost::json::object;
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::MethodDescriptor;
+using http::internal::RouteSignature;
 
 /// The HTTP methods allowed on an OpenAPI path.
 constexpr std::array<std::string_view, 8> kMethods{"get", "put", "post", "delete", "options", "head", "patch", "trace"};
@@ -93,7 +96,7 @@ object content(boost::json::value schema) {
 object responses(boost::json::value schema) {
   object success = content(std::move(schema));
   success["description"] = "OK";
-  return {{"200", std::move(success)}, {"default", object{{"$ref", "#/components/responses/Error"}}}};
+  return {{"200", std::move(success)}};
 }
 
 /// Services that gRPC's own tools call: health and reflection.
@@ -101,8 +104,25 @@ bool is_for_tools(const MethodDescriptor& method) { return method.full_name().st
 
 class Document {
  public:
-  Document(const Dispatcher& dispatcher, std::string_view title)
-      : schemas_(dispatcher.comments()), structs_(std::string(title)) {}
+  Document(const Dispatcher& dispatcher, const http::Routes& routes, std::string_view title)
+      : routes_(routes), schemas_(dispatcher.comments()), structs_(std::string(title)) {
+    for (const RouteSignature& signature : routes.signatures()) {
+      ids_.insert(signature.operation_id);
+      // A struct that is both sent and received keeps its plain name for the response, whatever the routes' order.
+      for (const RouteSignature::Success& success : signature.successes) {
+        if (success.body != nullptr) structs_.of_response(success.body);
+      }
+    }
+    object error = content(object{{"$ref", "#/components/schemas/Error"}});
+    if (const http::ErrorFormat* format = routes.error_format()) {
+      // Named after the service, because the gateway merges the components of all services.
+      errors_ = {.name = fmt::format("{}.Error", title), .invalid_status = format->options.invalid_status};
+      const object schema = format->shape != nullptr ? structs_.of_response(format->shape) : object();
+      error["content"] = object{{format->content_type, object{{"schema", schema}}}};
+    }
+    error["description"] = "The call failed";
+    components_["responses"].emplace_object()[errors_.name] = std::move(error);
+  }
 
   void add_method(const MethodDescriptor& method) {
     std::vector<HttpRule> rules = http_rules(method);
@@ -115,52 +135,50 @@ class Document {
     }
   }
 
-  void add_route(const http::RouteName& route, const http::internal::RouteSignature& types) {
-    object operation{{"responses", route_responses(types)}};
+  void add_route(const http::RouteName& route, const RouteSignature& signature) {
     const std::string path = openapi_path(route.pattern);
+    object operation;
+    operation["operationId"] = signature.operation_id.empty() ? unused_id(route.method, path) : signature.operation_id;
+    if (const std::string_view tag = default_tag(path); !tag.empty())
+      operation["tags"].emplace_array().emplace_back(tag);
     array parameters = path_parameters(path, [&](std::string_view name) {
-      for (const auto& field : fields_of(types.path)) {
-        if (field.key == name) return structs_.of(field.shape);
+      for (const auto& field : signature.path) {
+        if (field.key == name) return structs_.of_parameter(field);
       }
       return object{{"type", "string"}};
     });
-    for (const auto& field : fields_of(types.query)) {
-      parameters.push_back(object{
-          {"name", field.key}, {"in", "query"}, {"required", field.is_required}, {"schema", structs_.of(field.shape)}});
-    }
     if (!parameters.empty()) operation["parameters"] = std::move(parameters);
-    if (const auto body = types.json_body != nullptr ? types.json_body : types.form_body) {
-      const std::string_view type =
-          types.json_body != nullptr ? "application/json" : "application/x-www-form-urlencoded";
-      operation["requestBody"] =
-          object{{"required", true}, {"content", object{{type, object{{"schema", structs_.of(body)}}}}}};
-    }
+    describe_handler(operation, signature, structs_);
+    describe_middleware(operation, signature, errors_, components_);
     add_operation(route.method, path, std::move(operation));
   }
 
   std::string text(std::string_view title) && {
-    object error = content(object{{"$ref", "#/components/schemas/Error"}});
-    error["description"] = "The call failed";
     object schemas = std::move(schemas_).take();
     for (const auto& [name, schema] : std::move(structs_).take()) schemas.emplace(name, schema);
-    object document{
-        {"openapi", "3.0.3"},
-        {"info", object{{"title", title}, {"version", "1"}}},
-        {"paths", std::move(paths_)},
-        {"components", object{{"schemas", std::move(schemas)}, {"responses", object{{"Error", std::move(error)}}}}}};
+    components_["schemas"] = std::move(schemas);
+    object document{{"openapi", "3.0.3"},
+                    {"info", object{{"title", title}, {"version", "1"}}},
+                    {"paths", std::move(paths_)},
+                    {"components", std::move(components_)}};
     return json_text(document);
   }
 
  private:
-  static std::span<const http::internal::FieldShape> fields_of(http::internal::ShapeFunction type) {
-    return type != nullptr ? type().fields : std::span<const http::internal::FieldShape>();
+  std::string unused_id(std::string_view method, std::string_view path) {
+    const std::string wanted = default_operation_id(method == "*" ? "post" : method, path);
+    std::string id = wanted;
+    for (int number = 2; !ids_.insert(id).second; ++number) id = fmt::format("{}{}", wanted, number);
+    return id;
   }
 
-  object route_responses(const http::internal::RouteSignature& types) {
-    if (types.result != nullptr) return responses(structs_.of(types.result));
-    if (!types.has_no_content) return {{"default", object{{"description", "The route's response"}}}};
-    return {{"204", object{{"description", "No Content"}}},
-            {"default", object{{"$ref", "#/components/responses/Error"}}}};
+  /// All routes of a method have the same middleware as the one at its gRPC path.
+  RouteSignature signature_of(const MethodDescriptor& method) const {
+    const std::string path = fmt::format("/{}/{}", method.service()->full_name(), method.name());
+    for (std::size_t i = 0; i < routes_.names().size(); ++i) {
+      if (routes_.names()[i].pattern == path) return routes_.signatures()[i];
+    }
+    return {};
   }
 
   void add_rule(const MethodDescriptor& method, const HttpRule& rule, const std::string& id) {
@@ -191,6 +209,7 @@ class Document {
         answered != nullptr ? schemas_.of_field(*answered) : schemas_.of_message(*method.output_type());
     if (method.server_streaming()) schema = object{{"type", "array"}, {"items", std::move(schema)}};
     operation["responses"] = responses(std::move(schema));
+    describe_middleware(operation, signature_of(method), errors_, components_);
     add_operation(rule.method, path, std::move(operation));
   }
 
@@ -206,8 +225,12 @@ class Document {
     operations.as_object().emplace(name, std::move(operation));
   }
 
+  const http::Routes& routes_;
   JsonSchemas schemas_;
   StructSchemas structs_;
+  ErrorResponses errors_;
+  std::set<std::string> ids_;
+  object components_;
   object paths_;
   std::unordered_map<std::string, std::string> path_of_shape_;
 };
@@ -215,7 +238,7 @@ class Document {
 Task<http::Response> json_response(std::string text) { co_return http::json(std::move(text)); }
 
 std::string document_of(const http::Routes& routes, const Dispatcher& dispatcher, std::string_view title) {
-  Document document(dispatcher, title);
+  Document document(dispatcher, routes, title);
   for (const Dispatcher::Entry& entry : dispatcher.methods()) {
     const MethodDescriptor* method = descriptor_of(entry.definition->method);
     if (method != nullptr && !is_for_tools(*method)) document.add_method(*method);

@@ -85,7 +85,7 @@ TEST_F(GrpcOpenApi, lists_each_binding_once_with_unique_id) {
                                           "/v1/books/{name}", "/v1/books/{name}/pages", "/v1/books/{name}/{pages}",
                                           "/v1/books/{name}:archive", "/v1/books/{name}:author", "/v1/covers/{name}",
                                           "/v1/shelves/{shelf}/books/{name}"}));
-  EXPECT_EQ(ids.size(), 8U);
+  EXPECT_EQ(ids.size(), 11U);
 }
 
 TEST_F(GrpcOpenApi, raw_body_is_not_described_as_json) {

@@ -10,6 +10,8 @@ skerry_library(http
        internal/counted_body.cc internal/parameters.cc server/connection.cc server/http1.cc server/http2.cc
        server/telemetry.cc transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc
        websocket/frame.cc websocket/handshake.cc websocket/reader.cc websocket/session.cc internal/client_error.cc
+       error_format.cc operation.cc pagination.cc with_status.cc internal/error_responses.cc
+       internal/route_signature.cc internal/security_scheme.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc
@@ -24,6 +26,7 @@ skerry_library(http
         server/attack_limits_test.cc server/attack_memory_test.cc server/http1_test.cc server/http2_test.cc
         server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
         websocket/attack_test.cc websocket/reader_test.cc internal/client_error_test.cc
+        error_format_test.cc handler_types_test.cc
   TEST_DEPS skerry::disk skerry::testing skerry::sim PkgConfig::nghttp2)
 skerry_header_samples(http SRC header_samples.cc)
 skerry_misuse_test(http SRC routes_misuse.cc)

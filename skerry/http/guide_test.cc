@@ -15,6 +15,7 @@
 #include "skerry/http/server_sent_events.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/websocket.h"
+#include "skerry/http/with_status.h"
 #include "skerry/testing/http.h"
 
 namespace books {
@@ -85,11 +86,9 @@ void add_books(http::Routes& app, const std::shared_ptr<Shelf>& shelf) {
     co_return co_await shelf->list(filter->limit, filter->genre);
   });
 
-  app.post("/books", [shelf](http::FromJson<Book> book) -> Task<http::Response> {
+  app.post("/books", [shelf](http::FromJson<Book> book) -> Task<http::Created<Book>> {
     const Book added = co_await shelf->add(*std::move(book));
-    http::Response response = http::json(added, 201);
-    co_await response.headers.set("location", fmt::format("/books/{}", added.id));
-    co_return std::move(response);
+    co_return {added, fmt::format("/books/{}", added.id)};
   });
 }
 

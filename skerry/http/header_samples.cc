@@ -23,6 +23,7 @@
 #include "skerry/http/conditional.h"
 #include "skerry/http/cookie.h"
 #include "skerry/http/cors.h"
+#include "skerry/http/error_format.h"
 #include "skerry/http/files.h"
 #include "skerry/http/head.h"
 #include "skerry/http/headers.h"
@@ -35,6 +36,9 @@
 #include "skerry/http/message.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/multipart.h"
+#include "skerry/http/operation.h"
+#include "skerry/http/pagination.h"
+#include "skerry/http/provide.h"
 #include "skerry/http/proxy.h"
 #include "skerry/http/range.h"
 #include "skerry/http/resolver.h"
@@ -47,6 +51,7 @@
 #include "skerry/http/typed.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
+#include "skerry/http/with_status.h"
 
 namespace skerry::http::samples {
 
@@ -297,6 +302,30 @@ Task<> websocket_sample(RouteGroup app) {
           }));
   http::WebSocket socket = co_await http::WebSocket::connect("ws://127.0.0.1:8080/chat");
   co_await socket.send("hello");
+}
+
+struct Note {
+  std::int64_t id = 0;
+};
+BOOST_DESCRIBE_STRUCT(Note, (), (id))
+struct Tenant {
+  std::string name;
+};
+BOOST_DESCRIBE_STRUCT(Tenant, (), (name))
+Task<Note> find_note(FromPath<Note> path);
+Task<std::vector<Note>> notes_after(std::int64_t id, std::int64_t count);
+
+void handler_type_samples(Routes& app) {
+  app.post("/notes", [](http::FromJson<Note> note) -> Task<http::Created<Note>> {
+    co_return {*note, fmt::format("/notes/{}", note->id)};
+  });
+  app.get("/notes", [](http::Paging<std::int64_t> paging) -> Task<http::Page<Note>> {
+    co_return paging.page(co_await notes_after(paging.after.value_or(0), paging.fetch_count()), &Note::id);
+  });
+  app.get("/notes/{id}", find_note, {http::operation({.id = "getNote", .summary = "One note", .errors = {404}})});
+  app.use(http::provide([](http::Request& request) -> Task<Tenant> { co_return Tenant{request.authority}; }));
+  app.get("/tenant", [](http::FromMiddleware<Tenant> tenant) -> Task<Tenant> { co_return *tenant; });
+  app.format_errors(http::problem_details());
 }
 
 }  // namespace skerry::http::samples

@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/message.h"
 
-#include <boost/json/value.hpp>
 #include <fmt/ranges.h>
 
-#include "skerry/base/json.h"
 #include "skerry/http/cookie.h"
 #include "skerry/http/http_error.h"
-#include "skerry/http/internal/client_error.h"
-#include "skerry/http/limit.h"
+#include "skerry/http/internal/error_responses.h"
 #include "skerry/http/transport/error_fields.h"
-#include "skerry/http/transport/trace.h"
 #include "skerry/http/uri.h"
 #include "skerry/resilience/retry_after.h"
 
@@ -62,20 +58,7 @@ Response text(std::string body, int status) { return with_type("text/plain; char
 Response json(std::string body, int status) { return with_type("application/json", std::move(body), status); }
 
 Response error_response(const Error& error) {
-  if (error.has_private_message()) return error_response(internal::error_for_client(error));
-  count_limit_of(error);
-  boost::json::object object;
-  object["code"] = code_name(error.code());
-  object["message"] = error.message();
-  boost::json::object details;
-  for (const std::string_view name : {"field", "reason"}) {
-    if (const std::string_view value = error.detail(name); !value.empty()) details[name] = value;
-  }
-  if (!details.empty()) object["details"] = std::move(details);
-  object["trace_id"] = current_trace_id();
-  Response response = json(json_text(boost::json::object{{"error", std::move(object)}}), status_of(error));
-  internal::add_error_fields(response.headers, error);
-  return response;
+  return internal::error_response_in(internal::current_error_format(), error);
 }
 
 Response not_found(const Request& request) { return error_response(internal::no_route(request)); }
@@ -89,6 +72,10 @@ namespace internal {
 void add_error_fields(Headers& headers, const Error& error) {
   if (const std::string_view allow = error.detail(kAllowDetail); !allow.empty() && !headers.contains("allow")) {
     (void)headers.set("allow", allow);
+  }
+  const std::string_view challenge = error.detail(kChallengeDetail);
+  if (error.code() == Code::kUnauthenticated && !challenge.empty() && !headers.contains("www-authenticate")) {
+    (void)headers.set("www-authenticate", challenge);
   }
   const std::optional<std::chrono::nanoseconds> delay = retry_after(error);
   if (!delay || headers.contains("retry-after")) return;

@@ -22,6 +22,7 @@
 
 #include "skerry/http/body.h"
 #include "skerry/http/head.h"
+#include "skerry/http/internal/attachment.h"
 #include "skerry/net/tls.h"
 
 namespace skerry::http {
@@ -59,6 +60,22 @@ struct Request : RequestHead {
   /// skerry/http/cookie.h.
   std::optional<std::string_view> cookie(std::string_view name) const;
 
+  /// Attaches a value for the inner middleware and the handler (skerry/http/provide.h). It is not sent anywhere.
+  template <class T>
+  void attach(T value) {
+    auto newest = std::make_unique<internal::AttachmentOf<T>>(std::move(value));
+    newest->older = std::move(attachments_);
+    attachments_ = std::move(newest);
+  }
+  /// Returns the value of this type that was attached last, or null. The request owns it.
+  template <class T>
+  const T* attached() const {
+    for (const internal::Attachment* one = attachments_.get(); one != nullptr; one = one->older.get()) {
+      if (const auto* found = dynamic_cast<const internal::AttachmentOf<T>*>(one)) return &found->value;
+    }
+    return nullptr;
+  }
+
   /// Used by routers: sets `route`, which the server also uses for the span name and metrics. Call it from the task
   /// that runs the server's handler.
   void set_route(std::string_view pattern) {
@@ -70,6 +87,7 @@ struct Request : RequestHead {
 
  private:
   std::string* observed_route_ = nullptr;
+  std::unique_ptr<internal::Attachment> attachments_;
 };
 
 namespace internal {
@@ -118,6 +136,9 @@ Response json(std::string body, int status = 200);
 /// details are exposed, as in "details":{"reason":"OUT_OF_STOCK"}: "reason" lets programs distinguish errors with the
 /// same code, and "field" locates the error in the request. Other details and the causes are omitted. If the error
 /// names a limit, the hit is counted (skerry/http/limit.h). A retry_after becomes a Retry-After header.
+///
+/// If the error names several fields, "fields" lists them all. In the task of a request whose routes have a format of
+/// their own (skerry/http/error_format.h), the response has that format instead.
 Response error_response(const Error& error);
 
 /// The responses for an unknown path (404) and for an unsupported method (405 with Allow).

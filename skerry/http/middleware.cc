@@ -3,8 +3,9 @@
 
 #include "skerry/async/timeout.h"
 #include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/route_signature.h"
 #include "skerry/http/limit.h"
-#include "skerry/http/transport/error_fields.h"
 
 namespace skerry::http {
 namespace {
@@ -40,16 +41,6 @@ class LimitedReader final : public BodyReader {
 
 Task<Response> refuse(Error error) { co_return std::move(error); }
 
-Task<Response> map_error(const ErrorAnswer* answer, Task<Response> handled) {
-  Result<Response> response = co_await handled.result();
-  if (response) co_return *std::move(response);
-  const Error error = internal::error_for_client(response.error());
-  count_limit_of(error);
-  Response answered = (*answer)(error);
-  internal::add_error_fields(answered.headers, error);
-  co_return std::move(answered);
-}
-
 }  // namespace
 
 Task<Response> Next::answered(Task<Response> response) {
@@ -65,9 +56,11 @@ Handler wrap(Middleware middleware, Handler handler) {
 }
 
 Middleware map_errors(ErrorAnswer answer) {
-  return [answer = std::move(answer)](Request&& request, Next next) {
-    return map_error(&answer, next(std::move(request)));
-  };
+  return internal::with_description(
+      [answer = std::move(answer)](Request&& request, Next next) {
+        return internal::with_errors_mapped(&answer, next(std::move(request)));
+      },
+      [](internal::RouteSignature& signature) { signature.maps_errors = true; });
 }
 
 Middleware limit_time(std::chrono::nanoseconds limit) {

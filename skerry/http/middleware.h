@@ -52,7 +52,7 @@ Handler wrap(Middleware middleware, Handler handler);
 
 using ErrorAnswer = std::function<Response(const Error&)>;
 /// Converts errors, including those for unknown paths, to responses with `answer`. Add it after middleware that
-/// inspects all responses, such as access_log.
+/// inspects all responses, such as access_log. For one JSON format in all routes, see skerry/http/error_format.h.
 Middleware map_errors(ErrorAnswer answer);
 
 /// A request timeout: cancels the handler and responds with 504 after `limit`. Streaming the response body does not

@@ -34,6 +34,26 @@ struct ErrorBody {
 };
 BOOST_DESCRIBE_STRUCT(ErrorBody, (), (error))
 
+/// Problem details (RFC 9457), with the members that problem_details adds.
+struct AnsweredProblem {
+  std::string detail;
+  std::string code;
+  std::string reason;
+  std::string trace_id;
+  std::vector<std::map<std::string, std::string>> errors;
+  static constexpr std::array<std::string_view, 3> kRequiredFields{"detail", "code", "trace_id"};
+};
+BOOST_DESCRIBE_STRUCT(AnsweredProblem, (), (detail, code, reason, trace_id, errors))
+
+Result<ErrorBody> parse_error_body(const std::string& body) {
+  Result<AnsweredProblem> problem = parse_json<AnsweredProblem>(body);
+  if (!problem) return parse_json<ErrorBody>(body);
+  AnsweredError error{.code = problem->code, .message = problem->detail, .details = {}};
+  if (!problem->reason.empty()) error.details["reason"] = problem->reason;
+  if (!problem->errors.empty()) error.details["field"] = problem->errors.front()["field"];
+  return ErrorBody{std::move(error)};
+}
+
 std::optional<Code> code_named(std::string_view name) {
   for (int number = 1; number <= static_cast<int>(Code::kUnauthenticated); ++number) {
     if (const Code code = code_from_number(number); code_name(code) == name) return code;
@@ -42,7 +62,7 @@ std::optional<Code> code_named(std::string_view name) {
 }
 
 Error error_in(int status, const std::string& body) {
-  if (Result<ErrorBody> answer = parse_json<ErrorBody>(body)) {
+  if (Result<ErrorBody> answer = parse_error_body(body)) {
     if (const std::optional<Code> code = code_named(answer->error.code)) {
       Error error(*code, std::move(answer->error.message));
       for (auto& [name, value] : answer->error.details) error = std::move(error).with_detail(name, std::move(value));

@@ -5,7 +5,9 @@
 #include <ranges>
 
 #include "skerry/base/check.h"
+#include "skerry/http/error_format.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/transport/error_fields.h"
 #include "skerry/http/uri.h"
@@ -42,10 +44,29 @@ std::string_view advice_on_route(std::string_view method, std::string_view patte
   return {};
 }
 
+void check_path_fields(std::string_view pattern, internal::RouteSignature& signature) {
+  for (const internal::FieldShape& field : signature.path) {
+    if (field.shape().kind == internal::TypeShape::Kind::kOptional) continue;
+    if (pattern.contains(fmt::format("{{{}}}", field.key)) || pattern.contains(fmt::format("{{{}...}}", field.key))) {
+      continue;
+    }
+    signature.defects.push_back(
+        fmt::format("FromPath needs the variable {{{}}}; rename the variable or the member", field.key));
+  }
+}
+
+Error broken_route(std::string_view method, std::string_view pattern, std::string_view problem) {
+  return Error::invalid_argument("the route {} {} cannot work: {}", method, pattern, problem);
+}
+
 }  // namespace
 
 void internal::log_route_warnings(const Routes& routes) {
-  for (const auto& [method, pattern] : routes.names()) {
+  for (std::size_t i = 0; i < routes.names().size(); ++i) {
+    const auto& [method, pattern] = routes.names()[i];
+    for (const std::string& defect : routes.signatures()[i].defects) {
+      log::error("this route cannot work", {{"method", method}, {"pattern", pattern}, {"problem", defect}});
+    }
     const std::string_view advice = advice_on_route(method, pattern);
     if (advice.empty()) continue;
     log::warning("this route only matches literally", {{"method", method}, {"pattern", pattern}, {"advice", advice}});
@@ -76,13 +97,44 @@ void Routes::use(Middleware middleware) {
   unrouted_ = wrap_all(chain_, [this](const Request& request) { return answer(answer_unrouted(request)); });
 }
 
+void Routes::format_errors(ErrorFormat format) {
+  const int status = format.options.invalid_status;
+  if ((status < 400 || status > 499) && !refused_) {
+    refused_ = Error::invalid_argument("the error format's invalid_status is {}; expected 400 to 499", status);
+  }
+  error_format_ = std::make_shared<const ErrorFormat>(std::move(format));
+}
+
 Result<> Routes::check() const {
   if (refused_) return fail(Error(*refused_));
+  for (std::size_t i = 0; rejects_broken_routes_ && i < names_.size(); ++i) {
+    const auto& [method, pattern] = names_[i];
+    const std::string_view advice = advice_on_route(method, pattern);
+    if (!advice.empty()) return fail(broken_route(method, pattern, advice));
+    if (!signatures_[i].defects.empty()) return fail(broken_route(method, pattern, signatures_[i].defects.front()));
+  }
   return {};
 }
 
 Result<> Routes::add_route(std::string_view method, const std::string& pattern, internal::DescribedHandler described,
-                           const std::vector<Middleware>& chain) {
+                           const std::vector<Middleware>& around) {
+  internal::RouteSignature signature;
+  signature.method = method;
+  std::vector<Middleware> chain;
+  for (const Middleware& middleware : around) {
+    Middleware running = internal::apply_description(middleware, signature);
+    // Middleware that is null by mistake must fail its requests, not let them pass.
+    if (running || !middleware) chain.push_back(std::move(running));
+    if (!middleware) signature.defects.emplace_back("one of its middleware is null; assign it before you add it");
+  }
+  if (described.describe != nullptr) described.describe(signature);
+  check_path_fields(pattern, signature);
+  const std::string& id = signature.operation_id;
+  if (!id.empty() && std::ranges::count(signatures_, id, &internal::RouteSignature::operation_id) > 0) {
+    signature.refusals.push_back(fmt::format("another route has the operation ID {}; give each its own", id));
+  }
+  if (!signature.refusals.empty()) return fail(broken_route(method, pattern, signature.refusals.front()));
+
   Route route{.handler = wrap_all(chain, std::move(described.handler)), .options = nullptr};
   if (!chain.empty()) {
     route.options = wrap_all(chain, [this](const Request& request) { return answer(answer_unrouted(request)); });
@@ -90,12 +142,18 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   Result<> added = router_.add(method, pattern, std::move(route));
   if (!added) return added;
   names_.push_back({std::string(method), pattern});
-  signatures_.push_back(described.signature);
+  signatures_.push_back(std::move(signature));
   return added;
 }
 
-// Not a coroutine, so dispatch allocates no frame.
 Task<Response> Routes::handle(Request request) const {
+  if (error_format_ == nullptr) return dispatch(std::move(request));
+  return internal::handle_in_format(
+      error_format_.get(), [this](Request&& routed) { return dispatch(std::move(routed)); }, std::move(request));
+}
+
+// Not a coroutine, so it allocates no frame.
+Task<Response> Routes::dispatch(Request&& request) const {
   Router<Route>::Match match = router_.find(request.method, request.path());
   if (match.outcome != RouteOutcome::kFound) return handle_unrouted(std::move(request), match.outcome);
   request.parameters = std::move(match.parameters);
@@ -104,7 +162,8 @@ Task<Response> Routes::handle(Request request) const {
 }
 
 Handler Routes::handler() const {
-  SKERRY_CHECK(!refused_, refused_->message().c_str());
+  const Result<> checked = check();
+  SKERRY_CHECK(checked.has_value(), checked.error().message().c_str());
   internal::log_route_warnings(*this);
   return [this](Request&& request) { return handle(std::move(request)); };
 }

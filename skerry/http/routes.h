@@ -22,6 +22,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -39,6 +40,7 @@
 namespace skerry::http {
 
 class Routes;
+struct ErrorFormat;
 
 /// Identifies a route.
 struct RouteName {
@@ -77,7 +79,7 @@ class RouteGroup {
   }
 
   /// Adds a route for the method and the group's prefix followed by `pattern`. `around` is middleware for this route
-  /// only. Fails like Router::add.
+  /// only. Fails like Router::add, and if the handler takes a caller or a value that no middleware provides.
   Result<> add(std::string_view method, std::string_view pattern, RouteHandler handler,
                const std::vector<Middleware>& around = {});
 
@@ -127,6 +129,16 @@ class Routes : public RouteGroup {
   void use(Middleware middleware);
   using RouteGroup::use;
 
+  /// Sets the format of all error responses (skerry/http/error_format.h), also for the routes that were added earlier.
+  /// `handle` then returns errors as responses.
+  void format_errors(ErrorFormat format);
+  /// Null for the standard format.
+  const ErrorFormat* error_format() const { return error_format_.get(); }
+
+  /// Makes check() fail for the routes that are otherwise only logged when serving starts: one whose FromPath has a
+  /// member without a variable, one that reads the body twice, and one in another framework's syntax, such as "/:id".
+  void reject_broken_routes(bool reject = true) { rejects_broken_routes_ = reject; }
+
   /// Returns the error of the first route that `route`, `get` and so on rejected. Service::run reports it.
   Result<> check() const;
 
@@ -150,7 +162,8 @@ class Routes : public RouteGroup {
   };
 
   Result<> add_route(std::string_view method, const std::string& pattern, internal::DescribedHandler described,
-                     const std::vector<Middleware>& chain);
+                     const std::vector<Middleware>& around);
+  SKERRY_COPIES_ARGUMENTS Task<Response> dispatch(Request&& request) const;
   Task<Response> handle_unrouted(Request request, RouteOutcome outcome) const;
   Result<Response> answer_unrouted(const Request& request) const;
 
@@ -160,6 +173,8 @@ class Routes : public RouteGroup {
   /// Handles requests that match no route, through the top-level middleware.
   Handler unrouted_;
   std::optional<Error> refused_;
+  std::shared_ptr<const ErrorFormat> error_format_;
+  bool rejects_broken_routes_ = false;
 };
 
 }  // namespace skerry::http

@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "skerry/http/access_log.h"
+#include "skerry/http/provide.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/websocket.h"
+#include "skerry/http/with_status.h"
 
 namespace skerry::http {
 
@@ -97,6 +99,15 @@ void middleware_takes_a_request_and_next(Routes& routes) {
   routes.use(access_log);
   // expected-error@*:* {{must be copyable}}
   routes.use([owned = std::make_unique<int>()](Request, Next) -> Task<Response> { co_return Error::unavailable("x"); });
+}
+
+void statuses_and_providers_have_rules_too(Routes& routes) {
+  // expected-error@*:* {{unsupported route handler result}}
+  routes.get("/", []() -> Task<Created<Undescribed>> { co_return Error::unavailable("x"); });
+  // expected-error@*:* {{take it as http::Request&}}
+  routes.use(provide([](Request) -> Task<Book> { co_return Error::unavailable("x"); }));
+  // expected-error@*:* {{must return Task<T> or Result<T>}}
+  routes.use(provide([](Request&) { return Book(); }));
 }
 
 void a_websocket_handler_takes_the_socket_by_reference(Routes& routes) {

@@ -18,8 +18,11 @@
 //
 // A handler returns Task<Response>; a Task of a described struct, vector or map, which is sent as JSON; or Task<>,
 // which sends 204. A handler that takes the whole Request can do the same parsing with the functions below.
+//
+// For other statuses see with_status.h, and for other parameters provide.h, pagination.h and skerry/auth/caller.h.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <functional>
 #include <optional>
@@ -34,7 +37,7 @@
 #include "skerry/base/json.h"
 #include "skerry/http/internal/callable.h"
 #include "skerry/http/internal/parameters.h"
-#include "skerry/http/internal/type_shape.h"
+#include "skerry/http/internal/route_signature.h"
 #include "skerry/http/message.h"
 #include "skerry/http/uri.h"
 
@@ -145,29 +148,52 @@ Task<T> take_argument(std::type_identity<FromJson<T>>, Request& request, bool is
   return read_json<T>(request, kMaxBoundBodyBytes, is_strict);
 }
 
+/// A parameter type, such as auth::Caller, that a handler may also take as a std::optional.
+template <class A>
+concept OptionalParameter =
+    skerry::internal::kIsOptional<A> && requires(Request& request) { A::value_type::take_optional(request); };
+template <OptionalParameter A>
+auto take_argument(std::type_identity<A>, Request& request, bool) {
+  return A::value_type::take_optional(request);
+}
+
+/// A parameter that decides whether the client is admitted, and is therefore taken before the request is parsed.
+template <class A>
+concept TakenFirst = A::kIsTakenFirst || A::value_type::kIsTakenFirst;
+
 /// Records a handler parameter in the route's signature.
 inline void note_parameter(RouteSignature&, const void*) {}
+template <class A>
+  requires requires(RouteSignature& signature) { A::describe_route(signature); }
+void note_parameter(RouteSignature& signature, const A*) {
+  A::describe_route(signature);
+}
+template <OptionalParameter A>
+void note_parameter(RouteSignature& signature, const A*) {
+  A::value_type::describe_route(signature, /*is_required=*/false);
+}
 template <class T>
 void note_parameter(RouteSignature& signature, const FromPath<T>*) {
-  signature.path = &shape_of<T>;
+  signature.add_path(&shape_of<T>);
 }
 template <class T>
 void note_parameter(RouteSignature& signature, const FromQuery<T>*) {
-  signature.query = &shape_of<T>;
+  signature.add_query(&shape_of<T>);
 }
 template <class T>
 void note_parameter(RouteSignature& signature, const FromJson<T>*) {
-  signature.json_body = &shape_of<T>;
+  signature.add_body(&shape_of<T>, "application/json");
 }
 template <class T>
 void note_parameter(RouteSignature& signature, const FromForm<T>*) {
-  signature.form_body = &shape_of<T>;
+  signature.add_body(&shape_of<T>, "application/x-www-form-urlencoded");
 }
 
 /// A handler and what is known about its types.
 struct DescribedHandler {
   Handler handler = nullptr;
-  RouteSignature signature = {};
+  /// Null unless the handler is typed.
+  void (*describe)(RouteSignature& signature) = nullptr;
   /// Makes `handler` reject unknown fields in a JSON body. Null unless the handler is typed.
   void (*make_strict)(Handler& handler) = nullptr;
 };
@@ -190,11 +216,45 @@ struct Argument<Request> {
   Request give(Request& request) { return std::move(request); }
 };
 
+/// Specialized for results that choose their status (with_status.h), with `respond` and `describe`.
+template <class R>
+struct StatusResult {};
+template <class R>
+concept HasStatus = requires(RouteSignature& signature) { StatusResult<R>::describe(signature); };
+
+template <class R>
+void note_result(RouteSignature& signature, int status = std::is_void_v<R> ? 204 : 200) {
+  if constexpr (std::is_void_v<R>) {
+    signature.add_success(status, nullptr);
+  } else if constexpr (HasStatus<R>) {
+    StatusResult<R>::describe(signature);
+  } else if constexpr (JsonContent<R>) {
+    signature.add_success(status, &shape_of<R>);
+  }
+}
+
+/// The positions of the parameters, in the order in which they are taken.
+template <class... A>
+inline constexpr auto kTakingOrder = [] {
+  const std::array<bool, sizeof...(A)> is_first{TakenFirst<A>...};
+  std::array<std::size_t, sizeof...(A)> order{};
+  std::size_t count = 0;
+  for (const bool wanted : {true, false}) {
+    for (std::size_t i = 0; i < is_first.size(); ++i) {
+      if (is_first[i] == wanted) order[count++] = i;
+    }
+  }
+  return order;
+}();
+
 template <class R>
 Task<Response> answer_with(Task<R> result) {
   if constexpr (std::is_void_v<R>) {
     co_await result;
     co_return Response(204);
+  } else if constexpr (HasStatus<R>) {
+    const R value = co_await result;
+    co_return co_await StatusResult<R>::respond(value);
   } else {
     co_return json(co_await result);
   }
@@ -211,17 +271,20 @@ class TypedHandler {
   }
 
   DescribedHandler describe() && {
-    RouteSignature signature{.has_no_content = std::is_void_v<R>};
-    (note_parameter(signature, static_cast<const A*>(nullptr)), ...);
-    if constexpr (JsonContent<R>) signature.result = &shape_of<R>;
-    return {std::move(*this), signature, [](Handler& handler) { handler.target<TypedHandler>()->is_strict_ = true; }};
+    const auto note_types = [](RouteSignature& signature) {
+      (note_parameter(signature, static_cast<const A*>(nullptr)), ...);
+      note_result<R>(signature);
+    };
+    return {std::move(*this), note_types, [](Handler& handler) { handler.target<TypedHandler>()->is_strict_ = true; }};
   }
 
  private:
+  static constexpr auto kOrder = kTakingOrder<A...>;
+
   template <std::size_t... I>
   static Task<Response> call(const TypedHandler* self, Request request, std::index_sequence<I...>) {
     std::tuple<Argument<A>...> arguments;
-    (std::get<I>(arguments).put(co_await std::get<I>(arguments).take(request, self->is_strict_)), ...);
+    (std::get<kOrder[I]>(arguments).put(co_await std::get<kOrder[I]>(arguments).take(request, self->is_strict_)), ...);
     co_return co_await answer_with(std::invoke(self->function_, std::get<I>(arguments).give(request)...));
   }
 
@@ -230,7 +293,8 @@ class TypedHandler {
 };
 
 template <class A>
-concept HandlerParameter = std::is_same_v<A, Request> || requires(Request& request) { A::take(request); };
+concept HandlerParameter =
+    std::is_same_v<A, Request> || OptionalParameter<A> || requires(Request& request) { A::take(request); };
 
 template <class A>
 concept MutableReference = std::is_lvalue_reference_v<A> && !std::is_const_v<std::remove_reference_t<A>>;
@@ -252,7 +316,8 @@ DescribedHandler make_typed_handler(F function, std::type_identity<std::function
   } else if constexpr (!(HandlerParameter<std::remove_cvref_t<A>> && ...)) {
     static_assert(kIsAccepted<F>,
                   "unsupported route handler parameter: "
-                  "use http::Request, FromPath<T>, FromQuery<T>, FromJson<T> or FromForm<T>");
+                  "use http::Request, FromPath<T>, FromQuery<T>, FromJson<T>, FromForm<T>, FromMiddleware<T>, "
+                  "Paging<Key> or auth::Caller");
   } else if constexpr ((MutableReference<A> || ...)) {
     static_assert(kIsAccepted<F>, "a route handler cannot take a non-const reference: take the parameter by value");
   } else if constexpr ((kLacksDescription<std::remove_cvref_t<A>> || ...)) {
@@ -262,10 +327,11 @@ DescribedHandler make_typed_handler(F function, std::type_identity<std::function
   } else if constexpr (std::is_convertible_v<R, std::string_view>) {
     static_assert(kIsAccepted<F>,
                   "a route handler cannot return a string: use Task<http::Response> and co_return http::text(...)");
-  } else if constexpr (!std::is_void_v<R> && !std::is_same_v<R, Response> && !JsonContent<R>) {
-    static_assert(kIsAccepted<F>,
-                  "unsupported route handler result: return a Task of http::Response, void, a vector, "
-                  "a map with string keys or a struct with a BOOST_DESCRIBE_STRUCT line");
+  } else if constexpr (!std::is_void_v<R> && !std::is_same_v<R, Response> && !JsonContent<R> && !HasStatus<R>) {
+    static_assert(
+        kIsAccepted<F>,
+        "unsupported route handler result: return a Task of http::Response, http::Created<T>, void, a vector, "
+        "a map with string keys or a struct with a BOOST_DESCRIBE_STRUCT line");
   } else if constexpr (!std::is_invocable_v<const F&, std::remove_cvref_t<A>...>) {
     static_assert(kIsAccepted<F>,
                   "a route handler runs on all workers concurrently: remove 'mutable' or make operator() const");

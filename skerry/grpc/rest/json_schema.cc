@@ -54,12 +54,18 @@ object enum_schema(const EnumDescriptor& type) {
 
 /// As http::error_response writes it.
 object error_schema() {
-  object fields{{"code", object{{"type", "string"}, {"example", "NOT_FOUND"}}},
-                {"message", type_schema("string")},
-                {"details", object{{"type", "object"}, {"additionalProperties", type_schema("string")}}},
-                {"trace_id", type_schema("string")}};
-  return {{"type", "object"},
-          {"properties", object{{"error", object{{"type", "object"}, {"properties", std::move(fields)}}}}}};
+  const auto object_with = [](const object& properties, const std::vector<std::string_view>& required) {
+    return object{
+        {"type", "object"}, {"properties", properties}, {"required", array(required.begin(), required.end())}};
+  };
+  const object text = type_schema("string");
+  const object field = object_with({{"field", text}, {"message", text}}, {"field", "message"});
+  const object fields{{"code", object{{"type", "string"}, {"example", "NOT_FOUND"}}},
+                      {"message", text},
+                      {"details", object{{"type", "object"}, {"additionalProperties", text}}},
+                      {"fields", object{{"type", "array"}, {"items", field}}},
+                      {"trace_id", text}};
+  return object_with({{"error", object_with(fields, {"code", "message", "trace_id"})}}, {"error"});
 }
 
 }  // namespace

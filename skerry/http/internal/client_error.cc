@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/field_errors.h"
 #include "skerry/http/http_error.h"
 #include "skerry/resilience/internal/token_bucket.h"
 #include "skerry/telemetry/log.h"
@@ -93,6 +94,8 @@ class FailureLines {
 Error restated(const Error& error, std::string message) {
   Error result(code_for_client(error), std::move(message));
   for (const auto& [name, value] : error.details()) {
+    // These repeat parts of the original message.
+    if (name.starts_with(skerry::internal::kListedFieldPrefix)) continue;
     if (!error.is_server_fault() || name != kStatusDetail) result = std::move(result).with_detail(name, value);
   }
   return result;

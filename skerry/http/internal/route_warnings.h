@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Warnings about routes in another framework's syntax, such as "/:id" or "/*". These are valid literal patterns, so
-// they cannot be rejected.
+// Reports routes that cannot work, and those in another framework's syntax, such as "/:id" or "/*". Released programs
+// start with such routes, so only Routes::reject_broken_routes rejects them.
 #pragma once
 
 #include "skerry/http/routes.h"

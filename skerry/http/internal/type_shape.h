@@ -81,15 +81,4 @@ TypeShape shape_of() {
   }
 }
 
-/// What a typed handler takes and returns. A part that the handler does not declare is null.
-struct RouteSignature {
-  ShapeFunction path = nullptr;
-  ShapeFunction query = nullptr;
-  ShapeFunction json_body = nullptr;
-  ShapeFunction form_body = nullptr;
-  ShapeFunction result = nullptr;
-  /// The handler returns Task<>.
-  bool has_no_content = false;
-};
-
 }  // namespace skerry::http::internal

@@ -246,8 +246,8 @@ Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord
 
 [[gnu::noinline]] Response failure_response(const Error& error) { return error_response(error_for_client(error)); }
 
-[[gnu::noinline]] Response panic_response() {
-  return error_response(Error::internal("the server failed to handle the request"));
+[[gnu::noinline]] Response panic_response(const ErrorFormat* format) {
+  return error_response_in(format, Error::internal("the server failed to handle the request"));
 }
 
 [[gnu::noinline]] Response stopping_response() { return error_response(Error::unavailable("the server is stopping")); }
@@ -259,8 +259,9 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
   if (worker->screened != nullptr) worker->screened->screen(*request);
   RequestRecord record(*worker->telemetry, *request);
   Response response;
+  const ErrorFormat* panic_format = nullptr;
   try {
-    TaskLocal<RunningHandler> running({.exchange = exchange});
+    TaskLocal<RunningHandler> running({.exchange = exchange, .panic_format = &panic_format});
     skerry::internal::ResultInPlace<Response> handled(start_handling(*worker->handler, *request));
     const bool answered = co_await handled;
     if (answered) {
@@ -271,7 +272,7 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
   } catch (...) {
     worker->panics.add();
     record.record_panic(std::current_exception());
-    response = panic_response();
+    response = panic_response(panic_format);
   }
   if (response.upgrade && worker->draining) response = stopping_response();
   record.set_response(response);

@@ -13,6 +13,7 @@
 #include <unordered_set>
 
 #include "skerry/async/sync.h"
+#include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/message.h"
 #include "skerry/http/server.h"
@@ -103,6 +104,8 @@ class ServerExchange {
 /// The task-local state of a request until its handler returns.
 struct RunningHandler {
   ServerExchange* exchange;
+  /// Receives the routes' error format while a panic passes through them.
+  const ErrorFormat** panic_format;
   InterimBudget budget = {};
 };
 

@@ -10,7 +10,7 @@
 
 namespace skerry::http::internal {
 
-/// Adds Allow and Retry-After (RFC 9110 section 10.2) from the error, unless already set.
+/// Adds Allow, Retry-After and WWW-Authenticate from the error, unless already set.
 void add_error_fields(Headers& headers, const Error& error);
 
 /// 404, and 405 with these methods in Allow.
