@@ -58,6 +58,7 @@ class ApiKeyAuthenticator final : public Authenticator {
   Task<IdentityPtr> authenticate(Credentials credentials) override;
   std::string expected() const override { return "an API key in the " + header_ + " header"; }
   std::string challenge(bool /*rejected*/) const override { return header_ == "authorization" ? "Bearer" : "ApiKey"; }
+  CredentialSource credential_source() const override { return {.header = header_}; }
 
  private:
   struct Entry {

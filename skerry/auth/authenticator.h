@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "skerry/async/task.h"
+#include "skerry/auth/credential_source.h"
 #include "skerry/auth/identity.h"
 #include "skerry/http/message.h"
 
@@ -38,15 +39,26 @@ class Authenticator {
   virtual std::string expected() const = 0;
   /// The WWW-Authenticate header of a 401 response, or empty. `rejected` means that the caller did send credentials.
   virtual std::string challenge(bool /*rejected*/) const { return {}; }
+  /// Where the credentials are, for the OpenAPI document. By default, in neither a header nor a cookie.
+  virtual CredentialSource credential_source() const { return {.header = ""}; }
 };
 
-/// The base of authenticators that read `Authorization: Bearer` (RFC 6750).
+/// The base of authenticators that read a bearer token (RFC 6750), by default from `Authorization: Bearer`.
 class BearerAuthenticator : public Authenticator {
  public:
-  std::string expected() const override { return "a bearer token"; }
-  std::string challenge(bool rejected) const override {
-    return rejected ? R"(Bearer error="invalid_token")" : "Bearer";
-  }
+  BearerAuthenticator() : BearerAuthenticator(CredentialSource()) {}
+  explicit BearerAuthenticator(CredentialSource source);
+
+  std::string expected() const override;
+  std::string challenge(bool rejected) const override;
+  CredentialSource credential_source() const override { return token_source_; }
+
+ protected:
+  /// Returns the token, or an empty view. Fails with UNAUTHENTICATED if its header or cookie is repeated.
+  Result<std::string_view> presented_token(Credentials credentials) const;
+
+ private:
+  CredentialSource token_source_;
 };
 
 /// Identifies callers by their client certificate. The subject is its first URI name, or else its common name, or else

@@ -29,6 +29,7 @@ class BasicAuthenticator final : public Authenticator {
   Task<IdentityPtr> authenticate(Credentials credentials) override;
   std::string expected() const override { return "a user name and password"; }
   std::string challenge(bool rejected) const override;
+  CredentialSource credential_source() const override { return {.scheme = "Basic"}; }
 
  private:
   struct State;

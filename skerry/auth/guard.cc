@@ -3,7 +3,25 @@
 
 #include <algorithm>
 
+#include "skerry/auth/internal/credential_schemes.h"
+#include "skerry/auth/internal/guarded_request.h"
+#include "skerry/auth/internal/test_callers.h"
+#include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/route_signature.h"
+
 namespace skerry::auth {
+namespace {
+
+Task<IdentityPtr> known_identity(IdentityPtr identity) { co_return std::move(identity); }
+
+}  // namespace
+
+Task<IdentityPtr> Guard::authenticate(Credentials credentials) const {
+  if (const internal::TestCallerReader read = internal::test_caller_reader) {
+    if (IdentityPtr identity = read(*credentials.headers)) return known_identity(std::move(identity));
+  }
+  return authenticator_->authenticate(credentials);
+}
 
 Result<IdentityPtr> Guard::admit(IdentityPtr identity, const http::PathParameters& parameters) const {
   if (!identity) return fail(Error::unauthenticated("authentication is required; send {}", authenticator_->expected()));
@@ -12,7 +30,7 @@ Result<IdentityPtr> Guard::admit(IdentityPtr identity, const http::PathParameter
 }
 
 Task<IdentityPtr> Guard::check_request(const http::Request* request) const {
-  IdentityPtr identity = co_await authenticator_->authenticate(Credentials::of(*request));
+  IdentityPtr identity = co_await authenticate(Credentials::of(*request));
   co_return co_await admit(std::move(identity), request->parameters);
 }
 
@@ -21,20 +39,47 @@ Task<IdentityPtr> Guard::check(grpc::ServerCall& call) const {
   for (const auto& [key, value] : call.metadata()) {
     if (!grpc::is_binary_key(key)) co_await headers.add(key, value);
   }
-  IdentityPtr identity = co_await authenticator_->authenticate({&headers, call.peer_identity()});
+  IdentityPtr identity = co_await authenticate({&headers, call.peer_identity()});
   co_return co_await admit(std::move(identity), {});
 }
 
+http::Middleware Guard::described(http::Middleware middleware, bool checks_all) const {
+  const bool has_policy =
+      !policy_.scopes.empty() || !policy_.roles.empty() || !policy_.subjects.empty() || !policy_.claims.empty();
+  const auto describe = [=, authenticator = authenticator_](http::internal::RouteSignature& signature) {
+    if (signature.replays_responses) {
+      signature.refusals.emplace_back("a replay would bypass the guard; add the guard before http::idempotent");
+    }
+    auto& added = signature.authentications.emplace_back();
+    added.is_read = added.is_required = checks_all;
+    added.has_policy = has_policy;
+    if (authenticator) {
+      added.schemes = internal::security_schemes(authenticator->credential_source());
+    } else {
+      signature.defects.emplace_back("its guard's authenticator is null; create it before the guard");
+    }
+  };
+  return http::internal::with_description(std::move(middleware), describe);
+}
+
 http::Middleware Guard::middleware() const {
-  return http::Middleware([guard = *this](http::Request request, http::Next next) -> Task<http::Response> {
-    const Result<IdentityPtr> caller = co_await guard.check(request).result();
+  http::Middleware check_all([guard = *this](http::Request request, http::Next next) -> Task<http::Response> {
+    request.attach(internal::GuardedRequest(guard));
+    const Result<IdentityPtr> caller = co_await internal::GuardedRequest::caller_of(&request, true).result();
     if (caller) co_return co_await next(std::move(request));
-    const std::string challenge = guard.authenticator_->challenge(request.headers.contains("authorization"));
-    if (caller.error().code() != Code::kUnauthenticated || challenge.empty()) co_return caller.error();
-    http::Response response = http::error_response(caller.error());
-    co_await response.headers.add("www-authenticate", challenge);
-    co_return std::move(response);
+    if (caller.error().detail(http::internal::kChallengeDetail).empty()) co_return caller.error();
+    // A response, so that the challenge survives middleware that converts errors in its own way.
+    co_return http::internal::propagated_error_response(caller.error());
   });
+  return described(std::move(check_all), true);
+}
+
+http::Middleware Guard::identify() const {
+  const auto attach_guard = [guard = *this](http::Request&& request, http::Next next) {
+    request.attach(internal::GuardedRequest(guard));
+    return next(std::move(request));
+  };
+  return described(attach_guard, false);
 }
 
 grpc::ServerInterceptor Guard::interceptor(std::vector<std::string> public_prefixes) const {

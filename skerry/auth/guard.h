@@ -19,6 +19,10 @@
 
 namespace skerry::auth {
 
+namespace internal {
+class GuardedRequest;
+}
+
 /// Thread-safe. Copies share the authenticator and its cache.
 class Guard {
  public:
@@ -32,10 +36,15 @@ class Guard {
 
   /// Rejects requests that fail check(). A 401 response has a WWW-Authenticate header.
   http::Middleware middleware() const;
+  /// Checks only the requests whose handler takes a Caller (skerry/auth/caller.h). All other routes stay public.
+  http::Middleware identify() const;
   /// Rejects calls that fail check(), including local ones, unless the method's path starts with a public prefix.
   grpc::ServerInterceptor interceptor(std::vector<std::string> public_prefixes = {"/grpc.health.v1.Health/"}) const;
 
  private:
+  friend class internal::GuardedRequest;
+  http::Middleware described(http::Middleware middleware, bool checks_all) const;
+  Task<IdentityPtr> authenticate(Credentials credentials) const;
   Task<IdentityPtr> check_request(const http::Request* request) const;
   Result<IdentityPtr> admit(IdentityPtr identity, const http::PathParameters& parameters) const;
 

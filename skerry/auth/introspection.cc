@@ -63,10 +63,10 @@ struct IntrospectionAuthenticator::State {
 };
 
 IntrospectionAuthenticator::IntrospectionAuthenticator(IntrospectionOptions options)
-    : state_(std::make_shared<State>(std::move(options))) {}
+    : BearerAuthenticator(options.source), state_(std::make_shared<State>(std::move(options))) {}
 
 Task<IdentityPtr> IntrospectionAuthenticator::authenticate(Credentials credentials) {
-  const std::string_view token = co_await credentials.authorization("bearer");
+  const std::string_view token = co_await presented_token(credentials);
   if (token.empty()) co_return IdentityPtr();
   if (token.size() > kMaxTokenBytes)
     co_return Error::unauthenticated("the token is larger than {} bytes", kMaxTokenBytes);

@@ -26,6 +26,7 @@ struct IntrospectionOptions {
   ProviderConnection connection = {};
   /// Accepts tokens with a `cnf` claim. Set it only if something else checks the binding.
   bool accept_bound_tokens = false;
+  CredentialSource source = {};
 };
 
 class IntrospectionAuthenticator final : public BearerAuthenticator {

@@ -6,13 +6,16 @@
 namespace skerry::auth {
 
 JwtAuthenticator::JwtAuthenticator(JwtOptions options)
-    : rules_(std::move(options.rules)), keys_(std::move(options.keys)), cache_(options.max_cache_bytes) {
+    : BearerAuthenticator(std::move(options.source)),
+      rules_(std::move(options.rules)),
+      keys_(std::move(options.keys)),
+      cache_(options.max_cache_bytes) {
   if (keys_.empty())
     provider_ = std::make_shared<IdentityProvider>(rules_.issuer, std::move(options.jwks), options.connection);
 }
 
 Task<IdentityPtr> JwtAuthenticator::authenticate(Credentials credentials) {
-  const std::string_view token = co_await credentials.authorization("bearer");
+  const std::string_view token = co_await presented_token(credentials);
   if (token.empty()) co_return IdentityPtr();
   // Read before verifying: if the keys change meanwhile, the new entry is never used.
   const std::uint64_t version = provider_ ? provider_->poll() : 1;

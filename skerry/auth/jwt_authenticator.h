@@ -22,6 +22,7 @@ struct JwtOptions {
   JwksOptions jwks = {};
   ProviderConnection connection = {};
   std::size_t max_cache_bytes = internal::kMaxIdentityCacheBytes;
+  CredentialSource source = {};
 };
 
 class JwtAuthenticator final : public BearerAuthenticator {

@@ -9,10 +9,15 @@ skerry_library(testing
   TESTS certificate_authority_test.cc eventually_test.cc http_test.cc
   TEST_DEPS skerry::sim)
 
+skerry_library(testing_auth
+  SRCS signed_in.cc
+  DEPS skerry::testing
+  PRIVATE_DEPS skerry::auth_crypto)
+
 # A separate target, so that the other helpers do not depend on the whole library.
 skerry_library(testing_service
   SRCS test_service.cc
-  DEPS skerry::service_events skerry::testing
+  DEPS skerry::service_events skerry::testing skerry::testing_auth
   PRIVATE_DEPS skerry::disk
   TESTS service_events_test.cc service_flags_test.cc service_openapi_test.cc test_service_test.cc
   TEST_DEPS skerry::disk skerry::kafka_testing skerry_events_guide_proto skerry_grpc_testing)

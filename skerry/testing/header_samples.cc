@@ -6,6 +6,7 @@
 #include "skerry/testing/certificate_authority.h"
 #include "skerry/testing/eventually.h"
 #include "skerry/testing/http.h"
+#include "skerry/testing/signed_in.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry {
@@ -41,3 +42,7 @@ void test_service_sample(void (*set_up_todo)(Service&)) {
 
 }  // namespace
 }  // namespace skerry
+
+void signed_in_sample() {
+  const skerry::testing::HeaderList ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+}

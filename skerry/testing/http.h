@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "skerry/async/task.h"
 #include "skerry/http/message.h"
@@ -23,8 +24,29 @@ namespace skerry::testing {
 /// The size limit for a streamed response body.
 inline constexpr std::size_t kMaxStreamedResponseBytes = 64 << 20;
 
-/// Header names and values. Does not own them: use it only as a parameter type.
-using HeaderList = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+/// Header names and values. It owns them, so a function may return it.
+class HeaderList {
+ public:
+  using value_type = std::pair<std::string, std::string>;
+
+  HeaderList() = default;
+  HeaderList(std::initializer_list<std::pair<std::string_view, std::string_view>> headers)
+      : headers_(headers.begin(), headers.end()) {}
+
+  /// Returns a copy with one more header.
+  HeaderList with(std::string name, std::string value) const {
+    HeaderList longer = *this;
+    longer.headers_.emplace_back(std::move(name), std::move(value));
+    return longer;
+  }
+
+  const value_type* begin() const { return headers_.data(); }
+  const value_type* end() const { return begin() + size(); }
+  std::size_t size() const { return headers_.size(); }
+
+ private:
+  std::vector<value_type> headers_;
+};
 
 /// Builds a request for the host "localhost". `target` is the path and query. Request::connection is null. Throws
 /// std::invalid_argument if a header is invalid.

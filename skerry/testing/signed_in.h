@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A signed-in caller for a test, without keys or an identity provider. Every auth::Guard in this process accepts the
+// headers in place of credentials, and still applies its policy. No other process accepts them. Link
+// skerry::testing_auth, or skerry::testing_service.
+//
+//   const skerry::testing::HeaderList ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+#pragma once
+
+#include "skerry/auth/identity.h"
+#include "skerry/testing/http.h"
+
+namespace skerry::testing {
+
+/// Returns the headers of a request from `identity`. They also work as gRPC metadata. Thread-safe.
+HeaderList signed_in(const auth::Identity& identity);
+
+}  // namespace skerry::testing
