@@ -1,0 +1,7 @@
+skerry_library(idempotency
+  SRCS idempotent.cc storage/key_table.cc
+  DEPS skerry::auth skerry::http skerry::sql
+  TESTS idempotent_test.cc
+  ON_POSTGRES Idempotent.*
+  TEST_DEPS skerry::disk skerry::testing_auth skerry_sql_testing)
+skerry_header_samples(idempotency SRC header_samples.cc)

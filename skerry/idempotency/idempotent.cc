@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/idempotency/idempotent.h"
+
+#include <algorithm>
+#include <exception>
+#include <memory>
+#include <utility>
+
+#include "skerry/async/timeout.h"
+#include "skerry/auth/caller.h"
+#include "skerry/auth/internal/crypto.h"
+#include "skerry/base/encoding.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/error_responses.h"
+#include "skerry/http/limit.h"
+#include "skerry/idempotency/storage/key_table.h"
+#include "skerry/resilience/retry_after.h"
+
+namespace skerry::http {
+namespace {
+
+using idempotency::Attempt;
+using idempotency::KeyRow;
+
+constexpr std::string_view kKeyHeader = "Idempotency-Key";
+constexpr std::size_t kMaxKeyBytes = 255;
+/// For claiming a key and for storing the outcome. A lease covers both and the handler.
+constexpr std::chrono::seconds kKeyWriteTimeout{10};
+constexpr std::chrono::days kMaxDuration{3650};
+
+bool is_safe_method(std::string_view method) { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
+
+/// The draft puts the key in quotes, and most clients send it without.
+Result<std::string> idempotency_key(const Headers& headers) {
+  const std::vector<std::string_view> values = headers.get_all(kKeyHeader);
+  if (values.size() != 1) return fail(invalid_field(kKeyHeader, "send this header once, with a value such as a UUID"));
+  std::string_view key = values.front();
+  if (key.size() >= 2 && key.starts_with('"') && key.ends_with('"')) key = key.substr(1, key.size() - 2);
+  if (key.empty() || key.size() > kMaxKeyBytes || std::ranges::any_of(key, [](char c) { return c < ' ' || c > '~'; })) {
+    return fail(invalid_field(kKeyHeader, fmt::format("expected 1 to {} printable ASCII characters", kMaxKeyBytes)));
+  }
+  return std::string(key);
+}
+
+std::string digest_of(std::initializer_list<std::string_view> parts) {
+  std::string digests;
+  for (const std::string_view part : parts) digests += auth::internal::sha256(part);
+  return hex_encode(auth::internal::sha256(digests));
+}
+
+/// A line for each header, an empty line, and the body.
+std::optional<sql::Blob> stored_form(const Response& response, std::size_t max_bytes) {
+  if (response.producer || response.upgrade || !response.body.is_complete()) return std::nullopt;
+  if (response.headers.list_size_bytes() + response.body.bytes().size() > max_bytes) return std::nullopt;
+  std::string bytes;
+  for (const auto [name, value] : response.headers) bytes += fmt::format("{}:{}\n", name, value);
+  return sql::Blob{std::move(bytes) + '\n' + response.body.bytes()};
+}
+
+Error key_error(Code code, int status, std::string reason, std::string message) {
+  return with_status(Error(code, std::move(message)), status).with_detail("reason", std::move(reason));
+}
+
+Error key_in_use() {
+  return retry_after(std::chrono::seconds(1),
+                     key_error(Code::kAborted, 409, "IDEMPOTENCY_KEY_IN_USE",
+                               "a request with this Idempotency-Key is still running; try again later"));
+}
+
+Result<Response> replay(const KeyRow& row) {
+  if (row.is_leased) return fail(key_in_use());
+  if (row.status == 0) {
+    return fail(key_error(Code::kUnknown, 500, "IDEMPOTENCY_OUTCOME_UNKNOWN",
+                          "the request with this Idempotency-Key was interrupted; "
+                          "check whether it took effect before you send it with a new key"));
+  }
+  if (!row.response) {
+    return fail(
+        key_error(Code::kFailedPrecondition, 410, "IDEMPOTENCY_RESPONSE_NOT_STORED",
+                  fmt::format("the request with this Idempotency-Key ended with {}, but its response was not stored",
+                              row.status)));
+  }
+  Response response(row.status);
+  std::string_view rest = row.response->bytes;
+  for (std::string_view line = take_until(rest, '\n'); !line.empty(); line = take_until(rest, '\n')) {
+    const std::string_view name = take_until(line, ':');
+    if (Result<> added = response.headers.add(name, line); !added) {
+      return fail(std::move(added).error().annotate("skerry_idempotency").as_server_fault());
+    }
+  }
+  response.headers.add_validated("idempotent-replayed", "true");
+  response.body = std::string(rest);
+  return response;
+}
+
+/// A failure is only logged: the client is better off with the handler's response.
+Task<> record_outcome(Task<> write) {
+  Result<> written = co_await shielded(kKeyWriteTimeout, std::move(write)).result();
+  if (written) co_return;
+  internal::log_failure(
+      std::move(written).error().annotate("cannot store the outcome for an Idempotency-Key").as_server_fault());
+}
+
+class IdempotentRequests {
+ public:
+  IdempotentRequests(sql::Database& database, IdempotencyOptions options)
+      : options_(std::move(options)),
+        table_(database, std::min<std::chrono::milliseconds>(options_.timeout, kMaxDuration) + 2 * kKeyWriteTimeout,
+               options_.retention) {}
+
+  bool applies_to(const Request& request) const {
+    return !is_safe_method(request.method) && (options_.require_key || request.headers.contains(kKeyHeader));
+  }
+
+  Task<Response> handle(Request request, Next next) {
+    Attempt attempt;
+    attempt.caller = co_await scope_of(request);
+    attempt.key = co_await idempotency_key(request.headers);
+    std::string body = co_await request.body.read_all(options_.max_request_bytes);
+    attempt.fingerprint = digest_of({request.method, request.target, body});
+    attempt.id = random_id();
+    request.body = Body(std::move(body), request.body.take_trailers());
+
+    const std::optional<KeyRow> row = co_await table_.find(&attempt);
+    if (!row) {
+      co_await check_room(attempt.caller);
+    } else if (row->fingerprint != attempt.fingerprint) {
+      co_return key_error(Code::kInvalidArgument, 422, "IDEMPOTENCY_KEY_REUSED",
+                          "this Idempotency-Key was used for a different request; use a new key");
+    } else if (row->is_leased || row->status != 0 || !options_.rerun_after_failure) {
+      co_return co_await replay(*row);
+    }
+    std::string abandoned = row ? row->attempt : "";
+    // A client that gives up will retry, and must then find the outcome.
+    co_return co_await shielded(kMaxDuration, run_once(&attempt, std::move(abandoned), std::move(request), next));
+  }
+
+  void describe(internal::RouteSignature& signature) const {
+    const auto [shorter, longer] = std::minmax(options_.timeout, options_.retention);
+    if (shorter.count() <= 0 || longer > kMaxDuration || options_.max_keys_per_caller < 1) {
+      signature.refusals.emplace_back(
+          "http::idempotent needs a timeout and a retention from 1 ms to 10 years, and a positive max_keys_per_caller");
+    }
+    if (is_safe_method(signature.method)) return;
+    if (std::exchange(signature.replays_responses, true)) {
+      signature.refusals.emplace_back("it has http::idempotent twice; keep one");
+    }
+    if (!options_.scope) {
+      if (signature.authentications.empty()) {
+        signature.refusals.emplace_back("http::idempotent must know the caller; add a guard before it, or set `scope`");
+      }
+      auth::Caller::describe_route(signature, /*is_required=*/false);
+    }
+    signature.parameters.push_back({kKeyHeader, "header", "A unique value, such as a UUID. Repeat it in a retry.",
+                                    fmt::format(R"({{"type":"string","pattern":"^[ -~]{{1,{}}}$"}})", kMaxKeyBytes),
+                                    options_.require_key});
+    signature.error_statuses.insert(signature.error_statuses.end(), {409, 422});
+  }
+
+ private:
+  Task<std::string> scope_of(Request& request) const {
+    if (options_.scope) co_return digest_of({options_.scope(request)});
+    const std::optional<auth::Caller> caller = co_await auth::Caller::take_optional(request);
+    if (!caller) co_return "anonymous";
+    const auth::Identity& identity = **caller;
+    if (identity.subject.empty()) {
+      co_return Error::internal("the caller has no subject; set IdempotencyOptions::scope").as_server_fault();
+    }
+    co_return digest_of({identity.claim("iss"), identity.subject});
+  }
+
+  Task<> check_room(std::string caller) {
+    const std::int64_t count = co_await table_.count_keys(std::move(caller));
+    if (count < options_.max_keys_per_caller) co_return;
+    co_await limit_error("max_keys_per_caller", 429, "you have {} idempotency keys; wait until some expire", count);
+  }
+
+  Task<Response> run_once(const Attempt* attempt, std::string abandoned, Request request, Next next) {
+    const Result<bool> claimed =
+        co_await with_timeout(kKeyWriteTimeout, table_.claim(attempt, std::move(abandoned))).result();
+    if (!claimed) {
+      // The claim may have been committed all the same.
+      co_await record_outcome(table_.release(attempt));
+      co_return claimed.error();
+    }
+    if (!*claimed) co_return key_in_use();
+
+    Result<Response> handled;
+    std::exception_ptr panicked;
+    try {
+      handled = co_await with_timeout(options_.timeout, next(std::move(request))).result();
+    } catch (...) {
+      panicked = std::current_exception();
+    }
+    if (panicked) {
+      co_await record_outcome(table_.finish(attempt, 0, std::nullopt));
+      std::rethrow_exception(panicked);
+    }
+    Response response = handled ? *std::move(handled) : internal::propagated_error_response(handled.error());
+    co_await record_outcome(store(attempt, response));
+    co_return std::move(response);
+  }
+
+  SKERRY_COPIES_ARGUMENTS Task<> store(const Attempt* attempt, const Response& response) {
+    const int status = response.status;
+    // Even a 429 or a 503 may come from a call that the handler made after it had changed something.
+    const bool may_rerun = options_.rerun_after_failure && (status == 429 || status >= 500);
+    if (may_rerun || status == 401 || status == 403) return table_.release(attempt);
+    std::optional<sql::Blob> stored = stored_form(response, options_.max_response_bytes);
+    if (!stored) count_limit("max_response_bytes");
+    return table_.finish(attempt, status, std::move(stored));
+  }
+
+  const IdempotencyOptions options_;
+  idempotency::KeyTable table_;
+};
+
+}  // namespace
+
+Middleware idempotent(sql::Database& database, IdempotencyOptions options) {
+  const auto requests = std::make_shared<IdempotentRequests>(database, std::move(options));
+  return internal::with_description(
+      [requests](Request&& request, Next next) {
+        return requests->applies_to(request) ? requests->handle(std::move(request), next) : next(std::move(request));
+      },
+      [requests](internal::RouteSignature& signature) { requests->describe(signature); });
+}
+
+}  // namespace skerry::http

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/idempotency/idempotent.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/async/runtime.h"
+#include "skerry/async/scope.h"
+#include "skerry/async/sync.h"
+#include "skerry/auth/guard.h"
+#include "skerry/auth/identity_headers.h"
+#include "skerry/resilience/retry_after.h"
+#include "skerry/sql/testing/test_databases.h"
+#include "skerry/testing/signed_in.h"
+
+namespace skerry::http {
+namespace {
+
+using namespace std::chrono_literals;
+
+class Idempotent : public ::testing::Test {
+ protected:
+  /// Runs `body` with two instances that share a database.
+  void run(const IdempotencyOptions& options, const std::function<Task<>()>& body) {
+    Runtime runtime({.workers = 1});
+    const Result<> ran = runtime.run([&]() -> Task<> {
+      const std::array connections{co_await databases.open("shop"), co_await databases.open("shop")};
+      db = connections[0].get();
+      for (const std::size_t i : {0U, 1U}) {
+        instances[i].route("*", "/{path}", [this](Request request) { return pay(std::move(request)); },
+                           {guard.identify(), idempotent(*connections[i], options)});
+      }
+      co_await with_timeout(100s, body());
+    });
+    EXPECT_TRUE(ran) << ran.error().to_string();
+  }
+
+  /// The body says what the first run does.
+  Task<Response> pay(Request request) {
+    const int number = ++runs;
+    const std::string order = number == 1 ? request.body.bytes() : "";
+    started.set();
+    if (order == "wait") co_await proceed.wait();
+    if (order == "panic") throw std::runtime_error("a bug");
+    if (order == "fail") co_return Error::unavailable("the bank did not answer");
+    if (order == "busy") co_return retry_after(1s, Error::unavailable("the bank is closed"));
+    if (order == "deny") co_return Error::permission_denied("not yours");
+    if (order == "break") co_await db->execute("drop table skerry_idempotency");
+    Response response = text(std::string("\n\0\xff", 3) + request.body.bytes(), 201);
+    co_await response.headers.add("location", fmt::format("run:{}", number));
+    co_return std::move(response);
+  }
+
+  struct Call {
+    std::string body = {};
+    std::optional<std::string> key = "k";
+    std::string caller = "ada";
+    std::string method = "POST";
+    std::string target = "/payments";
+  };
+  /// Alternates between the instances.
+  Task<Response> send(Call call) {
+    testing::HeaderList headers;
+    if (!call.caller.empty()) headers = testing::signed_in({.subject = call.caller});
+    if (call.key) headers = headers.with("idempotency-key", *call.key);
+    co_return co_await testing::call_handler(instances[sent++ % 2].handler(),
+                                             testing::make_request(call.method, call.target, headers, call.body));
+  }
+  Task<> expect(Call call, int status, std::string part = {},
+                std::source_location at = std::source_location::current()) {
+    const Response response = co_await send(std::move(call));
+    const std::string seen = testing::header(response, "location") + response.body.bytes();
+    EXPECT_EQ(response.status, status) << "line " << at.line() << ": " << seen;
+    EXPECT_TRUE(seen.contains(part)) << "line " << at.line() << ": " << seen;
+  }
+  /// Runs `body` while the first request waits in its handler.
+  Task<> during_first_run(std::function<Task<>()> body) {
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([this] { return expect({"wait"}, 201, "run:1"); });
+      co_await started.wait();
+      co_await body();
+      proceed.set();
+    });
+  }
+
+  sql::TestDatabases databases;
+  sql::Database* db = nullptr;
+  const auth::Guard guard{std::make_shared<auth::GatewayAuthenticator>()};
+  std::array<Routes, 2> instances;
+  std::size_t sent = 0;
+  int runs = 0;
+  Event started;
+  Event proceed;
+};
+
+TEST_F(Idempotent, another_instance_replays_status_headers_and_body) {
+  run({}, [this]() -> Task<> {
+    const Response first = co_await send({"10 EUR"});
+    Response again = co_await send({"10 EUR", "\"k\""});
+    EXPECT_TRUE(first.body.bytes().ends_with("10 EUR"));
+    EXPECT_EQ(again.status, 201);
+    EXPECT_EQ(again.body.bytes(), first.body.bytes());
+    EXPECT_EQ(again.headers.remove("idempotent-replayed"), 1U);
+    EXPECT_TRUE(std::equal(again.headers.begin(), again.headers.end(), first.headers.begin(), first.headers.end()));
+  });
+  EXPECT_EQ(runs, 1);
+}
+
+TEST_F(Idempotent, key_belongs_to_one_caller_and_one_request) {
+  run({}, [this]() -> Task<> {
+    co_await expect({}, 201, "run:1");
+    co_await expect({"other"}, 422, "IDEMPOTENCY_KEY_REUSED");
+    co_await expect({.method = "PATCH"}, 422);
+    co_await expect({.target = "/payments?twice"}, 422);
+    co_await expect({.caller = "bob"}, 201, "run:2");
+    co_await expect({.caller = ""}, 201, "run:3");
+    co_await expect({.caller = "anonymous"}, 201, "run:4");
+    co_await expect({.key = std::nullopt}, 201, "run:5");
+    co_await expect({.method = "GET"}, 201, "run:6");
+  });
+}
+
+TEST_F(Idempotent, own_scope_replaces_the_caller) {
+  run({.scope = [](const Request& request) { return request.param("path"); }}, [this]() -> Task<> {
+    co_await expect({}, 201, "run:1");
+    co_await expect({.caller = "bob"}, 201, "run:1");
+    co_await expect({.target = "/refunds"}, 201, "run:2");
+  });
+}
+
+TEST_F(Idempotent, simultaneous_requests_run_once_and_the_others_get_409) {
+  int conflicts = 0;
+  run({}, [&] {
+    return with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 12; ++i) {
+        scope.go([&]() -> Task<> {
+          const Response response = co_await send({"wait"});
+          if (response.status != 409 || ++conflicts == 11) proceed.set();
+        });
+      }
+      co_return;
+    });
+  });
+  EXPECT_EQ(runs, 1);
+  EXPECT_EQ(conflicts, 11);
+}
+
+TEST_F(Idempotent, handler_finishes_although_the_client_has_left) {
+  run({}, [this]() -> Task<> {
+    (void)co_await with_scope([this](Scope& scope) -> Task<> {
+      scope.go([this]() -> Task<> { co_await send({"wait"}); });
+      co_await started.wait();
+      scope.cancel();
+      proceed.set();
+    }).result();
+    co_await expect({"wait"}, 201, "run:1");
+  });
+}
+
+TEST_F(Idempotent, lapsed_lease_is_reported_and_not_run_again) {
+  run({}, [this] {
+    return during_first_run([this]() -> Task<> {
+      co_await expect({"wait"}, 409, "IDEMPOTENCY_KEY_IN_USE");
+      co_await db->execute("update skerry_idempotency set leased_until = leased_until - 60000");
+      co_await expect({"wait"}, 500, "IDEMPOTENCY_OUTCOME_UNKNOWN");
+    });
+  });
+  EXPECT_EQ(runs, 1);
+}
+
+TEST_F(Idempotent, lapsed_lease_is_taken_over_if_allowed_and_the_old_attempt_changes_nothing) {
+  run({.rerun_after_failure = true}, [this]() -> Task<> {
+    co_await during_first_run([this]() -> Task<> {
+      co_await expect({"wait"}, 409);
+      co_await db->execute("update skerry_idempotency set leased_until = leased_until - 60000");
+      co_await expect({"wait"}, 201, "run:2");
+    });
+    co_await expect({"wait"}, 201, "run:2");
+  });
+}
+
+TEST_F(Idempotent, panic_leaves_the_outcome_unknown) {
+  run({}, [this]() -> Task<> {
+    EXPECT_THROW(co_await send({"panic"}), std::runtime_error);
+    co_await expect({"panic"}, 500, "IDEMPOTENCY_OUTCOME_UNKNOWN");
+  });
+}
+
+TEST_F(Idempotent, error_is_replayed_unless_it_refuses_the_caller) {
+  run({}, [this]() -> Task<> {
+    for (const auto& [order, first, again] : {std::tuple("fail", 503, 503), {"busy", 503, 503}, {"deny", 403, 201}}) {
+      runs = 0;
+      co_await expect({order, order}, first);
+      co_await expect({order, order}, again);
+    }
+  });
+}
+
+TEST_F(Idempotent, timed_out_request_runs_again_if_allowed) {
+  run({.timeout = 1ms, .rerun_after_failure = true}, [this]() -> Task<> {
+    co_await expect({"wait"}, 504);
+    co_await expect({"wait"}, 201, "run:2");
+  });
+}
+
+TEST_F(Idempotent, expired_keys_are_free_again_and_get_deleted) {
+  run({.retention = 1h, .max_keys_per_caller = 2}, [this]() -> Task<> {
+    co_await expect({.key = "a"}, 201);
+    co_await expect({.key = "b"}, 201);
+    co_await expect({.key = "c"}, 429);
+    co_await expect({.key = "a"}, 201, "run:1");
+    co_await db->execute("update skerry_idempotency set expires_at = expires_at - 3700000");
+    co_await expect({"other", "a"}, 201, "run:3");
+    for (int i = 0; i < 64; ++i) co_await expect({.caller = std::to_string(i)}, 201);
+    const auto left = co_await db->query<std::string>("select id from skerry_idempotency where id <> 'k'");
+    EXPECT_EQ(left, std::vector<std::string>{"a"});
+  });
+}
+
+TEST_F(Idempotent, bad_keys_and_large_messages_never_run_twice) {
+  run({.require_key = true, .max_request_bytes = 400, .max_response_bytes = 300}, [this]() -> Task<> {
+    co_await expect({.key = std::nullopt}, 400, "Idempotency-Key");
+    for (const std::string& key : {std::string(256, 'k'), std::string("\"\""), std::string("\xff")}) {
+      co_await expect({.key = key}, 400, "Idempotency-Key");
+    }
+    co_await expect({std::string(401, 'x')}, 413);
+    co_await expect({std::string(400, 'x')}, 201, "run:1");
+    co_await expect({std::string(400, 'x')}, 410, "ended with 201");
+  });
+}
+
+TEST_F(Idempotent, database_failure_loses_no_response_and_runs_no_handler) {
+  run({}, [this]() -> Task<> {
+    co_await expect({"break"}, 201, "run:1");
+    co_await expect({"break"}, 500, "the server failed to handle the request");
+  });
+  EXPECT_EQ(runs, 1);
+}
+
+TEST_F(Idempotent, unsafe_arrangements_are_refused) {
+  const auto unopened = sql::Database::create(databases.options("unused"));
+  const Middleware once = idempotent(*unopened);
+  const auto problem = [](const std::vector<Middleware>& around, const char* method = "POST") {
+    const Result<> added = Routes().add(method, "/", []() -> Task<> { co_return; }, around);
+    return added ? "" : added.error().message();
+  };
+  EXPECT_EQ(problem({once}, "GET"), "");
+  EXPECT_TRUE(problem({once}).contains("must know the caller"));
+  EXPECT_TRUE(problem({guard.identify(), once, guard.middleware()}).contains("would bypass the guard"));
+  EXPECT_TRUE(problem({guard.identify(), once, once}).contains("twice"));
+  EXPECT_TRUE(problem({guard.identify(), idempotent(*unopened, {.retention = 0s})}).contains("retention"));
+}
+
+}  // namespace
+}  // namespace skerry::http

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/idempotency/storage/key_table.h"
+
+#include <boost/describe/class.hpp>
+
+#include <utility>
+
+#include "skerry/sql/internal/portable_script.h"
+
+namespace skerry::idempotency {
+namespace {
+
+// Claims delete expired keys faster than they add new ones.
+constexpr std::uint32_t kClaimsPerPruning = 32;
+constexpr int kMaxPrunedKeys = 256;
+
+constexpr std::string_view kKeyTableScript =
+    "create table skerry_idempotency (caller text not null, id text not null, fingerprint text not null, "
+    "attempt text not null, leased_until {int64} not null, expires_at {int64} not null, status {int64} not null, "
+    "response {blob}, primary key (caller, id)) {strict};"
+    "create index skerry_idempotency_by_caller on skerry_idempotency (caller, expires_at);"
+    "create index skerry_idempotency_by_expiry on skerry_idempotency (expires_at);";
+
+}  // namespace
+
+BOOST_DESCRIBE_STRUCT(KeyRow, (), (fingerprint, attempt, is_leased, status, response))
+
+Task<std::optional<KeyRow>> KeyTable::find(const Attempt* attempt) {
+  if (!exists_) {
+    co_await database_.fill_once("skerry_idempotency_1", [](sql::Transaction& tx) {
+      return sql::internal::portable_script(tx, kKeyTableScript);
+    });
+    exists_ = true;
+  }
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  co_return co_await database_.one<KeyRow>(
+      "select fingerprint, attempt, leased_until > ?1 as is_leased, status, response from skerry_idempotency "
+      "where caller = ?2 and id = ?3 and expires_at > ?1",
+      now, attempt->caller, attempt->key);
+}
+
+Task<std::int64_t> KeyTable::count_keys(std::string caller) {
+  const auto count = co_await database_.one<std::int64_t>(
+      "select count(*) from skerry_idempotency where caller = ? and expires_at > ?", std::move(caller),
+      clock_.now_ms());
+  co_return count.value_or(0);
+}
+
+Task<bool> KeyTable::claim(const Attempt* attempt, std::string abandoned) {
+  if (claims_++ % kClaimsPerPruning == 0) {
+    co_await database_.execute(
+        "delete from skerry_idempotency where expires_at <= ?1 and (caller, id) in "
+        "(select caller, id from skerry_idempotency where expires_at <= ?1 order by expires_at limit ?2)",
+        clock_.now_ms(), kMaxPrunedKeys);
+  }
+  const std::int64_t now = clock_.now_ms();
+  const std::int64_t changed = co_await database_.execute(
+      "insert into skerry_idempotency as known values (?, ?, ?, ?, ?, ?, 0, null) on conflict (caller, id) do update "
+      "set fingerprint = excluded.fingerprint, attempt = excluded.attempt, leased_until = excluded.leased_until, "
+      "expires_at = excluded.expires_at, status = 0, response = null "
+      "where known.expires_at <= ? or (known.attempt = ? and known.status = 0)",
+      attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
+      now + lease_ms_ + retention_ms_, now, std::move(abandoned));
+  co_return changed == 1;
+}
+
+Task<> KeyTable::finish(const Attempt* attempt, int status, std::optional<sql::Blob> response) {
+  co_await database_.execute(
+      "update skerry_idempotency set leased_until = 0, expires_at = ?, status = ?, response = ? "
+      "where caller = ? and id = ? and attempt = ?",
+      clock_.now_ms() + retention_ms_, status, std::move(response), attempt->caller, attempt->key, attempt->id);
+}
+
+Task<> KeyTable::release(const Attempt* attempt) {
+  co_await database_.execute("delete from skerry_idempotency where caller = ? and id = ? and attempt = ?",
+                             attempt->caller, attempt->key, attempt->id);
+}
+
+}  // namespace skerry::idempotency

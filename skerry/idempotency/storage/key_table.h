@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The table of idempotency keys. Each change is one conditional statement, so instances need no other lock. Times are
+// the database's, in milliseconds since 1970.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "skerry/sql/database.h"
+#include "skerry/sql/internal/database_clock.h"
+
+namespace skerry::idempotency {
+
+/// One request's use of a key.
+struct Attempt {
+  std::string caller;
+  std::string key;
+  std::string fingerprint;
+  /// Random, so that an attempt that was taken over changes nothing.
+  std::string id;
+};
+
+struct KeyRow {
+  std::string fingerprint;
+  std::string attempt;
+  bool is_leased = false;
+  /// 0 until the handler has answered.
+  int status = 0;
+  /// The headers and the body, if they could be stored.
+  std::optional<sql::Blob> response;
+};
+
+/// Thread-safe. The attempts must outlive the tasks.
+class KeyTable {
+ public:
+  KeyTable(sql::Database& database, std::chrono::milliseconds lease, std::chrono::milliseconds retention)
+      : database_(database), lease_ms_(lease.count()), retention_ms_(retention.count()) {}
+
+  /// Returns the key's row unless it has expired. Call it first: it creates the table and reads the clock.
+  Task<std::optional<KeyRow>> find(const Attempt* attempt);
+  Task<std::int64_t> count_keys(std::string caller);
+  /// Leases the key if it is new, has expired, or still belongs to the unanswered attempt `abandoned`.
+  Task<bool> claim(const Attempt* attempt, std::string abandoned);
+  /// Ends the lease.
+  Task<> finish(const Attempt* attempt, int status, std::optional<sql::Blob> response);
+  /// Forgets the key.
+  Task<> release(const Attempt* attempt);
+
+ private:
+  sql::Database& database_;
+  const std::int64_t lease_ms_;
+  const std::int64_t retention_ms_;
+  sql::internal::DatabaseClock clock_;
+  std::atomic<bool> exists_{false};
+  std::atomic<std::uint32_t> claims_{0};
+};
+
+}  // namespace skerry::idempotency
