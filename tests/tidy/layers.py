@@ -9,7 +9,7 @@ from tree import Problem, Tree
 
 STACK = ["base", "disk", "async", "telemetry", "resilience", "net", "http", "grpc"]
 CLIENTS = ["otlp", "etcd", "kafka", "amqp", "sql", "redis", "auth"]
-MIDDLE = ["discovery", "config", "events", "cache"]
+MIDDLE = ["discovery", "config", "events", "cache", "idempotency"]
 
 
 def allowed_below():
