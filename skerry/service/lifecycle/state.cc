@@ -19,6 +19,7 @@
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/certificate_watch.h"
@@ -416,8 +417,14 @@ int ServiceState::run() {
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
-  server_ = std::make_unique<http::Server>([this](http::Request request) { return handle(std::move(request)); },
-                                           server_options_);
+  const auto serve_request = [this](http::Request&& request) {
+    // The caller rules and the runtime limits refuse requests before the routes see them.
+    const http::ErrorFormat* format = routes_.error_format();
+    if (format == nullptr || (!callers_ && !runtime_settings_.has_limits())) return handle(std::move(request));
+    return http::internal::handle_in_format(
+        format, [this](http::Request&& received) { return handle(std::move(received)); }, std::move(request));
+  };
+  server_ = std::make_unique<http::Server>(serve_request, server_options_);
   if (!embedding_) report_crashes();
   Runtime runtime(
       {.workers = options_.workers, .stall_threshold = kStallThreshold, .on_report = [this](const std::string& text) {
