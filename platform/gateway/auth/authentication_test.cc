@@ -93,6 +93,20 @@ TEST_F(GatewayAuth, tells_the_service_who_is_calling_and_keeps_keys_across_a_rel
   });
 }
 
+TEST_F(GatewayAuth, reads_a_token_from_another_scheme_or_a_cookie) {
+  const char* yaml = R"(
+auth: {main: {jwt: {issuer: "http://issuer", audience: shop, scheme: Token, cookie: jwt}, timeout: 100s}}
+routes: [{path: /private, service: app, auth: main}]
+)";
+  run(yaml, [this]() -> Task<> {
+    const std::string token = FakeIssuer::token(issuer.key, {.subject = "user-1"});
+    co_await expect(200, "/private", {{"authorization", "Token " + token}});
+    co_await expect(200, "/private", {{"cookie", "jwt=" + token}});
+    const Answer answer = co_await expect(401, "/private", {{"authorization", "Bearer " + token}});
+    EXPECT_EQ(answer.header("www-authenticate"), "Token");
+  });
+}
+
 TEST_F(GatewayAuth, authorizes_by_rule_and_denies_by_default) {
   run(kTokenRoutes, [this]() -> Task<> {
     const std::string member = bearer({.subject = "u", .scopes = {"read"}, .claims = {{"team", {"blue"}}}});

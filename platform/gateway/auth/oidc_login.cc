@@ -49,12 +49,17 @@ Result<http::Response> login_redirect(std::string_view location) {
 
 }  // namespace
 
+std::string session_cookie_name(const std::string& provider, const OidcSettings& settings) {
+  // The prefix keeps other subdomains from planting the cookie.
+  const bool is_secure = http::Uri::parse(settings.redirect_url)->scheme == "https";
+  return fmt::format("{}{}{}", is_secure ? "__Host-" : "", kLoginCookieMarker, provider);
+}
+
 OidcLogin::OidcLogin(const std::string& name, OidcSettings settings, const auth::ProviderConnection& connection)
     : settings_(std::move(settings)),
       callback_(*http::Uri::parse(settings_.redirect_url)),
       origin_(callback_.scheme + "://" + callback_.authority()),
-      // The prefix keeps other subdomains from planting the cookie.
-      session_cookie_(fmt::format("{}{}{}", callback_.scheme == "https" ? "__Host-" : "", kLoginCookieMarker, name)),
+      session_cookie_(session_cookie_name(name, settings_)),
       login_cookie_prefix_(session_cookie_ + ".login."),
       id_tokens_(auth::JwtOptions{.rules = {.issuer = settings_.issuer, .audience = settings_.client_id},
                                   .connection = connection}),

@@ -53,6 +53,9 @@ class OidcLogin final : public AuthProvider {
 /// Whether a browser is loading a page, and can therefore be redirected to a login.
 bool is_page_navigation(const http::Request& request);
 
+/// Precondition: the settings are valid.
+std::string session_cookie_name(const std::string& provider, const OidcSettings& settings);
+
 /// Removes the cookies of every OidcLogin, and leaves the others as they are.
 void remove_login_cookies(http::Headers& headers);
 

@@ -103,8 +103,11 @@ MadeProvider make_jwt_provider(const std::string& name, const JwtSettings& setti
                                const auth::ProviderConnection& connection) {
   Result<std::vector<auth::Key>> keys = fixed_jwt_keys(settings);
   if (!keys) return fail(std::move(keys));
-  const auto tokens = std::make_shared<auth::JwtAuthenticator>(auth::JwtOptions{
-      .rules = settings.rules, .keys = *std::move(keys), .jwks = settings.jwks, .connection = connection});
+  const auto tokens = std::make_shared<auth::JwtAuthenticator>(auth::JwtOptions{.rules = settings.rules,
+                                                                                .keys = *std::move(keys),
+                                                                                .jwks = settings.jwks,
+                                                                                .connection = connection,
+                                                                                .source = settings.source});
   if (tokens->provider() == nullptr) return std::make_shared<CredentialsProvider>(tokens);
   return std::make_shared<JwksProvider>(name, tokens);
 }
@@ -152,6 +155,14 @@ MadeProvider make_auth_provider(const GatewayOptions& options, const std::string
 }
 
 }  // namespace
+
+auth::CredentialSource credential_source_of(const std::string& name, const ProviderSettings& settings) {
+  if (settings.jwt) return settings.jwt->source;
+  if (settings.introspection) return {};
+  if (settings.api_key) return {.header = settings.api_key->header};
+  if (settings.basic) return {.scheme = "Basic"};
+  return {.header = "", .cookie = settings.oidc ? session_cookie_name(name, *settings.oidc) : ""};
+}
 
 Result<std::shared_ptr<AuthProvider>> auth_provider(Setup& setup, const std::string& name,
                                                     const ProviderSettings& settings) {

@@ -38,4 +38,7 @@ class AuthProvider : public Component {
 Result<std::shared_ptr<AuthProvider>> auth_provider(Setup& setup, const std::string& name,
                                                     const ProviderSettings& settings);
 
+/// Where clients put the provider's credentials. Nowhere for forward authentication and client certificates.
+auth::CredentialSource credential_source_of(const std::string& name, const ProviderSettings& settings);
+
 }  // namespace skerry::platform::gateway

@@ -57,6 +57,9 @@ void JwtSettings::declare(Fields& fields) {
   fields.add("required_claims", rules.required_claims,
              "Claims that every token must have, such as `{token_use: access}`.");
   fields.add("accept_bound_tokens", rules.accept_bound_tokens, kBoundTokensText);
+  fields.add("header", source.header, "The header with the token. Empty to read only the cookie.");
+  fields.add("scheme", source.scheme, "The word before the token. By default, `Bearer` in `authorization`, else none.");
+  fields.add("cookie", source.cookie, "A cookie that is read when the header has no token.");
   fields.add("jwks_url", jwks.url, "Where to fetch the keys. The host may be a service name.");
   fields.add("public_keys", public_keys, "Fixed keys, each PEM or a JWKS document.");
   fields.add("secret", secret, "A shared secret for HS256, HS384 or HS512.");
@@ -75,6 +78,11 @@ Result<> JwtSettings::validate() const {
   if (sources > 1) failed.check(fail(Error::invalid_argument("set only one of jwks_url, public_keys and secret")));
   if (!std::ranges::all_of(rules.algorithms, auth::is_supported_algorithm)) {
     failed.refuse("algorithms", "expected EdDSA, or RS, PS, ES or HS followed by 256, 384 or 512");
+  }
+  if (source.header.empty() && source.cookie.empty()) failed.refuse("header", "name a header, or set cookie");
+  for (const auto& [key, word] :
+       {std::pair("header", source.header), {"scheme", source.scheme}, {"cookie", source.cookie}}) {
+    if (!word.empty() && !http::is_valid_field_name(word)) failed.refuse(key, "expected one word without spaces");
   }
   if (jwks.min_refresh_interval.count() <= 0) failed.refuse("min_refresh_interval", "must be positive");
   if (jwks.max_age < jwks.refresh_interval) failed.refuse("max_key_age", "must be at least refresh_interval");

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "platform/settings/fields.h"
+#include "skerry/auth/credential_source.h"
 #include "skerry/auth/identity_provider.h"
 #include "skerry/auth/jwt.h"
 
@@ -19,6 +20,7 @@ struct JwtSettings {
   auth::JwksOptions jwks;
   std::vector<Secret> public_keys;
   Secret secret;
+  auth::CredentialSource source;
 
   void declare(Fields& fields);
   Result<> validate() const;

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/gateway/auth/provider.h"
+#include "skerry/auth/internal/credential_schemes.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
@@ -39,8 +41,11 @@ Result<> ApiDocument::add(std::string_view service, std::string_view text) {
     for (const auto& [method, operation] : operations.as_object()) {
       const RouteTable::Match match = table_.find(upper_case(method), path, request_);
       if (match.route == nullptr || match.route->service != service) continue;
-      make_object_at(paths_, path)[method] = operation;
+      boost::json::value& merged = make_object_at(paths_, path)[method] = operation;
       add_components(operation, *source);
+      if (!merged.is_object()) continue;
+      make_id_unique(merged.as_object(), service);
+      add_authentication(merged.as_object(), *match.route, *source);
     }
   }
   return {};
@@ -60,12 +65,50 @@ void ApiDocument::add_components(const boost::json::value& user, const object& s
     name.remove_prefix(kComponents.size());
     const std::string_view kind = name.substr(0, name.find('/'));
     name.remove_prefix(std::min(kind.size() + 1, name.size()));
-    const object* all = object_at(source, "components");
-    const object* those = all != nullptr ? object_at(*all, kind) : nullptr;
-    const boost::json::value* component = those != nullptr ? those->if_contains(name) : nullptr;
-    if (component == nullptr || !make_object_at(components_, kind).emplace(name, *component).second) continue;
-    add_components(*component, source);
+    add_component(kind, name, source);
   }
+}
+
+void ApiDocument::add_component(std::string_view kind, std::string_view name, const object& source) {
+  const object* all = object_at(source, "components");
+  const object* those = all != nullptr ? object_at(*all, kind) : nullptr;
+  const boost::json::value* component = those != nullptr ? those->if_contains(name) : nullptr;
+  if (component == nullptr || !make_object_at(components_, kind).emplace(name, *component).second) return;
+  add_components(*component, source);
+}
+
+void ApiDocument::make_id_unique(object& operation, std::string_view service) {
+  boost::json::value* given = operation.if_contains("operationId");
+  if (given == nullptr || !given->is_string()) return;
+  std::string id(given->as_string());
+  if (ids_.contains(id)) id = fmt::format("{}_{}", service, id);
+  if (ids_.contains(id)) id = fmt::format("{}_{}", id, ids_.size());
+  *given = *ids_.insert(std::move(id)).first;
+}
+
+void ApiDocument::add_authentication(object& operation, const Route& route, const object& source) {
+  if (const boost::json::value* usual = source.if_contains("security")) operation.emplace("security", *usual);
+  if (const boost::json::value* own = operation.if_contains("security"); own != nullptr && own->is_array()) {
+    for (const boost::json::value& alternative : own->as_array()) {
+      if (!alternative.is_object()) continue;
+      for (const auto& [name, scopes] : alternative.as_object()) add_component("securitySchemes", name, source);
+    }
+  }
+  const RouteAuth wanted = route.settings.get<RouteAuthKeys>().auth.value_or(RouteAuth());
+  if (wanted.any_of.empty()) return;
+  bool is_required = operation.erase(http::internal::kCallerRequiredKey) > 0 || !wanted.optional;
+  std::vector<http::internal::SecurityScheme> schemes;
+  for (const std::string& name : wanted.any_of) {
+    const auto provider = auth_.providers.find(name);
+    if (provider == auth_.providers.end()) continue;
+    const auto own = auth::internal::security_schemes(credential_source_of(name, provider->second));
+    // A client with a certificate, for example, needs none of the schemes.
+    if (own.empty()) is_required = false;
+    schemes.insert(schemes.end(), own.begin(), own.end());
+  }
+  http::internal::add_security(operation, components_, schemes, is_required);
+  make_object_at(operation, "responses")
+      .emplace("401", object{{"description", "The credentials are missing or invalid"}});
 }
 
 void ApiDocument::miss(std::string_view service) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // ApiDocument merges the OpenAPI documents of several services. It keeps only the paths and types that the gateway's
-// routes expose. Pure.
+// routes expose, and adds the authentication of those routes. Pure.
 //
 //   ApiDocument document(table);
 //   document.add("order", text_of_its_openapi_json);
@@ -10,9 +10,11 @@
 
 #include <boost/json/value.hpp>
 
+#include <set>
 #include <string>
 #include <string_view>
 
+#include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/route_table.h"
 #include "skerry/base/result.h"
 
@@ -21,8 +23,8 @@ namespace skerry::platform::gateway {
 class ApiDocument {
  public:
   /// The table must outlive this. `host` selects among routes with hosts.
-  explicit ApiDocument(const RouteTable& table, std::string host = {})
-      : table_(table), request_{.authority = std::move(host)} {}
+  explicit ApiDocument(const RouteTable& table, std::string host = {}, GatewayAuthKeys auth = {})
+      : table_(table), request_{.authority = std::move(host)}, auth_(std::move(auth)) {}
 
   /// Adds the operations routed to this service and the components they reference. Returns INVALID_ARGUMENT and adds
   /// nothing if `text` is not an OpenAPI document.
@@ -34,9 +36,14 @@ class ApiDocument {
 
  private:
   void add_components(const boost::json::value& user, const boost::json::object& source);
+  void add_component(std::string_view kind, std::string_view name, const boost::json::object& source);
+  void add_authentication(boost::json::object& operation, const Route& route, const boost::json::object& source);
+  void make_id_unique(boost::json::object& operation, std::string_view service);
 
   const RouteTable& table_;
   const http::RequestHead request_;
+  const GatewayAuthKeys auth_;
+  std::set<std::string> ids_;
   std::string missing_;
   boost::json::object paths_;
   boost::json::object components_;

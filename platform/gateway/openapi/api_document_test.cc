@@ -75,6 +75,42 @@ TEST(GatewayApiDocument, is_fetched_from_services_when_enabled) {
   });
 }
 
+constexpr const char* kGuardedApi = R"(
+openapi: true
+auth:
+  users: {jwt: {issuer: "http://issuer", scheme: Token, cookie: jwt}}
+  partners: {jwt: {issuer: "http://issuer"}}
+routes:
+- {path: /required, service: first, auth: users}
+- {path_prefix: /optional, service: first, auth: {any_of: [partners], optional: true}}
+- {path: /own, service: second, auth: partners}
+- {path: /public, service: second}
+)";
+
+TEST(GatewayApiDocument, adds_the_authentication_of_routes_and_keeps_ids_unique) {
+  with_gateway([](Fixture* fixture) -> Task<> {
+    const auto describe = [](http::Request) -> Task<http::Response> {
+      co_return http::json(R"({"paths":{
+          "/required":{"get":{"operationId":"list"}}, "/public":{"get":{"operationId":"list"}},
+          "/optional":{"get":{},"put":{"x-caller-required":true}}, "/own":{"get":{"security":[{"key":[]},7]}}},
+        "components":{"securitySchemes":{"key":{},"unused":{}}}})");
+    };
+    co_await fixture->serve("first", describe);
+    co_await fixture->serve("second", describe);
+    co_await fixture->start_yaml(kGuardedApi);
+    const Answer answer = co_await fixture->ask("GET", "/openapi.json");
+    const boost::json::value document = co_await parse_json_value(answer.body);
+    const auto at = [&](const std::string& path) { return json_text(document.at_pointer("/paths/~1" + path)); };
+    EXPECT_EQ(at("required/get/security"), R"([{"header.authorization.token":[]},{"cookie.jwt":[]}])");
+    EXPECT_EQ(at("optional/get/security"), R"([{"bearer":[]},{}])");
+    EXPECT_EQ(at("optional/put/security"), R"([{"bearer":[]}])");
+    EXPECT_EQ(at("own/get/security"), R"([{"key":[],"bearer":[]}])");
+    EXPECT_EQ(at("public/get"), R"({"operationId":"second_list"})");
+    EXPECT_EQ(keys(document.at_pointer("/components/securitySchemes")),
+              (Names{"bearer", "cookie.jwt", "header.authorization.token", "key"}));
+  });
+}
+
 TEST(GatewayApiDocument, is_disabled_by_default) {
   with_gateway([](Fixture* fixture) -> Task<> {
     co_await fixture->serve("first", echo_request_line);

@@ -17,7 +17,7 @@ constexpr std::size_t kMaxDescriptionBytes = std::size_t{4} << 20;
 struct OpenApiStage final : Stage {
   Task<http::Response> handle(RequestContext* context, Next) const override {
     context->request.set_route(kOpenApiPath);
-    ApiDocument document(*table, context->request.authority);
+    ApiDocument document(*table, context->request.authority, auth_keys);
     for (std::size_t i = 0; i < services.size(); ++i) {
       const Result<std::string> text = co_await with_timeout(kDescriptionTime, fetch(context, i)).result();
       if (!text || !document.add(services[i]->service, *text)) document.miss(services[i]->service);
@@ -40,6 +40,7 @@ struct OpenApiStage final : Stage {
   }
 
   const RouteTable* table = nullptr;
+  GatewayAuthKeys auth_keys;
   std::vector<const Route*> services;
   std::vector<StagePtr> forwarders;
 };
@@ -54,6 +55,7 @@ Result<StagePtr> make_openapi_stage(Setup& setup, const RouteTable& table) {
   if (!setup.options().openapi) return nullptr;
   auto stage = std::make_shared<OpenApiStage>();
   stage->table = &table;
+  stage->auth_keys = setup.settings<GatewayAuthKeys>();
   stage->services = table.services();
   for (const Route* route : stage->services) {
     Result<> added = add_stages(upstream_features().last(1), setup, *route, stage->forwarders);
