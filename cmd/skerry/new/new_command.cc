@@ -99,6 +99,7 @@ Placeholders placeholders_of(const NewOptions& options) {
                       {"INTERFACE", interface_name(name)},
                       {"LINK", link("skerry::service")},
                       {"ROUTES", route("/hello")},
+                      {"CALL", R"("/hello/{name}", { params: { path: { name: "Ada" } } })"},
                       {"TRY", "curl http://127.0.0.1:8080/hello/world"}};
   if (options.kind == "grpc") {
     values["LINK"] = fmt::format("skerry_proto_library({} ROOT proto PROTOS proto/api.proto GRPC)\n{}", package,
@@ -107,6 +108,7 @@ Placeholders placeholders_of(const NewOptions& options) {
   } else if (options.kind == "events") {
     values["LINK"] = link("skerry::service_events");
     values["ROUTES"] = route("/notes");
+    values["CALL"] = R"("/notes")";
     values["TRY"] = R"(curl --json '{"text":"buy milk"}' http://127.0.0.1:8080/notes)"
                     "\ncurl http://127.0.0.1:8080/notes";
   }
