@@ -68,11 +68,11 @@ class CallerApi : public ::testing::Test {
   }
 
   std::string token() const { return *auth::sign_jwt(key, {.subject = "ada"}, {.issuer = "blog"}); }
-  std::string get(const char* target, const testing::HeaderList& headers = {}) const {
+  std::string get(const char* target, const testing::TestHeaders& headers = {}) const {
     const http::Response response = testing::send_request(app, "GET", target, headers);
     return response.status == 200 ? response.body.bytes() : std::to_string(response.status);
   }
-  http::Response post(const char* target, const testing::HeaderList& headers, const char* body) const {
+  http::Response post(const char* target, const testing::TestHeaders& headers, const char* body) const {
     return testing::send_request(
         app, testing::make_request("POST", target, headers.with("content-type", "application/json"), body));
   }
@@ -95,7 +95,7 @@ TEST_F(CallerApi, required_caller_is_checked_before_the_body) {
   EXPECT_EQ(testing::header(anonymous, "www-authenticate"), "Token");
   EXPECT_EQ(anonymous.body.bytes(), R"({"errors":{"body":["authentication is required; )"
                                     R"(send the header authorization: Token TOKEN or the cookie session"]}})");
-  const testing::HeaderList ada{{"authorization", "token " + token()}};
+  const testing::TestHeaders ada{{"authorization", "token " + token()}};
   const http::Response invalid = post("/articles", ada, R"({"slug":1})");
   EXPECT_EQ(invalid.status, 422);
   EXPECT_EQ(invalid.body.bytes(), R"({"errors":{"slug":["expected a string, got 1"]}})");
@@ -156,9 +156,9 @@ TEST_F(CallerApi, refusal_of_a_guard_goes_through_the_format_and_map_errors) {
 }
 
 TEST_F(CallerApi, caller_of_a_test_needs_no_token_but_must_meet_the_policy) {
-  const testing::HeaderList ada = testing::signed_in({.subject = "ada", .roles = {"admin"}});
+  const testing::TestHeaders ada = testing::signed_in({.subject = "ada", .roles = {"admin"}});
   EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", ada).status, 204);
-  const testing::HeaderList bob = testing::signed_in({.subject = "bob"});
+  const testing::TestHeaders bob = testing::signed_in({.subject = "bob"});
   EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", bob).status, 403);
   EXPECT_EQ(get("/greeting", {{ada.begin()->first, R"({"subject":"ada"})"}}), "stranger");
 

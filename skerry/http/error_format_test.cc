@@ -20,7 +20,7 @@ class ErrorFormats : public ::testing::Test {
     routes.use(request_id());
     routes.get("/", [this](Request) -> Task<Response> { co_return error; }, {decompress(100)});
   }
-  Response get(const skerry::testing::HeaderList& headers = {}) const {
+  Response get(const skerry::testing::TestHeaders& headers = {}) const {
     return skerry::testing::send_request(routes, "GET", "/", headers);
   }
 

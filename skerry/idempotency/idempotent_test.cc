@@ -59,7 +59,7 @@ class Idempotent : public ::testing::Test {
   };
   /// Alternates between the instances.
   Task<Response> send(Call call) {
-    testing::HeaderList headers;
+    testing::TestHeaders headers;
     if (!call.caller.empty()) headers = testing::signed_in({.subject = call.caller});
     if (call.key) headers = headers.with("idempotency-key", *call.key);
     co_return co_await testing::call_handler(instances[sent++ % 2].handler(),

@@ -44,5 +44,5 @@ void test_service_sample(void (*set_up_todo)(Service&)) {
 }  // namespace skerry
 
 void signed_in_sample() {
-  const skerry::testing::HeaderList ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+  const skerry::testing::TestHeaders ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
 }

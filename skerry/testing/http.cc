@@ -7,7 +7,7 @@
 
 namespace skerry::testing {
 
-http::Request make_request(std::string method, std::string target, HeaderList headers, http::Body body) {
+http::Request make_request(std::string method, std::string target, const TestHeaders& headers, http::Body body) {
   http::RequestHead head{.method = std::move(method), .target = std::move(target), .authority = "localhost"};
   for (const auto& [name, value] : headers) {
     const Result<> added = head.headers.add(name, value);
@@ -34,7 +34,8 @@ http::Response send_request(const http::Routes& routes, http::Request request) {
   return *std::move(response);
 }
 
-http::Response send_request(const http::Routes& routes, std::string method, std::string target, HeaderList headers) {
+http::Response send_request(const http::Routes& routes, std::string method, std::string target,
+                            const TestHeaders& headers) {
   return send_request(routes, make_request(std::move(method), std::move(target), headers));
 }
 

@@ -24,18 +24,20 @@ namespace skerry::testing {
 /// The size limit for a streamed response body.
 inline constexpr std::size_t kMaxStreamedResponseBytes = 64 << 20;
 
+/// Does not own its texts, so use it only as a parameter type.
+using HeaderList = std::initializer_list<std::pair<std::string_view, std::string_view>>;
+
 /// Header names and values. It owns them, so a function may return it.
-class HeaderList {
+class TestHeaders {
  public:
   using value_type = std::pair<std::string, std::string>;
 
-  HeaderList() = default;
-  HeaderList(std::initializer_list<std::pair<std::string_view, std::string_view>> headers)
-      : headers_(headers.begin(), headers.end()) {}
+  TestHeaders() = default;
+  TestHeaders(HeaderList headers) : headers_(headers.begin(), headers.end()) {}
 
   /// Returns a copy with one more header.
-  HeaderList with(std::string name, std::string value) const {
-    HeaderList longer = *this;
+  TestHeaders with(std::string name, std::string value) const {
+    TestHeaders longer = *this;
     longer.headers_.emplace_back(std::move(name), std::move(value));
     return longer;
   }
@@ -50,7 +52,8 @@ class HeaderList {
 
 /// Builds a request for the host "localhost". `target` is the path and query. Request::connection is null. Throws
 /// std::invalid_argument if a header is invalid.
-http::Request make_request(std::string method, std::string target, HeaderList headers = {}, http::Body body = {});
+http::Request make_request(std::string method, std::string target, const TestHeaders& headers = {},
+                           http::Body body = {});
 
 /// Runs the handler in the calling task, with that task's deadline and cancellation. As in a server, a handler's error
 /// becomes an error response. A streamed body is read to its end, so `body.bytes()` returns all of it; its trailers are
@@ -61,7 +64,7 @@ Task<http::Response> call_handler(http::Handler handler, http::Request request);
 /// std::runtime_error if call_handler fails.
 http::Response send_request(const http::Routes& routes, http::Request request);
 http::Response send_request(const http::Routes& routes, std::string method, std::string target,
-                            HeaderList headers = {});
+                            const TestHeaders& headers = {});
 
 /// Returns the value of a response header, or "(none)" if it is absent, so that a failed comparison is readable.
 std::string header(const http::Response& response, std::string_view name);

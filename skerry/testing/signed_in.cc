@@ -27,7 +27,7 @@ auth::IdentityPtr read_test_caller(const http::Headers& headers) {
 
 }  // namespace
 
-HeaderList signed_in(const auth::Identity& identity) {
+TestHeaders signed_in(const auth::Identity& identity) {
   auth::internal::test_caller_reader = read_test_caller;
   const std::string text = to_json(SealedIdentity{identity});
   return {{kTestCallerHeader, auth::internal::seal(process_secret(), kTestCallerHeader, text)}};

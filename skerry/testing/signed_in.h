@@ -4,7 +4,7 @@
 // headers in place of credentials, and still applies its policy. No other process accepts them. Link
 // skerry::testing_auth, or skerry::testing_service.
 //
-//   const skerry::testing::HeaderList ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+//   const skerry::testing::TestHeaders ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
 #pragma once
 
 #include "skerry/auth/identity.h"
@@ -13,6 +13,6 @@
 namespace skerry::testing {
 
 /// Returns the headers of a request from `identity`. They also work as gRPC metadata. Thread-safe.
-HeaderList signed_in(const auth::Identity& identity);
+TestHeaders signed_in(const auth::Identity& identity);
 
 }  // namespace skerry::testing

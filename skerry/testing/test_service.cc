@@ -157,25 +157,26 @@ http::Response TestService::send(http::Request request) {
   return *std::move(answered);
 }
 
-http::Response TestService::send_json(std::string method, std::string target, std::string body, HeaderList headers) {
+http::Response TestService::send_json(std::string method, std::string target, std::string body,
+                                      const TestHeaders& headers) {
   http::Request request = make_request(std::move(method), std::move(target), headers, std::move(body));
   if (!request.headers.get("content-type")) request.headers.add_validated("content-type", "application/json");
   return send(std::move(request));
 }
 
-http::Response TestService::get(std::string target, HeaderList headers) {
+http::Response TestService::get(std::string target, const TestHeaders& headers) {
   return send(make_request("GET", std::move(target), headers));
 }
-http::Response TestService::del(std::string target, HeaderList headers) {
+http::Response TestService::del(std::string target, const TestHeaders& headers) {
   return send(make_request("DELETE", std::move(target), headers));
 }
-http::Response TestService::post(std::string target, std::string body, HeaderList headers) {
+http::Response TestService::post(std::string target, std::string body, const TestHeaders& headers) {
   return send_json("POST", std::move(target), std::move(body), headers);
 }
-http::Response TestService::put(std::string target, std::string body, HeaderList headers) {
+http::Response TestService::put(std::string target, std::string body, const TestHeaders& headers) {
   return send_json("PUT", std::move(target), std::move(body), headers);
 }
-http::Response TestService::patch(std::string target, std::string body, HeaderList headers) {
+http::Response TestService::patch(std::string target, std::string body, const TestHeaders& headers) {
   return send_json("PATCH", std::move(target), std::move(body), headers);
 }
 

@@ -58,12 +58,12 @@ class TestService {
 
   /// Sends a request from make_request over the network, and reads the whole response.
   http::Response send(http::Request request);
-  http::Response get(std::string target, HeaderList headers = {});
-  http::Response del(std::string target, HeaderList headers = {});
+  http::Response get(std::string target, const TestHeaders& headers = {});
+  http::Response del(std::string target, const TestHeaders& headers = {});
   /// These send JSON unless `headers` has another content-type.
-  http::Response post(std::string target, std::string body = {}, HeaderList headers = {});
-  http::Response put(std::string target, std::string body = {}, HeaderList headers = {});
-  http::Response patch(std::string target, std::string body = {}, HeaderList headers = {});
+  http::Response post(std::string target, std::string body = {}, const TestHeaders& headers = {});
+  http::Response put(std::string target, std::string body = {}, const TestHeaders& headers = {});
+  http::Response patch(std::string target, std::string body = {}, const TestHeaders& headers = {});
 
   /// Runs function(), which returns a Task, on the service's runtime. A panic is rethrown here.
   template <class F, class T = typename std::invoke_result_t<F&>::value_type>
@@ -127,7 +127,7 @@ class TestService {
   void start();
   Result<> run_task(std::function<Task<>()> task);
   std::shared_ptr<grpc::Channel> channel();
-  http::Response send_json(std::string method, std::string target, std::string body, HeaderList headers);
+  http::Response send_json(std::string method, std::string target, std::string body, const TestHeaders& headers);
   /// An empty type matches all.
   std::vector<events::CloudEvent> events_of(std::string_view topic, std::string_view type, std::size_t count);
   [[noreturn]] void give_up(const Error& error);
