@@ -6,6 +6,7 @@
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/route_signature.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/typed.h"
 
 namespace skerry::http {
 namespace {
@@ -72,6 +73,13 @@ Middleware limit_body(std::uint64_t max_bytes) {
     const std::optional<std::uint64_t> size = request.body.size();
     if (size.value_or(0) > max_bytes) return refuse(too_large(max_bytes));
     if (!size) request.body = Body(std::make_unique<LimitedReader>(std::move(request.body), max_bytes));
+    return next(std::move(request));
+  };
+}
+
+Middleware limit_parsed_body(std::size_t max_bytes) {
+  return [max_bytes](Request&& request, Next next) {
+    request.attach(internal::ParsedBodyLimit{max_bytes});
     return next(std::move(request));
   };
 }

@@ -63,4 +63,8 @@ Middleware limit_time(std::chrono::nanoseconds limit);
 /// reads past the limit. Use it for routes that need a lower limit than ServerOptions::max_body_bytes.
 Middleware limit_body(std::uint64_t max_bytes);
 
+/// Sets the size of the largest body that FromJson and FromForm accept, which is otherwise 1 MiB. The innermost one
+/// counts. ServerOptions::max_body_bytes still applies.
+Middleware limit_parsed_body(std::size_t max_bytes);
+
 }  // namespace skerry::http

@@ -50,6 +50,11 @@ Task<Parameters> collect_form(MultipartReader form, std::size_t max_bytes) {
 
 }  // namespace
 
+std::size_t parsed_body_limit(const Request& request) {
+  const auto* limit = request.attached<ParsedBodyLimit>();
+  return limit != nullptr ? limit->max_bytes : kMaxBoundBodyBytes;
+}
+
 Result<> check_variables(const Request& request, std::span<const ParameterField> fields) {
   for (const ParameterField& field : fields) {
     const bool found =

@@ -45,7 +45,7 @@ namespace skerry::http {
 
 class WebSocket;
 
-/// The default size limit for a body that is parsed into a struct.
+/// The default size limit for a body that is parsed into a struct. See limit_parsed_body in middleware.h.
 inline constexpr std::size_t kMaxBoundBodyBytes = 1 << 20;
 
 /// Parses the path variables into T. A field without a matching variable is a programming error: INTERNAL.
@@ -76,6 +76,12 @@ Response json(const T& content, int status = 200) {
 }
 
 namespace internal {
+
+/// Attached to a request by limit_parsed_body.
+struct ParsedBodyLimit {
+  std::size_t max_bytes = 0;
+};
+std::size_t parsed_body_limit(const Request& request);
 
 template <class T>
 class Taken {
@@ -109,12 +115,12 @@ struct FromQuery : internal::Taken<T> {
 template <class T>
 struct FromJson : internal::Taken<T> {
   using internal::Taken<T>::Taken;
-  static Task<T> take(Request& request) { return read_json<T>(request); }
+  static Task<T> take(Request& request) { return read_json<T>(request, internal::parsed_body_limit(request)); }
 };
 template <class T>
 struct FromForm : internal::Taken<T> {
   using internal::Taken<T>::Taken;
-  static Task<T> take(Request& request) { return read_form<T>(request); }
+  static Task<T> take(Request& request) { return read_form<T>(request, internal::parsed_body_limit(request)); }
 };
 
 namespace internal {
@@ -129,7 +135,8 @@ Task<Parameters> read_form_fields(Request& request, std::size_t max_bytes);
 template <class T>
 Task<T> json_of(Task<std::string> text, bool is_strict = false) {
   const std::string body = co_await text;
-  const JsonOptions options{.unknown_fields = is_strict ? UnknownFields::kReject : UnknownFields::kIgnore};
+  JsonOptions options{.unknown_fields = is_strict ? UnknownFields::kReject : UnknownFields::kIgnore};
+  options.bytes_max = body.size();  // its reader has applied the limit
   co_return co_await parse_json<T>(body, options);
 }
 
@@ -145,7 +152,7 @@ auto take_argument(std::type_identity<A>, Request& request, bool) {
 }
 template <class T>
 Task<T> take_argument(std::type_identity<FromJson<T>>, Request& request, bool is_strict) {
-  return read_json<T>(request, kMaxBoundBodyBytes, is_strict);
+  return read_json<T>(request, parsed_body_limit(request), is_strict);
 }
 
 /// A parameter type, such as auth::Caller, that a handler may also take as a std::optional.

@@ -102,6 +102,23 @@ TEST(Typed, strict_mode_rejects_unknown_fields_in_its_group_only) {
   EXPECT_NE(misspelled.body.bytes().find("quantiy"), std::string::npos);
 }
 
+TEST(Typed, a_route_sets_the_size_of_the_bodies_that_it_parses) {
+  Routes routes;
+  routes.use(limit_parsed_body(8));
+  routes.post("/form", [](FromForm<Item>) -> Task<> { co_return; });
+  routes.post("/import", [](FromJson<Item>) -> Task<> { co_return; }, {limit_parsed_body(kMaxJsonBytes + 10)});
+  const auto post = [&](std::string target, std::string_view type, std::string body) {
+    return send_request(routes, make_request("POST", std::move(target), {{"content-type", type}}, std::move(body)))
+        .status;
+  };
+  EXPECT_EQ(post("/form", "application/x-www-form-urlencoded", "sku=pear"), 204);
+  EXPECT_EQ(post("/form", "application/x-www-form-urlencoded", "sku=apple"), 413);
+  EXPECT_EQ(
+      post("/import", kJson, to_json(std::map<std::string, std::string>{{"sku", std::string(kMaxJsonBytes, 'x')}})),
+      204);
+  EXPECT_EQ(post("/import", kJson, std::string(kMaxJsonBytes + 11, ' ')), 413);
+}
+
 TEST(Typed, a_json_body_becomes_a_struct) {
   Routes routes;
   routes.post("/items", [](FromJson<Item> item, Request request) -> Task<Response> {
