@@ -65,6 +65,32 @@ TEST_F(MemoryCache, loads_once_for_concurrent_and_later_calls_and_counts_them) {
   }
 }
 
+TEST_F(MemoryCache, evicts_the_least_recently_used_to_stay_within_its_bytes) {
+  const Options options{.name = "texts", .max_memory_bytes = 35'000};
+  EXPECT_FALSE((Cache<int, void>::make(options)));
+  const auto texts = Cache<std::string>::make(options).value();
+  // Gets each letter, and returns those that were loaded.
+  const std::function<Task<std::string>(std::string)> misses([&](std::string keys) -> Task<std::string> {
+    std::string loaded;
+    for (const char key : keys) {
+      co_await texts.get(key, [&]() -> Task<std::string> {
+        loaded += key;
+        co_return std::string(key == 'X' ? 40'000 : key == 'L' ? 20'000 : 10'000, key);
+      });
+    }
+    co_return loaded;
+  });
+  run({}, [&]() -> Task<> {
+    EXPECT_EQ(co_await misses("abcXXcba"), "abcXX");
+    EXPECT_EQ(co_await misses("LaL"), "L");
+    EXPECT_TRUE(observed.metrics().text().contains("cache_evictions_total{cache=\"texts\"} 4\n"));
+    co_await texts.invalidate('L');
+    EXPECT_EQ(co_await misses("bcabc"), "bc");
+    co_await texts.clear();
+    EXPECT_EQ(co_await misses("abcabc"), "abc");
+  });
+}
+
 TEST_F(MemoryCache, reports_one_hit_ratio_for_the_caches_of_a_name) {
   for (int i = 0; i < 2; ++i) {
     run({}, [&]() -> Task<> {

@@ -35,6 +35,9 @@ struct Options {
   std::chrono::milliseconds lease_time = std::chrono::seconds(2);
   /// A larger encoded value is not written to Redis.
   std::size_t max_value_bytes = 1024 * 1024;
+  /// Limits the entries in this process by size as well. An entry counts as its key, its encoded value and 256 bytes.
+  /// Zero means that only `max_entries` applies.
+  std::size_t max_memory_bytes = 0;
 };
 
 }  // namespace skerry::cache

@@ -26,6 +26,8 @@ constexpr milliseconds kMaxCacheDuration = std::chrono::years(10);
 constexpr BackoffPolicy kLeasePolling{.first = milliseconds(2), .max = milliseconds(50)};
 constexpr int kMaxInvalidationAttempts = 3;
 constexpr std::chrono::minutes kWarningInterval{1};
+// The nodes of the list and the index, and the allocation of the value.
+constexpr std::size_t kEntryOverheadBytes = 256;
 // Stored among the details of an error whose message is private.
 constexpr const char* kPrivateMark = "skerry_private_message";
 
@@ -43,6 +45,7 @@ Result<> check_cache_options(const Options& options, const ValueType& type) {
   }
   if (!(options.jitter >= 0 && options.jitter <= 1)) return invalid("jitter must be from 0 to 1");
   if (!options.redis.url.empty() && type.encode == nullptr) return invalid("values on Redis need a codec");
+  if (options.max_memory_bytes > 0 && type.encode == nullptr) return invalid("max_memory_bytes needs a codec");
   return {};
 }
 
@@ -85,7 +88,7 @@ Result<std::shared_ptr<UntypedCache>> UntypedCache::make(Options options, ValueT
 UntypedCache::UntypedCache(Options options, ValueType type, std::shared_ptr<SharedTier> shared)
     : options_(std::move(options)),
       type_(type),
-      memory_(std::make_shared<MemoryTier>(options_.max_entries, shared == nullptr)),
+      memory_(std::make_shared<MemoryTier>(options_.max_entries, options_.max_memory_bytes, shared == nullptr)),
       shared_(std::move(shared)) {
   if (shared_ && options_.max_entries > 0) listener_ = std::make_shared<Listener>(shared_, memory_);
 }
@@ -108,10 +111,10 @@ Task<Value> UntypedCache::get(std::string key, Loader load) {
     }
     Flight& flight = *found.flight;
     if (found.leads) {
-      const Defer finish([&] {
-        if (memory_->finish(key, flight)) meters_.evictions.increment();
-      });
-      flight.entry = co_await fetch(key, load, std::move(found.entry));
+      const Defer finish([&] { meters_.evictions.add(static_cast<double>(memory_->finish(key, flight))); });
+      Entry entry = co_await fetch(key, load, std::move(found.entry));
+      if (options_.max_memory_bytes > 0) entry.bytes = kEntryOverheadBytes + key.size() + encode(entry).bytes.size();
+      flight.entry = std::move(entry);
       co_return co_await flight.entry->outcome;
     }
     co_await flight.ended.wait();

@@ -23,6 +23,8 @@ struct Entry {
   std::chrono::steady_clock::time_point fresh_until = {};
   /// Until then, the entry may stand in for a failing source.
   std::chrono::steady_clock::time_point usable_until = {};
+  /// What the entry counts towards the limit in bytes. Zero if there is no such limit.
+  std::size_t bytes = 0;
 };
 
 struct Flight {
@@ -43,18 +45,21 @@ class MemoryTier {
   };
 
   /// A tier is coherent while it hears of all invalidations. Only then does it keep entries.
-  MemoryTier(std::size_t max_entries, bool coherent);
+  MemoryTier(std::size_t max_entries, std::size_t max_bytes, bool coherent);
 
   Lookup look_up(const std::string& key);
-  /// Ends the flight and stores its entry if that is usable. Returns true if another entry was evicted.
-  bool finish(const std::string& key, Flight& flight);
+  /// Ends the flight and stores its entry if that is usable. Returns the number of evicted entries.
+  std::size_t finish(const std::string& key, Flight& flight);
   void invalidate(const std::string& key);
   /// Invalidates all keys, and changes whether the tier is coherent if that is given.
   void clear(std::optional<bool> coherent = std::nullopt);
 
  private:
   struct alignas(64) Shard {
+    void erase(const std::string& key);
+
     std::mutex mutex;
+    std::size_t bytes = 0;
     bool coherent = false;
     LruMap<std::string, Entry> entries;
     std::unordered_map<std::string, std::shared_ptr<Flight>> flights;
@@ -64,6 +69,7 @@ class MemoryTier {
 
   std::vector<Shard> shards_;
   const std::size_t max_entries_per_shard_;
+  const std::size_t max_bytes_per_shard_;
 };
 
 }  // namespace skerry::cache::internal
