@@ -29,7 +29,8 @@ TEST(AmqpUrl, has_credentials_hosts_a_virtual_host_and_parameters) {
 TEST(AmqpUrl, errors_do_not_quote_the_password) {
   for (const char* url :
        {"http://app:s3cret@host", "amqp://app:s3cret", "amqp://app:1/s3cret@host", "amqp://app:s3cret%@host",
-        "amqp://app:s3cret@", "amqp://host?s3cret", "amqp://host?heartbeat=0", "amqp://host?cacertfile=ca"}) {
+        "amqp://app:s3cret@", "amqp://host?s3cret", "amqp://host?heartbeat=", "amqp://host?heartbeat=65536",
+        "amqp://host?frame_max=100", "amqp://host?connection_timeout=0", "amqp://host?cacertfile=ca"}) {
     const Result<Settings> settings = parse_url(url);
     ASSERT_FALSE(settings) << url;
     EXPECT_FALSE(settings.error().to_string().contains("s3cret"));

@@ -13,7 +13,6 @@ namespace skerry::amqp::internal {
 namespace {
 
 constexpr std::size_t kReadBufferBytes = 64 * 1024;
-constexpr std::uint32_t kMinFrameBytes = 4096;
 // A tick is half a heartbeat interval.
 constexpr int kMaxSilentTicks = 4;
 
@@ -77,6 +76,8 @@ Task<> Connection::write_frames(net::Stream& stream) {
 
 Task<> Connection::exchange_heartbeats() {
   co_await handshake_ended_.wait();
+  // Returning would end the connection.
+  if (settings_.heartbeat_seconds == 0) co_await closed_.wait();
   const std::chrono::milliseconds interval = std::chrono::seconds(settings_.heartbeat_seconds);
   while (silent_ticks_++ < kMaxSilentTicks) {
     co_await sleep(interval / 2);
@@ -158,6 +159,9 @@ void Connection::tune(Reader& proposal) {
   if (const auto bytes = proposal.integer<std::uint32_t>()) {
     tuning.max_frame_bytes = std::clamp(bytes, kMinFrameBytes, tuning.max_frame_bytes);
   }
+  if (settings_.max_channel != 0) tuning.max_channel = std::min(tuning.max_channel, settings_.max_channel);
+  if (settings_.max_frame_bytes != 0)
+    tuning.max_frame_bytes = std::min(tuning.max_frame_bytes, settings_.max_frame_bytes);
   tuning.heartbeat_seconds = settings_.heartbeat_seconds;
   output_->send(0, connection_tune_ok(tuning));
   output_->send(0, connection_open(settings_.virtual_host));

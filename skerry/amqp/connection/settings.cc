@@ -2,6 +2,7 @@
 #include "skerry/amqp/connection/settings.h"
 
 #include <charconv>
+#include <utility>
 
 #include "skerry/amqp/protocol/wire.h"
 #include "skerry/base/internal/text.h"
@@ -15,12 +16,17 @@ namespace {
 std::string unescaped(std::string_view text) { return *http::percent_decode(text); }
 
 bool apply_parameter(Settings& settings, std::string_view name, const std::string& value) {
-  std::uint16_t number = 0;
+  std::uint32_t number = 0;
   const auto parsed = std::from_chars(value.data(), value.data() + value.size(), number);
-  const bool is_positive = number > 0 && parsed.ptr == value.data() + value.size();
-  if (name == "heartbeat" && is_positive) {
-    settings.heartbeat_seconds = number;
-  } else if (name == "connection_timeout" && is_positive) {
+  const bool is_number = parsed.ec == std::errc() && parsed.ptr == value.data() + value.size();
+  const bool is_short = is_number && std::in_range<std::uint16_t>(number);
+  if (name == "heartbeat" && is_short) {
+    settings.heartbeat_seconds = static_cast<std::uint16_t>(number);
+  } else if (name == "channel_max" && is_short) {
+    settings.max_channel = static_cast<std::uint16_t>(number);
+  } else if (name == "frame_max" && is_number && (number == 0 || number >= kMinFrameBytes)) {
+    settings.max_frame_bytes = number;
+  } else if (name == "connection_timeout" && is_number && number > 0) {
     settings.connect_timeout = std::chrono::milliseconds(number);
   } else if (name == "auth_mechanism" && (value == "plain" || value == "external")) {
     settings.external_login = value == "external";
@@ -72,7 +78,8 @@ Result<Settings> parse_url(std::string_view url) {
     const std::string_view name = take_until(value, '=');
     if (!apply_parameter(settings, name, unescaped(value))) {
       return invalid_url(
-          "the parameters are heartbeat and connection_timeout (1 to 65535), auth_mechanism (plain or external), and "
+          "the parameters are heartbeat and channel_max (0 to 65535), frame_max (0 or at least 4096), "
+          "connection_timeout (at least 1), auth_mechanism (plain or external), and "
           "with amqps:// cacertfile, certfile, keyfile and server_name_indication");
     }
   }

@@ -13,6 +13,8 @@
 
 namespace skerry::amqp::internal {
 
+inline constexpr std::uint32_t kMinFrameBytes = 4096;
+
 struct Settings {
   std::vector<net::HostPort> hosts;
   std::string user = "guest";
@@ -21,7 +23,11 @@ struct Settings {
   /// Logs in with the client certificate instead of the password.
   bool external_login = false;
   std::optional<net::TlsClientOptions> tls;
+  /// Zero turns heartbeats off.
   std::uint16_t heartbeat_seconds = 10;
+  /// Unless zero, these lower the limits that the client and the broker agree on.
+  std::uint32_t max_frame_bytes = 0;
+  std::uint16_t max_channel = 0;
   /// For each host, including the handshakes.
   std::chrono::milliseconds connect_timeout{5'000};
   /// From ClientOptions.

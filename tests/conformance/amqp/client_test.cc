@@ -66,6 +66,22 @@ TEST_F(AmqpClient, guide) {
   });
 }
 
+TEST_F(AmqpClient, the_url_turns_heartbeats_off_and_lowers_the_limits) {
+  run_test([&]() -> Task<> {
+    const Client client =
+        client_of(rabbitmq().url() + "?heartbeat=0&frame_max=8192&channel_max=9&connection_timeout=120000");
+    co_await client.declare_queue({.name = queue_});
+    co_await client.publish(message(std::string(20'000, 'x')));
+    Consumer consumer = co_await client.consume(queue_);
+    co_await expect_next(consumer, std::string(20'000, 'x'));
+    co_await off_worker([] {
+      EXPECT_TRUE(
+          rabbitmq().control({"list_connections", "timeout", "frame_max", "channel_max"}).contains("\n0\t8192\t9"));
+    });
+    co_await client.close();
+  });
+}
+
 TEST_F(AmqpClient, pika_reads_and_writes_every_property) {
   with_client([&](Client client) -> Task<> {
     const std::chrono::sys_seconds day(86400s);
