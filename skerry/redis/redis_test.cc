@@ -163,10 +163,19 @@ TEST(RedisUrl, holds_credentials_hosts_and_parameters) {
   EXPECT_EQ(parse_settings({.url = "redis://:a@h", .password = "b"}).value()->options.password, "b");
 }
 
+TEST(RedisUrl, may_be_spelled_as_for_other_clients) {
+  EXPECT_FALSE(parse_settings({"valkey://h"}).value()->uses_tls);
+  EXPECT_TRUE(parse_settings({"valkeys+cluster://h"}).value()->uses_tls);
+  EXPECT_EQ(parse_settings({"unix:///some/socket?db=2"}).value()->seeds.at(0).host, "unix:/some/socket");
+  EXPECT_TRUE(parse_settings({"redis://h?protocol=3"}).value()->options.resp3);
+  EXPECT_FALSE(parse_settings({"redis://h?protocol=2"}).value()->options.resp3);
+}
+
 TEST(RedisUrl, is_rejected_without_quoting_the_password) {
-  for (const char* url : {"", "secret@h", "http://:secret@h", "redis://", "redis://u:secret/x@h", "redis://:secret%@h",
-                          "redis://a,b", "redis://h/secret", "redis://h?secret", "redis://h?ca=file", "redis://h:99999",
-                          "redis+cluster://h/1", "redis+sentinel://h", "redis+unix://h"}) {
+  for (const char* url :
+       {"", "secret@h", "http://:secret@h", "redis://", "redis://u:secret/x@h", "redis://:secret%@h", "redis://a,b",
+        "redis://h/secret", "redis://h?secret", "redis://h?ca=file", "redis://h:99999", "redis+cluster://h/1",
+        "redis+sentinel://h", "redis+unix://h", "redis://h?protocol=4", "redis://h?server_name=h"}) {
     const auto settings = parse_settings({url});
     ASSERT_FALSE(settings.has_value()) << url;
     EXPECT_FALSE(settings.error().to_string().contains("secret")) << url;

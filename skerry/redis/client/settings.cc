@@ -20,20 +20,26 @@ void set_unless_given(std::string& option, std::string_view encoded) {
 }
 
 Result<> read_parameters(std::string_view query, ClientOptions& options, std::string& database) {
+  std::string protocol;
   const std::map<std::string_view, std::string*> parameters{{"db", &database},
                                                             {"ca", &options.tls.ca},
                                                             {"cert", &options.tls.certificate.chain},
                                                             {"key", &options.tls.certificate.key},
+                                                            {"server_name", &options.tls.server_name},
+                                                            {"protocol", &protocol},
                                                             {"sentinel_user", &options.sentinel_user},
                                                             {"sentinel_password", &options.sentinel_password}};
   while (!query.empty()) {
     std::string_view value = take_until(query, '&');
     const auto found = parameters.find(take_until(value, '='));
     if (found == parameters.end()) {
-      return invalid_url("unknown parameter; expected db, ca, cert, key, sentinel_user or sentinel_password");
+      return invalid_url(
+          "unknown parameter; expected db, ca, cert, key, server_name, protocol, sentinel_user or sentinel_password");
     }
     set_unless_given(*found->second, value);
   }
+  if (!protocol.empty() && protocol != "2" && protocol != "3") return invalid_url("protocol must be 2 or 3");
+  if (protocol == "2") options.resp3 = false;
   return {};
 }
 
@@ -58,12 +64,13 @@ Result<> read_hosts(std::string_view hosts, Settings& settings) {
 Result<> read_url(std::string_view url, Settings& settings) {
   if (!http::percent_decode(url)) return invalid_url("write a percent sign as %25");
   auto [variant, hosts, path, query] = split_url(url).value_or(UrlParts{.scheme = url});
+  if (variant == "unix") variant = "redis+unix";
   const std::string_view scheme = take_until(variant, '+');
-  settings.uses_tls = scheme == "rediss";
+  settings.uses_tls = scheme == "rediss" || scheme == "valkeys";
   if (variant == "cluster") settings.deployment = Deployment::kCluster;
   if (variant == "sentinel") settings.deployment = Deployment::kSentinel;
   const bool is_known = variant.empty() || variant == "unix" || settings.deployment != Deployment::kStandalone;
-  if (!is_known || (scheme != "redis" && !settings.uses_tls)) {
+  if (!is_known || (scheme != "redis" && scheme != "valkey" && !settings.uses_tls)) {
     return invalid_url("expected redis://, redis+cluster://, redis+sentinel:// or redis+unix://, or rediss for TLS");
   }
 
@@ -84,7 +91,11 @@ Result<> read_url(std::string_view url, Settings& settings) {
   }
 
   std::string database(path);
+  const std::string given_name = settings.options.tls.server_name;
   if (Result<> read = read_parameters(query, settings.options, database); !read) return read;
+  if (!settings.uses_tls && settings.options.tls.server_name != given_name) {
+    return invalid_url("server_name is set, so the scheme must start with rediss");
+  }
   const auto number = parse_number<unsigned>(database.empty() ? "0" : database);
   if (!number) return invalid_url("the database must be a number");
   if (*number != 0 && settings.deployment == Deployment::kCluster) return invalid_url("a cluster has only database 0");

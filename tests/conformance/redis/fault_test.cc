@@ -208,6 +208,28 @@ TEST_F(RedisFaults, verifies_certificates_in_both_directions) {
   });
 }
 
+TEST_F(RedisFaults, verifies_cluster_nodes_that_announce_addresses_against_the_server_name) {
+  const disk::TemporaryDirectory directory;
+  const testing::CertificateAuthority authority;
+  const net::TlsCertificate certificate = authority.issue({.names = {"localhost"}});
+  const std::string ca = directory.path("ca"), pem = directory.path("pem");
+  std::ofstream(ca) << authority.certificate();
+  std::ofstream(pem) << certificate.chain << certificate.key;
+  const std::uint16_t port = conformance::free_port();
+  TestServer node(
+      fmt::format("cluster-enabled yes\ncluster-port {}\ncluster-announce-ip 127.0.0.1\ntls-cluster yes\ntls-port {}\n"
+                  "tls-auth-clients no\ntls-cert-file {}\ntls-key-file {}\ntls-ca-cert-file {}",
+                  conformance::free_port(), port, pem, pem, ca));
+  node.cli({"CLUSTER", "ADDSLOTSRANGE", "0", "16383"});
+  run([&]() -> Task<> {
+    co_await until_reported(node, {"CLUSTER", "INFO"}, "cluster_state:ok");
+    const ClientOptions plain{.url = fmt::format("rediss+cluster://localhost:{}?ca={}", port, ca)};
+    const ClientOptions named{.url = plain.url + "&server_name=localhost"};
+    EXPECT_CONTAINS(co_await outcome_of_get(plain), "not for 127.0.0.1");
+    EXPECT_EQ(co_await outcome_of_get(named), "ok");
+  });
+}
+
 // Each transaction increments its own field in two hashes.
 TEST_F(RedisFaults, neither_loses_nor_repeats_nor_splits_transactions_across_kills) {
   const char* const kills = std::getenv("SKERRY_REDIS_KILLS");  // NOLINT(concurrency-mt-unsafe)
