@@ -7,10 +7,13 @@
 #include "tests/conformance/redis/fixture.h"
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/cache/cache.h"
 #include "skerry/redis/client/topology.h"
+#include "skerry/redis/lock.h"
 #include "skerry/redis/protocol/command_traits.h"
+#include "skerry/redis/stream_group.h"
 
 namespace skerry::redis {
 namespace {
@@ -82,6 +85,17 @@ TEST_F(RedisCluster, routes_every_kind_of_call_without_redirections) {
     EXPECT_CONTAINS(co_await outcome_of(client.transaction(scattered)), "hash tag");
     for (const TestServer& node : nodes) EXPECT_FALSE(node.cli({"INFO", "errorstats"}).contains("MOVED"));
     EXPECT_CONTAINS(co_await outcome_of(client_for(nodes[0].url()).get("a")), "redis+cluster://");
+  });
+}
+
+TEST_F(RedisCluster, locks_and_stream_groups_need_no_hash_tags) {
+  run([&]() -> Task<> {
+    const Client client = co_await start();
+    co_await with_lock(client, "a",
+                       [&](std::int64_t token) -> Task<> { co_await client.call("XADD", "a", "*", "n", token); });
+    const StreamGroupOptions options{.stream = "a", .group = "g", .retry_delay = 0ms};
+    co_await race(consume_stream(client, options, [](StreamEntry) -> Task<> { co_await Error::unavailable("down"); }),
+                  until_reported(nodes[0], {"-c", "XRANGE", "a:g:dead", "-", "+"}, "UNAVAILABLE"));
   });
 }
 
