@@ -10,11 +10,16 @@
 
 #include "skerry/resilience/backoff.h"
 
+namespace skerry::sql {
+class Database;
+class Transaction;
+}  // namespace skerry::sql
+
 namespace skerry::queue {
 
 /// The largest encoded task. With its headers, it fits the default record size of Kafka.
 inline constexpr std::size_t kMaxTaskBytes = 900'000;
-/// The longest queue name and the longest task id.
+/// The longest queue name, task id and unique key.
 inline constexpr std::size_t kMaxNameBytes = 200;
 /// The running tasks of a Kafka partition must fit into the metadata of its committed offset.
 inline constexpr std::uint32_t kMaxConcurrency = 256;
@@ -28,6 +33,10 @@ struct QueueOptions {
   bool quorum = true;
   /// Kafka: the number of workers that can share the tasks.
   std::int32_t partitions = 4;
+  /// Keeps the queue's outbox and unique keys. Needed to push in a transaction or with a key. Must outlive all calls.
+  sql::Database* database = nullptr;
+  /// While the outbox holds about this many tasks, pushes into it fail with RESOURCE_EXHAUSTED.
+  std::int64_t max_outbox_tasks = 1'000'000;
 };
 
 enum class Priority : std::uint8_t { kNormal, kHigh };
@@ -39,6 +48,11 @@ struct PushOptions {
   Priority priority = Priority::kNormal;
   /// Identifies the task in all its attempts; generated if empty. The queue does not deduplicate by id.
   std::string id = {};
+  /// While a task with this key waits, runs or is retried, a push adds nothing and returns that task's id. UTF-8.
+  /// Pushers and workers need the same QueueOptions::database.
+  std::string unique_key = {};
+  /// The key is free this long after the task was due, even if the task has not ended. At most kMaxDelay.
+  std::chrono::milliseconds unique_timeout = std::chrono::hours(24);
 };
 
 struct WorkOptions {
@@ -50,8 +64,11 @@ struct WorkOptions {
   BackoffPolicy backoff = {.first = std::chrono::seconds(1), .max = std::chrono::minutes(10), .factor = 4};
   /// An attempt is cancelled and counted as failed after this time.
   std::chrono::milliseconds attempt_timeout = std::chrono::minutes(5);
-  /// How long running handlers may continue when the worker stops or must give up its tasks. At most one minute.
+  /// How long running handlers may continue when the worker stops or must give up its tasks. At most 30 minutes.
   std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
+  /// How long the worker holds a delayed task before it stores the task again. Keep it below RabbitMQ's
+  /// consumer_timeout.
+  std::chrono::milliseconds hold_timeout = std::chrono::seconds(1000);
 };
 
 struct Attempt {

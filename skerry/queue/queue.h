@@ -62,13 +62,20 @@ class Queue {
 
   /// Waits until the broker has stored the task, and returns the task's id. After UNAVAILABLE, RESOURCE_EXHAUSTED or
   /// cancellation, the task may still run. INVALID_ARGUMENT if it exceeds a limit in skerry/queue/options.h.
+  /// A task with a unique key is stored in the outbox instead, in a transaction of its own.
   SKERRY_COPIES_ARGUMENTS Task<std::string> push(const T& task, PushOptions options = {}) const {
-    if constexpr (kIsProtobuf) {
-      return queue_->push(task.SerializeAsString(), "application/protobuf", std::move(options));
-    } else {
-      return queue_->push(skerry::to_json(task), "application/json", std::move(options));
-    }
+    return queue_->push(encode(task), kContentType, std::move(options));
   }
+  /// Pushes the task if `tx`, a transaction of Options::database, commits. Does not wait for the broker.
+  SKERRY_COPIES_ARGUMENTS Task<std::string> push(sql::Transaction& tx, const T& task, PushOptions options = {}) const {
+    return queue_->push(encode(task), kContentType, std::move(options), &tx);
+  }
+
+  /// Creates the tables in Options::database. Await it before the first push in a transaction. Service does so.
+  Task<> open() const { return queue_->open(); }
+  /// Sends the tasks in the outbox to the broker until cancelled, and waits out outages. Any number of processes may
+  /// run it. Service does so.
+  Task<> relay() const { return queue_->relay(); }
 
   /// Handles tasks on the calling worker thread until cancelled, and waits out broker outages. Fails if the options are
   /// invalid, or if the broker rejects the credentials, the permissions or the queue's settings.
@@ -84,6 +91,13 @@ class Queue {
   Task<std::size_t> redrive_all() const { return queue_->redrive_all(); }
   /// Deletes the dead task with this id. Errors: NOT_FOUND.
   Task<> discard(std::string id) const { return queue_->remove_dead(std::move(id), /*redrive=*/false); }
+  /// Like redrive() and discard(), with one scan for all ids. They skip unknown ids and return the number of tasks.
+  Task<std::size_t> redrive_many(std::vector<std::string> ids) const {
+    return queue_->take_dead(std::move(ids), /*redrive=*/true);
+  }
+  Task<std::size_t> discard_many(std::vector<std::string> ids) const {
+    return queue_->take_dead(std::move(ids), /*redrive=*/false);
+  }
 
   /// Decodes DeadTask::body. Errors: INVALID_ARGUMENT, also if it has fields and T knows none of them.
   static Result<T> decode(std::string_view body) {
@@ -101,6 +115,16 @@ class Queue {
   }
 
  private:
+  static constexpr const char* kContentType = kIsProtobuf ? "application/protobuf" : "application/json";
+
+  static std::string encode(const T& task) {
+    if constexpr (kIsProtobuf) {
+      return task.SerializeAsString();
+    } else {
+      return skerry::to_json(task);
+    }
+  }
+
   std::shared_ptr<internal::UntypedQueue> queue_;
 };
 

@@ -141,10 +141,10 @@ class QueueModel::Lanes final : public Storage {
     co_await model_.travel(&host_);
   }
 
-  std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) override {
-    return std::make_unique<KafkaSubscription>(*this, concurrency, [this]() -> Task<std::unique_ptr<GroupMember>> {
-      co_return std::make_unique<Member>(model_, host_);
-    });
+  std::unique_ptr<Subscription> subscribe(const WorkOptions& options) override {
+    return std::make_unique<KafkaSubscription>(
+        *this, options.concurrency,
+        [this]() -> Task<std::unique_ptr<GroupMember>> { co_return std::make_unique<Member>(model_, host_); });
   }
 
   Task<> sweep_dead(std::size_t limit, Visitor visit) override {

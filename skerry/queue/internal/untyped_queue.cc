@@ -7,6 +7,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
 #include "skerry/queue/internal/layout.h"
+#include "skerry/queue/outbox/task_relay.h"
 #include "skerry/queue/worker/queue_worker.h"
 #include "skerry/queue/worker/span.h"
 #include "skerry/telemetry/log.h"
@@ -48,12 +49,14 @@ UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, Que
   } else {
     warn_of_shared_lane(name_);
     storage_ = broker_->storage(name_, options);
+    if (options.database != nullptr) outbox_ = std::make_unique<TaskOutbox>(name_, options);
   }
 }
 
 UntypedQueue::~UntypedQueue() = default;
 
-Task<std::string> UntypedQueue::push(std::string body, const char* content_type, PushOptions options) {
+Task<std::string> UntypedQueue::push(std::string body, const char* content_type, PushOptions options,
+                                     sql::Transaction* tx) {
   co_await usable_;
   if (body.size() > kMaxTaskBytes) {
     co_return Error::invalid_argument("the task has {} bytes, more than {}: store the data elsewhere and push its key",
@@ -65,28 +68,56 @@ Task<std::string> UntypedQueue::push(std::string body, const char* content_type,
   if (options.id.size() > kMaxNameBytes)
     co_return Error::invalid_argument("the task id exceeds {} bytes", kMaxNameBytes);
   if (options.delay > kMaxDelay) co_return Error::invalid_argument("the delay exceeds {} days", kMaxDelay.count());
+  if (options.unique_key.size() > kMaxNameBytes || !is_utf8(options.unique_key))
+    co_return Error::invalid_argument("the unique key must be UTF-8 of at most {} bytes", kMaxNameBytes);
+  if (options.unique_timeout.count() <= 0 || options.unique_timeout > kMaxDelay)
+    co_return Error::invalid_argument("unique_timeout must be positive and at most {} days", kMaxDelay.count());
 
   std::string id = options.id.empty() ? time_ordered_id() : std::move(options.id);
   telemetry::Span span =
       telemetry::Span::start(telemetry::SpanName::outliving(span_name_), {.kind = telemetry::SpanKind::kProducer});
   describe_span(span, "send", *storage_, id);
-  Envelope task{.id = id, .body = std::move(body), .content_type = content_type, .priority = options.priority};
+  Envelope task{
+      .id = std::move(id), .body = std::move(body), .content_type = content_type, .priority = options.priority};
   if (span.context().valid()) task.traceparent = telemetry::format_traceparent(span.context());
   task.tracestate = span.context().state.header();
   task.baggage = telemetry::current_baggage().header();
-  const Time now = current_time();
-  if (options.delay.count() > 0) task.due = due_after(now, options.delay);
-  const Lane lane = route(task, now);
-  const Result<> stored = co_await storage_->put(lane, std::move(task)).result();
-  if (!stored) {
-    span.fail(stored.error());
-    co_return Error(stored.error()).as_server_fault();
+  task.unique_key = std::move(options.unique_key);
+  if (options.delay.count() > 0) task.due = due_after(current_time(), options.delay);
+  Result<std::string> stored = co_await store(std::move(task), options.unique_timeout, tx).result();
+  if (stored) co_return *std::move(stored);
+  span.fail(stored.error());
+  co_return std::move(stored).error().as_server_fault();
+}
+
+Task<std::string> UntypedQueue::store(Envelope task, std::chrono::milliseconds unique_timeout, sql::Transaction* tx) {
+  if (tx == nullptr && task.unique_key.empty()) {
+    std::string id = task.id;
+    co_await storage_->add(std::move(task));
+    co_return id;
   }
-  telemetry::current()
-      .metrics()
-      .counter("skerry_queue_pushed_total", "Tasks that the broker has confirmed", {{"queue", name_}})
-      .increment();
-  co_return id;
+  co_await check_outbox();
+  if (tx != nullptr) co_return co_await outbox_->add(*tx, std::move(task), unique_timeout);
+  co_return co_await outbox_->add_alone(std::move(task), unique_timeout);
+}
+
+Result<> UntypedQueue::check_outbox() const {
+  if (!usable_ || outbox_) return usable_;
+  return fail(
+      Error::failed_precondition(
+          "queue {} needs a database for transactions and unique keys: create it with {{.database = &db}}", name_)
+          .as_server_fault());
+}
+
+Task<> UntypedQueue::open() {
+  co_await check_outbox();
+  co_await outbox_->open();
+}
+
+Task<> UntypedQueue::relay() {
+  co_await open();
+  TaskRelay sender(*outbox_, *storage_);
+  co_await sender.run();
 }
 
 Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
@@ -100,7 +131,8 @@ Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
   if (options.drain_timeout > kMaxDrainTimeout) {
     co_await Error::invalid_argument("drain_timeout must be at most {} s", kMaxDrainTimeout.count());
   }
-  QueueWorker worker(*storage_, std::move(handler), options);
+  if (options.hold_timeout.count() <= 0) co_await Error::invalid_argument("hold_timeout must be positive");
+  QueueWorker worker(*storage_, outbox_.get(), std::move(handler), options);
   co_await worker.run();
 }
 
@@ -119,11 +151,13 @@ Task<> UntypedQueue::visit_dead(std::size_t limit, std::function<void(DeadTask)>
   }));
 }
 
-Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool redrive) {
+Task<std::size_t> UntypedQueue::take_dead(std::optional<std::vector<std::string>> ids, bool redrive) {
   co_await usable_;
   std::size_t taken = 0;
+  if (ids && ids->empty()) co_return taken;
+  if (ids) std::ranges::sort(*ids);
   co_await as_broker_call(storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<bool> {
-    if (id && task.id != *id) co_return false;
+    if (ids && !std::ranges::binary_search(*ids, task.id)) co_return false;
     if (redrive) {
       task.attempts = 0;
       task.isolated = false;
@@ -138,7 +172,7 @@ Task<std::size_t> UntypedQueue::take_dead(std::optional<std::string> id, bool re
 }
 
 Task<> UntypedQueue::remove_dead(std::string id, bool redrive) {
-  const std::size_t taken = co_await take_dead(id, redrive);
+  const std::size_t taken = co_await take_dead(std::vector<std::string>(1, id), redrive);
   if (taken == 0) co_await Error::not_found("queue {} has no dead task {}", name_, id);
 }
 

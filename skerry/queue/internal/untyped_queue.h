@@ -14,6 +14,9 @@
 
 namespace skerry::queue::internal {
 
+struct Envelope;
+class TaskOutbox;
+
 /// The body outlives the returned task.
 using UntypedHandler = std::function<Task<>(std::string_view body, Attempt attempt)>;
 
@@ -24,7 +27,10 @@ class UntypedQueue {
   ~UntypedQueue();
 
   const std::string& name() const { return name_; }
-  Task<std::string> push(std::string body, const char* content_type, PushOptions options);
+  Task<std::string> push(std::string body, const char* content_type, PushOptions options,
+                         sql::Transaction* tx = nullptr);
+  Task<> open();
+  Task<> relay();
   Task<> work(UntypedHandler handler, WorkOptions options);
   Task<std::vector<DeadTask>> dead_tasks(std::size_t limit);
   /// Like dead_tasks(), without keeping the tasks in memory.
@@ -32,16 +38,21 @@ class UntypedQueue {
   Task<> remove_dead(std::string id, bool redrive);
   Task<std::size_t> redrive_all();
   Task<std::size_t> discard_all();
+  /// Without ids, takes all dead tasks.
+  Task<std::size_t> take_dead(std::optional<std::vector<std::string>> ids, bool redrive);
 
  private:
-  /// Without an id, takes all dead tasks.
-  Task<std::size_t> take_dead(std::optional<std::string> id, bool redrive);
+  Result<> check_outbox() const;
+  /// Returns the id of the task, or of the one that holds its key.
+  Task<std::string> store(Envelope task, std::chrono::milliseconds unique_timeout, sql::Transaction* tx);
 
   const std::shared_ptr<Broker> broker_;
   const std::string name_;
   const std::string span_name_;
   Result<> usable_;
   std::unique_ptr<Storage> storage_;
+  /// Null without a database.
+  std::unique_ptr<TaskOutbox> outbox_;
 };
 
 }  // namespace skerry::queue::internal

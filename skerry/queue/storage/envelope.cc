@@ -16,7 +16,8 @@ constexpr std::array kTimeHeaders{std::pair{"skerry-due", &Envelope::due},
                                   std::pair{"skerry-held-until", &Envelope::held_until}};
 constexpr std::array kTextHeaders{
     std::pair{"skerry-error", &Envelope::error}, std::pair{"traceparent", &Envelope::traceparent},
-    std::pair{"tracestate", &Envelope::tracestate}, std::pair{"baggage", &Envelope::baggage}};
+    std::pair{"tracestate", &Envelope::tracestate}, std::pair{"baggage", &Envelope::baggage},
+    std::pair{"skerry-unique-key", &Envelope::unique_key}};
 constexpr std::size_t kMaxHeaderBytes = 8192;
 
 template <class T>

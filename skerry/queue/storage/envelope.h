@@ -37,6 +37,7 @@ struct Envelope {
   std::string traceparent = {};
   std::string tracestate = {};
   std::string baggage = {};
+  std::string unique_key = {};
   friend bool operator==(const Envelope&, const Envelope&) = default;
 };
 

@@ -19,6 +19,7 @@ constexpr std::string_view kContentTypeHeader = "content-type";
 constexpr std::string_view kRemovalHeader = "skerry-removal";
 // A metadata request cannot be cancelled, so a worker's shutdown may have to wait this long.
 constexpr std::chrono::seconds kTopicRequestTimeout{2};
+constexpr std::chrono::milliseconds kMinRevokeTimeout = std::chrono::minutes(1);
 
 Task<> read_partition(kafka::Admin& admin, kafka::TopicPartition partition, kafka::Watermarks range,
                       std::function<Task<bool>(kafka::Record)> wants_more) {
@@ -162,16 +163,19 @@ Task<> KafkaStorage::put(Lane lane, Envelope task) {
   co_await std::move(sent);
 }
 
-std::unique_ptr<Subscription> KafkaStorage::subscribe(std::uint32_t concurrency) {
-  return std::make_unique<KafkaSubscription>(*this, concurrency, [this] { return join(); });
+std::unique_ptr<Subscription> KafkaStorage::subscribe(const WorkOptions& options) {
+  return std::make_unique<KafkaSubscription>(*this, options.concurrency,
+                                             [this, drain = options.drain_timeout] { return join(drain); });
 }
 
-Task<std::unique_ptr<GroupMember>> KafkaStorage::join() {
+Task<std::unique_ptr<GroupMember>> KafkaStorage::join(std::chrono::milliseconds drain_timeout) {
   co_await ensure_topics();
   kafka::ConsumerOptions options{.connection = connection(),
                                  .group = worker_group(queue()),
-                                 .revoke_limit = kMaxDrainTimeout + 3 * kHandBackTimeout,
+                                 .revoke_limit = std::max(drain_timeout, kMinRevokeTimeout) + 3 * kHandBackTimeout,
                                  .close_limit = kHandBackTimeout};
+  // The broker waits this long for the members in a rebalance.
+  options.stall_limit = std::max(options.stall_limit, options.revoke_limit + kMinRevokeTimeout);
   for (const Lane lane : kConsumedLanes) options.topics.push_back(name_of(lane));
   std::ranges::sort(options.topics);
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));

@@ -21,14 +21,14 @@ class KafkaStorage final : public Storage {
 
   std::string_view system() const override { return "kafka"; }
   Task<> put(Lane lane, Envelope task) override;
-  std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) override;
+  std::unique_ptr<Subscription> subscribe(const WorkOptions& options) override;
   Task<> sweep_dead(std::size_t limit, Visitor visit) override;
 
  private:
   /// Creates the missing topics, once.
   Task<> ensure_topics();
   const kafka::ConnectionOptions& connection() const;
-  Task<std::unique_ptr<GroupMember>> join();
+  Task<std::unique_ptr<GroupMember>> join(std::chrono::milliseconds drain_timeout);
   Task<> create_topics(kafka::Admin& admin);
   Result<kafka::TopicSpec> topic_spec(Lane lane) const;
   Task<> send(kafka::Record record);

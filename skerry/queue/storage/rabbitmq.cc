@@ -11,6 +11,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
 #include "skerry/queue/storage/storage.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
 namespace {
@@ -23,6 +24,24 @@ Envelope unpack_message(amqp::Message message) {
     if (const auto* text = std::get_if<std::string>(&header.value)) read_header(task, header.name, *text);
   }
   return task;
+}
+
+// RabbitMQ names the first difference that it finds, and only in its text.
+bool differs_in_an_argument(const Result<amqp::QueueStatus>& declared) {
+  return !declared && declared.error().message().contains("inequivalent arg 'x-") &&
+         !declared.error().message().contains("inequivalent arg 'x-queue-type'");
+}
+
+Task<amqp::QueueStatus> declare_or_adopt(amqp::Client client, amqp::QueueSpec spec) {
+  Result<amqp::QueueStatus> declared = co_await client.declare_queue(spec).result();
+  if (!differs_in_an_argument(declared)) co_return co_await std::move(declared);
+  // Our own arguments may hide that the queue has another type.
+  spec.arguments.clear();
+  const Result<amqp::QueueStatus> plain = co_await client.declare_queue(spec).result();
+  if (!plain && !differs_in_an_argument(plain)) co_return plain.error();
+  log::warning("using a queue that exists with other arguments; make sure that its limits drop no tasks",
+               {{"queue", spec.name}, {"difference", declared.error().message()}});
+  co_return co_await client.queue_status(spec.name);
 }
 
 class RabbitLease final : public Lease {
@@ -53,7 +72,7 @@ class RabbitStorage final : public Storage {
       : Storage(name), client_(std::move(client)), timeout_(timeout), quorum_(quorum) {}
 
   std::string_view system() const override { return "rabbitmq"; }
-  std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) override;
+  std::unique_ptr<Subscription> subscribe(const WorkOptions& options) override;
 
   Task<> put(Lane lane, Envelope task) override {
     amqp::Message message{.routing_key = name_of(lane)};
@@ -73,7 +92,7 @@ class RabbitStorage final : public Storage {
         co_await published.error();
       if (code == Code::kNotFound) {
         co_await declarations_.run(lane.suffix,
-                                   [client = client_, spec = spec_of(lane)] { return client.declare_queue(spec); });
+                                   [client = client_, spec = spec_of(lane)] { return declare_or_adopt(client, spec); });
       }
       co_await sleep(backoff.next());
     }
@@ -101,7 +120,7 @@ class RabbitStorage final : public Storage {
     return client_.consume(name_of(lane), {.prefetch = static_cast<std::uint16_t>(prefetch), .resubscribe = false});
   }
 
-  Task<amqp::QueueStatus> declare(Lane lane) { return client_.declare_queue(spec_of(lane)); }
+  Task<amqp::QueueStatus> declare(Lane lane) { return declare_or_adopt(client_, spec_of(lane)); }
 
  private:
   amqp::QueueSpec spec_of(Lane lane) const {
@@ -178,8 +197,8 @@ class RabbitSubscription final : public Subscription {
   std::list<LaneConsumer> consumers_;
 };
 
-std::unique_ptr<Subscription> RabbitStorage::subscribe(std::uint32_t concurrency) {
-  return std::make_unique<RabbitSubscription>(*this, concurrency);
+std::unique_ptr<Subscription> RabbitStorage::subscribe(const WorkOptions& options) {
+  return std::make_unique<RabbitSubscription>(*this, options.concurrency);
 }
 
 class RabbitBroker final : public Broker {

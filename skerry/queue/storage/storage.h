@@ -12,7 +12,7 @@
 
 namespace skerry::queue::internal {
 
-inline constexpr std::chrono::seconds kMaxDrainTimeout{60};
+inline constexpr std::chrono::seconds kMaxDrainTimeout = std::chrono::minutes(30);
 /// How long each step of handing tasks back may wait for the broker.
 inline constexpr std::chrono::seconds kHandBackTimeout{3};
 inline constexpr BackoffPolicy kBrokerBackoff{.first = std::chrono::milliseconds(50), .max = std::chrono::seconds(2)};
@@ -35,6 +35,8 @@ class Lease {
   Envelope task;
   /// An earlier worker held the task and did not finish it.
   bool interrupted = false;
+  /// Set before finish() if the handler has succeeded.
+  bool succeeded = false;
 };
 
 /// One worker's subscription to kConsumedLanes. Not thread-safe. Must outlive its leases.
@@ -65,9 +67,11 @@ class Storage {
   /// The value of the span attribute messaging.system.
   virtual std::string_view system() const = 0;
 
+  /// Puts a new task into its first lane, and counts it.
+  virtual Task<> add(Envelope task);
   /// Waits until the task is durable.
   virtual Task<> put(Lane lane, Envelope task) = 0;
-  virtual std::unique_ptr<Subscription> subscribe(std::uint32_t concurrency) = 0;
+  virtual std::unique_ptr<Subscription> subscribe(const WorkOptions& options) = 0;
   /// Visits up to `limit` of the tasks that are in kDeadLane at the start of the call, oldest first.
   virtual Task<> sweep_dead(std::size_t limit, Visitor visit) = 0;
 

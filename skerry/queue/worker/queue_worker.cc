@@ -6,6 +6,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/queue/outbox/task_outbox.h"
 #include "skerry/queue/worker/decisions.h"
 #include "skerry/queue/worker/span.h"
 #include "skerry/telemetry/in_span.h"
@@ -22,12 +23,13 @@ Task<bool> false_when_set(Event& event) {
 
 }  // namespace
 
-QueueWorker::QueueWorker(Storage& storage, UntypedHandler handler, WorkOptions options)
+QueueWorker::QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler handler, WorkOptions options)
     : storage_(storage),
+      outbox_(outbox),
       handler_(std::move(handler)),
       options_(options),
       span_name_("process " + storage.queue()),
-      subscription_(storage.subscribe(options.concurrency)),
+      subscription_(storage.subscribe(options)),
       slots_(options.concurrency) {
   telemetry::Metrics& metrics = telemetry::current().metrics();
   const std::string_view name = storage.queue();
@@ -106,12 +108,14 @@ Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
   // Returning the original would mark it as interrupted, and cost the task an attempt.
   if (!*completed) co_return co_await move_to(lease->lane, *lease);
   succeeded_.increment();
+  if (!task.unique_key.empty()) co_await release_key(*lease);
+  lease->succeeded = true;
   co_await lease->finish();
 }
 
 Task<> QueueWorker::hold(Lease& lease) {
   const auto left = remaining_hold(lease.task, lease.lane, current_time());
-  (void)co_await with_timeout(left, draining_.wait()).result();
+  (void)co_await with_timeout(std::min(left, options_.hold_timeout), draining_.wait()).result();
   if (!draining_.is_set()) co_await move_to(route(lease.task, current_time()), lease);
 }
 
@@ -159,7 +163,24 @@ Task<> QueueWorker::retry_or_set_aside(Lease& lease, Error error) {
   log::write(dead ? telemetry::LogLevel::kError : telemetry::LogLevel::kWarning,
              dead ? "task set aside" : "task failed and will be retried",
              {{"queue", storage_.queue()}, {"task", task.id}, {"attempts", task.attempts}, {"error", task.error}});
+  if (dead && !task.unique_key.empty()) co_await release_key(lease);
   co_await move_to(next, lease);
+}
+
+Task<> QueueWorker::release_key(Lease& lease) {
+  const std::string key = std::exchange(lease.task.unique_key, {});
+  if (outbox_ == nullptr) {
+    log::warning("a task's unique key stays taken until it expires; give the worker's queue the pusher's database",
+                 {{"queue", storage_.queue()}, {"task", lease.task.id}});
+    co_return;
+  }
+  for (Backoff backoff(kBrokerBackoff); lease.is_held();) {
+    const Result<> released = co_await outbox_->release_key(key, lease.task.id).result();
+    if (released) co_return;
+    log::warning("a task's unique key could not be released; retrying",
+                 {{"queue", storage_.queue()}, {"task", lease.task.id}, {"error", released.error().to_string()}});
+    co_await sleep(backoff.next());
+  }
 }
 
 Task<> QueueWorker::move_to(Lane lane, Lease& lease) {

@@ -19,7 +19,8 @@ namespace skerry::queue::internal {
 /// All its coroutines run on one worker thread.
 class QueueWorker {
  public:
-  QueueWorker(Storage& storage, UntypedHandler handler, WorkOptions options);
+  /// `outbox` is null for a queue without a database.
+  QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler handler, WorkOptions options);
   Task<> run();
 
  private:
@@ -34,8 +35,11 @@ class QueueWorker {
   Task<> call_handler(Envelope& task);
   Task<> retry_or_set_aside(Lease& lease, Error error);
   Task<> move_to(Lane lane, Lease& lease);
+  /// Precedes the removal of the task, so that a crash cannot leave a key without its task.
+  Task<> release_key(Lease& lease);
 
   Storage& storage_;
+  TaskOutbox* const outbox_;
   const UntypedHandler handler_;
   const WorkOptions options_;
   const std::string span_name_;

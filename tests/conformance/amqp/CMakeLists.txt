@@ -10,7 +10,7 @@ skerry_use_pch(queue-mailer)
 skerry_test(amqp_conformance_test ONE_PROCESS
   SRCS client_test.cc queue_test.cc operations_test.cc
   DEPS skerry::amqp skerry::amqp_testing skerry::queue skerry::telemetry protobuf::libprotobuf
-       skerry::platform_operations
+       skerry::platform_operations skerry::sql skerry::sql_testing
   TIMEOUT 1200)
 target_compile_definitions(amqp_conformance_test PRIVATE
   SKERRY_PIKA_PEER="${CMAKE_CURRENT_SOURCE_DIR}/pika_peer.py"
@@ -24,3 +24,8 @@ add_test(NAME conformance.kafka.apache.queue
 set_tests_properties(amqp_conformance_test conformance.kafka.skerry.queue conformance.kafka.apache.queue
   PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77 SKERRY_NEEDS "queue-mailer;queue-worker;skerry")
 set_tests_properties(conformance.kafka.skerry.queue PROPERTIES ENVIRONMENT SKERRY_QUEUE_EMBEDDED=$<TARGET_FILE:skerry>)
+
+# The queues of TestService, without the cases that need a second process.
+add_test(NAME conformance.queue.memory
+  COMMAND amqp_conformance_test --gtest_filter=WorkQueue.*-*.a_service_*:*crashes*:*killed)
+set_tests_properties(conformance.queue.memory PROPERTIES TIMEOUT 600 ENVIRONMENT SKERRY_QUEUE_MEMORY=1)

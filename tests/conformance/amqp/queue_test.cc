@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The behaviour of work queues, which is the same on every broker. The environment selects the broker: the Kafka in
-// SKERRY_KAFKA_BROKERS, the embedded broker of the program in SKERRY_QUEUE_EMBEDDED, or else RabbitMQ.
+// SKERRY_KAFKA_BROKERS, the embedded broker of the program in SKERRY_QUEUE_EMBEDDED, memory with SKERRY_QUEUE_MEMORY,
+// or else RabbitMQ.
 #include "skerry/queue/queue.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -18,7 +19,9 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/ids.h"
+#include "skerry/queue/internal/memory_broker.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::conformance {
@@ -46,6 +49,8 @@ class WorkQueue : public ::testing::Test {
                        "--group-initial-delay-ms=0", "--no-auto-create"},
                       file("broker.log"));
       embedded_.wait_until([this] { return accepts_connections(port_); });
+    } else if (!variable("SKERRY_QUEUE_MEMORY").empty()) {
+      memory_ = std::make_shared<queue::internal::MemoryBroker>();
     } else if (options_.kafka.empty()) {
       options_.amqp = rabbitmq().url();
     }
@@ -54,7 +59,8 @@ class WorkQueue : public ::testing::Test {
   void with_queue(std::function<Task<>(Jobs)> body, queue::QueueOptions options = {}) {
     run_test([&]() -> Task<> {
       const telemetry::AttachTelemetry attached(telemetry_);
-      broker_ = co_await queue::Broker::make(options_);
+      broker_ = memory_;
+      if (!memory_) broker_ = co_await queue::Broker::make(options_);
       co_await body(Jobs(broker_, test_name(), options));
       co_await broker_->close();
     });
@@ -101,7 +107,7 @@ class WorkQueue : public ::testing::Test {
   ChildProcess worker_;
   telemetry::Telemetry telemetry_;
   queue::BrokerOptions options_{.kafka = variable("SKERRY_KAFKA_BROKERS"), .timeout = 200s};
-  std::shared_ptr<queue::Broker> broker_;
+  std::shared_ptr<queue::Broker> memory_, broker_;
   Names seen_;
   Event gate_;
 };
@@ -229,6 +235,57 @@ TEST_F(WorkQueue, failing_tasks_are_retried_set_aside_and_redriven) {
     EXPECT_EQ(sorted_seen(), (Names{"fails 1", "hangs 1", "invalid 1", "panics 1"}));
     co_await until_dead(jobs, 0);
   });
+}
+
+TEST_F(WorkQueue, several_dead_tasks_are_redriven_or_discarded_at_once) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const Names names{"c", "b", "a", "kept", "dropped"}, unwanted{"unknown", "dropped"};
+    for (const std::string& name : names) co_await jobs.push({name}, {.id = name});
+    const Jobs::Handler handler = record([](std::string name) -> Task<> {
+      co_await Error(name.size() == 1 ? Code::kUnavailable : Code::kInternal, "no luck");
+    });
+    co_await race(until_dead(jobs, 5), jobs.work(handler, {.max_attempts = 1}));
+
+    std::vector<std::string> ids;
+    for (const queue::DeadTask& task : co_await jobs.dead_tasks()) {
+      if (task.error.starts_with("UNAVAILABLE")) ids.push_back(task.id);
+    }
+    co_await jobs.redrive_many(ids);
+    const std::size_t none = co_await jobs.discard_many({});
+    const std::size_t discarded = co_await jobs.discard_many(unwanted);
+    EXPECT_EQ(std::pair(none, discarded), std::pair(0UL, 1UL));
+    seen_.clear();
+    co_await race(until_seen(3), jobs.work(record()));
+    EXPECT_EQ(sorted_seen(), (Names{"a 1", "b 1", "c 1"}));
+    co_await until_dead(jobs, 1);
+  });
+}
+
+TEST_F(WorkQueue, committed_and_unique_tasks_outlast_an_outage_on_both_engines) {
+  for (const sql::Engine engine : {sql::Engine::kSqlite, sql::Engine::kPostgres}) {
+    sql::TestDatabases databases;
+    databases.use(engine);
+    seen_.clear();
+    with_queue([&](Jobs) -> Task<> {
+      const auto db = co_await databases.open("jobs");
+      queue::BrokerOptions absent{.kafka = fmt::format("127.0.0.1:{}", free_port()), .timeout = 100ms};
+      if (!options_.amqp.empty()) absent.amqp = "amqp://" + absent.kafka;
+      const Jobs cut_off(co_await queue::Broker::make(absent), test_name(), {.database = db.get()});
+      co_await cut_off.open();
+      co_await db->transaction([&](sql::Transaction& tx) -> Task<> {
+        for (const char* name : {"first", "duplicate"}) co_await cut_off.push(tx, {name}, {.unique_key = "report-7"});
+      });
+      co_await race(cut_off.relay(), skerry::testing::eventually([&]() -> Task<bool> {
+                      co_return (co_await db->one<int>("select claims from skerry_task_outbox")) > 0;
+                    }));
+
+      const Jobs jobs(broker_, test_name(), {.database = db.get()});
+      co_await race(until_seen(1), jobs.relay(), jobs.work(record(), {.drain_timeout = 10min}));
+      co_await jobs.push({.name = "report"}, {.unique_key = "report-7"});
+      co_await race(until_seen(2), jobs.relay(), jobs.work(record()));
+      EXPECT_EQ(seen_, (Names{"first 1", "report 1"}));
+    });
+  }
 }
 
 TEST_F(WorkQueue, delayed_tasks_never_start_early_and_do_not_wait_for_later_ones) {
@@ -364,6 +421,36 @@ TEST_F(WorkQueue, no_confirmed_task_is_lost_when_workers_and_the_broker_are_kill
 }
 
 using RabbitQueue = WorkQueue;
+
+TEST_F(RabbitQueue, queues_that_exist_with_other_arguments_are_used_as_they_are) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const amqp::Client client = co_await amqp::Client::make({.url = options_.amqp});
+    co_await client.declare_queue({.name = jobs.name(), .quorum = true});
+    co_await client.declare_queue({.name = jobs.name() + ".high", .quorum = true, .dead_letter_exchange = "other"});
+    co_await jobs.push({"normal"});
+    co_await jobs.push({"urgent"}, {.priority = queue::Priority::kHigh});
+    co_await race(until_seen(2), jobs.work(record()));
+  });
+}
+
+TEST_F(RabbitQueue, a_delayed_task_is_stored_again_after_the_hold_timeout) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    co_await jobs.push({"tomorrow"}, {.delay = 24h});
+    const amqp::Client client = co_await amqp::Client::make({.url = options_.amqp});
+    const std::string lane = jobs.name() + ".delay-1000s";
+    co_await race(jobs.work(record(), {.hold_timeout = 50ms}), with_scope([&](Scope&) -> Task<> {
+                    co_await skerry::testing::eventually([&]() -> Task<bool> {
+                      const amqp::QueueStatus status = co_await client.queue_status(lane);
+                      co_return status.consumers == 1 && status.messages == 0;
+                    });
+                    // The worker has the original, so this consumer can only get a copy.
+                    amqp::Consumer consumer = co_await client.consume(lane);
+                    const auto copy = co_await with_timeout(100s, consumer.receive());
+                    EXPECT_FALSE(copy.value().redelivered());
+                  }));
+    EXPECT_TRUE(seen_.empty());
+  });
+}
 
 TEST_F(RabbitQueue, pika_pushes_and_works_and_a_deleted_queue_is_declared_again) {
   with_queue(

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// TaskOutbox is what one queue keeps in a database: the committed tasks that the broker does not have yet, and the
+// unique keys. Tasks have no order, so relays claim single rows; the outbox of events leases whole shards instead.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "skerry/async/once.h"
+#include "skerry/async/sync.h"
+#include "skerry/queue/storage/envelope.h"
+
+namespace skerry::queue::internal {
+
+/// Thread-safe.
+class TaskOutbox {
+ public:
+  struct Claimed {
+    std::int64_t position = 0;
+    /// Includes this one.
+    std::uint32_t claims = 0;
+    /// An error if the row is damaged.
+    Result<Envelope> task;
+  };
+  struct Backlog {
+    std::int64_t tasks = 0;
+    std::chrono::milliseconds oldest_age{0};
+  };
+
+  TaskOutbox(std::string queue, const QueueOptions& options);
+
+  /// Creates the tables, once.
+  Task<> open();
+  /// Returns the id of the task, or of the one that holds its key.
+  Task<std::string> add(sql::Transaction& tx, Envelope task, std::chrono::milliseconds unique_timeout);
+  Task<std::string> add_alone(Envelope task, std::chrono::milliseconds unique_timeout);
+  /// Does nothing if the key has passed to another task.
+  Task<> release_key(std::string key, std::string id);
+  Task<> remove_expired_keys();
+
+  /// Hides up to `limit` rows from other claims for `duration`, and returns them. New rows come first.
+  Task<std::vector<Claimed>> claim(int limit, std::chrono::milliseconds duration);
+  Task<> hide(std::vector<std::int64_t> positions, std::chrono::milliseconds duration);
+  Task<> remove(std::vector<std::int64_t> positions);
+  /// Also decides whether the outbox is full, until the next call.
+  Task<Backlog> measure();
+
+  /// Set by each commit that adds a task through this object.
+  Event& added() { return *added_; }
+
+ private:
+  const std::string queue_;
+  sql::Database& database_;
+  const std::int64_t max_tasks_;
+  Once opened_;
+  std::atomic<bool> is_full_ = false;
+  /// Shared with transactions, which may commit after the queue's handle is gone.
+  const std::shared_ptr<Event> added_ = std::make_shared<Event>();
+};
+
+}  // namespace skerry::queue::internal

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/queue/outbox/task_relay.h"
+
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/defer.h"
+#include "skerry/telemetry/log.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::queue::internal {
+namespace {
+
+constexpr int kMaxBatchTasks = 32;
+// The rows of a relay that has crashed wait this long.
+constexpr std::chrono::seconds kClaimTimeout{15};
+// Finds the rows of other processes, and those that are due for another try.
+constexpr std::chrono::seconds kOutboxPollInterval{1};
+constexpr std::chrono::seconds kMaintenanceInterval{5};
+constexpr BackoffPolicy kResendBackoff{.first = std::chrono::milliseconds(500), .max = std::chrono::seconds(30)};
+
+}  // namespace
+
+Task<> TaskRelay::run() {
+  Task<> relaying = race(with_scope([this](Scope& scope) { return claim_batches(scope); }), limit_stopping());
+  return race(stop_on_cancellation(), maintain(), shielded(std::chrono::nanoseconds::max(), std::move(relaying)));
+}
+
+Task<> TaskRelay::stop_on_cancellation() {
+  const Defer stop([this] { stopping_.set(); });
+  co_await stopping_.wait();
+}
+
+Task<> TaskRelay::limit_stopping() {
+  co_await stopping_.wait();
+  outbox_.added().set();
+  co_await sleep(kHandBackTimeout);
+}
+
+Task<> TaskRelay::maintain() {
+  telemetry::Metrics& metrics = telemetry::current().metrics();
+  const std::string_view name = storage_.queue();
+  const telemetry::Gauge tasks = metrics.gauge("skerry_queue_outbox_tasks",
+                                               "Committed tasks that the broker does not have yet", {{"queue", name}});
+  const telemetry::Gauge oldest =
+      metrics.gauge("skerry_queue_outbox_oldest_seconds", "Age of the oldest task in the outbox", {{"queue", name}});
+  for (;;) {
+    const Result<TaskOutbox::Backlog> backlog = co_await outbox_.measure().result();
+    if (backlog) {
+      tasks.set(static_cast<double>(backlog->tasks));
+      oldest.set(std::chrono::duration<double>(backlog->oldest_age).count());
+    }
+    const Result<> removed = co_await outbox_.remove_expired_keys().result();
+    if (!backlog || !removed) warn_of_database(backlog ? removed.error() : backlog.error());
+    co_await sleep(kMaintenanceInterval);
+  }
+}
+
+Task<> TaskRelay::claim_batches(Scope& scope) {
+  for (;;) {
+    co_await batches_.acquire();
+    outbox_.added().reset();
+    const bool is_last = stopping_.is_set();
+    Result<Batch> batch = co_await claim().result();
+    if (!batch) warn_of_database(batch.error());
+    const bool has_more = batch && std::ssize(*batch) == kMaxBatchTasks;
+    scope.go([this](Batch own) { return relay_batch(std::move(own)); }, std::move(batch).value_or(Batch()));
+    if (has_more) continue;
+    if (is_last) co_return;
+    (void)co_await with_timeout(kOutboxPollInterval, outbox_.added().wait()).result();
+  }
+}
+
+// A clock that jumps forward ends the claims on rows that this relay is still sending.
+Task<TaskRelay::Batch> TaskRelay::claim() {
+  const std::set<std::int64_t> own = sending_;
+  Batch batch = co_await outbox_.claim(kMaxBatchTasks, kClaimTimeout);
+  std::erase_if(batch, [&](const TaskOutbox::Claimed& row) { return own.contains(row.position); });
+  for (const TaskOutbox::Claimed& row : batch) sending_.insert(row.position);
+  co_return batch;
+}
+
+Task<> TaskRelay::relay_batch(Batch batch) {
+  const Defer release([&] {
+    for (const TaskOutbox::Claimed& row : batch) sending_.erase(row.position);
+    batches_.release();
+  });
+  co_await race(send(batch), keep_claimed(batch));
+  const Result<> settled = co_await settle(batch).result();
+  if (!settled) warn_of_database(settled.error());
+}
+
+Task<> TaskRelay::send(Batch& batch) {
+  return with_scope([this, &batch](Scope& scope) -> Task<> {
+    for (TaskOutbox::Claimed& row : batch) {
+      if (!row.task) continue;
+      scope.go([this, &row]() -> Task<> {
+        Result<> sent = co_await storage_.add(std::move(*row.task)).result();
+        if (!sent) row.task = fail(std::move(sent));
+      });
+    }
+    co_return;
+  });
+}
+
+Task<> TaskRelay::keep_claimed(Batch& batch) {
+  std::vector<std::int64_t> positions;
+  for (const TaskOutbox::Claimed& row : batch) positions.push_back(row.position);
+  for (;;) {
+    co_await sleep(kClaimTimeout / 3);
+    const Result<> hidden = co_await outbox_.hide(positions, kClaimTimeout).result();
+    if (!hidden) warn_of_database(hidden.error());
+  }
+}
+
+Task<> TaskRelay::settle(Batch& batch) {
+  std::vector<std::int64_t> sent, failed;
+  const TaskOutbox::Claimed* last_failed = nullptr;
+  for (const TaskOutbox::Claimed& row : batch) {
+    (row.task ? sent : failed).push_back(row.position);
+    if (!row.task) last_failed = &row;
+  }
+  co_await outbox_.remove(std::move(sent));
+  if (last_failed == nullptr) co_return;
+  log::warning("tasks could not be sent and will be retried; to drop one, delete its row in skerry_task_outbox",
+               {{"queue", storage_.queue()},
+                {"tasks", failed.size()},
+                {"position", last_failed->position},
+                {"error", last_failed->task.error().to_string()}});
+  const auto delay = backoff_delay(kResendBackoff, last_failed->claims);
+  co_await outbox_.hide(std::move(failed), std::chrono::ceil<std::chrono::milliseconds>(delay));
+}
+
+void TaskRelay::warn_of_database(const Error& error) const {
+  log::warning("the outbox of a queue failed; retrying", {{"queue", storage_.queue()}, {"error", error.to_string()}});
+}
+
+}  // namespace skerry::queue::internal
