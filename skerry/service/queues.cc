@@ -2,11 +2,16 @@
 //
 // A library of its own, skerry::service_queue, so that services without queues do not link librdkafka.
 #include "skerry/queue/broker.h"
+#include "skerry/queue/internal/memory_broker.h"
+#include "skerry/service/lifecycle/state.h"
 #include "skerry/service/service.h"
 
 namespace skerry::internal {
 
-Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app) {
+Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app, ServiceState& state) {
+  const bool is_under_test = state.embedding() && !state.embedding()->owns_process;
+  if (is_under_test && app.amqp().empty() && app.kafka().empty())
+    return std::make_shared<queue::internal::MemoryBroker>();
   auto made = queue::Broker::make(
       {.amqp = app.amqp(), .kafka = app.kafka(), .kafka_properties = app.kafka_properties(), .name = app.name()});
   if (!made) return made;
@@ -17,5 +22,7 @@ Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app) {
   });
   return made;
 }
+
+std::shared_ptr<queue::Broker> queue_broker_of(Service& app) { return app.queue_broker_; }
 
 }  // namespace skerry::internal

@@ -84,7 +84,9 @@ std::shared_ptr<events::ServiceBus> make_service_bus(const std::string& service)
 void connect_service_bus(Service& app, ServiceState& state);
 
 /// Returns a broker that closes when the service stops.
-Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app);
+Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app, ServiceState& state);
+/// Null if the service has no queue.
+std::shared_ptr<queue::Broker> queue_broker_of(Service& app);
 
 /// Applies a document from the registry to one configuration. Fails if the document is invalid.
 using ConfigurationApply = std::function<Result<>(const std::optional<std::string>& document)>;
@@ -185,7 +187,12 @@ class Service {
   /// skerry/queue/queue.h and link skerry::service_queue (docs/build/queues.md). Call before run() or in on_start.
   template <class T>
   queue::Queue<T> queue(std::string name, typename queue::Queue<T>::Options options = {}) {
-    return queue::Queue<T>(queue_broker(), std::move(name), options);
+    queue::Queue<T> tasks(queue_broker(), std::move(name), options);
+    if (options.database != nullptr) {
+      on_start([tasks] { return tasks.open(); });
+      background("outbox of queue " + tasks.name(), [tasks] { return tasks.relay(); });
+    }
+    return tasks;
   }
   /// Handles the tasks of the queue in the background until the service stops.
   template <class T>
@@ -305,10 +312,11 @@ class Service {
                       config::Reporter& reporter);
   void follow_config(config::ConfigKey key, internal::ConfigurationApply apply, std::string schema);
   void refuse(Error error);
+  friend std::shared_ptr<queue::Broker> internal::queue_broker_of(Service& app);
   // Inline, so that only its callers need skerry::service_queue.
   std::shared_ptr<queue::Broker> queue_broker() {
     if (queue_broker_) return queue_broker_;
-    auto made = internal::make_queue_broker(*this);
+    auto made = internal::make_queue_broker(*this, *state_);
     if (!made) refuse(made.error());
     return queue_broker_ = made.value_or(nullptr);
   }
