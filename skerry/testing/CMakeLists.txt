@@ -14,6 +14,12 @@ skerry_library(testing_auth
   DEPS skerry::testing
   PRIVATE_DEPS skerry::auth_crypto)
 
+skerry_library(testing_queue
+  SRCS internal/queue_probe.cc
+  DEPS skerry::service_queue skerry::testing_service
+  TESTS test_queue_test.cc
+  TEST_DEPS skerry::cache)
+
 # A separate target, so that the other helpers do not depend on the whole library.
 skerry_library(testing_service
   SRCS test_service.cc

@@ -7,6 +7,7 @@
 #include "skerry/testing/eventually.h"
 #include "skerry/testing/http.h"
 #include "skerry/testing/signed_in.h"
+#include "skerry/testing/test_queue.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry {
@@ -25,6 +26,17 @@ Task<> eventually_sample(std::vector<int> received) {
 void http_sample(const http::Routes& routes) {
   http::Response response = skerry::testing::send_request(routes, "GET", "/users/7", {{"accept", "text/plain"}});
   std::string type = skerry::testing::header(response, "content-type");
+}
+
+struct SendEmail {
+  std::string to;
+};
+BOOST_DESCRIBE_STRUCT(SendEmail, (), (to))
+
+void test_queue_sample(skerry::testing::TestService& mailer) {
+  skerry::testing::TestQueue<SendEmail> emails(mailer, "email");
+  mailer.post("/welcome/buyer@example.com");
+  std::vector<SendEmail> sent = emails.handled();
 }
 
 struct Paid {

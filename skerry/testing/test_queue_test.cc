@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/testing/test_queue.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/cache/cache.h"
+#include "skerry/sql/database.h"
+
+namespace skerry::testing::test_queue_test {
+
+using namespace std::chrono_literals;
+
+struct SendEmail {
+  std::string to;
+};
+BOOST_DESCRIBE_STRUCT(SendEmail, (), (to))
+
+Task<> send(SendEmail email, queue::Attempt attempt) {
+  if (email.to == "flaky" && attempt.number == 1) co_await Error::unavailable("the mail server is down");
+  if (email.to == "nobody") co_await Error::invalid_argument("no such address");
+}
+
+void set_up_mailer(Service& app) {
+  sql::Database& db = app.database({"create table users (address text primary key)"});
+  auto emails = app.queue<SendEmail>("email", {.database = &db});
+
+  app.post("/users/{address}", [&db, emails](http::Request request) -> Task<http::Response> {
+    const SendEmail welcome{.to = request.param("address")};
+    co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      co_await emails.push(tx, welcome);
+      co_await tx.execute("insert into users values (?)", welcome.to);
+    });
+    co_return http::text("registered");
+  });
+  app.work(emails, send);
+}
+
+TEST(TestQueue, shows_the_tasks_of_committed_transactions) {
+  skerry::testing::TestService mailer("mailer", set_up_mailer);
+  skerry::testing::TestQueue<SendEmail> emails(mailer, "email");
+  mailer.post("/users/buyer@example.com");
+  EXPECT_EQ(emails.handled().at(0).to, "buyer@example.com");
+
+  EXPECT_EQ(mailer.post("/users/buyer@example.com").status, 409);
+  mailer.post("/users/seller@example.com");
+  EXPECT_EQ(emails.pushed().size(), 2U);
+}
+
+TEST(TestQueue, tells_retried_dead_and_delayed_tasks_apart) {
+  TestService mailer("mailer", set_up_mailer);
+  TestQueue<SendEmail> emails(mailer, "email");
+  emails.push({"flaky"});
+  emails.push({"nobody"});
+  for (int i = 0; i < 2; ++i) emails.push({"later"}, {.delay = 24h, .unique_key = "reminder"});
+  EXPECT_TRUE(emails.dead_tasks().at(0).error.contains("no such address"));
+  EXPECT_EQ(to_json(emails.handled(1)), R"([{"to":"flaky"}])");
+  EXPECT_EQ(emails.pushed().size(), 3U);
+}
+
+TEST(TestQueue, refuses_a_wrong_name_or_type) {
+  TestService bare("bare", [](Service&) {});
+  EXPECT_THROW(TestQueue<int>(bare, "email").pushed(), std::runtime_error);
+  TestService pusher("pusher", [](Service& app) { app.queue<SendEmail>("email"); });
+  EXPECT_THROW(TestQueue<int>(pusher, "sms").pushed(), std::runtime_error);
+  TestQueue<SendEmail> emails(pusher, "email");
+  emails.push({"buyer"});
+  EXPECT_EQ(emails.pushed().size(), 1U);
+  EXPECT_THROW(TestQueue<int>(pusher, "email").pushed(), std::runtime_error);
+}
+
+void set_up_counter(Service& app) {
+  const auto counts = cache::Cache<int>::make({.name = "counts", .ttl = 1h, .redis = {.url = app.redis()}}).value();
+  app.get("/count", [counts, loads = std::make_shared<int>()](http::Request) -> Task<http::Response> {
+    const int count = co_await counts.get("key", [&]() -> Task<int> { co_return ++*loads; });
+    co_return http::text(std::to_string(count));
+  });
+}
+
+TEST(TestServiceCache, lives_in_memory) {
+  TestService counter("counter", set_up_counter);
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(counter.get("/count").body.bytes(), "1");
+}
+
+}  // namespace skerry::testing::test_queue_test
