@@ -39,8 +39,9 @@ Task<amqp::QueueStatus> declare_or_adopt(amqp::Client client, amqp::QueueSpec sp
   spec.arguments.clear();
   const Result<amqp::QueueStatus> plain = co_await client.declare_queue(spec).result();
   if (!plain && !differs_in_an_argument(plain)) co_return plain.error();
+  const std::string_view refusal = declared.error().message();
   log::warning("using a queue that exists with other arguments; make sure that its limits drop no tasks",
-               {{"queue", spec.name}, {"difference", declared.error().message()}});
+               {{"queue", spec.name}, {"difference", refusal.substr(refusal.find("inequivalent"))}});
   co_return co_await client.queue_status(spec.name);
 }
 
