@@ -13,17 +13,28 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/server.h"
 #include "skerry/net/internal/certificate_watch.h"
+#include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
 namespace skerry::platform {
+namespace {
+
+telemetry::TelemetryOptions server_telemetry(const ServerProcessOptions& options, LogFormat log_format) {
+  // Without a URL, nothing can fail.
+  return otlp::read_settings("none", process_variable)
+      .value()
+      .limits.applied_to({.service = options.telemetry_name.value_or(options.name),
+                          .log = {.sink = make_log_sink(log_format, telemetry::LogTarget::kStderr)},
+                          .sampling_rule = options.sampling_rule});
+}
+
+}  // namespace
 
 ServerProcess::ServerProcess(ServerProcessOptions options, std::chrono::milliseconds drain_delay, LogFormat log_format)
     : options_(std::move(options)),
       drain_delay_(drain_delay),
-      telemetry_({.service = options_.telemetry_name.value_or(options_.name),
-                  .log = {.sink = make_log_sink(log_format, telemetry::LogTarget::kStderr)},
-                  .sampling_rule = options_.sampling_rule}),
+      telemetry_(server_telemetry(options_, log_format)),
       started_(readiness_.add("started")) {}
 
 void ServerProcess::announce(const std::string& what) {

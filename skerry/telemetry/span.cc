@@ -28,6 +28,16 @@ std::string readable_type_name(const std::type_info& type) {
   return readable;
 }
 
+AttributeValue span_value(const FieldValue& value, const SpanLimits& limits) {
+  const auto* text = std::get_if<std::string_view>(&value.variant());
+  if (text == nullptr) return to_attribute_value(value);
+  return bounded_text(*text, limits.max_attribute_bytes);
+}
+
+Attribute span_attribute(const Field& field, const SpanLimits& limits) {
+  return {bounded_text(field.key, kMaxAttributeBytes), span_value(field.value, limits)};
+}
+
 }  // namespace
 
 Span Span::start(SpanName name, SpanOptions options) { return Span(current(), std::move(name), std::move(options)); }
@@ -71,22 +81,23 @@ void Span::begin_recording() {
   data_->parent_remote = parent_remote_;
   data_->kind = kind_;
   data_->start = wall_time(start_);
-  if (links_.size() > kMaxSpanLinks) {
-    data_->dropped_links = static_cast<std::uint32_t>(links_.size() - kMaxSpanLinks);
-    links_.resize(kMaxSpanLinks);
+  if (const std::size_t max_links = telemetry().span_limits().max_links; links_.size() > max_links) {
+    data_->dropped_links = static_cast<std::uint32_t>(links_.size() - max_links);
+    links_.resize(max_links);
   }
   data_->links = std::move(links_);
 }
 
 void Span::set(std::string_view key, FieldValue value) {
   if (!recording()) return;
+  const SpanLimits& limits = telemetry().span_limits();
   auto& attributes = data_->attributes;
   const auto same_key = [&](const Attribute& attribute) { return attribute.key == key; };
   const auto found = std::find_if(attributes.begin(), attributes.end(), same_key);
   if (found != attributes.end()) {
-    found->value = to_attribute_value(value);
-  } else if (attributes.size() < kMaxSpanAttributes) {
-    attributes.push_back(to_attribute({key, value}));
+    found->value = span_value(value, limits);
+  } else if (attributes.size() < limits.max_attributes) {
+    attributes.push_back(span_attribute({key, value}, limits));
   } else {
     ++data_->dropped_attributes;
   }
@@ -94,7 +105,8 @@ void Span::set(std::string_view key, FieldValue value) {
 
 void Span::add_event(std::string_view name, std::initializer_list<Field> fields) {
   if (!recording()) return;
-  if (data_->events.size() == kMaxSpanEvents) {
+  const SpanLimits& limits = telemetry().span_limits();
+  if (data_->events.size() == limits.max_events) {
     ++data_->dropped_events;
     return;
   }
@@ -102,8 +114,8 @@ void Span::add_event(std::string_view name, std::initializer_list<Field> fields)
   event.time = wall_time(steady_now());
   event.name = bounded_text(name, kMaxSpanNameBytes);
   for (const Field& field : fields) {
-    if (event.attributes.size() == kMaxSpanAttributes) break;
-    event.attributes.push_back(to_attribute(field));
+    if (event.attributes.size() == limits.max_attributes) break;
+    event.attributes.push_back(span_attribute(field, limits));
   }
 }
 

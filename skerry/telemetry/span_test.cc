@@ -237,6 +237,29 @@ TEST_F(SpanTest, enforces_limits_and_counts_drops) {
   EXPECT_EQ(std::get<std::string>(spans[0]->attributes[0].value).size(), kMaxAttributeBytes);
 }
 
+TEST_F(SpanTest, follows_the_limits_of_its_telemetry) {
+  Telemetry limited(
+      {.span_limits = {.max_attributes = 1, .max_attribute_bytes = 5000, .max_events = 2, .max_links = 3}});
+  const AttachTelemetry attached(limited);
+  limited.spans().open();
+  const std::string text(6000, 'x');
+  {
+    Span span = Span::start("big", {.links = std::vector<SpanContext>(4)});
+    for (const char* key : {"a", "b", "a"}) {
+      span.set(key, text);
+      span.add_event("event", {{"first", text}, {"second", 2}});
+    }
+  }
+  const auto spans = limited.spans().drain(1);
+  ASSERT_EQ(spans.size(), 1U);
+  EXPECT_EQ(spans[0]->links.size(), 3U);
+  ASSERT_EQ(spans[0]->events.size(), 2U);
+  for (const auto& attributes : {spans[0]->attributes, spans[0]->events[0].attributes}) {
+    ASSERT_EQ(attributes.size(), 1U);
+    EXPECT_EQ(std::get<std::string>(attributes[0].value).size(), 5000U);
+  }
+}
+
 TEST_F(SpanTest, succeeding_sets_the_status) {
   {
     Span span = Span::start("fine");

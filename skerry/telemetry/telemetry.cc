@@ -51,6 +51,7 @@ Telemetry::Telemetry(TelemetryOptions options)
     : service_(options.service),
       resource_(make_resource(options)),
       tracing_(options.tracing),
+      span_limits_(options.span_limits),
       sampler_(options.new_traces_per_second, options.sampling_rule),
       spans_(options.span_queue),
       log_records_(options.log_queue),

@@ -28,6 +28,16 @@ namespace skerry::telemetry {
 using SpanQueue = ExportQueue<SpanData>;
 using LogQueue = ExportQueue<LogRecord>;
 
+/// What a span drops beyond these limits is counted in SpanData.
+struct SpanLimits {
+  /// Of the span, and of each of its events.
+  std::size_t max_attributes = kMaxSpanAttributes;
+  /// A longer value is cut.
+  std::size_t max_attribute_bytes = kMaxAttributeBytes;
+  std::size_t max_events = kMaxSpanEvents;
+  std::size_t max_links = kMaxSpanLinks;
+};
+
 struct TelemetryOptions {
   /// The registered name of the service. Becomes the resource attribute service.name and the log field "service".
   std::string service = "unknown_service";
@@ -43,6 +53,7 @@ struct TelemetryOptions {
   MetricsOptions metrics = {};
   /// If set, samples by ratio instead of by `new_traces_per_second`.
   std::optional<SamplingRule> sampling_rule = {};
+  SpanLimits span_limits = {};
 };
 
 /// The attributes that identify the source of telemetry: service.name, service.version, service.instance.id, host.name,
@@ -65,6 +76,7 @@ class Telemetry {
   const std::string& service() const { return service_; }
   const Resource& resource() const { return resource_; }
   bool tracing() const { return tracing_; }
+  const SpanLimits& span_limits() const { return span_limits_; }
   Sampler& sampler() { return sampler_; }
   Metrics& metrics() { return metrics_; }
   Logger& logger() { return logger_; }
@@ -81,6 +93,7 @@ class Telemetry {
   const std::string service_;
   const Resource resource_;
   const bool tracing_;
+  const SpanLimits span_limits_ = {};
   Sampler sampler_;
   SpanQueue spans_;
   LogQueue log_records_;

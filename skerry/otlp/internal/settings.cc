@@ -89,6 +89,20 @@ class SettingsReader {
     settings_.sampling = rule;
   }
 
+  void read_limits() {
+    ProcessLimits& limits = settings_.limits;
+    // The variable for spans overrides the general one.
+    for (const std::string prefix : {"OTEL_", "OTEL_SPAN_"}) {
+      read_limit(prefix + "ATTRIBUTE_COUNT_LIMIT", limits.span.max_attributes, 0, 10'000);
+      read_limit(prefix + "ATTRIBUTE_VALUE_LENGTH_LIMIT", limits.span.max_attribute_bytes, 0, 1 << 20);
+    }
+    read_limit("OTEL_SPAN_EVENT_COUNT_LIMIT", limits.span.max_events, 0, 10'000);
+    read_limit("OTEL_SPAN_LINK_COUNT_LIMIT", limits.span.max_links, 0, 10'000);
+    read_limit("OTEL_BSP_MAX_QUEUE_SIZE", limits.max_queued_spans, 2, 1 << 18);
+    read_limit("OTEL_BLRP_MAX_QUEUE_SIZE", limits.max_queued_logs, 2, 1 << 18);
+    read_limit("SKERRY_MAX_SERIES_PER_METRIC", limits.max_series_per_metric, 1, 1'000'000);
+  }
+
   Result<> read_export(std::string_view url) {
     if (url.empty() || url == "none" || choice("OTEL_SDK_DISABLED", {"true", "false"}) == "true") return {};
     for (const auto& [signal, slot] : {std::pair{"TRACES", &settings_.traces}, std::pair{"METRICS", &settings_.metrics},
@@ -141,6 +155,15 @@ class SettingsReader {
     if (number > 0) return std::chrono::milliseconds(number);
     if (!value.empty()) warn(fmt::format("{}: expected a positive number of milliseconds, got '{}'", variable, value));
     return fallback;
+  }
+
+  void read_limit(const std::string& variable, std::size_t& limit, std::size_t least, std::size_t most) {
+    const std::string value = text(variable);
+    if (const auto number = parse_setting_number<std::size_t>(value); number && *number >= least && *number <= most) {
+      limit = *number;
+    } else if (!value.empty()) {
+      warn(fmt::format("{}: expected a number from {} to {}, got '{}'", variable, least, most, value));
+    }
   }
 
   // "key=value,key=value" with percent-encoded values. The text may be secret, so a warning gives only the position.
@@ -250,11 +273,24 @@ class PerSignalTransport final : public Transport {
 
 }  // namespace
 
+telemetry::TelemetryOptions ProcessLimits::applied_to(telemetry::TelemetryOptions options) const {
+  const auto queue_of = [](std::size_t items) -> telemetry::ExportQueueLimits {
+    constexpr telemetry::ExportQueueLimits kUsual;
+    return {.items = items, .bytes = std::max(kUsual.bytes, kUsual.bytes / kUsual.items * items)};
+  };
+  options.span_limits = span;
+  options.span_queue = queue_of(max_queued_spans);
+  options.log_queue = queue_of(max_queued_logs);
+  options.metrics.max_series_per_metric = max_series_per_metric;
+  return options;
+}
+
 Result<Settings> read_settings(std::string_view url, const ReadVariable& environment) {
   Settings settings;
   SettingsReader reader(environment, settings);
   reader.read_resource();
   reader.read_sampler();
+  reader.read_limits();
   if (Result<> read = reader.read_export(stripped(url)); !read) return fail(std::move(read));
   return settings;
 }

@@ -23,6 +23,15 @@
 
 namespace skerry::otlp {
 
+struct ProcessLimits {
+  telemetry::SpanLimits span;
+  std::size_t max_queued_spans = telemetry::ExportQueueLimits().items;
+  std::size_t max_queued_logs = telemetry::ExportQueueLimits().items;
+  std::size_t max_series_per_metric = telemetry::kMaxSeriesPerMetric;
+
+  telemetry::TelemetryOptions applied_to(telemetry::TelemetryOptions options) const;
+};
+
 struct Settings {
   /// A signal without a destination is not exported.
   std::optional<Destination> traces;
@@ -35,6 +44,7 @@ struct Settings {
   std::vector<telemetry::Attribute> resource;
   /// For TelemetryOptions::sampling_rule.
   std::optional<telemetry::SamplingRule> sampling;
+  ProcessLimits limits;
   /// What was ignored, and why. Never contains a header.
   std::vector<std::string> warnings;
 };

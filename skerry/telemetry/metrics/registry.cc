@@ -288,12 +288,13 @@ std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
     return retired_;
   }();
   std::vector<MetricSnapshot> snapshots;
-  MetricSnapshot refused{"skerry_metrics_series_refused_total",
-                         "Series lookups counted under \"overflow\" because the metric reached its series limit",
-                         MetricType::kCounter,
-                         {"metric"},
-                         {},
-                         {}};
+  MetricSnapshot refused{
+      "skerry_metrics_series_refused_total",
+      "Series lookups counted under \"overflow\" because the metric reached SKERRY_MAX_SERIES_PER_METRIC",
+      MetricType::kCounter,
+      {"metric"},
+      {},
+      {}};
   {
     const std::shared_lock lock(mutex_);
     for (const auto& [name, family] : families_) {
