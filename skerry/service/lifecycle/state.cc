@@ -95,7 +95,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   telemetry.sampling_rule = otlp_.sampling;
   telemetry.log.level = options_.log_level;
   telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
-  telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(telemetry));
+  telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
   load_certificates();
   connect_registry();
