@@ -207,9 +207,12 @@ CLI::App* add_kafka_command(CLI::App& app, KafkaCommand& options) {
                    "Time between two rounds of retention and compaction")
       ->check(CLI::Range(10, 86'400'000))
       ->capture_default_str();
-  command->add_option("--max-connections", options.max_connections, "Close further connections, with a warning")
-      ->check(CLI::Range(1, 10'000'000))
-      ->capture_default_str();
+  for (const auto& [key, value, upper_bound, description] : skerry::platform::kafka::kLimitSettings) {
+    const std::string help(description.substr(0, description.rfind('.')));
+    command->add_option(skerry::platform::kafka::limit_flag(key), options.limits.*value, help)
+        ->check(CLI::Range(1, static_cast<int>(upper_bound)))
+        ->capture_default_str();
+  }
   command->add_flag("--sasl", options.sasl, "Require a login: SCRAM-SHA-256, SCRAM-SHA-512, or PLAIN over TLS");
   command->add_option("--users", options.users_file, "File with one NAME=PASSWORD per line; implies --sasl")
       ->envname("SKERRY_KAFKA_USERS");

@@ -24,6 +24,7 @@ PROJECT_FILE = "reference/project-file.md"
 GUIDES = {
     "": PROJECT_FILE,
     "platform": PROJECT_FILE,
+    "platform.broker": "operate/kafka.md",
     "platform.mtls": "operate/mtls.md",
     "policies[]": "operate/mtls.md",
     "service_defaults": PROJECT_FILE,

@@ -209,10 +209,10 @@ void add_platform(Plan& plan) {
   }
   if (plan.at("/platform/kafka").is_null()) {
     Pod pod(plan, kKafkaName, plan.image_of("skerry"));
-    add_embedded_server(
-        plan, pod, kKafkaName,
-        from_pattern("[kafka, $0, $1]", on_all_addresses("listen", 9092), "--advertise=" + plan.kafka_brokers()),
-        from_pattern("[{name: kafka, port: 9092}]"));
+    json::value arguments =
+        from_pattern("[kafka, $0, $1]", on_all_addresses("listen", 9092), "--advertise=" + plan.kafka_brokers());
+    for (const std::string& flag : plan.project.broker.flags()) arguments.as_array().emplace_back(flag);
+    add_embedded_server(plan, pod, kKafkaName, std::move(arguments), from_pattern("[{name: kafka, port: 9092}]"));
   }
   if (plan.text_at("/platform/otlp").empty()) add_collector(plan);
   add_gateway(plan);

@@ -73,6 +73,7 @@ PlatformOptions DevSession::platform_options() {
   platform.etcd_tls = settings_.etcd_tls;
   platform.kafka = settings_.project.platform.kafka;
   platform.telemetry = settings_.project.telemetry;
+  platform.broker = settings_.project.broker;
   platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
   platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
   platform.triggers = settings_.project.triggers;

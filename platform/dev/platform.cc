@@ -145,8 +145,13 @@ Task<> Platform::open_broker() {
     endpoints_.kafka = *options_.kafka;
     co_return;
   }
+  telemetry::TelemetryOptions own{.service = "broker", .tracing = false};
+  own.log.sink = terminal_sink(options_.terminal, "broker");
+  broker_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(own));
+  const telemetry::AttachTelemetry attached(*broker_telemetry_);
   platform::kafka::ServerOptions options{.data_directory = options_.data / "kafka",
                                          .listen = loopback(options_.ports.kafka)};
+  options.set_limits(options_.broker.limits);
   // In development, do not wait for more consumer group members.
   options.groups.initial_rebalance_delay = 0ms;
   options.groups.max_pending_member_wait = 250ms;
@@ -184,7 +189,8 @@ Task<> Platform::open_gateway() {
   gateway_instance_.version = kVersion;
   telemetry::TelemetryOptions options{.service = "gateway", .instance = gateway_instance_.id};
   options.log.sink = terminal_sink(options_.terminal, "gateway", gateway_instance_.id);
-  gateway_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(options));
+  const otlp::Settings inherited = co_await otlp::read_settings("none", process_variable);
+  gateway_telemetry_ = std::make_unique<telemetry::Telemetry>(inherited.limits.applied_to(std::move(options)));
   telemetry::AttachTelemetry attached(*gateway_telemetry_);
   const otlp::Settings exported = co_await export_settings(options_.otlp, endpoints_.otlp_grpc);
   output_exporter_ =
@@ -265,6 +271,11 @@ Task<> Platform::follow_gateway_configuration() {
   co_await gateway_->run();
 }
 
+Task<> Platform::run_broker() {
+  const telemetry::AttachTelemetry attached(*broker_telemetry_);
+  co_await kafka_->run();
+}
+
 Task<> Platform::deliver_events() {
   const telemetry::AttachTelemetry attached(*gateway_telemetry_);
   const Mutex::Guard running = co_await triggers_running_.lock();
@@ -279,7 +290,7 @@ Task<> Platform::run() {
   co_await with_scope([this](Scope& servers) -> Task<> {
     if (etcd_ != nullptr) servers.go([this] { return etcd_->run(); });
     servers.go([this] { return output_exporter_->run(); });
-    if (kafka_ != nullptr) servers.go([this] { return kafka_->run(); });
+    if (kafka_ != nullptr) servers.go([this] { return run_broker(); });
     servers.go([this] { return deliver_events(); });
     Result<> followed = co_await with_scope([this](Scope& followers) -> Task<> {
                           followers.go([this] { return follow_registry(); });

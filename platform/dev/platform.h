@@ -76,6 +76,7 @@ struct PlatformOptions {
   std::map<std::string, std::string> kafka_properties = {};
   /// Consumer groups for which the dashboard expects no member.
   std::set<std::string> groups_scaled_to_zero = {};
+  BrokerEntry broker = {};
 };
 
 /// Belongs to the worker that started it.
@@ -118,6 +119,7 @@ class Platform {
   Task<> follow_registry();
   Task<> follow_gateway_configuration();
   Task<> deliver_events();
+  Task<> run_broker();
 
   const PlatformOptions options_;
   Endpoints endpoints_;
@@ -125,6 +127,7 @@ class Platform {
   // The gateway is the only part of the platform on the request path, so it has separate telemetry.
   std::unique_ptr<telemetry::Telemetry> gateway_telemetry_;
   std::unique_ptr<telemetry::Telemetry> collector_telemetry_;
+  std::unique_ptr<telemetry::Telemetry> broker_telemetry_;
   Readiness readiness_;
   http::Routes admin_routes_;
   std::shared_ptr<skerry::etcd::Client> registry_;

@@ -48,6 +48,8 @@ struct LogLimits {
 inline constexpr std::int32_t kMaxBatchBytes = 32 << 20;
 /// The maximum size of a committed offset's metadata (Kafka's offset.metadata.max.bytes).
 inline constexpr std::size_t kMaxOffsetMetadataBytes = 4096;
+/// The upper bound for LogLimits::max_offset_bytes. It also holds when the metadata of existing offsets grows.
+inline constexpr std::size_t kMaxOffsetTableBytes = std::size_t{64} << 20;
 /// The number and size of entries that may wait for the disk; further entries are rejected.
 inline constexpr std::size_t kMaxQueuedEntries = 50'000;
 inline constexpr std::size_t kMaxQueuedBytes = std::size_t{256} << 20;

@@ -39,6 +39,21 @@ Result<std::string> cluster_id(disk::Disk& disk, const std::string& directory) {
 
 }  // namespace
 
+void ServerOptions::set_limits(const BrokerLimits& limits) {
+  constexpr log::LogLimits kUsual;
+  max_connections = limits.max_connections;
+  log.limits.max_topics = limits.max_topics;
+  log.limits.max_partitions = limits.max_partitions;
+  log.limits.max_groups = groups.max_groups = limits.max_groups;
+  groups.max_members = limits.max_group_members;
+  groups.max_pending_members = std::max(groups.max_pending_members, limits.max_group_members);
+  log.limits.max_offsets = limits.max_offsets;
+  log.limits.max_offset_bytes =
+      kUsual.max_offset_bytes * std::max(limits.max_offsets, kUsual.max_offsets) / kUsual.max_offsets;
+  log.limits.max_producers = limits.max_producers;
+  log.defaults.max_message_bytes = static_cast<std::int32_t>(limits.max_message_bytes);
+}
+
 Server::Server(disk::DirectoryLock lock, ServerOptions options)
     : lock_(std::move(lock)),
       options_(std::move(options)),

@@ -22,6 +22,7 @@
 #include <optional>
 #include <string>
 
+#include "platform/kafka/broker_limits.h"
 #include "platform/kafka/group_options.h"
 #include "platform/kafka/log_options.h"
 #include "platform/kafka/sasl_options.h"
@@ -65,7 +66,10 @@ struct ServerOptions {
   /// By default no login is required.
   SaslOptions sasl = {};
   /// Further connections are closed at once, with a warning in the log.
-  std::size_t max_connections = 10'000;
+  std::size_t max_connections = BrokerLimits().max_connections;
+
+  /// Precondition: the limits are within the bounds of kLimitSettings.
+  void set_limits(const BrokerLimits& limits);
 };
 
 class Server {

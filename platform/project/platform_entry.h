@@ -6,10 +6,22 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
+
+#include "platform/kafka/broker_limits.h"
 
 namespace skerry::platform {
 
 class Fields;
+
+/// `platform.broker`: the embedded broker.
+struct BrokerEntry {
+  kafka::BrokerLimits limits = {};
+
+  void declare(Fields& fields);
+  /// The flags of `skerry kafka` for what differs from the defaults.
+  std::vector<std::string> flags() const;
+};
 
 struct PlatformEntry {
   std::optional<std::string> etcd;
@@ -26,7 +38,7 @@ struct PlatformEntry {
   /// The URL of a registry of instances other than `etcd`.
   std::optional<std::string> registry = {};
 
-  /// Leaves `mtls` to read_mtls_settings().
+  /// Leaves `mtls` to read_mtls_settings(), and `broker` to BrokerEntry.
   void declare(Fields& fields);
 };
 

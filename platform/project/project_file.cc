@@ -156,6 +156,7 @@ ProjectFile read_for_manifests(const SettingValue& root, const boost::json::valu
   const SettingValue unplaced = root.with({.references = References::kExpanded});
   ProjectFile project;
   project.mtls = read_mtls_settings(unplaced);
+  read_setting(unplaced["platform"]["broker"], project.broker);
   read_services(unplaced, typed, true, project);
   project.telemetry.alerts.services = collector::read_monitored_services(unplaced["services"]);
   project.triggers = read_triggers(root["triggers"].with(References::kVerbatim));
@@ -176,6 +177,7 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
   if (is_whole || use == ProjectUse::kTriggers) project.triggers = read_triggers(root["triggers"]);
   if (use == ProjectUse::kTriggers) return project;
   read_setting(is_whole ? root["platform"] : without_engines(root["platform"]), project.platform);
+  if (is_whole) read_setting(root["platform"]["broker"], project.broker);
   if (const SettingValue section = root["gateway"]; use != ProjectUse::kCollector) {
     gateway::check_section(section);
     if (section.is_sound()) project.gateway = section.with(References::kVerbatim).json();

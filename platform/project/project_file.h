@@ -47,6 +47,7 @@ struct ProjectFile {
   std::vector<events::internal::Trigger> triggers = {};
   /// The file as read_project_file() read it.
   std::string text = {};
+  BrokerEntry broker = {};
 };
 
 /// Parses and validates the text. INVALID_ARGUMENT has a line for each mistake, with its position and its key.

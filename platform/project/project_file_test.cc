@@ -282,5 +282,16 @@ platform:
   std::filesystem::remove_all(folder);
 }
 
+TEST(ProjectFile, reads_the_limits_of_the_broker) {
+  const Result<ProjectFile> project =
+      parse_project_file("platform: {broker: {max_topics: 20000, max_message_bytes: 2MiB}}");
+  ASSERT_TRUE(project) << project.error().message();
+  EXPECT_EQ(project->broker.flags(), (std::vector<std::string>{"--max-topics=20000", "--max-message-bytes=2097152"}));
+  for (const std::string value : {"0", "50001"}) {
+    const std::string problem = problem_with("platform: {broker: {max_topics: " + value + "}}");
+    EXPECT_TRUE(problem.contains("platform.broker.max_topics: expected 1 to 50000")) << problem;
+  }
+}
+
 }  // namespace
 }  // namespace skerry::platform

@@ -39,7 +39,7 @@ PLATFORM: dict[str, set[str]] = {
     "terminal": set(),
     "mcp": set(),
     "hosting": {"gateway"},
-    "project": {"settings", "collector", "gateway", "scaling", "hosting"},
+    "project": {"settings", "collector", "gateway", "kafka", "scaling", "hosting"},
     "identity": {"dashboard", "project"},
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},

@@ -37,7 +37,7 @@ int run_kafka(const KafkaCommand& command) {
         options.tls = co_await make_tls_server(command.tls);
         if (!command.advertise.empty()) options.advertise = co_await net::HostPort::parse(command.advertise);
         options.auto_create_topics = command.auto_create_topics;
-        options.max_connections = command.max_connections;
+        options.set_limits(command.limits);
         options.default_partitions = command.default_partitions;
         options.log.defaults.retention = std::chrono::milliseconds(command.retention_ms);
         options.log.defaults.retention_bytes = command.retention_bytes;

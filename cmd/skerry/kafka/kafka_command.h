@@ -10,6 +10,8 @@
 
 #include "cmd/skerry/server_command.h"
 
+#include "platform/kafka/broker_limits.h"
+
 namespace skerry::cmd {
 
 struct KafkaCommand : ServerCommand {
@@ -26,7 +28,7 @@ struct KafkaCommand : ServerCommand {
   std::int64_t group_initial_delay_ms = 3000;
   /// Time between two rounds of retention and compaction.
   std::int64_t maintenance_interval_ms = 30'000;
-  std::uint32_t max_connections = 10'000;
+  platform::kafka::BrokerLimits limits = {};
   /// Require a login. Implied by `users_file`, which has lines of NAME=PASSWORD.
   bool sasl = false;
   std::string users_file = {};

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <utility>
 
+#include "platform/kafka/broker_limits.h"
 #include "skerry/async/channel.h"
 #include "skerry/async/go.h"
 #include "skerry/async/runtime.h"
@@ -129,10 +130,9 @@ void Acceptor::Impl::report_refusal() {
   const auto now = steady_now();
   auto due = next_refusal_log_.load();
   if (now < due || !next_refusal_log_.compare_exchange_strong(due, now + kRefusalLogInterval)) return;
-  skerry::log::warning(
-      "the broker refuses new connections because its limit is reached; if this is normal load, run "
-      "`skerry kafka` with a higher --max-connections",
-      {{"max_connections", max_connections_}});
+  skerry::log::warning("the broker refuses new connections because its limit is reached; if this is normal load, " +
+                           limit_advice("max_connections"),
+                       {{"max_connections", max_connections_}});
 }
 
 Task<> Acceptor::Impl::serve_one(std::unique_ptr<net::Stream> stream, OpenConnections* open) {

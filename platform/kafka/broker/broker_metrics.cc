@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/kafka/broker/broker_metrics.h"
 
+#include "platform/kafka/protocol/errors.h"
+#include "skerry/base/clock.h"
+#include "skerry/telemetry/log.h"
+
 namespace skerry::platform::kafka {
 
 BrokerMetrics::BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups)
@@ -73,5 +77,18 @@ void BrokerMetrics::fetched(const std::string& topic, std::size_t bytes) {
 }
 
 void BrokerMetrics::refused(protocol::ErrorCode code) { errors_.with({protocol::error_name(code)}).increment(); }
+
+void BrokerMetrics::limit_reached(const std::string& message) {
+  const auto now = steady_now();
+  const std::lock_guard lock(warnings_mutex_);
+  auto& due = next_warnings_[message];
+  if (now < due) return;
+  due = now + std::chrono::minutes(1);
+  skerry::log::warning(message);
+}
+
+void BrokerMetrics::report_limit(const Error& error) {
+  if (protocol::error_code_of(error) == protocol::ErrorCode::kPolicyViolation) limit_reached(error.message());
+}
 
 }  // namespace skerry::platform::kafka

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <chrono>
+#include <map>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -28,6 +30,11 @@ class BrokerMetrics {
   void topic_deleted(const std::string& topic) { metrics_.retire("topic", topic); }
   /// Counts an error returned for a partition or topic.
   void refused(protocol::ErrorCode code);
+  /// Logs a limit of which the client learns only an error code, at most once a minute. `message` must not depend on
+  /// the request.
+  void limit_reached(const std::string& message);
+  /// The same for an error of the store, if it is about a limit.
+  void report_limit(const Error& error);
   void connection_opened() { connections_.add(1); }
   void connection_closed() { connections_.subtract(1); }
 
@@ -44,6 +51,8 @@ class BrokerMetrics {
   telemetry::CounterFamily bytes_out_;
   telemetry::Gauge connections_;
   std::vector<telemetry::MetricCallback> callbacks_;
+  std::mutex warnings_mutex_;
+  std::map<std::string, std::chrono::steady_clock::time_point> next_warnings_;
 };
 
 }  // namespace skerry::platform::kafka

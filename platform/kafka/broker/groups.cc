@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/kafka/broker/handlers.h"
+#include "platform/kafka/broker_limits.h"
 
 namespace skerry::platform::kafka {
 namespace {
@@ -38,6 +39,10 @@ Task<protocol::JoinGroupResponse> handle(Broker& broker, Caller caller, protocol
     call.protocols.push_back({.name = std::move(protocol.name), .metadata = std::move(protocol.metadata.value)});
 
   JoinAnswer answer = co_await broker.groups.join(std::move(call));
+  if (answer.error == ErrorCode::kGroupMaxSizeReached)
+    broker.metrics.limit_reached("a consumer group is full; " + limit_advice("max_group_members"));
+  if (answer.error == ErrorCode::kCoordinatorNotAvailable && !broker.groups.is_stopped())
+    broker.metrics.limit_reached("too many consumer groups have members; " + limit_advice("max_groups"));
   protocol::JoinGroupResponse response{.error_code = counted(broker, answer.error),
                                        .generation_id = answer.generation,
                                        .protocol_type = std::move(answer.protocol_type),

@@ -57,6 +57,7 @@ Task<log::Topic> find_or_create_topic(Broker& broker, std::string name) {
       co_await broker.store.create_topic({.name = name, .partitions = broker.options.default_partitions, .configs = {}})
           .result();
   if (made) broker.metrics.topic_created(name);
+  if (!made) broker.metrics.report_limit(made.error());
   // Another request may have created the topic concurrently.
   if (!made && protocol::error_code_of(made.error()) == ErrorCode::kTopicAlreadyExists)
     if (auto topic = broker.store.topic(name)) co_return *std::move(topic);

@@ -86,7 +86,10 @@ Task<OffsetCommitResponse> handle(Broker& broker, Caller, OffsetCommitRequest re
   ErrorCode code = sender;
   if (pending) {
     const Result<> stored = co_await pending->wait().result();
-    if (!stored) code = protocol::error_code_of(stored.error());
+    if (!stored) {
+      code = protocol::error_code_of(stored.error());
+      broker.metrics.report_limit(stored.error());
+    }
   }
   if (code == ErrorCode::kNone) co_return response;
   broker.metrics.refused(code);

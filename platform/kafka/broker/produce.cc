@@ -64,6 +64,7 @@ void refuse(Broker& broker, ProduceResponse::Partition& partition, const Error& 
   partition.error_code = protocol::error_code_of(error);
   partition.error_message = error.message();
   broker.metrics.refused(partition.error_code);
+  broker.metrics.report_limit(error);
 }
 
 }  // namespace

@@ -89,6 +89,11 @@ Task<SyncAnswer> GroupCoordinator::sync(SyncCall call) {
   co_return *co_await waiting->answer().receive();
 }
 
+bool GroupCoordinator::is_stopped() {
+  std::lock_guard lock(mutex_);
+  return stopped_;
+}
+
 ErrorCode GroupCoordinator::heartbeat(const MemberCall& call) {
   std::lock_guard lock(mutex_);
   if (stopped_) return ErrorCode::kCoordinatorNotAvailable;

@@ -46,6 +46,7 @@ class GroupCoordinator {
   /// Fails pending calls with NOT_COORDINATOR and later ones with COORDINATOR_NOT_AVAILABLE, so that clients rediscover
   /// their coordinator. Thread-safe and idempotent.
   void stop();
+  bool is_stopped();
 
   // Member requests, callable from any worker. The first join creates the group.
 

@@ -138,7 +138,9 @@ Result<bool> DurableLog::recover_from(SealedSegment newest) {
       return {};
     }
     const BatchLocation location = location_of(batch->head, position, batch->batch.size());
-    if (state_.apply(batch->head, location) && index.add(batch->head.partition, location)) return {};
+    // The limit may have been higher when this was written, and a forgotten producer's retry would be stored twice.
+    const Timestamp keep_after = std::max(batch->head.appended_at, Timestamp()) - options_.limits.min_producer_idle;
+    if (state_.apply(batch->head, location, keep_after) && index.add(batch->head.partition, location)) return {};
     return fail(damaged_segment(newest, "batches are out of order"));
   });
   if (!scan) return fail(std::move(scan));

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/kafka/broker_limits.h"
 #include "platform/kafka/log/errors.h"
 #include "skerry/base/check.h"
 
@@ -29,6 +30,12 @@ bool legal_topic_name(const std::string& name) {
 
 std::unexpected<Error> refuse(ErrorCode error, std::string message) {
   return fail(make_kafka_error(error, std::move(message)));
+}
+
+std::unexpected<Error> refuse_at_limit(std::size_t limit, std::string_view things, std::string_view key) {
+  return refuse(ErrorCode::kPolicyViolation,
+                fmt::format("the request would exceed the broker's limit of {} {}; delete unused ones, {}", limit,
+                            things, limit_advice(key)));
 }
 
 void add_topic_to(storage::Checkpoint& checkpoint, const TopicState& state) {
@@ -197,12 +204,12 @@ std::vector<PartitionKey> LogState::apply(const Entry& entry) {
   return {};
 }
 
-Result<> LogState::apply(const BatchHead& head, const BatchLocation& location) {
+Result<> LogState::apply(const BatchHead& head, const BatchLocation& location, Timestamp keep_after) {
   PartitionLog* partition = find(head.partition);
   if (partition == nullptr || head.base_offset != partition->next_offset())
     return fail(Error::data_loss("the batch at offset {} does not follow the previous batch", head.base_offset));
   partition->append(location);
-  if (head.producer_id != kNoProducerId) producers_.record({head.producer_id, head.partition}, head);
+  if (head.producer_id != kNoProducerId) producers_.record({head.producer_id, head.partition}, head, keep_after);
   return {};
 }
 
@@ -306,11 +313,9 @@ Result<> LogState::check_spec(const TopicSpec& spec) const {
   if (find_topic(spec.name) != nullptr)
     return refuse(ErrorCode::kTopicAlreadyExists, fmt::format("topic {} already exists", spec.name));
   if (topics_.size() >= options_.limits.max_topics)
-    return refuse(ErrorCode::kPolicyViolation,
-                  fmt::format("the limit of {} topics has been reached; delete unused topics", topics_.size()));
+    return refuse_at_limit(options_.limits.max_topics, "topics", "max_topics");
   if (static_cast<std::size_t>(spec.partitions) + partition_count_ > options_.limits.max_partitions)
-    return refuse(ErrorCode::kPolicyViolation, fmt::format("adding {} partitions would exceed the broker's limit of {}",
-                                                           spec.partitions, options_.limits.max_partitions));
+    return refuse_at_limit(options_.limits.max_partitions, "partitions", "max_partitions");
   return {};
 }
 
@@ -342,9 +347,7 @@ Result<> LogState::check_partitions(const storage::SetPartitions& change) const 
     return refuse(ErrorCode::kInvalidPartitions,
                   fmt::format("topic {} already has {} partitions; the count can only increase", change.name(), now));
   if (partition_count_ + static_cast<std::size_t>(change.partitions() - now) > options_.limits.max_partitions)
-    return refuse(
-        ErrorCode::kPolicyViolation,
-        fmt::format("the request would exceed the broker's limit of {} partitions", options_.limits.max_partitions));
+    return refuse_at_limit(options_.limits.max_partitions, "partitions", "max_partitions");
   return {};
 }
 
@@ -367,23 +370,33 @@ Result<> LogState::check_starts(storage::SetLogStarts& change) const {
 Result<> LogState::check_offsets(const storage::CommitOffsets& change) const {
   const OffsetTable::Group* group = offsets_.find(change.group());
   std::size_t bytes = 0;
+  std::size_t growth = 0;
   for (const auto& offset : change.offsets()) {
     const TopicPartition partition{offset.topic(), offset.partition()};
     if (auto key = key_of(partition); !key) return fail(std::move(key));
     if (offset.metadata().size() > kMaxOffsetMetadataBytes)
       return refuse(ErrorCode::kInvalidRequest,
                     fmt::format("offset metadata exceeds the limit of {} bytes", kMaxOffsetMetadataBytes));
-    if (group != nullptr && group->offsets.contains(partition)) continue;
+    if (group != nullptr && group->offsets.contains(partition)) {
+      growth +=
+          offset.metadata().size() - std::min(offset.metadata().size(), group->offsets.at(partition).metadata.size());
+      continue;
+    }
     bytes += OffsetTable::bytes_of(change.group(), partition, offset.metadata().size());
   }
+  if (growth > 0 && offsets_.bytes() + bytes + growth > kMaxOffsetTableBytes)
+    return refuse(ErrorCode::kPolicyViolation,
+                  fmt::format("committed offsets would exceed {} bytes; commit less metadata, or delete unused groups",
+                              kMaxOffsetTableBytes));
   const LogLimits& limits = options_.limits;
   // The limits do not apply to updates of existing offsets.
   if (bytes == 0) return {};
-  const bool too_many_groups = group == nullptr && offsets_.groups().size() >= limits.max_groups;
-  if (too_many_groups || offsets_.bytes() + bytes > limits.max_offset_bytes ||
-      offsets_.size() + static_cast<std::size_t>(change.offsets_size()) > limits.max_offsets)
-    return refuse(ErrorCode::kPolicyViolation,
-                  "the limit on committed offsets has been reached; delete unused consumer groups");
+  if (group == nullptr && offsets_.groups().size() >= limits.max_groups)
+    return refuse_at_limit(limits.max_groups, "consumer groups", "max_groups");
+  if (offsets_.bytes() + bytes > limits.max_offset_bytes)
+    return refuse_at_limit(limits.max_offset_bytes, "bytes of committed offsets", "max_offsets");
+  if (offsets_.size() + static_cast<std::size_t>(change.offsets_size()) > limits.max_offsets)
+    return refuse_at_limit(limits.max_offsets, "committed offsets", "max_offsets");
   return {};
 }
 

@@ -70,8 +70,8 @@ class LogState {
   /// exist is a no-op.
   std::vector<PartitionKey> apply(const storage::Entry& entry);
   /// Applies a durable batch at `location` in the newest segment. During replay, fails with DataLoss if it does not
-  /// follow the partition's last batch.
-  Result<> apply(const BatchHead& head, const BatchLocation& location);
+  /// follow the partition's last batch. For `keep_after`, see ProducerTable::record.
+  Result<> apply(const BatchHead& head, const BatchLocation& location, Timestamp keep_after = Timestamp::max());
   /// For cleaning and closed segments.
   void for_each_partition(const std::function<void(const PartitionKey&, PartitionLog&)>& visit);
   void forget_idle_producers(Timestamp since) { producers_.forget_idle_since(since); }

@@ -186,6 +186,31 @@ TEST(LogStore, limits_producers_and_evicts_only_idle_ones) {
   }));
 }
 
+TEST(LogStore, a_restart_with_lower_limits_loses_nothing) {
+  disk::MemoryDisk disk;
+  const std::vector<std::string> names{"a", "b", "c"};
+  ASSERT_TRUE(run_store(disk, {}, [&](LogStore& store) -> Task<> {
+    for (const std::string& name : names) {
+      co_await store.create_topic({name, 1, {}});
+      co_await store.append({name, 0}, producer_batch(1, 0, 1));
+      const std::vector<OffsetCommit> offsets{{{name, 0}, 1, -1, ""}};
+      co_await store.commit_offsets(name, offsets);
+    }
+  }));
+  disk.restart(1);
+  const LogOptions lower{
+      .limits = {.max_topics = 1, .max_partitions = 1, .max_groups = 1, .max_offsets = 1, .max_producers = 1}};
+  ASSERT_TRUE(run_store(disk, lower, [&](LogStore& store) -> Task<> {
+    EXPECT_EQ(store.groups(), names);
+    for (const std::string& name : names) {
+      const Appended again = co_await store.append({name, 0}, producer_batch(1, 0, 1));
+      EXPECT_TRUE(again.duplicate) << name;
+      const std::vector<OffsetCommit> offsets{{{name, 0}, 2, -1, ""}};
+      co_await store.commit_offsets(name, offsets);
+    }
+  }));
+}
+
 TEST(LogStore, never_reuses_producer_ids) {
   disk::MemoryDisk disk;
   std::set<ProducerId> given;
@@ -244,6 +269,21 @@ TEST(LogStore, limits_offset_count_but_allows_updates) {
     expect_error(co_await commit("h", 0).result(), ErrorCode::kPolicyViolation);
     co_await commit("g", 1);
     expect_error(co_await commit("g", 0, std::string(5000, 'm')).result(), ErrorCode::kInvalidRequest);
+  }));
+}
+
+TEST(LogStore, growing_offset_metadata_cannot_outgrow_a_checkpoint) {
+  disk::MemoryDisk disk;
+  ASSERT_TRUE(run_store(disk, {}, [](LogStore& store) -> Task<> {
+    constexpr std::int32_t kPartitions = kMaxOffsetTableBytes / kMaxOffsetMetadataBytes;
+    co_await store.create_topic({"a", kPartitions, {}});
+    std::vector<OffsetCommit> offsets;
+    for (std::int32_t i = 0; i < kPartitions; ++i) offsets.push_back({{"a", i}, 1, -1, ""});
+    co_await store.commit_offsets("g", offsets);
+    for (OffsetCommit& offset : offsets) offset.metadata.resize(kMaxOffsetMetadataBytes);
+    expect_error(co_await store.commit_offsets("g", offsets).result(), ErrorCode::kPolicyViolation);
+    offsets.resize(1);
+    co_await store.commit_offsets("g", offsets);
   }));
 }
 

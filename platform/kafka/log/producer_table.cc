@@ -61,10 +61,10 @@ const ProducerState* ProducerTable::find(const ProducerKey& key) const {
   return it == producers_.end() ? nullptr : &it->value;
 }
 
-void ProducerTable::record(const ProducerKey& key, const BatchHead& head) {
+void ProducerTable::record(const ProducerKey& key, const BatchHead& head, Timestamp keep_after) {
   auto it = producers_.find(key);
   if (it == producers_.end()) {
-    if (producers_.size() >= max_producers_) forget_longest_idle();
+    if (const auto oldest = next_to_go(); oldest && *oldest <= keep_after) forget_longest_idle();
     it = producers_.insert(key, {});
   } else {
     producers_.touch(it);

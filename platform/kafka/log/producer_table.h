@@ -75,8 +75,9 @@ class ProducerTable {
 
   /// Null if the producer is unknown. Valid until the table changes.
   const ProducerState* find(const ProducerKey& key) const;
-  /// Records the batch. If the table is full, evicts the least recently active producer.
-  void record(const ProducerKey& key, const BatchHead& head);
+  /// Records the batch. If the table is full, evicts the least recently active producer, unless that one was active
+  /// after `keep_after`.
+  void record(const ProducerKey& key, const BatchHead& head, Timestamp keep_after = Timestamp::max());
   /// Last activity time of the next eviction candidate; nullopt unless the table is full.
   std::optional<Timestamp> next_to_go() const;
   /// Evicts producers idle since `time` and returns their count.

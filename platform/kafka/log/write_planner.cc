@@ -3,6 +3,7 @@
 
 #include <fmt/core.h>
 
+#include "platform/kafka/broker_limits.h"
 #include "platform/kafka/log/errors.h"
 
 namespace skerry::platform::kafka::log {
@@ -91,7 +92,8 @@ Result<SequenceCheck> WritePlanner::check_producer(const ProducerKey& key, const
       return check;
     case Kind::kNew:
       if (known == nullptr && !has_room())
-        return fail(kafka_error(ErrorCode::kPolicyViolation, "too many idempotent producers are active"));
+        return fail(kafka_error(ErrorCode::kPolicyViolation, "too many idempotent producers are active; {}",
+                                limit_advice("max_producers")));
       return check;
     case Kind::kForgottenDuplicate:
       return fail(kafka_error(ErrorCode::kDuplicateSequenceNumber,

@@ -24,6 +24,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/telemetry/ambient.h"
 
 namespace skerry::platform::kafka {
 
@@ -33,11 +34,14 @@ inline ServerOptions options_in(const std::string& directory) {
   return options;
 }
 
-/// Starts a server, runs body(server), then stops it. Fails the test if the body or the server fails.
+/// Starts a server with the caller's telemetry, runs body(server), then stops it. Fails the test if the body or the
+/// server fails.
 template <class Body>
 void run_server(ServerOptions options, Body body) {
+  telemetry::Telemetry& ambient = telemetry::current();
   Runtime runtime({.workers = 2});
   const Result<> ended = runtime.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(ambient);
     auto server = co_await Server::open(std::move(options));
     Result<> outcome;
     co_await with_scope([&](Scope& scope) -> Task<> {

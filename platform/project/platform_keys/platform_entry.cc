@@ -56,6 +56,28 @@ struct KafkaKeys {
 
 }  // namespace
 
+void BrokerEntry::declare(Fields& fields) {
+  for (const kafka::LimitSetting& setting : kafka::kLimitSettings) {
+    std::size_t& value = limits.*setting.value;
+    if (setting.key.ends_with("_bytes")) {
+      fields.add_size(setting.key, value, setting.description);
+    } else {
+      fields.add(setting.key, value, setting.description);
+    }
+    if (value < 1 || value > setting.upper_bound)
+      fields.refuse(setting.key, fmt::format("expected 1 to {}", setting.upper_bound));
+  }
+}
+
+std::vector<std::string> BrokerEntry::flags() const {
+  std::vector<std::string> changed;
+  for (const kafka::LimitSetting& setting : kafka::kLimitSettings) {
+    if (limits.*setting.value == kafka::BrokerLimits().*setting.value) continue;
+    changed.push_back(fmt::format("{}={}", kafka::limit_flag(setting.key), limits.*setting.value));
+  }
+  return changed;
+}
+
 void PlatformEntry::declare(Fields& fields) {
   etcd = read_addresses(fields.custom<TextList>("etcd", "The URLs of etcd, instead of the embedded registry."));
   const SettingValue brokers = fields.custom<TextList, KafkaKeys>("kafka", "Kafka, instead of the embedded broker.");
@@ -72,6 +94,7 @@ void PlatformEntry::declare(Fields& fields) {
     registry = absolute_registry_url(*registry, fields.rules().folder);
   }
   fields.custom<std::optional<MtlsSettings>>("mtls", "Mutual TLS between services.");
+  fields.custom<BrokerEntry>("broker", "The limits of the embedded broker.");
 }
 
 }  // namespace skerry::platform
