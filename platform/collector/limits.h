@@ -16,6 +16,12 @@ namespace skerry::platform::collector {
 /// The default of telemetry.queries.max_memory. It leaves room below 512 MB for what the allocator adds.
 inline constexpr std::size_t kDefaultQueryBytes = 384 * 1024 * 1024;
 
+inline constexpr std::size_t kDefaultSpansPerTrace = 20'000;
+/// The upper bound of TraceStoreOptions::max_span_bytes.
+inline constexpr std::size_t kMaxSpanBytes = 2 * 1024 * 1024;
+/// The maximum number of spans in all traces of one search result.
+inline constexpr std::size_t kMaxSpansPerSearch = 500'000;
+
 /// One service's exceptions from TraceStoreOptions.
 struct ServiceTraceOptions {
   std::optional<std::uint64_t> quota_bytes = {};
@@ -38,6 +44,10 @@ struct TraceStoreOptions {
   std::map<std::string, ServiceTraceOptions, std::less<>> services = {};
   /// The memory for the spans of one query and their response. Further spans are left out, and the trace says so.
   std::size_t max_query_bytes = kDefaultQueryBytes;
+  /// A query leaves out the further spans of a trace. They stay stored.
+  std::size_t max_spans_per_trace = kDefaultSpansPerTrace;
+  /// A larger span is rejected. At most kMaxSpanBytes.
+  std::size_t max_span_bytes = 128 * 1024;
 };
 
 inline constexpr std::size_t kMaxExportsInProgress = 32;

@@ -58,6 +58,7 @@ struct LogsSettings {
   bool evict_when_full = false;
   /// The series of a LogQL metric query.
   std::size_t max_query_series = kDefaultLogQuerySeries;
+  ByteSize max_line_size{256 * 1024};
 
   void declare(Fields& fields);
 };

@@ -34,6 +34,8 @@ struct TraceSettings {
   std::optional<ByteSize> min_free_space = {};
   std::optional<std::size_t> max_services = {};
   std::map<std::string, ServiceTraceSettings> services = {};
+  std::optional<std::size_t> max_spans_per_trace = {};
+  std::optional<ByteSize> max_span_size = {};
 
   void declare(Fields& fields);
   TraceStoreOptions applied_to(TraceStoreOptions options) const;
@@ -49,6 +51,8 @@ struct SpanMetricsSettings {
   /// Of all services, and the edges of the service graph. Beyond them, only `kept_services` get further ones.
   std::size_t max_total_operations = 5'000;
   std::size_t max_edges = 1'000;
+  /// A client's further virtual nodes and databases are counted as "other".
+  std::size_t max_peers = 50;
   /// From the `services` section.
   std::set<std::string, std::less<>> kept_services = {};
 

@@ -72,8 +72,8 @@ TEST(CriticalPath, marks_a_trace_with_missing_spans) {
 
 TEST(CriticalPath, handles_the_deepest_trace) {
   std::vector<std::pair<std::string, fixtures::SpanSpec>> specs;
-  for (std::uint64_t i = 0; i < kMaxSpansPerTrace; ++i) specs.push_back(step(i + 1, i, "deep", i, 100'000 - i));
-  EXPECT_EQ(critical_path_of(fixtures::make_trace(specs)).segments.size(), 2 * kMaxSpansPerTrace - 1);
+  for (std::uint64_t i = 0; i < kDefaultSpansPerTrace; ++i) specs.push_back(step(i + 1, i, "deep", i, 100'000 - i));
+  EXPECT_EQ(critical_path_of(fixtures::make_trace(specs)).segments.size(), 2 * kDefaultSpansPerTrace - 1);
 }
 
 }  // namespace

@@ -201,7 +201,7 @@ SpanMetrics::Row* SpanMetrics::edge_row(const GraphCall& call) {
   const std::string_view type = edge_type_of(call);
   auto found = edges.find(std::tuple(server, type));
   // The names of peers come from requests, such as the hosts of webhooks.
-  if (found == edges.end() && call.server_span == nullptr && edges.size() >= kMaxPeersPerService) {
+  if (found == edges.end() && call.server_span == nullptr && edges.size() >= settings_.max_peers) {
     server = kOverflowName;
     found = edges.find(std::tuple(server, type));
   }

@@ -26,9 +26,6 @@
 
 namespace skerry::platform::collector {
 
-/// A client's further virtual nodes and databases are counted as "other".
-inline constexpr std::size_t kMaxPeersPerService = 50;
-
 struct MetricPoint {
   Labels labels;
   Sample sample;

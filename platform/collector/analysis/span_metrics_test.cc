@@ -43,8 +43,9 @@ class SpanMetricsTest : public ::testing::Test {
 
   static constexpr auto kClient = OtlpSpan::SPAN_KIND_CLIENT;
   static constexpr auto kInternal = OtlpSpan::SPAN_KIND_INTERNAL;
+  static constexpr std::size_t kPeers = 60;
   Timestamp now_ = 1'000'000;
-  SpanMetrics metrics_{{.max_operations = 3, .kept_services = {"payment"}}, now_};
+  SpanMetrics metrics_{{.max_operations = 3, .max_peers = kPeers, .kept_services = {"payment"}}, now_};
   promql::MemoryStorage storage_;
   Rows exemplars_;
 };
@@ -192,7 +193,7 @@ TEST_F(SpanMetricsTest, lone_clients_become_databases_or_virtual_nodes) {
 }
 
 TEST_F(SpanMetricsTest, limits_the_peers_of_a_service) {
-  for (std::uint64_t i = 1; i <= kMaxPeersPerService + 7; ++i) {
+  for (std::uint64_t i = 1; i <= kPeers + 7; ++i) {
     add("hooks", {{.span = i, .kind = kClient, .attributes = {{"server.address", std::to_string(i)}}}});
   }
   collect();

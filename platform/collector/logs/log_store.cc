@@ -22,10 +22,10 @@ constexpr std::uint64_t kBytesBetweenSpaceChecks = 1024 * 1024;
 void cut_text(std::string& text, std::size_t max_bytes) { text.resize(utf8_prefix(text, max_bytes).size()); }
 
 // Halves the longest texts until the line fits, so that one huge value does not displace the short ones.
-bool truncate_line(LogLine& line) {
-  if (line.bytes() <= kMaxLogLineBytes && line.fields.size() <= kMaxFieldsPerLogLine) return false;
+bool truncate_line(LogLine& line, std::size_t max_bytes) {
+  if (line.bytes() <= max_bytes && line.fields.size() <= kMaxFieldsPerLogLine) return false;
   if (line.fields.size() > kMaxFieldsPerLogLine) line.fields.resize(kMaxFieldsPerLogLine);
-  for (std::size_t limit = kMaxLogLineBytes / 4 * 3; line.bytes() > kMaxLogLineBytes; limit /= 2) {
+  for (std::size_t limit = max_bytes / 4 * 3; line.bytes() > max_bytes; limit /= 2) {
     cut_text(line.message, limit);
     for (LogField& field : line.fields) {
       if (field.value.size() > limit) field.is_json = false;
@@ -122,7 +122,7 @@ LogAppendOutcome LogStore::append(std::vector<LogLine> lines) {
   std::size_t skewed = 0;
   std::map<std::string, std::vector<LogLine>> by_service;
   for (LogLine& line : lines) {
-    if (truncate_line(line)) ++truncated;
+    if (truncate_line(line, options_.max_line_bytes)) ++truncated;
     if (correct_time(line, now, options_.retention)) ++skewed;
     std::vector<LogLine>& batch = by_service[line.source->service];
     batch.push_back(std::move(line));

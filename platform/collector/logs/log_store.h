@@ -36,7 +36,7 @@ class ServiceLogs;
 class LogFilterProbe;
 struct BlockRun;
 
-/// A longer line is truncated, and gets the field kTruncatedField.
+/// By default, a longer line is truncated, and gets the field kTruncatedField.
 inline constexpr std::size_t kMaxLogLineBytes = 256 * 1024;
 inline constexpr std::size_t kMaxFieldsPerLogLine = 512;
 inline constexpr std::string_view kTruncatedField = "log.truncated";
@@ -62,6 +62,7 @@ struct LogStoreOptions {
   std::uint64_t min_free_bytes = 0;
   /// See StorageLimits.
   bool evict_when_full = false;
+  std::size_t max_line_bytes = kMaxLogLineBytes;
 };
 
 struct LogAppendOutcome {

@@ -234,6 +234,15 @@ TEST_F(LogStoreTest, a_wrong_clock_is_replaced_and_recorded) {
   EXPECT_EQ(store_->statistics().skewed_lines, 2U);
 }
 
+TEST_F(LogStoreTest, a_higher_limit_keeps_a_long_line_whole) {
+  options_.max_line_bytes = 1 << 20;
+  reopen();
+  store_->append({line("order", 0, std::string(1'000'000, 'x'))});
+  options_.max_line_bytes = kMaxLogLineBytes;
+  reopen();
+  EXPECT_EQ(store_->search({}, {}).lines.at(0).message.size(), 1'000'000U);
+}
+
 TEST_F(LogStoreTest, huge_lines_are_truncated_and_end_a_page_early) {
   std::string huge;
   for (int n = 0; n < 200'000; ++n) huge += "€";

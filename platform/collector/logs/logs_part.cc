@@ -32,7 +32,8 @@ Result<> LogsPart::open_files(const std::string& directory, const LogsSettings& 
                           .total_quota_bytes = settings.total_quota.value,
                           .max_services = settings.max_services,
                           .min_free_bytes = settings.min_free_space.value,
-                          .evict_when_full = settings.evict_when_full};
+                          .evict_when_full = settings.evict_when_full,
+                          .max_line_bytes = settings.max_line_size.value};
   for (const auto& [name, limits] : settings.services) options.service_quotas[name] = limits.quota.value;
   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk_, directory, std::move(options));
   if (!store) return fail(std::move(store));
@@ -83,9 +84,10 @@ void LogsPart::register_metrics(telemetry::Metrics& metrics) {
                                                 {{"outcome", outcome}}, stored(member)));
   }
   for (const auto& [reason, member] : {std::pair{"size", &Store::truncated_lines}, {"time", &Store::skewed_lines}}) {
-    metrics_.push_back(metrics.counter_callback("skerry_collector_corrected_log_lines_total",
-                                                "Log lines that were truncated or given their arrival time",
-                                                {{"reason", reason}}, stored(member)));
+    metrics_.push_back(
+        metrics.counter_callback("skerry_collector_corrected_log_lines_total",
+                                 "Log lines that were cut at telemetry.logs.max_line_size or given their arrival time",
+                                 {{"reason", reason}}, stored(member)));
   }
   metrics_.push_back(metrics.counter_callback("skerry_collector_damaged_log_blocks_total",
                                               "Failed reads of a log block", {}, stored(&Store::damaged_blocks)));

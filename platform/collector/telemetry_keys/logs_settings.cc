@@ -74,10 +74,14 @@ void LogsSettings::declare(Fields& fields) {
   fields.add("services", services, "Other limits for single services.");
   fields.add("elasticsearch", elasticsearch, "An Elasticsearch or OpenSearch cluster that gets a copy of every line.");
   fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
+  fields.add("max_line_size", max_line_size, "A longer line is truncated.");
   fields.add("max_query_series", max_query_series, "The most series of a LogQL metric query.");
   if (retention < std::chrono::minutes(1)) fields.refuse("retention", "expected at least 1m");
   if (max_query_series == 0) fields.refuse("max_query_series", "expected at least 1");
   if (max_services == 0) fields.refuse("max_services", "expected at least 1");
+  if (max_line_size.value < 256 * 1024 || max_line_size.value > 1024 * 1024) {
+    fields.refuse("max_line_size", "expected 256KiB to 1MiB");
+  }
   fields.check(check_logs_quota("quota", quota));
   fields.check(check_logs_quota("total_quota", total_quota));
 }

@@ -37,11 +37,19 @@ void TraceSettings::declare(Fields& fields) {
              "The disk space of all services. Beyond it, the largest loses its oldest data.");
   fields.add("min_free_space", min_free_space, "While the disk has less free space, new spans replace old ones.");
   fields.add("max_services", max_services, "The most services in the store. Those in `services` always have a place.");
+  fields.add("max_spans_per_trace", max_spans_per_trace, "The most spans of one trace that a query returns.");
+  fields.add("max_span_size", max_span_size, "A larger span is rejected.");
   fields.add("services", services, "Other limits for single services.");
   fields.check(check_trace_retention(retention));
   fields.check(check_trace_quota("quota", quota));
   if (max_services == 0U) fields.refuse("max_services", "expected at least 1");
   fields.check(check_trace_quota("total_quota", total_quota));
+  if (max_spans_per_trace == 0U || max_spans_per_trace > kMaxSpansPerSearch) {
+    fields.refuse("max_spans_per_trace", fmt::format("expected 1 to {}", kMaxSpansPerSearch));
+  }
+  if (max_span_size && (max_span_size->value < 1024 || max_span_size->value > kMaxSpanBytes)) {
+    fields.refuse("max_span_size", "expected 1KiB to " + ByteSize{kMaxSpanBytes}.text());
+  }
 }
 
 TraceStoreOptions TraceSettings::applied_to(TraceStoreOptions options) const {
@@ -50,6 +58,8 @@ TraceStoreOptions TraceSettings::applied_to(TraceStoreOptions options) const {
   if (total_quota) options.total_quota_bytes = total_quota->value;
   if (min_free_space) options.min_free_bytes = min_free_space->value;
   options.max_services = max_services.value_or(options.max_services);
+  options.max_spans_per_trace = max_spans_per_trace.value_or(options.max_spans_per_trace);
+  if (max_span_size) options.max_span_bytes = max_span_size->value;
   for (const auto& [name, own] : services) {
     if (own.retention) options.services[name].retention = own.retention;
     if (own.quota) options.services[name].quota_bytes = own.quota->value;
@@ -64,6 +74,7 @@ void SpanMetricsSettings::declare(Fields& fields) {
   fields.add("max_operations", max_operations, "The most operations of one service. Further ones count as `other`.");
   fields.add("max_total_operations", max_total_operations, "The most operations of all services.");
   fields.add("max_edges", max_edges, "The most edges in the service graph.");
+  fields.add("max_peers", max_peers, "The most peers of one service. Further external ones count as `other`.");
 }
 
 Result<> SpanMetricsSettings::validate() const {
@@ -77,6 +88,7 @@ Result<> SpanMetricsSettings::validate() const {
   if (max_operations == 0) failed.refuse("max_operations", "expected at least 1");
   if (max_total_operations == 0) failed.refuse("max_total_operations", "expected at least 1");
   if (max_edges == 0) failed.refuse("max_edges", "expected at least 1");
+  if (max_peers == 0) failed.refuse("max_peers", "expected at least 1");
   return failed.result();
 }
 

@@ -227,7 +227,8 @@ Result<RuleGroup::Output> RuleGroup::update_alerts(RuleState& state, std::vector
   if (const std::size_t limit = limit_ > 0 ? limit_ : kMaxAlertsPerRule; result.size() > limit) {
     // As in Prometheus, a rule over its limit has no alerts.
     for (const auto& [labels, alert] : std::exchange(state.alerts, {})) evaluation.report(rule, labels, alert, true);
-    return fail(Error::resource_exhausted("{} alerts exceed the limit of {}", result.size(), limit));
+    return fail(Error::resource_exhausted(
+        "{} alerts exceed the limit of {}; aggregate them, or raise the group's `limit`", result.size(), limit));
   }
   const TemplateEnvironment environment{now, evaluation.environment.external_url, [&](const std::string& text) {
                                           return query_for_template(evaluation.storage, text, evaluation.query_time,
@@ -252,7 +253,8 @@ Result<RuleGroup::Output> RuleGroup::update_alerts(RuleState& state, std::vector
   for (auto& [labels, alert] : state.alerts) {
     if (current.contains(labels) || !alert.fired_at) continue;
     alert.keep_firing_since = alert.keep_firing_since.value_or(now);
-    if (now - *alert.keep_firing_since < rule.keep_firing_for.count() && current.size() < kMaxAlertsPerRule) {
+    if (now - *alert.keep_firing_since < rule.keep_firing_for.count() &&
+        current.size() < std::max(limit_, kMaxAlertsPerRule)) {
       current.emplace(labels, std::move(alert));
     } else {
       evaluation.report(rule, labels, alert, true);

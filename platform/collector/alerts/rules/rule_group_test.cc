@@ -100,7 +100,7 @@ TEST_F(RuleGroupTest, a_rule_over_its_limit_fails_and_has_no_alerts) {
   EXPECT_EQ(step(group, 1, 1), "firing");
   storage_.add({{"__name__", "load"}, {"job", "web"}}, {2 * kRuleMinute, 1});
   EXPECT_EQ(step(group, 2, 1), "resolved");
-  EXPECT_EQ(group.rules()[0].error, "2 alerts exceed the limit of 1");
+  EXPECT_EQ(group.rules()[0].error, "2 alerts exceed the limit of 1; aggregate them, or raise the group's `limit`");
 }
 
 TEST_F(RuleGroupTest, for_continues_after_a_restart_without_the_outage) {

@@ -161,7 +161,9 @@ void write_trace(JsonWriter& json, const StoredTrace& trace) {
   processes.write(json);
   json.key("warnings");
   if (trace.truncated) {
-    json.begin_array().value("trace truncated: it exceeds the span limit or telemetry.queries.max_memory").end_array();
+    json.begin_array()
+        .value("trace truncated: it exceeds telemetry.traces.max_spans_per_trace or telemetry.queries.max_memory")
+        .end_array();
   } else {
     json.null();
   }

@@ -30,7 +30,7 @@ std::vector<StoredTrace> traces_of_flow(const TraceStore& store, const telemetry
   std::size_t bytes = 0;
   while (!wanted.empty()) {
     // The next trace alone may take most of a query's memory.
-    if (spans >= kMaxSpansPerTrace || bytes > store.max_query_bytes() / 4) {
+    if (spans >= store.max_spans_per_trace() || bytes > store.max_query_bytes() / 4) {
       traces.back().truncated = true;
       break;
     }

@@ -20,7 +20,7 @@
 namespace skerry::platform::collector {
 
 /// Maximum number of additional traces looked up through handler span links. Loading stops once the traces total
-/// kMaxSpansPerTrace spans, or a quarter of a query's memory.
+/// max_spans_per_trace spans, or a quarter of a query's memory.
 inline constexpr std::size_t kMaxLinkedTraces = 16;
 
 /// Returns the trace and those transitively linked from its handler spans; empty if the trace is not found. Skips

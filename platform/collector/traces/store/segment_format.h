@@ -26,8 +26,10 @@ namespace skerry::platform::collector {
 
 inline constexpr std::uint32_t kSegmentVersion = 1;
 inline constexpr std::size_t kRecordHeaderBytes = 8;
-/// Larger spans are rejected. A larger length field marks the end of the readable data.
-inline constexpr std::size_t kMaxRecordBytes = 256 * 1024;
+/// A larger length field marks the end of the readable data.
+inline constexpr std::size_t kMaxRecordBytes = 4 * 1024 * 1024;
+/// The spans of a larger resource and scope are rejected.
+inline constexpr std::size_t kMaxOriginRecordBytes = 256 * 1024;
 
 enum class RecordType : std::uint8_t { kOrigin = 1, kSpan = 2 };
 

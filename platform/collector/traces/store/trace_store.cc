@@ -66,9 +66,12 @@ std::size_t response_bytes(const OtlpSpan& span) {
   return response_bytes(span, parts);
 }
 
+static_assert(kMaxSpanBytes <= kMaxRecordBytes / 2);
+
 // What is left for the traces of one response.
 struct ResponseRoom {
   std::size_t spans = kMaxSpansPerSearch;
+  std::size_t spans_per_trace = 0;
   MemoryBudget bytes;
   /// Kept for the first span of each trace, so that a trace is shown as truncated instead of missing.
   MemoryBudget first_spans;
@@ -84,7 +87,8 @@ struct TraceParts {
   /// Adds the spans that have room, and deducts them.
   void add_from(const Segment& segment, ResponseRoom& room) {
     segment.index().for_each_of_trace(trace.id, [&](const SpanIndex::Entry& entry) {
-      if (!trace.spans.empty() && (trace.spans.size() >= kMaxSpansPerTrace || room.spans == 0)) trace.truncated = true;
+      if (!trace.spans.empty() && (trace.spans.size() >= room.spans_per_trace || room.spans == 0))
+        trace.truncated = true;
       if (trace.truncated) return;
       std::optional<StoredSpan> stored = segment.read(entry);
       if (!stored || stored->span.trace_id() != trace.id.bytes()) return;
@@ -204,7 +208,7 @@ TraceStore::Batch TraceStore::sort_spans(const OtlpTraceRequest& request, Append
     for (const auto& scope_spans : resource_spans.scope_spans()) {
       const std::string& origin =
           batch.origin_payloads.emplace_back(encode_origin(resource_spans.resource(), scope_spans.scope()));
-      if (origin.size() > kMaxRecordBytes) {
+      if (origin.size() > kMaxOriginRecordBytes) {
         reject(static_cast<std::size_t>(scope_spans.spans_size()), "the resource is too large");
         continue;
       }
@@ -218,8 +222,8 @@ TraceStore::Batch TraceStore::sort_spans(const OtlpTraceRequest& request, Append
         std::optional<SpanKey> key = key_of(*span);
         if (!key) {
           reject(1, "invalid span: trace_id must be 16 bytes and span_id 8 bytes, and neither may be all zeros");
-        } else if (span->ByteSizeLong() > kMaxRecordBytes / 2) {
-          reject(1, "a span is too large");
+        } else if (span->ByteSizeLong() > options_.max_span_bytes) {
+          reject(1, "a span is too large; shorten its attributes, or raise telemetry.traces.max_span_size");
         } else {
           if (!is_sampled(resource_spans.resource(), *span)) key->flags |= SpanKey::kUnsampled;
           batch.items[service].push_back({&origin, span, *key});
@@ -381,7 +385,9 @@ std::vector<StoredTrace> TraceStore::find_all(std::span<const telemetry::TraceId
   std::vector<TraceParts> parts;
   for (const telemetry::TraceId& id : ids) parts.push_back({.trace = {.id = id, .spans = {}}});
   const std::size_t eighth = options_.max_query_bytes / 8;
-  ResponseRoom room{.bytes = MemoryBudget(7 * eighth), .first_spans = MemoryBudget(eighth)};
+  ResponseRoom room{.spans_per_trace = options_.max_spans_per_trace,
+                    .bytes = MemoryBudget(7 * eighth),
+                    .first_spans = MemoryBudget(eighth)};
   for (const SegmentRef& segment : segments("", from, to)) {
     if (segment.active == nullptr && !sealed_->may_hold_any(segment.number, ids)) continue;
     visit(segment, [&](const Segment& opened) {

@@ -50,11 +50,8 @@ class TraceSearch;
 struct SegmentRef;
 using OtlpTraceRequest = opentelemetry::proto::collector::trace::v1::ExportTraceServiceRequest;
 
-inline constexpr std::size_t kMaxSpansPerTrace = 20'000;
 /// The maximum number of spans that one search or one dependency graph inspects.
 inline constexpr std::size_t kMaxSpansInspected = 200'000;
-/// The maximum number of spans in all traces of one search result.
-inline constexpr std::size_t kMaxSpansPerSearch = 500'000;
 /// A search completes its traces with the spans that started within this time of a matching span.
 inline constexpr std::chrono::hours kSearchTraceMargin{1};
 
@@ -135,6 +132,7 @@ class TraceStore {
   /// The latest failure to delete a file since the previous call. Does not block.
   std::optional<Error> take_removal_failure() { return remover_.take_failure(); }
   std::size_t max_query_bytes() const { return options_.max_query_bytes; }
+  std::size_t max_spans_per_trace() const { return options_.max_spans_per_trace; }
 
  private:
   TraceStore(disk::Disk& disk, std::string directory, TraceStoreOptions options, FreeSpace free_space);

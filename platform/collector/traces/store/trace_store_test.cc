@@ -189,7 +189,8 @@ TEST_F(TraceStoreTest, broken_spans_are_rejected_and_the_rest_is_kept) {
   OtlpTraceRequest request = make_request("order", {{.span = 1}, {.span = 2}, {.span = 3}});
   auto* spans = request.mutable_resource_spans(0)->mutable_scope_spans(0)->mutable_spans();
   spans->at(0).set_trace_id("short");
-  spans->at(1).mutable_attributes()->Add()->mutable_value()->set_string_value(std::string(kMaxRecordBytes, 'x'));
+  spans->at(1).mutable_attributes()->Add()->mutable_value()->set_string_value(
+      std::string(TraceStoreOptions().max_span_bytes, 'x'));
   const AppendOutcome outcome = store->append(request).value();
   EXPECT_EQ(outcome.accepted, 1U);
   EXPECT_EQ(outcome.rejected, 2U);
@@ -245,11 +246,22 @@ TEST_F(TraceStoreTest, a_span_sent_twice_is_shown_once) {
 TEST_F(TraceStoreTest, oversized_trace_is_truncated_and_flagged) {
   auto store = open();
   std::vector<SpanSpec> specs;
-  for (std::uint64_t i = 1; i <= kMaxSpansPerTrace + 10; ++i) specs.push_back({.trace = 1, .span = i});
+  for (std::uint64_t i = 1; i <= kDefaultSpansPerTrace + 10; ++i) specs.push_back({.trace = 1, .span = i});
   append(*store, "order", specs);
   const std::optional<StoredTrace> trace = store->find(trace_id(1));
-  EXPECT_EQ(trace->spans.size(), kMaxSpansPerTrace);
+  EXPECT_EQ(trace->spans.size(), kDefaultSpansPerTrace);
   EXPECT_TRUE(trace->truncated);
+  store.reset();
+  EXPECT_EQ(open({.max_spans_per_trace = specs.size()})->find(trace_id(1))->spans.size(), specs.size());
+}
+
+TEST_F(TraceStoreTest, a_large_span_needs_a_higher_limit_only_to_be_written) {
+  const std::vector<SpanSpec> specs{
+      {.trace = 1, .span = 1, .attributes = {{"prompt", std::string(kMaxSpanBytes - 1024, 'p')}}},
+      {.trace = 1, .span = 2}};
+  EXPECT_TRUE(append(*open(), "chat", {specs[0]}).message.contains("telemetry.traces.max_span_size"));
+  EXPECT_EQ(append(*open({.max_span_bytes = kMaxSpanBytes}), "chat", specs).rejected, 0U);
+  EXPECT_EQ(open()->find(trace_id(1)).value().spans.size(), 2U);
 }
 
 TEST_F(TraceStoreTest, supports_concurrent_reads_and_writes) {
