@@ -13,13 +13,17 @@ namespace {
 
 constexpr std::size_t kMaxTopicBytes = 249;
 
-Result<> check_size(const OutgoingEvent& outgoing) {
+Result<> check_size(const OutgoingEvent& outgoing, std::size_t limit) {
+  // Subscribers could not parse a larger struct.
+  if (limit > kMaxJsonBytes)
+    return fail(Error::invalid_argument("PublishOptions::max_event_bytes must be at most {}", kMaxJsonBytes));
   std::size_t bytes = outgoing.key.size() + outgoing.event.data.size();
   for (const kafka::Header& header : encode_headers(outgoing.event)) bytes += header.name.size() + header.value.size();
-  if (bytes <= kMaxEventBytes) return {};
-  return fail(Error::resource_exhausted(
-      "the {} has {} bytes, which exceeds Kafka's limit of {}: publish a reference to the data instead",
-      outgoing.event.type, bytes, kMaxEventBytes));
+  if (bytes <= limit) return {};
+  return fail(
+      Error::resource_exhausted("the {} has {} bytes, which exceeds the limit of {}: publish a reference to the data "
+                                "instead, or raise PublishOptions::max_event_bytes and the topic's max.message.bytes",
+                                outgoing.event.type, bytes, limit));
 }
 
 Result<> check_schedule(const PublishOptions& options, Time now) {
@@ -95,7 +99,7 @@ Result<OutgoingEvent> outgoing(std::string type, std::string data, std::string s
   event.data = std::move(data);
   event.format = format;
   if (Result<> checked = check(event); !checked) return fail(std::move(checked));
-  if (Result<> size = check_size(outgoing); !size) return fail(std::move(size));
+  if (Result<> size = check_size(outgoing, options.max_event_bytes); !size) return fail(std::move(size));
   return outgoing;
 }
 

@@ -67,8 +67,8 @@ const EventSchema& schema_of() {
 /// How far ahead an event can be scheduled.
 inline constexpr std::chrono::days kMaxEventDelay{36'500};
 
-/// The maximum combined size of key, headers and value: Kafka's default limit (message.max.bytes, 1 MB) minus batch
-/// overhead. Publishing a larger event fails.
+/// The default limit on the combined size of key, headers and value: Kafka's default limit (message.max.bytes, 1 MB)
+/// minus batch overhead.
 inline constexpr std::size_t kMaxEventBytes = 1'000'000 - 16 * 1024;
 
 struct PublishOptions {
@@ -93,6 +93,8 @@ struct PublishOptions {
   std::string schedule_name = {};
   /// Publishes the event even if the change of its schema breaks a subscriber.
   bool allow_breaking_change = false;
+  /// A larger event is refused. At most 8 MiB. Raise the topic's max.message.bytes first.
+  std::size_t max_event_bytes = kMaxEventBytes;
 };
 
 /// An event and its destination, as the outbox stores it and the producer sends it.
@@ -123,7 +125,7 @@ kafka::Record to_record(OutgoingEvent outgoing);
 }  // namespace internal
 
 /// Converts the message to an event from `source`. Errors: INVALID_ARGUMENT for a missing required field, an invalid
-/// topic name or schedule, or an event that check() rejects; RESOURCE_EXHAUSTED if it exceeds kMaxEventBytes.
+/// topic name or schedule, or an event that check() rejects; RESOURCE_EXHAUSTED if it exceeds max_event_bytes.
 template <EventMessage M>
 Result<OutgoingEvent> make_event(const M& message, std::string source, std::string key, PublishOptions options = {}) {
   std::string data;

@@ -116,6 +116,13 @@ TEST(MakeEvent, rejects_event_over_kafka_size_limit) {
   EXPECT_EQ(large.error().code(), Code::kResourceExhausted);
 }
 
+TEST(MakeEvent, the_size_limit_is_an_option) {
+  const auto large = message(std::string(2'000'000, 'x'));
+  EXPECT_TRUE(make_event(large, "order", "k").error().message().contains("max_event_bytes"));
+  EXPECT_TRUE(make_event(large, "order", "k", {.max_event_bytes = 2 << 20}).has_value());
+  EXPECT_EQ(make_event(large, "order", "k", {.max_event_bytes = 9 << 20}).error().code(), Code::kInvalidArgument);
+}
+
 TEST(ToRecord, carries_the_event_in_headers_key_and_value) {
   const auto made = make_event(message("x"), "order", "o-1", {.topic = "shop.orders"});
   const kafka::Record record = internal::to_record(*made);
