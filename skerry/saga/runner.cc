@@ -43,7 +43,7 @@ Task<> Runner::start_erased(sql::Transaction& tx, std::string definition, std::s
   if (found == nullptr) co_await Error::not_found("there is no saga \"{}\"", definition);
   if (found->type != type)
     co_await Error::internal("cannot start saga \"{}\": the data type does not match its definition", definition);
-  co_await internal::check_data(data);
+  co_await internal::check_data(data, state_->options().max_data_bytes);
   co_await state_->synchronize_clock(tx);
   const bool is_new = co_await internal::reserve_id(tx, id);
   if (!is_new) co_await Error::already_exists("saga \"{}\" already exists", id);

@@ -52,6 +52,8 @@ struct RunnerOptions {
   std::function<Time()> now = nullptr;
   /// A saga is stuck once its process has died or frozen during one call this many times in a row. 0 means no limit.
   int max_interruptions = 8;
+  /// The size of a saga's data as JSON, up to 8 MiB. A saga that already has more goes on, but its data cannot grow.
+  std::size_t max_data_bytes = std::size_t{1} << 20;
 };
 
 enum class ReplyResult : std::uint8_t {

@@ -310,5 +310,21 @@ TEST_F(RunnerCommands, invalid_input_returns_descriptive_errors) {
   });
 }
 
+TEST_F(RunnerCommands, the_size_of_data_is_an_option) {
+  const auto body = [](sql::Database& db, Runner& runner) -> Task<> {
+    co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+      const Order large{std::string(2'000'000, 'x')};
+      const Order larger{std::string(3'000'000, 'x')};
+      co_await runner.start(tx, "order", "o1", large);
+      const auto refused = co_await runner.start(tx, "order", "o2", larger).result();
+      EXPECT_TRUE(refused.error().message().contains("RunnerOptions::max_data_bytes"));
+    });
+    for (const char* key : {"o1/reserve", "o1/charge"}) co_await reply(db, runner, key, Reply::done());
+    const auto state = co_await runner.state(db, "o1");
+    EXPECT_EQ(state, State::kCompleted);
+  };
+  run_with(command_definition(), body, {.max_data_bytes = 2 << 20});
+}
+
 }  // namespace
 }  // namespace skerry::saga

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/runner/turn.h"
 
+#include <algorithm>
 #include <functional>
 
 #include "skerry/async/panic.h"
@@ -26,10 +27,12 @@ std::string fit_for_row(std::string_view reason) {
 
 }  // namespace
 
-Result<> check_data(const std::string& data) {
-  if (data.size() > kMaxDataBytes) {
+Result<> check_data(const std::string& data, std::size_t max_bytes) {
+  if (const std::size_t limit = std::min(max_bytes, kMaxJsonBytes); data.size() > limit) {
     return fail(
-        Error::invalid_argument("saga data exceeds the limit of {} bytes (got {})", kMaxDataBytes, data.size()));
+        Error::invalid_argument("saga data exceeds the limit of {} bytes (got {}); store a reference, or raise "
+                                "RunnerOptions::max_data_bytes (up to {})",
+                                limit, data.size(), kMaxJsonBytes));
   }
   if (!is_utf8(data)) return fail(Error::invalid_argument("saga data contains invalid UTF-8"));
   return {};
@@ -123,10 +126,12 @@ bool Turn::keep_lease(std::int64_t fence) {
   return may_call_;
 }
 
+std::size_t Turn::max_data_bytes() const { return std::max(state_->options().max_data_bytes, row_.data.size()); }
+
 Result<> Turn::check(const Change& change) const {
   if (!change) return {};
   const Result<std::string> changed = change(row_.data);
-  return changed ? check_data(*changed) : fail(Error(changed.error()));
+  return changed ? check_data(*changed, max_data_bytes()) : fail(Error(changed.error()));
 }
 
 Task<bool> Turn::feed(SagaEvent event, Change change) {
@@ -146,7 +151,7 @@ Result<> Turn::change_data(const Change& change) {
   if (!change) return {};
   Result<std::string> changed = change(row_.data);
   if (!changed) return fail(std::move(changed));
-  if (Result<> checked = check_data(*changed); !checked) return checked;
+  if (Result<> checked = check_data(*changed, max_data_bytes()); !checked) return checked;
   row_.data = *std::move(changed);
   return {};
 }

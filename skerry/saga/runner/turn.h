@@ -21,8 +21,6 @@
 
 namespace skerry::saga::internal {
 
-/// Size limits for a saga's JSON data and for a reason.
-inline constexpr std::size_t kMaxDataBytes = std::size_t{1} << 20;
 inline constexpr std::size_t kMaxReasonBytes = 1'000;
 
 /// A call dispatched by a committed turn.
@@ -42,7 +40,7 @@ struct PendingCall {
 };
 
 /// Errors: INVALID_ARGUMENT if the data is too large, or is invalid UTF-8 and so could not be read back.
-Result<> check_data(const std::string& data);
+Result<> check_data(const std::string& data, std::size_t max_bytes);
 
 /// The span of one attempt, under the saga's trace: a child of the running span where that belongs to the trace.
 telemetry::SpanOptions attempt_span_options(const telemetry::SpanContext& trace);
@@ -88,6 +86,7 @@ class Turn {
   Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& definition, SagaRow row, Progress progress);
   bool owned() const { return row_.owner == state_->owner(); }
   Result<> change_data(const Change& change);
+  std::size_t max_data_bytes() const;
   void set_lease();
   Task<> carry_out(Effect effect);
   Task<> tell_end();
