@@ -135,7 +135,7 @@ Task<std::optional<ServerSentEvent>> EventReader::next() {
   while (true) {
     while (const std::optional<std::string_view> line = take_line()) {
       event_bytes_ += line->size();
-      if (event_bytes_ > kMaxEventBytes) break;
+      if (event_bytes_ > max_event_bytes_) break;
       if (!line->empty()) {
         take_field(*line);
         continue;
@@ -149,8 +149,9 @@ Task<std::optional<ServerSentEvent>> EventReader::next() {
     received_.erase(0, from_);
     scanned_ -= std::min(scanned_, from_);
     from_ = 0;
-    if (event_bytes_ + received_.size() > kMaxEventBytes) {
-      co_return Error::resource_exhausted("an event is larger than {} bytes", kMaxEventBytes);
+    if (event_bytes_ + received_.size() > max_event_bytes_) {
+      co_return Error::resource_exhausted("an event is larger than {} bytes; raise EventReader's max_event_bytes",
+                                          max_event_bytes_);
     }
     const std::optional<std::string> chunk = co_await body_.read();
     if (!chunk) co_return std::nullopt;

@@ -79,13 +79,14 @@ class EventWriter {
 ///   while (std::optional<http::ServerSentEvent> event = co_await events.next()) use(event->data);
 class EventReader {
  public:
-  /// The maximum size of one event, including field names and comments.
+  /// The default limit on the size of one event, including field names and comments.
   static constexpr std::size_t kMaxEventBytes = std::size_t{1} << 20;
 
-  explicit EventReader(Body body) : body_(std::move(body)) {}
+  explicit EventReader(Body body, std::size_t max_event_bytes = kMaxEventBytes)
+      : body_(std::move(body)), max_event_bytes_(max_event_bytes) {}
 
   /// Returns the next event, with the most recently sent `id`, or nullopt at the end of the stream. Fails with
-  /// RESOURCE_EXHAUSTED if an event exceeds kMaxEventBytes, or like Body::read.
+  /// RESOURCE_EXHAUSTED if an event exceeds `max_event_bytes`, or like Body::read.
   Task<std::optional<ServerSentEvent>> next();
 
  private:
@@ -94,6 +95,7 @@ class EventReader {
   void take_field(std::string_view line);
 
   Body body_;
+  std::size_t max_event_bytes_;
   std::string received_;
   std::size_t from_ = 0;
   /// How far `received_` has been searched for a line ending.

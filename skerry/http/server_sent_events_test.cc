@@ -79,6 +79,15 @@ TEST(ServerSentEvents, enforces_max_event_size) {
   });
 }
 
+TEST(ServerSentEvents, reads_a_large_event_with_a_higher_limit) {
+  run_limited([]() -> Task<> {
+    const std::string stream = "data: " + std::string(2'000'000, 'x') + "\n\n";
+    EventReader reader(Body(std::make_unique<PiecesReader>(stream, 64 * 1024)), 2 << 20);
+    const auto event = co_await reader.next();
+    EXPECT_EQ(event.value().data.size(), 2'000'000U);
+  });
+}
+
 class ServerSentEventsServed : public ::testing::TestWithParam<Protocol> {};
 INSTANTIATE_TEST_SUITE_P(Protocols, ServerSentEventsServed, ::testing::Values(Protocol::kHttp1, Protocol::kHttp2));
 
