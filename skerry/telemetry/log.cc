@@ -7,6 +7,7 @@
 #include <spdlog/pattern_formatter.h>
 #include <spdlog/sinks/stdout_sinks.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cmath>
@@ -22,7 +23,20 @@ namespace {
 
 constexpr std::array<std::string_view, 6> kLevelNames{"trace", "debug", "info", "warning", "error", "off"};
 
-void append_value(std::string& out, const FieldValue& value) {
+constexpr std::string_view kCutField = "log.truncated";
+
+struct BoundedFields {
+  std::initializer_list<Field> all;
+  std::size_t max_value_bytes = 0;
+  bool is_line_cut = false;
+};
+
+bool is_longer(const Field& field, std::size_t max_bytes) {
+  const auto* text = std::get_if<std::string_view>(&field.value.variant());
+  return text != nullptr && text->size() > max_bytes;
+}
+
+void append_value(std::string& out, const FieldValue& value, std::size_t max_bytes) {
   if (const auto* flag = std::get_if<bool>(&value.variant())) {
     out += *flag ? "true" : "false";
   } else if (const auto* whole = std::get_if<std::int64_t>(&value.variant())) {
@@ -32,21 +46,22 @@ void append_value(std::string& out, const FieldValue& value) {
     const char* quote = std::isfinite(*number) ? "" : "\"";
     fmt::format_to(std::back_inserter(out), "{}{}{}", quote, *number, quote);
   } else {
-    append_json_string(out, bounded_text(std::get<std::string_view>(value.variant()), kMaxAttributeBytes));
+    append_json_string(out, bounded_text(std::get<std::string_view>(value.variant()), max_bytes));
   }
 }
 
-void append_fields(std::string& out, std::initializer_list<Field> fields) {
-  if (fields.size() == 0) return;
+void append_fields(std::string& out, const BoundedFields& fields) {
+  if (fields.all.size() == 0 && !fields.is_line_cut) return;
   out += ",\"fields\":{";
   std::size_t count = 0;
-  for (const Field& field : fields) {
+  for (const Field& field : fields.all) {
     if (count == kMaxLogFields) break;
     if (count++ > 0) out += ',';
     append_json_string(out, field.key);
     out += ':';
-    append_value(out, field.value);
+    append_value(out, field.value, fields.max_value_bytes);
   }
+  if (fields.is_line_cut) out += fmt::format("{}\"{}\":true", count > 0 ? "," : "", kCutField);
   out += '}';
 }
 
@@ -63,16 +78,21 @@ void append_ids(std::string& out, const SpanContext& span) {
   out += '"';
 }
 
-std::unique_ptr<LogRecord> make_record(WallTime time, LogLevel level, std::string_view message, const SpanContext& span,
-                                       std::initializer_list<Field> fields) {
+std::unique_ptr<LogRecord> make_record(WallTime time, LogLevel level, std::string message, const SpanContext& span,
+                                       const BoundedFields& fields) {
   auto record = std::make_unique<LogRecord>();
   record->time = time;
   record->level = level;
-  record->message = bounded_text(message, kMaxLogMessageBytes);
-  for (const Field& field : fields) {
+  record->message = std::move(message);
+  for (const Field& field : fields.all) {
     if (record->attributes.size() == kMaxLogFields) break;
     record->attributes.push_back(to_attribute(field));
+    if (is_longer(field, std::min(fields.max_value_bytes, kMaxAttributeBytes))) {
+      record->attributes.back().value =
+          bounded_text(std::get<std::string_view>(field.value.variant()), fields.max_value_bytes);
+    }
   }
+  if (fields.is_line_cut) record->attributes.push_back(to_attribute({kCutField, true}));
   record->trace_id = span.trace_id;
   record->span_id = span.span_id;
   record->flags = span.flags;
@@ -120,12 +140,19 @@ Logger::Logger(LogOptions options, std::string service, ExportQueue<LogRecord>& 
     : level_(options.level),
       service_(std::move(service)),
       sink_(options.sink != nullptr ? std::move(options.sink) : make_stream_sink(options.target)),
-      records_(records) {}
+      records_(records),
+      max_message_bytes_(options.max_message_bytes),
+      max_field_bytes_(options.max_field_bytes) {}
 
 void Logger::write(LogLevel level, std::string_view message, std::initializer_list<Field> fields) {
   if (!enabled(level) || level == LogLevel::kOff) return;
   const WallTime now = system_now();
   const SpanContext& span = current_span();
+  const bool is_cut =
+      message.size() > max_message_bytes_ || fields.size() > kMaxLogFields ||
+      std::ranges::any_of(fields, [this](const Field& field) { return is_longer(field, max_field_bytes_); });
+  const BoundedFields bounded{fields, max_field_bytes_, is_cut};
+  std::string text = bounded_text(message, max_message_bytes_);
   if (sink_ != nullptr) {
     std::string line = "{\"time\":\"";
     line.reserve(256);
@@ -136,12 +163,12 @@ void Logger::write(LogLevel level, std::string_view message, std::initializer_li
     append_json_string(line, service_);
     append_ids(line, span);
     line += ",\"message\":";
-    append_json_string(line, bounded_text(message, kMaxLogMessageBytes));
-    append_fields(line, fields);
+    append_json_string(line, text);
+    append_fields(line, bounded);
     line += '}';
     sink_->write(line);
   }
-  if (records_.is_open()) records_.push(make_record(now, level, message, span, fields));
+  if (records_.is_open()) records_.push(make_record(now, level, std::move(text), span, bounded));
 }
 
 std::unique_ptr<LogSink> make_stream_sink(LogTarget target) {

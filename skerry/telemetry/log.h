@@ -56,6 +56,9 @@ struct LogOptions {
   LogTarget target = LogTarget::kStderr;
   /// If set, overrides `target`.
   std::unique_ptr<LogSink> sink = {};
+  /// A longer message or field value is cut, and its line gets the field `log.truncated`.
+  std::size_t max_message_bytes = kMaxLogMessageBytes;
+  std::size_t max_field_bytes = kMaxAttributeBytes;
 };
 
 /// Formats log lines and passes them to a sink. Thread-safe.
@@ -80,6 +83,8 @@ class Logger {
   const std::string service_;
   const std::unique_ptr<LogSink> sink_;
   ExportQueue<LogRecord>& records_;
+  const std::size_t max_message_bytes_;
+  const std::size_t max_field_bytes_;
 };
 
 }  // namespace skerry::telemetry

@@ -108,6 +108,17 @@ TEST_F(LogTest, truncates_long_message) {
   log::info(std::string(kMaxLogMessageBytes + 100, 'm'), {{"value", std::string(kMaxAttributeBytes + 100, 'v')}});
   EXPECT_EQ(line().at("message").as_string().size(), kMaxLogMessageBytes);
   EXPECT_EQ(line().at("fields").at("value").as_string().size(), kMaxAttributeBytes);
+  EXPECT_TRUE(line().at("fields").at("log.truncated").as_bool());
+}
+
+TEST_F(LogTest, the_lengths_are_settings) {
+  TelemetryOptions options = make_options(collected_);
+  options.log.max_message_bytes = options.log.max_field_bytes = 20'000;
+  Telemetry generous(std::move(options));
+  generous.logger().write(LogLevel::kInfo, std::string(20'000, 'm'), {{"value", std::string(20'000, 'v')}});
+  EXPECT_EQ(line().at("message").as_string().size(), 20'000U);
+  EXPECT_EQ(line().at("fields").at("value").as_string().size(), 20'000U);
+  EXPECT_FALSE(line().at("fields").as_object().contains("log.truncated"));
 }
 
 TEST_F(LogTest, records_reach_attached_exporter) {

@@ -100,6 +100,8 @@ class SettingsReader {
     read_limit("OTEL_SPAN_LINK_COUNT_LIMIT", limits.span.max_links, 0, 10'000);
     read_limit("OTEL_BSP_MAX_QUEUE_SIZE", limits.max_queued_spans, 2, 1 << 18);
     read_limit("OTEL_BLRP_MAX_QUEUE_SIZE", limits.max_queued_logs, 2, 1 << 18);
+    read_limit("SKERRY_MAX_LOG_MESSAGE_BYTES", limits.max_log_message_bytes, 1, 1 << 20);
+    read_limit("OTEL_LOGRECORD_ATTRIBUTE_VALUE_LENGTH_LIMIT", limits.max_log_field_bytes, 0, 1 << 20);
     read_limit("SKERRY_MAX_SERIES_PER_METRIC", limits.max_series_per_metric, 1, 1'000'000);
   }
 
@@ -279,6 +281,8 @@ telemetry::TelemetryOptions ProcessLimits::applied_to(telemetry::TelemetryOption
     return {.items = items, .bytes = std::max(kUsual.bytes, kUsual.bytes / kUsual.items * items)};
   };
   options.span_limits = span;
+  options.log.max_message_bytes = max_log_message_bytes;
+  options.log.max_field_bytes = max_log_field_bytes;
   options.span_queue = queue_of(max_queued_spans);
   options.log_queue = queue_of(max_queued_logs);
   options.metrics.max_series_per_metric = max_series_per_metric;

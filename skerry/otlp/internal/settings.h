@@ -27,6 +27,8 @@ struct ProcessLimits {
   telemetry::SpanLimits span;
   std::size_t max_queued_spans = telemetry::ExportQueueLimits().items;
   std::size_t max_queued_logs = telemetry::ExportQueueLimits().items;
+  std::size_t max_log_message_bytes = telemetry::kMaxLogMessageBytes;
+  std::size_t max_log_field_bytes = telemetry::kMaxAttributeBytes;
   std::size_t max_series_per_metric = telemetry::kMaxSeriesPerMetric;
 
   telemetry::TelemetryOptions applied_to(telemetry::TelemetryOptions options) const;

@@ -105,14 +105,18 @@ TEST(OtlpSettings, credentials_in_a_url_are_refused_and_not_printed) {
 }
 
 TEST(OtlpSettings, limits_apply_even_without_export) {
-  const OtelVariables variables{{"OTEL_ATTRIBUTE_COUNT_LIMIT", "1"},        {"OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT", "2"},
-                                {"OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT", "3"}, {"OTEL_SPAN_EVENT_COUNT_LIMIT", "4"},
-                                {"OTEL_SPAN_LINK_COUNT_LIMIT", "5"},        {"OTEL_BSP_MAX_QUEUE_SIZE", "16384"},
-                                {"OTEL_BLRP_MAX_QUEUE_SIZE", "7"},          {"SKERRY_MAX_SERIES_PER_METRIC", "8"}};
+  const OtelVariables variables{
+      {"OTEL_ATTRIBUTE_COUNT_LIMIT", "1"},        {"OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT", "2"},
+      {"OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT", "3"}, {"OTEL_SPAN_EVENT_COUNT_LIMIT", "4"},
+      {"OTEL_SPAN_LINK_COUNT_LIMIT", "5"},        {"OTEL_BSP_MAX_QUEUE_SIZE", "16384"},
+      {"OTEL_BLRP_MAX_QUEUE_SIZE", "7"},          {"SKERRY_MAX_SERIES_PER_METRIC", "8"},
+      {"SKERRY_MAX_LOG_MESSAGE_BYTES", "9"},      {"OTEL_LOGRECORD_ATTRIBUTE_VALUE_LENGTH_LIMIT", "10"}};
   const telemetry::TelemetryOptions options = settings_from(variables, "none").value().limits.applied_to({});
   EXPECT_EQ(options.span_limits.max_attributes, 2U);
   EXPECT_EQ(options.span_limits.max_attribute_bytes, 3U);
   EXPECT_EQ(options.span_limits.max_events, 4U);
+  EXPECT_EQ(options.log.max_message_bytes, 9U);
+  EXPECT_EQ(options.log.max_field_bytes, 10U);
   EXPECT_EQ(options.span_limits.max_links, 5U);
   EXPECT_EQ(options.span_queue.items, 16384U);
   EXPECT_EQ(options.span_queue.bytes, 64U << 20);
