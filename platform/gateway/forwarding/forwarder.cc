@@ -124,8 +124,9 @@ http::RequestHead Forwarder::request_head() const {
 
 Task<http::Response> Forwarder::forward() {
   http::Body& body = context_.request.body;
-  if (!body.is_complete() && body.size() && *body.size() <= kMaxRetriedBodyBytes && is_repeatable()) {
-    std::string bytes = co_await body.read_all(kMaxRetriedBodyBytes);
+  if (!body.is_complete() && body.size() && is_repeatable() &&
+      *body.size() <= plan_.protection->retry->max_body_bytes) {
+    std::string bytes = co_await body.read_all(plan_.protection->retry->max_body_bytes);
     body = http::Body(std::move(bytes), body.take_trailers());
   }
   if (!is_websocket_) take_body();

@@ -20,9 +20,6 @@
 
 namespace skerry::platform::gateway {
 
-/// A body with a known size up to this is buffered if its method may be retried.
-inline constexpr std::size_t kMaxRetriedBodyBytes = 64 * 1024;
-
 /// How one route forwards to one upstream.
 struct ForwardingPlan {
   const Route* route;

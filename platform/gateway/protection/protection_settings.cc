@@ -108,6 +108,7 @@ void RetrySettings::declare(Fields& fields) {
   add_statuses(fields, statuses, "The statuses to retry, besides broken connections and first-byte timeouts.");
   add_positive(fields, "backoff", backoff,
                "The first delay after such a status. It doubles up to tenfold, with jitter.");
+  fields.add_size("max_body_bytes", max_body_bytes, "The largest body that is kept in memory for a retry.");
 }
 
 void TimeoutSettings::declare(Fields& fields) {

@@ -76,6 +76,7 @@ struct RetrySettings {
   std::vector<std::string> methods = {"GET", "HEAD", "OPTIONS"};
   std::vector<int> statuses;
   std::chrono::milliseconds backoff{25};
+  std::size_t max_body_bytes = 64 * 1024;
 
   void declare(Fields& fields);
 };

@@ -356,6 +356,19 @@ TEST(GatewayRetries, repeats_listed_methods_and_statuses_on_another_instance) {
                      });
 }
 
+TEST(GatewayRetries, repeats_bodies_up_to_the_configured_size) {
+  with_two_instances("retry: {attempts: 2, statuses: [503], methods: [put], max_body_bytes: 200KB}", kNoEjection,
+                     [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
+                       a->status = b->status = 503;
+                       for (const auto& [size, attempts] : {std::pair(200'000U, 2), {200'001U, 1}}) {
+                         a->seen = b->seen = 0;
+                         http::Body body(std::make_unique<http::testing::PatternReader>(size, 1000), size);
+                         EXPECT_EQ((co_await f->ask("PUT", "/", std::move(body))).status, 503);
+                         EXPECT_EQ(a->seen + b->seen, attempts);
+                       }
+                     });
+}
+
 TEST(GatewayRetries, stay_within_the_budget_which_successes_refill) {
   with_two_instances("retry: {statuses: [500]}", "retry_budget: {burst: 6, percent: 25}",
                      [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
