@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/internal/event_publisher.h"
 
+#include <charconv>
 #include <utility>
 
 #include "skerry/async/scope.h"
@@ -14,6 +15,7 @@
 #include "skerry/events/telemetry/metrics.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/http/http_error.h"
+#include "skerry/kafka/internal/property_names.h"
 #include "skerry/kafka/producer.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/log.h"
@@ -21,6 +23,19 @@
 
 namespace skerry::events::internal {
 namespace {
+
+using kafka::internal::kMaxHttpEventProperty;
+
+Result<std::size_t> max_http_event_bytes(const kafka::Properties& properties) {
+  const auto found = properties.find(kMaxHttpEventProperty);
+  if (found == properties.end()) return kMaxEventBytes;
+  const std::string& text = found->second;
+  const std::size_t most = IngressOptions().max_body_bytes;
+  std::size_t bytes = 0;
+  const char* const end = text.data() + text.size();
+  if (std::from_chars(text.data(), end, bytes).ptr == end && bytes > 0 && bytes <= most) return bytes;
+  return fail(Error::invalid_argument("{}: expected 1 to {}, got \"{}\"", found->first, most, text).as_server_fault());
+}
 
 Envelope wrap_plain_body(const http::Headers& headers, std::string body, const IngressOptions& options) {
   Envelope event{.attributes = {}, .data = std::move(body)};
@@ -36,7 +51,7 @@ Envelope wrap_plain_body(const http::Headers& headers, std::string body, const I
 }
 
 // Adds what the library adds to its own events, and checks the result.
-Result<> complete_envelope(Envelope& event) {
+Result<> complete_envelope(Envelope& event, std::size_t max_bytes) {
   const Flow flow = current_flow();
   if (!flow.causation_id.empty()) event.attributes.try_emplace("causationid", flow.causation_id);
   event.attributes.try_emplace("correlationid", flow.correlation_id.empty() ? event.get("id") : flow.correlation_id);
@@ -46,10 +61,10 @@ Result<> complete_envelope(Envelope& event) {
   }
   std::size_t bytes = event.data.size();
   for (const auto& [name, value] : event.attributes) bytes += name.size() + value.size();
-  if (bytes <= kMaxEventBytes) return check(event);
+  if (bytes <= max_bytes) return check(event);
   return fail(http::http_error(
-      413, "an event has {} bytes, which exceeds the limit of {}: publish a reference to the data instead", bytes,
-      kMaxEventBytes));
+      413, "an event has {} bytes, which exceeds the limit of {}: publish a reference to the data instead, or raise {}",
+      bytes, max_bytes, kMaxHttpEventProperty));
 }
 
 // The cause names brokers, so it is only logged.
@@ -66,17 +81,21 @@ Error publish_failure(const std::string& topic, const Error& cause) {
 }  // namespace
 
 Task<std::shared_ptr<EventPublisher>> EventPublisher::create(kafka::ConnectionOptions connection) {
+  const std::size_t max_bytes = co_await max_http_event_bytes(connection.properties);
   kafka::ProducerOptions options{
       .connection = std::move(connection), .delivery_timeout = kPublishTimeout, .open_on_first_use = true};
-  co_return std::make_shared<EventPublisher>(co_await kafka::Producer::create(std::move(options)));
+  options.max_record_bytes += std::max(max_bytes, kMaxEventBytes) - kMaxEventBytes;
+  co_return std::make_shared<EventPublisher>(co_await kafka::Producer::create(std::move(options)), max_bytes);
 }
 
-EventPublisher::EventPublisher(std::shared_ptr<kafka::Producer> producer)
-    : producer_(std::move(producer)), sent_(EventMetrics(telemetry::current().metrics()).sent) {}
+EventPublisher::EventPublisher(std::shared_ptr<kafka::Producer> producer, std::size_t max_event_bytes)
+    : producer_(std::move(producer)),
+      sent_(EventMetrics(telemetry::current().metrics()).sent),
+      max_event_bytes_(max_event_bytes) {}
 
 Task<> EventPublisher::publish(std::string topic, std::vector<Envelope> events) {
   co_await check_topic(topic);
-  for (Envelope& event : events) co_await complete_envelope(event);
+  for (Envelope& event : events) co_await complete_envelope(event, max_event_bytes_);
   const std::size_t count = events.size();
   Task<> sending = with_scope([&](Scope& scope) -> Task<> {
     co_await producer_->prepare(topic);

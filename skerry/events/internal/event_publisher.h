@@ -40,7 +40,7 @@ class EventPublisher {
   /// Connects at the first event. Errors: INVALID_ARGUMENT for malformed broker addresses.
   static Task<std::shared_ptr<EventPublisher>> create(kafka::ConnectionOptions connection);
   /// Metrics go to the current task's Telemetry, which must outlive the publisher.
-  explicit EventPublisher(std::shared_ptr<kafka::Producer> producer);
+  EventPublisher(std::shared_ptr<kafka::Producer> producer, std::size_t max_event_bytes);
 
   /// Publishes the events in order, each in a span, and waits for the broker. Nothing is published if one of them is
   /// invalid (INVALID_ARGUMENT) or too large (413). After UNAVAILABLE, any of them may have been stored.
@@ -53,6 +53,7 @@ class EventPublisher {
 
   const std::shared_ptr<kafka::Producer> producer_;
   const telemetry::CounterFamily sent_;
+  const std::size_t max_event_bytes_;
 };
 
 }  // namespace skerry::events::internal

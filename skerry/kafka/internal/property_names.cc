@@ -16,7 +16,8 @@ namespace skerry::kafka::internal {
 
 bool is_own_property(const std::string& name) {
   return name.starts_with(kTopicPropertyPrefix) || name.starts_with(kDeadLetterPropertyPrefix) ||
-         name.starts_with(kSchemaPropertyPrefix) || name == kCheckDatabaseProperty || name == kOrderMovedKeysProperty;
+         name.starts_with(kSchemaPropertyPrefix) || name == kCheckDatabaseProperty || name == kOrderMovedKeysProperty ||
+         name == kMaxHttpEventProperty;
 }
 
 bool is_known_property(const std::string& name) {

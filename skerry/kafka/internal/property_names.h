@@ -8,6 +8,9 @@
 
 namespace skerry::kafka::internal {
 
+/// The largest event that the gateway, a sidecar or a trigger publishes. Clients ignore it.
+inline constexpr const char* kMaxHttpEventProperty = "skerry.http.max.event.bytes";
+
 /// Whether this library reads the property itself and does not pass it on to librdkafka.
 bool is_own_property(const std::string& name);
 bool is_known_property(const std::string& name);
