@@ -17,7 +17,7 @@ class Transaction;
 
 namespace skerry::queue {
 
-/// The largest encoded task. With its headers, it fits the default record size of Kafka.
+/// The default of max_task_bytes. With its headers, it fits the default record size of Kafka.
 inline constexpr std::size_t kMaxTaskBytes = 900'000;
 /// The longest queue name, task id and unique key.
 inline constexpr std::size_t kMaxNameBytes = 200;
@@ -37,6 +37,8 @@ struct QueueOptions {
   sql::Database* database = nullptr;
   /// While the outbox holds about this many tasks, pushes into it fail with RESOURCE_EXHAUSTED.
   std::int64_t max_outbox_tasks = 1'000'000;
+  /// The largest encoded task, up to 8 MiB. Kafka's topics must allow it (docs/build/queues.md).
+  std::size_t max_task_bytes = kMaxTaskBytes;
 };
 
 enum class Priority : std::uint8_t { kNormal, kHigh };

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
 #include "skerry/queue/internal/layout.h"
 #include "skerry/queue/outbox/task_relay.h"
@@ -39,13 +40,19 @@ Task<> as_broker_call(Task<> call) {
 }  // namespace
 
 UntypedQueue::UntypedQueue(std::shared_ptr<Broker> broker, std::string name, QueueOptions options)
-    : broker_(std::move(broker)), name_(std::move(name)), span_name_("send " + name_) {
+    : broker_(std::move(broker)),
+      name_(std::move(name)),
+      span_name_("send " + name_),
+      max_task_bytes_(options.max_task_bytes) {
   if (!broker_) {
     usable_ = fail(Error::failed_precondition("queue {} has no broker", name_).as_server_fault());
   } else if (!is_queue_name(name_)) {
     usable_ = fail(Error::invalid_argument("invalid queue name \"{}\": use 1 to {} letters, digits, '.', '_' or '-'",
                                            name_, kMaxNameBytes)
                        .with_private_message());
+  } else if (max_task_bytes_ > kMaxJsonBytes) {
+    usable_ = fail(
+        Error::invalid_argument("queue {}: max_task_bytes must be at most {}", name_, kMaxJsonBytes).as_server_fault());
   } else {
     warn_of_shared_lane(name_);
     storage_ = broker_->storage(name_, options);
@@ -58,9 +65,10 @@ UntypedQueue::~UntypedQueue() = default;
 Task<std::string> UntypedQueue::push(std::string body, const char* content_type, PushOptions options,
                                      sql::Transaction* tx) {
   co_await usable_;
-  if (body.size() > kMaxTaskBytes) {
-    co_return Error::invalid_argument("the task has {} bytes, more than {}: store the data elsewhere and push its key",
-                                      body.size(), kMaxTaskBytes);
+  if (body.size() > max_task_bytes_) {
+    co_return Error::invalid_argument(
+        "the task has {} bytes, more than {}: store the data elsewhere and push its key, or raise max_task_bytes",
+        body.size(), max_task_bytes_);
   }
   // No worker could decode such a task.
   if (std::string_view(content_type) == "application/json" && !is_utf8(body))

@@ -53,6 +53,7 @@ class UntypedQueue {
   std::unique_ptr<Storage> storage_;
   /// Null without a database.
   std::unique_ptr<TaskOutbox> outbox_;
+  const std::size_t max_task_bytes_;
 };
 
 }  // namespace skerry::queue::internal

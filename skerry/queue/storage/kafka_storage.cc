@@ -6,6 +6,7 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/json.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/queue/internal/layout.h"
 #include "skerry/queue/storage/kafka_subscription.h"
@@ -62,8 +63,10 @@ class KafkaBroker final : public Broker {
 
   Task<> send(kafka::Record record) {
     co_await created_.run([this]() -> Task<> {
-      const kafka::ProducerOptions options{
+      kafka::ProducerOptions options{
           .connection = connection, .delivery_timeout = timeout, .close_limit = kHandBackTimeout};
+      // A worker must be able to retry the tasks of any pusher.
+      options.max_record_bytes += kMaxJsonBytes;
       std::shared_ptr<kafka::Producer> producer = co_await kafka::Producer::create(options);
       sender_ = std::make_unique<kafka::internal::RecordSender>(std::move(producer), options);
     });

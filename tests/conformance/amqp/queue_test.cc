@@ -128,6 +128,23 @@ TEST_F(WorkQueue, a_service_pushes_and_works) {
   EXPECT_FALSE(worker_.log().contains("s3cret"));
 }
 
+TEST_F(WorkQueue, the_size_of_a_task_is_a_setting) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    using Text = google::protobuf::StringValue;
+    const queue::Queue<Text> texts(broker_, jobs.name(), {.max_task_bytes = 1'020'000});
+    Text text;
+    text.set_value(std::string(1'020'000, 'x'));
+    co_await expect_error(texts.push(text), Code::kInvalidArgument, "max_task_bytes");
+    text.mutable_value()->resize(1'010'000);
+    co_await texts.push(text);
+    co_await race(until_seen(1), texts.work([&](Text received, Attempt attempt) -> Task<> {
+      EXPECT_EQ(received.value().size(), 1'010'000U);
+      seen_.push_back(std::move(attempt.id));
+      co_return;
+    }));
+  });
+}
+
 TEST_F(WorkQueue, a_protobuf_task_carries_its_id_trace_and_baggage) {
   with_queue([&](Jobs jobs) -> Task<> {
     using Text = google::protobuf::StringValue;
