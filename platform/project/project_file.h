@@ -30,7 +30,7 @@
 namespace skerry::platform {
 
 /// The maximum number of services per project.
-inline constexpr std::size_t kMaxServices = 200;
+inline constexpr std::size_t kMaxServices = 2'000;
 
 struct ProjectFile {
   PlatformEntry platform;

@@ -19,7 +19,7 @@ namespace skerry::platform {
 class Fields;
 
 /// The maximum number of instances per service.
-inline constexpr std::uint32_t kMaxInstances = 100;
+inline constexpr std::uint32_t kMaxInstances = 1'000;
 
 struct LagEntry {
   /// The file may also say `topic: NAME`.

@@ -6,7 +6,7 @@ import { servicePath, stateText, toneOf, type ProjectService, type RunState } fr
 import { ActionButton } from "./action";
 import { Status } from "./small";
 
-const kMaxInstances = 100;
+const kMaxInstances = 1000;
 
 export function RunStatus({ state }: { state: RunState }) {
   return <Status tone={toneOf(state)}>{stateText(state)}</Status>;
