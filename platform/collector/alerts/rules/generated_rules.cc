@@ -310,6 +310,10 @@ class PlatformRules {
           "warning", "{{ $labels.job }} drops spans or log lines",
           "It makes them faster than it can export them, or the collector does not accept them.");
     const std::chrono::duration<double> max_age = settings_.generated_rules.max_outbox_age;
+    alert("TaskOutboxStuck",
+          fmt::format("max by (job, service, queue) (skerry_queue_outbox_oldest_seconds) > {}", max_age.count()),
+          "warning", "The tasks that {{ $labels.job }} pushes to {{ $labels.queue }} do not reach the broker",
+          "The oldest one has waited for {{ $value | humanizeDuration }}. The service's log has the cause.");
     alert("OutboxStuck", fmt::format("max by (job, service) (skerry_outbox_oldest_seconds) > {}", max_age.count()),
           "warning", "The events of {{ $labels.job }} are not published",
           "The oldest one has waited in the outbox for {{ $value | humanizeDuration }}. The service's log has the "

@@ -77,6 +77,7 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_alertmanager_posts_total{outcome='failed'}", "NotificationsFailing"},
       {"skerry_otlp_dropped_total", "ServiceDropsTelemetry"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
+      {"skerry_queue_outbox_oldest_seconds", "TaskOutboxStuck"},
       {"tls_reload_failures_total{file='a.crt'}", "CertificateUnusable"}};
   for (const auto& [series, name] : counters) EXPECT_EQ(fired({{series, growing}}), Names{name}) << series;
   EXPECT_EQ(fired({{"skerry_collector_disk_free_bytes", constant(9e8)},
