@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/clock_shift.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -20,14 +21,14 @@ std::int64_t epoch_ms(TimePoint time) {
 Task<std::int64_t> DatabaseClock::read(Executor& executor) {
   if (executor.engine() == Engine::kSqlite) co_return epoch_ms(system_now());
   const auto now = co_await executor.one<std::int64_t>("select (extract(epoch from clock_timestamp()) * 1000)::bigint");
-  co_return now.value_or(0);
+  co_return now.value_or(0) + skerry::internal::clock_shift().count();
 }
 
 Task<std::int64_t> DatabaseClock::synchronize(Executor& executor) {
   const auto asked = steady_now();
   if (executor.engine() == Engine::kPostgres && epoch_ms(asked) >= fresh_until_ms_) {
     const std::int64_t server_ms = co_await read(executor);
-    offset_ms_ = server_ms - epoch_ms(steady_now());
+    offset_ms_ = server_ms - epoch_ms(skerry::internal::expiry_now());
     // Counted from the request, so that a response that was delayed for long is not reused.
     fresh_until_ms_ = epoch_ms(asked + kSynchronizeInterval);
   }
@@ -35,7 +36,7 @@ Task<std::int64_t> DatabaseClock::synchronize(Executor& executor) {
 }
 
 std::int64_t DatabaseClock::now_ms() const {
-  return fresh_until_ms_ == 0 ? epoch_ms(system_now()) : epoch_ms(steady_now()) + offset_ms_;
+  return fresh_until_ms_ == 0 ? epoch_ms(system_now()) : epoch_ms(skerry::internal::expiry_now()) + offset_ms_;
 }
 
 }  // namespace skerry::sql::internal
