@@ -9,6 +9,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/clock_shift.h"
 #include "skerry/base/json.h"
 #include "skerry/cache/internal/hit_ratio.h"
 #include "skerry/cache/tiers/listener.h"
@@ -63,7 +64,7 @@ bool is_outage(const Error& error) {
 }
 
 milliseconds time_until(std::chrono::steady_clock::time_point time) {
-  return std::max(milliseconds(0), std::chrono::floor<milliseconds>(time - steady_now()));
+  return std::max(milliseconds(0), std::chrono::floor<milliseconds>(time - skerry::internal::expiry_now()));
 }
 
 }  // namespace
@@ -188,7 +189,8 @@ Task<Entry> UntypedCache::fetch(std::string_view key, Loader& load, std::optiona
                            [&] { return finish_shared(key, shared.token, loaded); })
         .result();
   }
-  if (!loaded->outcome && is_outage(loaded->outcome.error()) && expired && steady_now() < expired->usable_until) {
+  if (!loaded->outcome && is_outage(loaded->outcome.error()) && expired &&
+      skerry::internal::expiry_now() < expired->usable_until) {
     meters_.stale_answers.increment();
     co_return *std::move(expired);
   }
@@ -252,7 +254,7 @@ bool UntypedCache::is_negative(const Entry& entry) const {
 }
 
 void UntypedCache::set_lifetime(Entry& entry, milliseconds fresh_for) const {
-  entry.fresh_until = steady_now() + fresh_for;
+  entry.fresh_until = skerry::internal::expiry_now() + fresh_for;
   entry.usable_until = entry.fresh_until + (is_negative(entry) ? milliseconds(0) : options_.stale_if_error);
 }
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/clock_shift.h"
 
 namespace skerry::cache::internal {
 namespace {
@@ -28,7 +28,7 @@ MemoryTier::MemoryTier(std::size_t max_entries, std::size_t max_bytes, bool cohe
 }
 
 MemoryTier::Lookup MemoryTier::look_up(const std::string& key) {
-  const auto now = steady_now();
+  const auto now = skerry::internal::expiry_now();
   Shard& shard = shard_of(key);
   const std::lock_guard lock(shard.mutex);
   Lookup lookup{.is_coherent = shard.coherent};
@@ -46,7 +46,7 @@ MemoryTier::Lookup MemoryTier::look_up(const std::string& key) {
 
 std::size_t MemoryTier::finish(const std::string& key, Flight& flight) {
   const Defer wake_followers([&] { flight.ended.set(); });
-  const auto now = steady_now();
+  const auto now = skerry::internal::expiry_now();
   Shard& shard = shard_of(key);
   const std::lock_guard lock(shard.mutex);
   const auto current = shard.flights.find(key);
