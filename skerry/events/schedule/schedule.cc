@@ -10,6 +10,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/clock_shift.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
@@ -114,7 +115,8 @@ Task<std::chrono::milliseconds> Schedule::release_due(Release& release) {
   if (!first) co_return kScheduleSweepInterval;
   const std::int64_t now = co_await clock_.synchronize(database_);
   if (*first > now) {
-    const std::int64_t wait = std::min<std::int64_t>(*first - now, kScheduleSweepInterval.count());
+    const auto interval = skerry::internal::clock_check_interval(kScheduleSweepInterval);
+    const std::int64_t wait = std::min<std::int64_t>(*first - now, interval.count());
     next_look_ms_ = now + wait;
     co_return std::chrono::milliseconds(wait);
   }
