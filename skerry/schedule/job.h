@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Recurring jobs, for Service::schedule. Each run starts on one of the instances that share the service's database. If
+// that instance dies, the run starts again on another, so a handler must be safe to repeat. Guide: docs/build/jobs.md.
+//
+//   app.schedule("digest", "0 7 * * MON", {.zone = "Asia/Shanghai"}, [&db](schedule::Run run) -> Task<> {
+//     co_await db.execute("insert into digests (id) values (?) on conflict do nothing", run.id);
+//   });
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "skerry/async/task.h"
+#include "skerry/resilience/retry_state.h"
+
+namespace skerry::schedule {
+
+/// A cron expression, such as "0 7 * * MON", "@daily" or "@every 90s", or an interval of whole seconds.
+class When {
+ public:
+  When(const char* expression) : text_(expression) {}
+  When(std::string_view expression) : text_(expression) {}
+  When(std::string expression) : text_(std::move(expression)) {}
+  template <class Rep, class Period>
+  When(std::chrono::duration<Rep, Period> interval) : text_(every(interval)) {}
+
+  const std::string& text() const { return text_; }
+
+ private:
+  static std::string every(std::chrono::milliseconds interval);
+
+  std::string text_;
+};
+
+/// What happens to a run that is due while an earlier one, on any instance, is running or waiting for a retry.
+enum class Overlap : std::uint8_t {
+  kSkip,
+  kWait,     ///< It starts when the earlier ones have ended.
+  kAllow,    ///< It starts at once.
+  kReplace,  ///< It cancels the earlier one, and starts when that has ended.
+};
+
+/// What happens to the runs that were due while the service or its database was down.
+enum class Missed : std::uint8_t {
+  kRunOnce,  ///< Only the latest starts.
+  kSkip,     ///< The latest starts if it is late by at most Options::start_timeout.
+  kRunAll,   ///< The latest Options::max_open_runs start, oldest first.
+};
+
+/// What happens to a time of day that a change of the clocks skips or repeats. A job that runs in every hour always
+/// follows the clock.
+enum class DaylightSaving : std::uint8_t {
+  kRunOnce,      ///< A skipped time runs at the change, and a repeated time runs the first time.
+  kFollowClock,  ///< A skipped time does not run, and a repeated time runs twice.
+};
+
+struct Options {
+  /// "UTC", an offset such as "+08:00", or a name in the system's time zone database, such as "Europe/Oslo".
+  std::string zone = "UTC";
+  DaylightSaving daylight_saving = DaylightSaving::kRunOnce;
+  Overlap overlap = Overlap::kSkip;
+  Missed missed = Missed::kRunOnce;
+  /// For Missed::kSkip.
+  std::chrono::milliseconds start_timeout = std::chrono::minutes(1);
+  /// An attempt that takes longer is cancelled, and fails.
+  std::chrono::milliseconds attempt_timeout = std::chrono::hours(1);
+  /// Applies to every error, timeout and panic. Set only `attempts` and `backoff`.
+  RetryPolicy retry = {.attempts = 1};
+  /// How long an instance may be silent before its run counts as lost. At least one second.
+  std::chrono::milliseconds lease_timeout = std::chrono::seconds(30);
+  /// How often a lost run starts again. This uses up none of the attempts of `retry`.
+  int max_recoveries = 1;
+  /// How long a run may continue when its instance stops. It is then cancelled, and starts again elsewhere.
+  std::chrono::milliseconds drain_timeout = std::chrono::seconds(3);
+  /// The limit for runs that are running or waiting; further ones are skipped. At most 1,000.
+  int max_open_runs = 100;
+  /// How many entries the history keeps.
+  int max_history = 100;
+};
+
+struct Run {
+  std::string job;
+  /// Unique within the job, and the same in every attempt. Use it as an idempotency key.
+  std::string id;
+  /// When the run was due, however late it starts.
+  std::chrono::sys_seconds scheduled_at;
+  /// Counts every start of this run, from 1.
+  int attempt = 1;
+  /// Whether an operator asked for the run.
+  bool manual = false;
+};
+
+/// Runs on a worker of the service. Pass long computations to blocking(), or the instance cannot renew its lease.
+using Handler = std::function<Task<>(Run)>;
+
+}  // namespace skerry::schedule
+
+namespace skerry::internal {
+
+struct JobDefinition {
+  using When = schedule::When;
+  using Options = schedule::Options;
+  using Handler = schedule::Handler;
+
+  std::string name;
+  When when;
+  Options options;
+  Handler handler;
+
+  /// Checks all but the expression and the zone.
+  Result<> validate() const;
+};
+
+}  // namespace skerry::internal
