@@ -22,8 +22,9 @@ def allowed_below():
     allowed["auth"] = set(STACK) | {"etcd"}
     allowed["saga"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["queue"] = set(STACK) | set(CLIENTS) | {"events"}
+    allowed["schedule"] = set(STACK) | {"sql"}
     allowed["process"] = set(STACK) | set(CLIENTS)
-    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "process"}
+    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process"}
     allowed["testing"] = allowed["service"] | {"service"}
     allowed["sim"] = {"base", "disk", "async", "net"}
     return allowed
