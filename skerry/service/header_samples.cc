@@ -17,3 +17,8 @@ int main(int argc, char** argv) {
   });
   return app.run();
 }
+
+// Fails if service.h declares this name, which would clash with a program's own after `using namespace skerry`.
+namespace skerry {
+void schedule();
+}

@@ -78,6 +78,11 @@ class Service;
 namespace internal {
 class ServiceState;
 struct Embedding;
+// Not in the namespace `schedule`, whose name would clash with a program's own after `using namespace skerry`.
+struct JobDefinition;
+class ServiceJobs;
+
+void add_service_job(Service& app, JobDefinition job);
 
 std::shared_ptr<events::ServiceBus> make_service_bus(const std::string& service);
 /// Opens the bus before the start hooks, and runs it in the background.
@@ -202,6 +207,18 @@ class Service {
                [tasks, handler = std::move(handler), options] { return tasks.work(handler, options); });
   }
 
+  /// Runs `handler` at the times of a cron expression or an interval, on one of the instances that share database().
+  /// Include skerry/schedule/job.h (docs/build/jobs.md). Call before run(), which reports an invalid job.
+  template <class Job = internal::JobDefinition>
+  void schedule(std::string name, typename Job::When when, typename Job::Options options,
+                typename Job::Handler handler) {
+    internal::add_service_job(*this, Job{std::move(name), std::move(when), std::move(options), std::move(handler)});
+  }
+  template <class Job = internal::JobDefinition>
+  void schedule(std::string name, typename Job::When when, typename Job::Handler handler) {
+    schedule<Job>(std::move(name), std::move(when), {}, std::move(handler));
+  }
+
   /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().
   template <grpc::Service S>
   void serve(std::shared_ptr<S> implementation) {
@@ -300,6 +317,8 @@ class Service {
   void stop();
 
  private:
+  friend class internal::ServiceJobs;
+
   internal::Flags& flags();
   template <class Message, class Bus = events::ServiceBus>
   Bus& bus() {
@@ -325,6 +344,7 @@ class Service {
   grpc::ClientInterceptors client_interceptors_;
   std::shared_ptr<queue::Broker> queue_broker_;
   std::shared_ptr<events::ServiceBus> events_;
+  std::shared_ptr<internal::ServiceJobs> jobs_;
 };
 
 }  // namespace skerry
