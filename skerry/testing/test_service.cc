@@ -14,12 +14,27 @@
 
 #include "skerry/async/recover.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/clock_shift.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/service/internal/embedding.h"
+#include "skerry/service/internal/service_jobs.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::testing {
 namespace {
+
+// The system clock overflows soon after.
+constexpr std::chrono::sys_days kLatestTestDay = std::chrono::year(2200) / 1 / 1;
+
+std::chrono::milliseconds time_from_now(std::chrono::sys_seconds time) {
+  return time - std::chrono::floor<std::chrono::milliseconds>(system_now());
+}
+
+Result<> check_move(std::chrono::milliseconds by) {
+  if (by.count() >= 0 && by <= time_from_now(kLatestTestDay)) return {};
+  return fail(Error::invalid_argument("the clock moves only forwards, up to the year 2200; got {} ms", by.count()));
+}
 
 Task<bool> is_outbox_empty(events::ServiceBus& bus) {
   if (bus.options().database == nullptr) co_return true;
@@ -43,6 +58,7 @@ struct TestService::State {
   }
 
   std::chrono::milliseconds timeout{};
+  skerry::internal::MovableClock clock;
   disk::TemporaryDirectory data;
   std::mutex mutex;
   std::condition_variable changed;
@@ -83,6 +99,13 @@ TestService::TestService(std::string name, const std::function<void(Service&)>& 
   state.app->telemetry().spans().open();
   state.app->events()->use_memory(
       [&state](kafka::Record record) { state.announce([&] { state.records.push_back(std::move(record)); }); });
+  if (!options.start_time.empty()) {
+    const std::optional<Rfc3339Time> time = parse_rfc3339(options.start_time);
+    if (!time || time->whole < std::chrono::sys_seconds() || time->whole > kLatestTestDay) {
+      give_up(Error::invalid_argument("start_time: expected a time from 1970 to 2199, such as 2030-01-07T06:00:00Z"));
+    }
+    state.clock.move(time_from_now(time->whole) + std::chrono::floor<std::chrono::milliseconds>(time->fraction));
+  }
   set_up(*state.app);
   start();
 }
@@ -211,6 +234,53 @@ std::vector<events::CloudEvent> TestService::events_of(std::string_view topic, s
   if (waited) return found;
   give_up(std::move(waited).error().annotate(
       fmt::format("expected {} events of type {} in {}, got {}", count, type, topic, found.size())));
+}
+
+std::chrono::milliseconds TestService::wait_for_jobs() {
+  auto idle = std::chrono::milliseconds::max();
+  skerry::internal::ServiceJobs* jobs = skerry::internal::ServiceJobs::of(app());
+  if (jobs == nullptr) return idle;
+  Result<> waited = run([&] {
+    return eventually(
+        [&]() -> Task<bool> {
+          idle = co_await jobs->idle_time();
+          co_return idle.count() > 0;
+        },
+        {.timeout = state_->timeout});
+  });
+  if (!waited) give_up(std::move(waited).error().annotate("waiting for the running jobs to end"));
+  return idle;
+}
+
+void TestService::advance_clock(std::chrono::milliseconds by) {
+  if (const Result<> valid = check_move(by); !valid) give_up(valid.error());
+  const auto deadline = steady_now() + state_->timeout;
+  // The time that the jobs take is part of the move.
+  const auto target = system_now() + by;
+  for (bool arrived = false; !arrived;) {
+    if (steady_now() > deadline) give_up(Error::deadline_exceeded("too many runs are due; use jump_clock()"));
+    const std::chrono::milliseconds idle = wait_for_jobs();
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(target - system_now());
+    arrived = left <= idle;
+    state_->clock.move(std::clamp(left, std::chrono::milliseconds(0), idle));
+  }
+  wait_for_jobs();
+}
+
+void TestService::jump_clock(std::chrono::milliseconds by) {
+  if (const Result<> valid = check_move(by); !valid) give_up(valid.error());
+  wait_for_jobs();
+  state_->clock.move(by);
+  wait_for_jobs();
+}
+
+Result<> TestService::run_job(std::string name) {
+  skerry::internal::ServiceJobs* jobs = skerry::internal::ServiceJobs::of(app());
+  if (jobs == nullptr) return fail(Error::not_found("{} has no jobs", app().name()));
+  return run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(app().telemetry());
+    co_await jobs->call(std::move(name));
+  });
 }
 
 const std::vector<telemetry::SpanData>& TestService::spans() {

@@ -39,6 +39,8 @@ struct TestServiceOptions {
   std::map<std::string, std::string> environment = {};
   /// The limit for each call and each wait.
   std::chrono::milliseconds timeout = std::chrono::seconds(60);
+  /// Sets the clock before the service starts, in RFC 3339: "2030-01-07T06:00:00+08:00". See advance_clock().
+  std::string start_time = {};
 };
 
 /// Use it from one thread, and not from a task.
@@ -116,6 +118,15 @@ class TestService {
     return messages;
   }
 
+  /// Moves the clock forwards, and waits for each run of a job that is due on the way, and for its retries. The clock
+  /// keeps ticking. It is that of system_now(), jobs, tokens, caches in memory, and delayed tasks and events; sleeps
+  /// and timeouts do not follow it. The whole process shares it, until the last TestService is destroyed.
+  void advance_clock(std::chrono::milliseconds by);
+  /// Like advance_clock(), but in one step, so that jobs miss their runs as if the service had been down.
+  void jump_clock(std::chrono::milliseconds by);
+  /// Calls the handler of a job once, apart from its schedule and history, and returns its result.
+  Result<> run_job(std::string name);
+
   /// The service's finished spans. A request's span may end after its response has arrived.
   const std::vector<telemetry::SpanData>& spans();
   /// Waits for the first span with this name.
@@ -125,6 +136,8 @@ class TestService {
   struct State;
 
   void start();
+  /// Returns the time until the next job is due.
+  std::chrono::milliseconds wait_for_jobs();
   Result<> run_task(std::function<Task<>()> task);
   std::shared_ptr<grpc::Channel> channel();
   http::Response send_json(std::string method, std::string target, std::string body, const TestHeaders& headers);
