@@ -7,6 +7,7 @@
 #include "platform/operations/dead_letters/dead_letter_routes.h"
 #include "platform/operations/events/event_routes.h"
 #include "platform/operations/gateway/gateway_routes.h"
+#include "platform/operations/jobs/job_routes.h"
 #include "platform/operations/queues/queue_routes.h"
 #include "platform/operations/sagas/saga_routes.h"
 #include "platform/project/project_file.h"
@@ -67,6 +68,7 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
     options.groups.push_back(std::make_shared<QueueRoutes>(open, scaled_to_zero));
   }
   options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry));
+  options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry));
   if (options.etcd) options.groups.push_back(std::make_shared<ConfigRoutes>(options.etcd));
   if (!options.gateway_admin.empty()) options.groups.push_back(std::make_shared<GatewayRoutes>(options.gateway_admin));
 }

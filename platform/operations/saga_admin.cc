@@ -7,23 +7,15 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <ranges>
-#include <set>
 #include <tuple>
 
-#include "skerry/async/parallel_map.h"
-#include "skerry/async/timeout.h"
 #include "skerry/base/json.h"
-#include "skerry/http/http_error.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform {
 namespace {
 
 constexpr std::string_view kSagasPath = "/debug/sagas";
-constexpr std::size_t kMaxConcurrentProbes = 32;
-constexpr int kOk = 200;
-constexpr int kNotFound = 404;
 constexpr int kUnavailable = 503;
 
 struct ListAnswer {
@@ -36,22 +28,6 @@ struct StateAnswer {
 };
 BOOST_DESCRIBE_STRUCT(StateAnswer, (), (state))
 
-struct ErrorAnswer {
-  struct Inner {
-    std::string message;
-  };
-  Inner error;
-};
-BOOST_DESCRIBE_STRUCT(ErrorAnswer::Inner, (), (message))
-BOOST_DESCRIBE_STRUCT(ErrorAnswer, (), (error))
-
-// Converts an error response to an Error, keeping the service's message.
-Error error_of(int status, const std::string& body) {
-  const auto told = parse_json<ErrorAnswer>(body);
-  if (told && !told->error.message.empty()) return Error(http::code_of_status(status), told->error.message);
-  return Error::unknown("the instance returned HTTP {}", status);
-}
-
 std::string list_target(const SagaFilter& filter, std::size_t limit, std::size_t offset) {
   std::string target = fmt::format("{}?limit={}&offset={}", kSagasPath, limit, offset);
   if (!filter.state.empty()) target += "&state=" + http::percent_encode(filter.state);
@@ -62,60 +38,6 @@ std::string list_target(const SagaFilter& filter, std::size_t limit, std::size_t
 std::string saga_target(const std::string& id) { return fmt::format("{}/{}", kSagasPath, http::percent_encode(id)); }
 
 }  // namespace
-
-Task<std::vector<discovery::Instance>> read_instances(std::shared_ptr<discovery::Registry> registry) {
-  discovery::RegistryListing listing = co_await registry->list();
-  co_return std::move(listing.instances);
-}
-
-Task<SagaAdmin::Answer> SagaAdmin::ask(std::string admin_address, std::string method, std::string target) {
-  const net::HostPort endpoint = co_await net::HostPort::parse(admin_address);
-  http::Request request({.method = std::move(method), .target = std::move(target), .authority = admin_address});
-  http::Response response = co_await with_timeout(kAdminLimit, client_.send(std::move(request), endpoint));
-  std::string body = co_await with_timeout(kAdminLimit, response.body.read_all(kMaxAdminAnswerBytes));
-  co_return Answer{.status = response.status, .body = std::move(body)};
-}
-
-Task<> SagaAdmin::find_services(std::string service) {
-  std::vector<discovery::Instance> asked = instances_;
-  std::erase_if(asked, [&](const discovery::Instance& one) { return !service.empty() && one.service != service; });
-  const bool asked_somebody = !asked.empty();
-  std::erase_if(asked, [](const discovery::Instance& one) { return one.admin_address.empty(); });
-  // Concurrently, so that frozen instances cost one timeout together.
-  std::vector<Result<Answer>> answers(asked.size());
-  co_await parallel_map(std::views::iota(std::size_t{0}, asked.size()), kMaxConcurrentProbes,
-                        [&](std::size_t i) { return probe(asked[i].admin_address, answers[i]); });
-  for (std::size_t i = 0; i < asked.size(); ++i) add_host(asked[i], answers[i]);
-  if (hosts_.empty()) co_await none_found(service, asked_somebody);
-}
-
-Task<> SagaAdmin::probe(std::string admin_address, Result<Answer>& answer) {
-  auto asking = ask(std::move(admin_address), "GET", fmt::format("{}?limit=0", kSagasPath));
-  answer = co_await with_timeout(probe_timeout_, std::move(asking)).result();
-}
-
-void SagaAdmin::add_host(const discovery::Instance& instance, const Result<Answer>& answer) {
-  if (!answer) {
-    warnings_.push_back(
-        fmt::format("{} is unreachable at {}: {}", instance.id, instance.admin_address, answer.error().message()));
-  } else if (answer->status == kOk) {
-    hosts_[instance.service].push_back(instance.admin_address);
-  } else if (answer->status == kNotFound) {
-    without_sagas_.push_back(instance);
-  } else {
-    warnings_.push_back(fmt::format("{}: {}", instance.id, error_of(answer->status, answer->body).message()));
-  }
-}
-
-Error SagaAdmin::none_found(const std::string& service, bool asked_somebody) const {
-  if (!warnings_.empty()) return Error::unavailable("{}", fmt::join(warnings_, "; "));
-  std::set<std::string> names;
-  for (const discovery::Instance& instance : instances_) names.insert(instance.service);
-  if (names.empty()) return Error::not_found("no service is registered");
-  if (service.empty()) return Error::not_found("none of the services has sagas: {}", fmt::join(names, ", "));
-  if (asked_somebody) return Error::not_found("the service {} has no sagas", service);
-  return Error::not_found("service {} is not registered; registered services: {}", service, fmt::join(names, ", "));
-}
 
 Task<std::vector<ListedSaga>> SagaAdmin::list_of(std::string service, std::string admin_address, SagaFilter filter) {
   const std::size_t page = std::min<std::size_t>(filter.limit.value_or(saga::kMaxListedSagas), saga::kMaxListedSagas);
@@ -156,7 +78,7 @@ Task<SagaPage> SagaAdmin::page(SagaFilter filter) {
   found.sagas = co_await list(std::move(filter));
   found.more = found.sagas.size() > limit;
   if (found.more) found.sagas.resize(limit);
-  if (!warnings_.empty()) found.warnings = warnings_;
+  if (!warnings().empty()) found.warnings = warnings();
   co_return found;
 }
 

@@ -13,23 +13,15 @@
 
 #include <chrono>
 #include <cstddef>
-#include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "skerry/async/task.h"
-#include "skerry/discovery/registry.h"
-#include "skerry/http/client.h"
+#include "platform/operations/admin_client.h"
 #include "skerry/saga/admin.h"
 
 namespace skerry::platform {
 
-/// Response timeout per instance.
-inline constexpr std::chrono::seconds kAdminLimit{5};
-/// Maximum response size.
-inline constexpr std::size_t kMaxAdminAnswerBytes = std::size_t{64} << 20;
 /// See SagaAdmin::unknown.
 inline constexpr std::size_t kMaxUnknownSagas = 100;
 
@@ -64,25 +56,11 @@ struct ShownSagas {
 };
 BOOST_DESCRIBE_STRUCT(ShownSagas, (), (sagas))
 
-/// Returns the registered instances, skipping entries that are not instances.
-Task<std::vector<discovery::Instance>> read_instances(std::shared_ptr<discovery::Registry> registry);
-
-/// For use by a single task. The client must outlive this object.
-class SagaAdmin {
+class SagaAdmin : public AdminClient {
  public:
   SagaAdmin(http::Client& client, std::vector<discovery::Instance> instances,
             std::chrono::nanoseconds probe_timeout = kAdminLimit)
-      : client_(client), instances_(std::move(instances)), probe_timeout_(probe_timeout) {}
-  SagaAdmin(const SagaAdmin&) = delete;
-  SagaAdmin& operator=(const SagaAdmin&) = delete;
-
-  /// Finds the services with sagas, or checks only the named one. Call this first. Errors: NOT_FOUND, listing the
-  /// alternatives; UNAVAILABLE if no candidate instance responds.
-  Task<> find_services(std::string service);
-  /// One line per skipped instance, with the reason.
-  const std::vector<std::string>& warnings() const { return warnings_; }
-  /// The instances that answered that they have no sagas.
-  const std::vector<discovery::Instance>& without_sagas() const { return without_sagas_; }
+      : AdminClient("sagas", client, std::move(instances), probe_timeout) {}
 
   /// The newest first.
   Task<std::vector<ListedSaga>> list(SagaFilter filter);
@@ -99,24 +77,8 @@ class SagaAdmin {
   Task<std::string> compensate(std::string service, const std::string& id, const std::string& reason);
 
  private:
-  struct Answer {
-    int status = 0;
-    std::string body;
-  };
-
-  Task<Answer> ask(std::string admin_address, std::string method, std::string target);
-  Task<> probe(std::string admin_address, Result<Answer>& answer);
-  void add_host(const discovery::Instance& instance, const Result<Answer>& answer);
   Task<std::vector<ListedSaga>> list_of(std::string service, std::string admin_address, SagaFilter filter);
   Task<std::string> change(std::string service, std::string target);
-  Error none_found(const std::string& service, bool asked_somebody) const;
-
-  http::Client& client_;
-  const std::vector<discovery::Instance> instances_;
-  const std::chrono::nanoseconds probe_timeout_;
-  std::map<std::string, std::vector<std::string>> hosts_;  // admin addresses by service
-  std::vector<std::string> warnings_;
-  std::vector<discovery::Instance> without_sagas_;
 };
 
 }  // namespace skerry::platform

@@ -95,6 +95,7 @@ void CtlArguments::add_to(CLI::App& app) {
   schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
   add_keys(*ctl);
   add_sagas(*ctl);
+  add_jobs(*ctl);
   add_gateway(*ctl);
   analyze_command_ = add_analyze_command(*ctl, analyze_);
   add_discovery_commands(*ctl, discovery_, [this](CLI::App& command) {
@@ -192,6 +193,30 @@ void CtlArguments::add_sagas(CLI::App& ctl) {
     command->get_option("--all")->description("Select all stuck sagas, or all that match --state");
     add_filters(*command, "With --all: only sagas ");
   }
+}
+
+void CtlArguments::add_jobs(CLI::App& ctl) {
+  jobs_command_ = ctl.add_subcommand("jobs", "List, pause and run recurring jobs");
+  jobs_command_->require_subcommand(0, 1);
+  const auto add_options = [this](CLI::App& command) {
+    add_common_options(command, jobs_);
+    add_etcd_options(command, jobs_);
+    add_instance_registry_option(command, jobs_);
+    command.add_option("--service", jobs_.service, "The service to query; default: all services with jobs");
+  };
+  add_options(*jobs_command_);
+  add_options(*jobs_command_->add_subcommand("list", "List the jobs with their next and last runs (the default)"));
+  const auto add = [&](const char* name, const char* what) {
+    CLI::App* command = jobs_command_->add_subcommand(name, what);
+    add_options(*command);
+    command->add_option("JOB", jobs_.name, "The job's name")->required();
+    command->preparse_callback([this, name](std::size_t) { jobs_.action = name; });
+    return command;
+  };
+  add_limit(*add("history", "List the runs of a job, newest first"), jobs_.limit);
+  add("pause", "Start no more scheduled runs of a job, on any instance");
+  add("resume", "Continue a paused job at its next time");
+  add("run", "Run a job now, even if it is paused; does not wait for the run");
 }
 
 void CtlArguments::add_gateway(CLI::App& ctl) {
@@ -320,6 +345,13 @@ std::optional<DiscoveryArguments> CtlArguments::services_or_instances() const {
 std::optional<SagaArguments> CtlArguments::sagas() const {
   if (saga_command_ == nullptr || !saga_command_->parsed()) return std::nullopt;
   SagaArguments arguments = sagas_;
+  read_etcd_variables(arguments);
+  return arguments;
+}
+
+std::optional<JobsArguments> CtlArguments::jobs() const {
+  if (jobs_command_ == nullptr || !jobs_command_->parsed()) return std::nullopt;
+  JobsArguments arguments = jobs_;
   read_etcd_variables(arguments);
   return arguments;
 }

@@ -7,6 +7,7 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
 //   skerry ctl outbox list SERVICE | discard SERVICE ID...
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
@@ -33,6 +34,7 @@
 #include "cmd/skerry/ctl/config_arguments.h"
 #include "cmd/skerry/ctl/discovery_command.h"
 #include "cmd/skerry/ctl/gateway_command.h"
+#include "cmd/skerry/ctl/jobs_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
 #include "cmd/skerry/ctl/outbox_command.h"
@@ -95,6 +97,7 @@ class CtlArguments {
   std::optional<KeysArguments> keys() const;
   std::optional<DiscoveryArguments> services_or_instances() const;
   std::optional<SagaArguments> sagas() const;
+  std::optional<JobsArguments> jobs() const;
   std::optional<GatewayArguments> gateway() const;
   std::optional<AnalyzeArguments> analyze() const;
   std::optional<QueryArguments> query() const;
@@ -104,6 +107,7 @@ class CtlArguments {
   void add_dead_letters(CLI::App& ctl);
   void add_keys(CLI::App& ctl);
   void add_sagas(CLI::App& ctl);
+  void add_jobs(CLI::App& ctl);
   void add_gateway(CLI::App& ctl);
   void add_query(CLI::App& ctl);
   void add_logs(CLI::App& ctl);
@@ -116,6 +120,7 @@ class CtlArguments {
   KeysArguments keys_;
   DiscoveryArguments discovery_;
   SagaArguments sagas_;
+  JobsArguments jobs_;
   GatewayArguments gateway_;
   AnalyzeArguments analyze_;
   QueryArguments query_;
@@ -129,6 +134,7 @@ class CtlArguments {
   CLI::App* services_command_ = nullptr;
   CLI::App* instances_command_ = nullptr;
   CLI::App* saga_command_ = nullptr;
+  CLI::App* jobs_command_ = nullptr;
   CLI::App* gateway_command_ = nullptr;
   CLI::App* analyze_command_ = nullptr;
   CLI::App* query_command_ = nullptr;

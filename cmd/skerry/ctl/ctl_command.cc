@@ -63,6 +63,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_keys_command(*keys, output); });
     return finish_ctl("keys", outcome, output);
   }
+  if (const auto jobs = arguments.jobs()) {
+    const Result<> outcome = runtime.run([&] { return run_jobs_command(*jobs, output); });
+    return finish_ctl("jobs", outcome, output);
+  }
   const auto sagas = arguments.sagas();
   SKERRY_CHECK(sagas.has_value(), "run_ctl requires a parsed ctl subcommand");
   const Result<> outcome = runtime.run([&] { return run_saga_command(*sagas, output); });

@@ -10,15 +10,11 @@
 
 #include "platform/operations/printable_text.h"
 #include "platform/operations/saga_changes.h"
-#include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
 
 namespace skerry::cmd {
 namespace {
-
-// Registry timeout. Short, because the command is interactive.
-constexpr std::chrono::seconds kRegistryLimit{5};
 
 Task<> list_sagas(platform::SagaAdmin& admin, SagaArguments arguments, std::string& output) {
   const platform::SagaFilter filter{.state = arguments.state, .saga = arguments.saga, .limit = arguments.limit};
@@ -72,11 +68,8 @@ Task<> run_saga_command(platform::SagaAdmin& admin, SagaArguments arguments, std
 
 Task<> run_saga_command(SagaArguments arguments, std::string& output) {
   const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
-  Result<std::vector<discovery::Instance>> instances =
-      co_await with_timeout(kRegistryLimit, platform::read_instances(registry)).result();
-  if (!instances) instances = fail(std::move(instances).error().annotate("registry"));
   http::Client client;
-  platform::SagaAdmin admin(client, co_await std::move(instances));
+  platform::SagaAdmin admin(client, co_await platform::read_instances(registry));
   co_await admin.find_services(arguments.service);
   for (const std::string& warning : admin.warnings()) print_to(stderr, "skerry ctl saga: {}\n", warning);
   co_await run_saga_command(admin, std::move(arguments), output);

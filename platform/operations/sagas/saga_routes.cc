@@ -10,9 +10,6 @@
 namespace skerry::platform {
 namespace {
 
-// Leaves time within the overview's limit to ask the instances that do respond.
-constexpr std::chrono::seconds kSagaProbeTimeout{2};
-
 struct SagaQuery {
   std::string service;
   std::string saga;
@@ -25,10 +22,6 @@ struct SagaQuery {
   }
 };
 BOOST_DESCRIBE_STRUCT(SagaQuery, (), (service, saga, state, limit))
-
-std::string process_of(const discovery::Instance& instance) {
-  return fmt::format("{} {} {}", instance.id, instance.admin_address, instance.started_at);
-}
 
 // `sagas` are those of one definition in one service.
 dashboard::Problem stuck_problem(const std::vector<ListedSaga>& sagas, bool more) {
@@ -69,40 +62,15 @@ void SagaRoutes::add_routes(http::Routes& routes) {
               [this](http::Request request) { return change(SagaRemedy::kCompensate, std::move(request)); });
 }
 
-Task<std::unique_ptr<SagaAdmin>> SagaRoutes::connect(std::string service) {
-  std::vector<discovery::Instance> instances = co_await registered_instances(read_registry_);
-  if (!service.empty()) {
-    auto admin = std::make_unique<SagaAdmin>(client_, std::move(instances));
-    co_await admin->find_services(std::move(service));
-    co_return admin;
-  }
-  std::set<std::string> skipped;
-  {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(instances, [&](const discovery::Instance& instance) {
-      return without_sagas_.contains(process_of(instance)) && skipped.insert(process_of(instance)).second;
-    });
-  }
-  auto admin = std::make_unique<SagaAdmin>(client_, std::move(instances), kSagaProbeTimeout);
-  // The instances that do not respond are among the warnings.
-  (void)co_await admin->find_services("").result();
-  for (const discovery::Instance& instance : admin->without_sagas()) skipped.insert(process_of(instance));
-  {
-    const std::lock_guard lock(mutex_);
-    without_sagas_ = std::move(skipped);
-  }
-  co_return admin;
-}
-
 Task<http::Response> SagaRoutes::list(http::Request request) {
   const SagaQuery query = co_await http::parse_query<SagaQuery>(request);
-  const std::unique_ptr<SagaAdmin> admin = co_await connect(query.service);
+  const std::unique_ptr<SagaAdmin> admin = co_await admins_.connect(query.service);
   const SagaFilter filter{.state = query.state, .saga = query.saga, .limit = query.limit};
   co_return json_text_reply(to_json(co_await admin->page(filter)));
 }
 
 Task<http::Response> SagaRoutes::show(http::Request request) {
-  const std::unique_ptr<SagaAdmin> admin = co_await connect(request.param("service"));
+  const std::unique_ptr<SagaAdmin> admin = co_await admins_.connect(request.param("service"));
   ShownSagas shown;
   shown.sagas.push_back(co_await admin->show(request.param("id")));
   co_return json_text_reply(to_json(shown));
@@ -110,7 +78,7 @@ Task<http::Response> SagaRoutes::show(http::Request request) {
 
 Task<http::Response> SagaRoutes::change(SagaRemedy remedy, http::Request request) {
   const SagaSelection selection = co_await read_change<SagaSelection>(request);
-  const std::unique_ptr<SagaAdmin> admin = co_await connect(selection.service);
+  const std::unique_ptr<SagaAdmin> admin = co_await admins_.connect(selection.service);
   SagaChanges changes(*admin, remedy, selection);
   co_await changes.run();
   const std::vector<ChangedSaga>& sagas = changes.outcomes().sagas;
@@ -123,7 +91,7 @@ Task<http::Response> SagaRoutes::change(SagaRemedy remedy, http::Request request
 }
 
 Task<Problems> SagaRoutes::problems() {
-  const std::unique_ptr<SagaAdmin> admin = co_await connect("");
+  const std::unique_ptr<SagaAdmin> admin = co_await admins_.connect("");
   const SagaFilter filter{.state = "stuck", .saga = {}, .limit = kMaxListed};
   SagaPage stuck = co_await admin->page(filter);
   std::map<std::pair<std::string, std::string>, std::vector<ListedSaga>> by_definition;
@@ -141,7 +109,7 @@ Task<Problems> SagaRoutes::problems() {
 }
 
 Task<SearchHits> SagaRoutes::search(std::string text) {
-  const std::unique_ptr<SagaAdmin> admin = co_await connect("");
+  const std::unique_ptr<SagaAdmin> admin = co_await admins_.connect("");
   const std::vector<ShownSaga> sagas = co_await admin->find(text);
   SearchHits hits;
   for (const ShownSaga& saga : sagas) {

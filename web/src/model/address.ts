@@ -7,7 +7,7 @@
 //   #/services, #/services/{name}
 //   #/logs?service=&level=&trace=
 //   #/traces?service=&errors=1, #/trace/{id}
-//   #/events, #/queues, #/sagas, #/config, #/gateway, #/api, #/changes, #/search?q=
+//   #/events, #/queues, #/sagas, #/jobs, #/config, #/gateway, #/api, #/changes, #/search?q=
 
 export interface Address {
   /** The first segment: "services". Empty for the overview. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of pages, in the order of the navigation: Overview, Services, Logs, Traces, Events, Queues, Sagas,
+// The table of pages, in the order of the navigation: Overview, Services, Logs, Traces, Events, Queues, Sagas, Jobs,
 // Configuration, Gateway, API, Changes. A page is a component that takes the Address, and imports its own style sheet.
 import type { ComponentType } from "preact";
 import type { Address } from "../model/address";
@@ -15,6 +15,7 @@ import { LogsPage } from "./logs_page";
 import { ConfigPage } from "./config_page";
 import { EventsPage } from "./events_page";
 import { GatewayPage } from "./gateway_page";
+import { JobsPage } from "./jobs_page";
 import { QueuesPage } from "./queues_page";
 import { SagasPage } from "./sagas_page";
 import { ServicesPage } from "./services_page";
@@ -40,6 +41,7 @@ export const kPages: PageEntry[] = [
   { name: "events", label: "Events", component: EventsPage },
   { name: "queues", label: "Queues", component: QueuesPage },
   { name: "sagas", label: "Sagas", component: SagasPage },
+  { name: "jobs", label: "Jobs", component: JobsPage },
   { name: "config", label: "Configuration", component: ConfigPage },
   { name: "gateway", label: "Gateway", component: GatewayPage },
   { name: "api", label: "API", component: ApiPage },
