@@ -22,9 +22,14 @@ target_include_directories(e2e-relay PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(e2e-relay PRIVATE skerry::service)
 skerry_use_pch(e2e-relay)
 
+# A service with recurring jobs, for jobs_test.py.
+add_executable(e2e-jobs jobs/main.cc)
+target_link_libraries(e2e-jobs PRIVATE skerry::service)
+skerry_use_pch(e2e-jobs)
+
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
-add_dependencies(e2e_programs programs e2e-clinic e2e-lazy e2e-patterns e2e-relay)
+add_dependencies(e2e_programs programs e2e-clinic e2e-jobs e2e-lazy e2e-patterns e2e-relay)
 
 # Real processes on free ports, seen from the outside.
 set(tests
@@ -37,7 +42,7 @@ set(tests
   outcome_test.py overview_test.py path_test.py postgres_test.py project_file_test.py registry_test.py reports_test.py
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
-  watch_test.py limits_test.py)
+  watch_test.py jobs_test.py limits_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}
@@ -47,5 +52,6 @@ foreach(test IN LISTS tests)
 endforeach()
 set_tests_properties(e2e.postgres_test PROPERTIES
   ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN};SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
+set_tests_properties(e2e.jobs_test PROPERTIES ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}")
 
 add_subdirectory(ledger)

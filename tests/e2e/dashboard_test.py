@@ -155,6 +155,7 @@ class ManyFaults(InChromium):
                                   ("queues", "queues", "Queues"),
                                   ("sagas", "sagas", MARKUP),
                                   ("saga", f"sagas/clinic/{quoted(MARKUP)}", "the clinic is ill"),
+                                  ("jobs", "jobs", "No running service has recurring jobs"),
                                   ("documents", "config", "mottos"),
                                   ("document", "config/public/test/mottos", MARKUP),
                                   ("gateway", "gateway", "/api"),
