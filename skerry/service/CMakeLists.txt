@@ -6,8 +6,6 @@ skerry_library(service
        skerry::kafka_properties skerry::process skerry::sql skerry::config_subscription skerry::schedule
   TESTS service_options_test.cc service_test.cc
   TEST_DEPS skerry::disk skerry_grpc_testing skerry::testing)
-# An object of its own, so that a service without jobs does not link the scheduler.
-set_source_files_properties(internal/service_jobs.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 skerry_header_samples(service SRC header_samples.cc)
 
 # For services that call Service::queue.

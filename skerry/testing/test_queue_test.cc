@@ -57,6 +57,16 @@ TEST(TestQueue, tells_retried_dead_and_delayed_tasks_apart) {
   EXPECT_EQ(emails.pushed().size(), 3U);
 }
 
+TEST(TestQueue, runs_a_delayed_task_when_the_clock_has_moved) {
+  TestService mailer("mailer", set_up_mailer);
+  TestQueue<SendEmail> emails(mailer, "email");
+  emails.push({"later"}, {.delay = 24h});
+  mailer.advance_clock(23h);
+  EXPECT_TRUE(emails.handled().empty());
+  mailer.advance_clock(1h);
+  EXPECT_EQ(emails.handled().size(), 1U);
+}
+
 TEST(TestQueue, refuses_a_wrong_name_or_type) {
   TestService bare("bare", [](Service&) {});
   EXPECT_THROW(TestQueue<int>(bare, "email").pushed(), std::runtime_error);
