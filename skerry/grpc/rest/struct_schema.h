@@ -20,8 +20,6 @@ class StructSchemas {
 
   /// For a struct, returns a reference to the schema, which is stored for take().
   boost::json::object of(http::internal::ShapeFunction type);
-  boost::json::object of_response(http::internal::ShapeFunction type) { return of(type); }
-  boost::json::object of_parameter(const http::internal::FieldShape& field) { return of(field.shape); }
   /// All referenced schemas by name.
   boost::json::object take() && { return std::move(schemas_); }
 
