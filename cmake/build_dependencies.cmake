@@ -3,8 +3,6 @@
 set(skerry_missing "")
 skerry_find_module(libpq-dev libpq libpq>=15)
 skerry_find_module(libjemalloc-dev jemalloc jemalloc)
-# RE2's own package files add -pthread, which the precompiled headers lack.
-skerry_find_library(libre2-dev re2)
 find_path(SKERRY_TOML_HEADERS toml++/toml.h)
 if(NOT SKERRY_TOML_HEADERS)
   list(APPEND skerry_missing libtomlplusplus-dev)

@@ -51,6 +51,8 @@ skerry_find_module(liblz4-dev lz4 liblz4)
 skerry_find_module(libsnappy-dev snappy snappy)
 skerry_find_module(libzstd-dev zstd libzstd)
 skerry_find_library(libcrypt-dev crypt)
+# RE2's own package files add -pthread, which the precompiled headers lack.
+skerry_find_library(libre2-dev re2)
 # Names and lines for code addresses. It comes with GCC's runtime.
 skerry_find_library(g++ backtrace PATHS ${CMAKE_CXX_IMPLICIT_LINK_DIRECTORIES})
 if(simdjson_FOUND AND simdjson_VERSION VERSION_LESS 3)

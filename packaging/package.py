@@ -24,8 +24,7 @@ MAINTAINER = os.environ.get("DEBEMAIL", "Skerry maintainers <maintainers@skerry.
 ARCHITECTURE = run("dpkg", "--print-architecture").strip()
 # Of the packages that building Skerry needs, a service does not need these.
 NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git", "libclang-rt-19-dev",
-                    "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libre2-dev", "libtomlplusplus-dev", "lld-19",
-                    "llvm-19"}
+                    "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libtomlplusplus-dev", "lld-19", "llvm-19"}
 
 
 def service_packages() -> list[str]:
