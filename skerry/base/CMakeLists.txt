@@ -1,11 +1,15 @@
 skerry_library(base
   SRCS check.cc clock.cc encoding.cc error.cc ids.cc json.cc json_mapping.cc json_writer.cc utf8.cc
        internal/quantity.cc internal/rfc3339.cc internal/saved_text.cc json/tape.cc
+       internal/constraints.cc internal/type_mapping.cc internal/value_types.cc json/error_list.cc rules.cc
   DEPS fmt::fmt Boost::json
-  PRIVATE_DEPS simdjson::simdjson
+  PRIVATE_DEPS simdjson::simdjson skerry_re2
   TESTS clock_test.cc encoding_test.cc error_test.cc ids_test.cc json_mapping_test.cc json_test.cc json_writer_test.cc
         utf8_test.cc internal/lru_map_test.cc internal/quantity_test.cc internal/rfc3339_test.cc
-        internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc)
+        internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc
+        model_test.cc rules_test.cc)
+skerry_misuse_test(base SRC rules_misuse.cc)
 skerry_header_samples(base SRC header_samples.cc)
 
 skerry_fuzzer(json SRC json_fuzzer.cc DEPS skerry::base CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/json)
+skerry_fuzzer(model SRC model_fuzzer.cc DEPS skerry::base CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/model)

@@ -7,6 +7,7 @@
 #include "skerry/base/error.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json_writer.h"
+#include "skerry/base/model.h"
 #include "skerry/base/result.h"
 
 namespace skerry {
@@ -52,6 +53,27 @@ void json_writer_sample() {
   JsonWriter json;
   json.begin_object().key("data").begin_array().value("a").value(1).end_array().end_object();
   std::string text = std::move(json).text();  // {"data":["a",1]}
+}
+
+struct Article {
+  Uuid id;
+  Timestamp created_at;
+  std::optional<Date> due;
+};
+BOOST_DESCRIBE_STRUCT(Article, (), (id, created_at, due))
+
+struct NewArticle {
+  std::string title;
+  std::vector<std::string> tag_list;
+  static constexpr auto kJsonNames = JsonNames::kCamelCase;
+  static constexpr auto kRules = rules(field(&NewArticle::title).length(1, 200));
+};
+BOOST_DESCRIBE_STRUCT(NewArticle, (), (title, tag_list))
+
+void patch_sample() {
+  Patch<std::string> bio = nullptr;
+  std::optional<std::string> stored = "gardener";
+  bio.apply_to(stored);  // nullopt
 }
 
 Result<> result_sample(std::string_view text) {

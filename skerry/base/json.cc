@@ -12,12 +12,15 @@
 #include <vector>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry {
 namespace {
 
 namespace json = boost::json;
+
+constexpr std::size_t kMaxShownKeyBytes = 64;
 
 // Builds the value from parser events. Boost.JSON's own builder is too lenient: it silently keeps the last duplicate
 // key, rounds reals to a neighbour of the nearest double, and produces infinities.
@@ -66,6 +69,19 @@ class DocumentBuilder {
   json::value& document() { return document_; }
   /// Why this builder aborted the parse; empty if the parser itself found the error.
   const std::string& problem() const { return problem_; }
+  /// The path of the innermost member that is being read.
+  std::string current_field() const {
+    std::string path;
+    std::size_t end = 0;
+    for (const Open& level : open_) {
+      if (level.container.is_array()) {
+        path += fmt::format("[{}]", level.container.get_array().size());
+      } else {
+        end = path.append(path.empty() ? "" : ".").append(utf8_prefix(level.key, kMaxShownKeyBytes)).size();
+      }
+    }
+    return path.substr(0, end);
+  }
 
  private:
   struct Open {
@@ -155,6 +171,11 @@ Result<json::value> parse_json_value(std::string_view text, const JsonOptions& o
   json::basic_parser<DocumentBuilder> parser(parse_options);
   json::error_code ec;
   const std::size_t used = parser.write_some(false, text.data(), text.size(), ec);
+  if (ec == json::error::too_deep) {
+    if (const std::string path = parser.handler().current_field(); !path.empty()) {
+      return fail(parse_error(text, used, fmt::format("{} in {}", ec.message(), path)).with_detail("field", path));
+    }
+  }
   if (ec) {
     const std::string& problem = parser.handler().problem();
     return fail(parse_error(text, used, problem.empty() ? ec.message() : problem));

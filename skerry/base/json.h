@@ -22,13 +22,17 @@
 //   described enum              a string: the enumerator, kRoundRobin being "round_robin"
 //   std::optional<T>            T; null is nullopt, which is written only if the member's default has a value
 //   std::vector<T>              an array
+//   std::set, unordered_set     an array without duplicates
+//   times, dates, durations     a string: "2026-01-31T12:00:00Z", "2026-01-31", "1.5s"
 //   std::map, unordered_map     an object, where the key is std::string
 //   described struct            an object; a trailing underscore of a member is not part of its key (namespace_)
 //   boost::json::value          anything, as it is
 //
-// If a struct defines `Result<> validate() const`, it is called after all fields are read; create its errors with
-// `invalid_field`. This header only forward-declares Boost.JSON: include <boost/json/value.hpp> to use
-// boost::json::value.
+// skerry/base/model.h adds UUIDs, decimals, bytes, your own types, renamed keys and declared rules.
+//
+// If a struct defines `validate() const`, it is called after all fields are read. It returns a Result<> or a
+// std::optional<Error>; create its errors with `invalid_field`. This header only forward-declares Boost.JSON: include
+// <boost/json/value.hpp> to use boost::json::value.
 #pragma once
 
 #include <boost/describe/class.hpp>
@@ -66,6 +70,10 @@ struct JsonOptions {
   std::vector<std::string>* unknown = nullptr;
   std::size_t bytes_max = kMaxJsonBytes;
   std::size_t depth_max = kMaxJsonDepth;
+  /// A struct with rules (skerry/base/rules.h) reports up to this many invalid fields.
+  std::size_t max_field_errors = 20;
+  /// Set it to false for stored data, which may be older than the rules. validate() runs in any case.
+  bool check_rules = true;
 };
 
 /// Parses one JSON document (RFC 8259, no extensions, UTF-8 only). Duplicate keys are rejected, because parsers

@@ -10,6 +10,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
+#include "skerry/base/json/error_list.h"
 #include "skerry/base/json/tape.h"
 
 namespace skerry::internal {
@@ -20,6 +21,8 @@ namespace dom = simdjson::dom;
 
 // How much of an invalid value the error shows.
 constexpr std::size_t kMaxShownBytes = 64;
+// A list of errors ends at a longer path, because it would repeat a huge key for each field below it.
+constexpr std::size_t kMaxListedPathBytes = 512;
 
 bool is_plain_key(std::string_view key) {
   return !key.empty() && std::all_of(key.begin(), key.end(), [](unsigned char c) {
@@ -83,15 +86,23 @@ std::optional<T> whole_number(const JsonPlace& place) {
   return number;
 }
 
-std::string snake_case(std::string_view name) {
-  if (name.size() < 2 || name[0] != 'k' || name[1] < 'A' || name[1] > 'Z') return std::string(name);
-  std::string snake;
-  for (const char c : name.substr(1)) {
-    const bool upper = c >= 'A' && c <= 'Z';
-    if (upper && !snake.empty()) snake += '_';
-    snake += to_lower(c);
+bool lists_errors(const JsonPlace& place) {
+  return place.lists_errors || (place.parent != nullptr && lists_errors(*place.parent));
+}
+
+Result<> check_value(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern) {
+  const dom::element value = element_of(place.value);
+  std::optional<std::string> problem;
+  if (std::string_view text; !value.get(text)) {
+    problem = text_problem(limits, pattern, text);
+  } else if (std::int64_t integer = 0; !value.get(integer)) {
+    problem = number_problem(limits, static_cast<long double>(integer));
+  } else if (std::uint64_t large = 0; !value.get(large)) {
+    problem = number_problem(limits, static_cast<long double>(large));
+  } else if (double real = 0; !value.get(real)) {
+    problem = number_problem(limits, real);
   }
-  return snake;
+  return problem ? fail(invalid_at(place, *problem)) : Result<>();
 }
 
 Result<> check_depth(const JsonPlace& place) {
@@ -143,7 +154,7 @@ Result<std::size_t> read_enumerator(const JsonPlace& place, std::span<const char
   const bool is_string = !element_of(place.value).get(text);
   std::string expected;
   for (std::size_t i = 0; i < names.size(); ++i) {
-    const std::string name = snake_case(names[i]);
+    const std::string name = enumerator_text(names[i]);
     if (is_string && text == name) return i;
     expected += fmt::format("{}\"{}\"", i == 0 ? "one of " : ", ", name);
   }
@@ -160,21 +171,25 @@ Result<std::size_t> read_array_size(const JsonPlace& place) {
 bool is_null(const JsonPlace& place) { return element_of(place.value).is_null(); }
 
 Result<> visit_elements(const JsonPlace& array, JsonVisitor visit) {
+  Result<> all;
   std::size_t index = 0;
   const dom::array elements = element_of(array.value).get_array().value_unsafe();
   for (const dom::element element : elements) {
-    if (Result<> visited = visit(array.element(index++, node_of(element))); !visited) return visited;
+    const Result<> visited = visit(array.element(index++, node_of(element)));
+    if (!visited && !add_error(array, all, visited.error())) break;
   }
-  return {};
+  return all;
 }
 
 Result<> visit_members(const JsonPlace& place, JsonVisitor visit) {
   const Result<dom::object> object = read_object(place);
   if (!object) return fail(object.error());
+  Result<> all;
   for (const dom::key_value_pair member : *object) {
-    if (Result<> visited = visit(place.member(member.key, node_of(member.value))); !visited) return visited;
+    const Result<> visited = visit(place.member(member.key, node_of(member.value)));
+    if (!visited && !add_error(place, all, visited.error())) break;
   }
-  return {};
+  return all;
 }
 
 Result<bool> find_members(const JsonPlace& place, std::span<const std::string_view> keys, std::span<JsonNode> found) {
@@ -202,22 +217,86 @@ Error missing_field(const JsonPlace& place, std::string_view key) {
   return field_error(path_of(place.member(key, place.value)), "this field is required");
 }
 
-Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known) {
-  if (place.options.unknown_fields == UnknownFields::kIgnore) return {};
+Error invalid_at(const JsonPlace& place, std::string_view problem) { return field_error(path_of(place), problem); }
+
+bool add_error(const JsonPlace& place, Result<>& all, const Error& error) {
+  const bool is_listable =
+      error.code() == Code::kInvalidArgument && !error.has_private_message() && !error.detail("field").empty();
+  if (!is_listable || (all && !lists_errors(place) && !is_error_list(error))) {
+    all = fail(error);
+    return false;
+  }
+  std::vector<FieldError> fields = all ? std::vector<FieldError>() : field_errors(all.error());
+  const std::size_t limit = std::max<std::size_t>(place.options.max_field_errors, 1);
+  bool is_full = fields.size() >= limit;
+  for (FieldError& next : field_errors(error)) {
+    if (is_full) break;
+    const bool is_long = next.field.size() >= kMaxListedPathBytes;
+    if (is_long) next.field = std::string(utf8_prefix(next.field, kMaxListedPathBytes)) + "...";
+    fields.push_back(std::move(next));
+    is_full = is_long || fields.size() == limit;
+  }
+  Error list = error_list(fields, is_full);
+  if (!all) list = with_other_details(std::move(list), all.error());
+  all = fail(with_other_details(std::move(list), error));
+  return !is_full;
+}
+
+bool checks_rules(const JsonPlace& place) { return place.options.check_rules; }
+
+Result<> read_constrained(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern,
+                          JsonVisitor read) {
+  if (pattern != nullptr && !pattern->mistake().empty()) {
+    return fail(
+        Error::internal("the pattern for {} is invalid: {}", path_of(place), pattern->mistake()).as_server_fault());
+  }
+  const dom::element value = element_of(place.value);
+  if (value.is_null() && limits.refuses_null) return fail(mismatch(place, "a value"));
+  if (!value.is_array() && !value.is_object()) {
+    if (Result<> done = read(place); !done) return done;
+    return check_value(place, limits, pattern);
+  }
+  const std::size_t size =
+      value.is_array() ? value.get_array().value_unsafe().size() : value.get_object().value_unsafe().size();
+  if (const auto problem = count_problem(limits, size)) return fail(invalid_at(place, *problem));
+  Result<> all = read(place);
+  // An error that is no list is about the whole value.
+  if (!limits.limits_values() || (!all && !is_error_list(all.error()))) return all;
+  const auto check = [&](const JsonPlace& element) { return check_value(element, limits, pattern); };
+  const Result<> checked = value.is_array() ? visit_elements(place, check) : visit_members(place, check);
+  if (!checked) add_error(place, all, checked.error());
+  return all;
+}
+
+bool meets_constraints(std::string_view text, const Constraints& limits, const TextPattern* pattern) {
+  const auto skip = [](const JsonPlace&) { return Result<>(); };
+  const auto check = [&](const JsonPlace& root) { return read_constrained(root, limits, pattern, skip); };
+  return parse_and_read(text, {}, check).has_value();
+}
+
+void handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known, Result<>& all) {
+  if (place.options.unknown_fields == UnknownFields::kIgnore) return;
   const dom::object members = element_of(place.value).get_object().value_unsafe();
   for (const dom::key_value_pair member : members) {
     if (std::ranges::find(known, member.key) != known.end()) continue;
     std::string path = path_of(place.member(member.key, node_of(member.value)));
-    if (place.options.unknown_fields == UnknownFields::kReject) return fail(field_error(path, "unknown field"));
+    if (place.options.unknown_fields == UnknownFields::kReject) {
+      if (add_error(place, all, field_error(path, "unknown field"))) continue;
+      return;
+    }
     SKERRY_CHECK(place.options.unknown != nullptr, "kCollect requires JsonOptions::unknown");
     place.options.unknown->push_back(std::move(path));
   }
-  return {};
 }
 
 Error at_place(const JsonPlace& place, Error error) {
   const std::string path = path_of(place);
   if (path.empty()) return error;
+  if (is_error_list(error) && !error.has_private_message()) {
+    std::vector<FieldError> fields = field_errors(error);
+    for (FieldError& each : fields) each.field = fmt::format("{}.{}", path, each.field);
+    return with_other_details(error_list(fields, false), error);
+  }
   // invalid_field messages start with the field, so "items[2]" and "quantity: too many" are joined with a dot.
   const std::string_view field = error.detail("field");
   const bool names_field = !field.empty() && error.message().starts_with(field);
@@ -239,6 +318,6 @@ void write_double(JsonWriter& out, double value) {
 }
 
 void write_document(JsonWriter& out, const json::value& value) { out.raw(json::serialize(value)); }
-void write_enumerator(JsonWriter& out, const char* name) { out.value(snake_case(name)); }
+void write_enumerator(JsonWriter& out, const char* name) { out.value(enumerator_text(name)); }
 
 }  // namespace skerry::internal

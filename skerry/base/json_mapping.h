@@ -25,6 +25,8 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/check.h"
+#include "skerry/base/internal/member_rules.h"
 #include "skerry/base/json_writer.h"
 #include "skerry/base/result.h"
 
@@ -49,6 +51,7 @@ struct JsonPlace {
   std::string_view key;   // in an object
   std::size_t index = 0;  // in an array
   bool in_array = false;
+  bool lists_errors = false;  // here and below, reading goes on after an invalid field
   std::size_t depth = 0;
 
   JsonPlace member(std::string_view name, JsonNode at) const {
@@ -82,7 +85,7 @@ Result<std::string> read_string(const JsonPlace& place);
 Result<std::size_t> read_enumerator(const JsonPlace& place, std::span<const char* const> names);
 Result<std::size_t> read_array_size(const JsonPlace& place);
 bool is_null(const JsonPlace& place);
-/// Calls `visit` for each element of an array whose size has been read. Stops at the first error.
+/// Calls `visit` for each element of an array whose size has been read. Passes errors to add_error.
 Result<> visit_elements(const JsonPlace& array, JsonVisitor visit);
 /// Calls `visit` for each member of an object. Fails if the value is not an object.
 Result<> visit_members(const JsonPlace& place, JsonVisitor visit);
@@ -91,7 +94,15 @@ Result<bool> find_members(const JsonPlace& place, std::span<const std::string_vi
 void read_document(const JsonPlace& place, boost::json::value& out);
 
 Error missing_field(const JsonPlace& place, std::string_view key);
-Result<> handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known);
+Error invalid_at(const JsonPlace& place, std::string_view problem);
+/// Adds the error of a member or element of `place` to `all`. Returns whether to read the next one.
+bool add_error(const JsonPlace& place, Result<>& all, const Error& error);
+void handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known, Result<>& all);
+bool checks_rules(const JsonPlace& place);
+/// Calls `read` with the value, and checks the constraints.
+Result<> read_constrained(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern,
+                          JsonVisitor read);
+bool meets_constraints(std::string_view json, const Constraints& limits, const TextPattern* pattern);
 /// Prepends the struct's path to the field in an error from `validate`.
 Error at_place(const JsonPlace& place, Error error);
 
@@ -107,42 +118,37 @@ void write_document(JsonWriter& out, const boost::json::value& value);
 void write_enumerator(JsonWriter& out, const char* name);
 
 template <class T>
-concept JsonInteger = std::integral<T> && !std::same_as<T, bool> && !std::same_as<T, char> && !std::same_as<T, wchar_t>;
-template <class T>
-concept DescribedEnum = std::is_enum_v<T> && boost::describe::has_describe_enumerators<T>::value;
-template <class T>
-concept DescribedStruct = std::is_class_v<T> && boost::describe::has_describe_members<T>::value;
-
-template <class T>
-constexpr bool kIsOptional = false;
-template <class T>
-constexpr bool kIsOptional<std::optional<T>> = true;
-template <class T>
-constexpr bool kIsVector = false;
-template <class T, class A>
-constexpr bool kIsVector<std::vector<T, A>> = true;
-template <class T>
-constexpr bool kIsStringMap = false;
-template <class T, class C, class A>
-constexpr bool kIsStringMap<std::map<std::string, T, C, A>> = true;
-template <class T, class H, class E, class A>
-constexpr bool kIsStringMap<std::unordered_map<std::string, T, H, E, A>> = true;
-template <class T>
 constexpr bool kIsUnmapped = false;
 
+/// Does not look into structs, which check their own members.
 template <class T>
-using JsonMembers = boost::describe::describe_members<T, boost::describe::mod_public | boost::describe::mod_inherited>;
-
-constexpr std::string_view json_key(std::string_view member) {
-  if (member.ends_with('_')) member.remove_suffix(1);
-  return member;
+constexpr bool maps_to_json(bool is_read) {
+  if constexpr (Converted<T>) {
+    return maps_to_json<Encoded<T>>(is_read) && (Decodable<T> || !is_read);
+  } else if constexpr (Nullable<T> || Sequence<T>) {
+    return maps_to_json<std::remove_cv_t<typename T::value_type>>(is_read);
+  } else if constexpr (kIsStringMap<T>) {
+    return maps_to_json<std::remove_cv_t<typename T::mapped_type>>(is_read);
+  } else if constexpr (JsonInteger<T> || std::same_as<T, bool> || std::same_as<T, double> || std::same_as<T, float> ||
+                       std::same_as<T, std::string> || std::same_as<T, boost::json::value>) {
+    return true;
+  } else {
+    return DescribedEnum<T> || DescribedStruct<T> || (!is_read && std::convertible_to<const T&, std::string_view>);
+  }
 }
 
-template <class T>
-constexpr auto json_keys() {
-  return []<class... D>(boost::mp11::mp_list<D...>) {
-    return std::array<std::string_view, sizeof...(D)>{json_key(D::name)...};
-  }(boost::mp11::mp_rename<JsonMembers<T>, boost::mp11::mp_list>{});
+// Unlike a static_assert, this error comes without the chain of instantiations, which is long for a handler.
+// Clang may miss a call that can throw, hence noexcept.
+template <auto kMember>
+[[gnu::error("no JSON mapping for this member's type: describe it with Boost.Describe, or specialize skerry::Mapping"),
+  gnu::noinline]] void
+unmapped_member() noexcept {
+  SKERRY_CHECK(false, "a member has no JSON mapping");
+}
+// Reading and writing share this call, so that a member is reported once.
+template <auto kMember>
+[[gnu::noinline]] void refuse_member() {
+  unmapped_member<kMember>();
 }
 
 template <class T>
@@ -168,21 +174,94 @@ consteval bool required_fields_exist() {
   return true;
 }
 
-template <class E>
-constexpr auto enumerator_names() {
-  return []<class... D>(boost::mp11::mp_list<D...>) {
-    return std::array<const char*, sizeof...(D)>{D::name...};
-  }(boost::mp11::mp_rename<boost::describe::describe_enumerators<E>, boost::mp11::mp_list>{});
+template <class T>
+Result<> read_json(const JsonPlace& place, T& out);
+template <class T>
+void write_json(const T& source, JsonWriter& out);
+
+template <class T, class D>
+const TextPattern* pattern_of() {
+  if constexpr (kRuleOf<T, D>.constraints.pattern.empty()) {
+    return nullptr;
+  } else {
+    static const TextPattern kPattern(kRuleOf<T, D>.constraints.pattern);
+    return &kPattern;
+  }
 }
-template <class E>
-constexpr auto enumerator_values() {
-  return []<class... D>(boost::mp11::mp_list<D...>) {
-    return std::array<E, sizeof...(D)>{D::value...};
-  }(boost::mp11::mp_rename<boost::describe::describe_enumerators<E>, boost::mp11::mp_list>{});
+
+/// The problem that the first failing check() names.
+template <class M>
+std::optional<std::string_view> failed_check(const MemberRule<M>& rule, const M& value) {
+  for (std::size_t i = 0; i < rule.check_count; ++i) {
+    if constexpr (Nullable<M>) {
+      if (value.has_value() && !rule.checks[i].holds(*value)) return rule.checks[i].problem;
+    } else {
+      if (!rule.checks[i].holds(value)) return rule.checks[i].problem;
+    }
+  }
+  return std::nullopt;
 }
 
 template <class T>
-Result<> read_json(const JsonPlace& place, T& out);
+Result<> run_validate(const T& value) {
+  if constexpr (std::same_as<decltype(value.validate()), std::optional<Error>>) {
+    std::optional<Error> error = value.validate();
+    return error ? fail(*std::move(error)) : Result<>();
+  } else {
+    return value.validate();
+  }
+}
+
+template <class T, class D>
+concept IsDeclaredRequired = is_required<T>(kJsonKey<T, D>) || (HasRule<T, D> && kRuleOf<T, D>.is_required);
+
+template <class T, class D>
+bool may_keep_member(const T& defaults);
+
+/// Whether a default is as valid as a value that was read.
+template <class M>
+bool may_keep(const M& value) {
+  if constexpr (Decodable<M> && Converted<M>) {
+    return may_keep<Encoded<M>>(MappingOf<M>::encode(value)) && MappingOf<M>::decode(MappingOf<M>::encode(value));
+  } else if constexpr (CheckedStruct<M>) {
+    bool is_valid = true;
+    boost::mp11::mp_for_each<JsonMembers<M>>(
+        [&](auto descriptor) { is_valid = is_valid && may_keep_member<M, decltype(descriptor)>(value); });
+    if constexpr (requires { value.validate(); }) is_valid = is_valid && internal::run_validate(value);
+    return is_valid;
+  } else {
+    return true;
+  }
+}
+
+template <class T, class D>
+bool may_keep_member(const T& defaults) {
+  using M = MemberType<T, D>;
+  const M& value = defaults.*D::pointer;
+  if (IsDeclaredRequired<T, D> || !may_keep<M>(value)) return false;
+  if constexpr (HasRule<T, D> && maps_to_json<M>(false)) {
+    if constexpr (Nullable<M>) {
+      if (!value.has_value()) return true;
+    }
+    JsonWriter json;
+    write_json(value, json);
+    return meets_constraints(std::move(json).text(), kRuleOf<T, D>.constraints, pattern_of<T, D>()) &&
+           !failed_check(kRuleOf<T, D>, value);
+  } else {
+    return true;
+  }
+}
+
+/// Whether a missing key is an error. The reader and the schemas both ask here.
+template <class T, class D>
+bool is_required_member() {
+  if constexpr (CheckedStruct<T> && std::default_initializable<T>) {
+    static const bool kIsRequired = !may_keep_member<T, D>(T{});
+    return kIsRequired;
+  } else {
+    return IsDeclaredRequired<T, D>;
+  }
+}
 
 /// Moves a leaf's value into the field.
 template <class T, class V>
@@ -203,15 +282,19 @@ Result<> read_integer(const JsonPlace& place, T& out) {
 }
 
 template <class T>
-Result<> read_vector(const JsonPlace& place, T& out) {
+Result<> read_sequence(const JsonPlace& place, T& out) {
   auto size = read_array_size(place);
   if (!size) return fail(std::move(size));
   out.clear();
-  out.reserve(*size);
+  if constexpr (kIsVector<T>) out.reserve(*size);
   const auto add = [&out](const JsonPlace& element) {
     typename T::value_type value{};
     Result<> read = read_json(element, value);
-    if (read) out.push_back(std::move(value));
+    if constexpr (kIsVector<T>) {
+      if (read) out.push_back(std::move(value));
+    } else if (read && !out.insert(std::move(value)).second) {
+      read = fail(invalid_at(element, "expected no duplicates"));
+    }
     return read;
   };
   return visit_elements(place, add);
@@ -230,30 +313,58 @@ Result<> read_map(const JsonPlace& place, T& out) {
 }
 
 template <class T>
+Result<> read_converted(const JsonPlace& place, T& out) {
+  Encoded<T> encoded{};
+  if (Result<> read = read_json(place, encoded); !read) return read;
+  Result<T> decoded = MappingOf<T>::decode(std::move(encoded));
+  if (!decoded) return fail(at_place(place, std::move(decoded).error()));
+  out = *std::move(decoded);
+  return {};
+}
+
+template <class M>
+Result<> read_with_rule(const JsonPlace& place, const MemberRule<M>& rule, const TextPattern* pattern, M& out) {
+  const auto read = [&out](const JsonPlace& at) { return read_json(at, out); };
+  if (!checks_rules(place)) return read(place);
+  if (Result<> done = read_constrained(place, rule.constraints, pattern, read); !done) return done;
+  if (const auto problem = failed_check(rule, out)) return fail(invalid_at(place, *problem));
+  return {};
+}
+
+template <class T>
 Result<> read_struct(const JsonPlace& place, T& out) {
   static_assert(required_fields_exist<T>(), "kRequiredFields names a field that BOOST_DESCRIBE_STRUCT does not list");
+  static_assert(SoundDeclarations<T>::value);
   static constexpr auto kKeys = json_keys<T>();
   std::array<JsonNode, kKeys.size()> found;
   const Result<bool> others = find_members(place, kKeys, found);
   if (!others) return fail(others.error());
   Result<> result;
+  bool goes_on = true;
   const JsonNode* value = found.data();
   boost::mp11::mp_for_each<JsonMembers<T>>([&](auto descriptor) {
-    constexpr std::string_view key = json_key(decltype(descriptor)::name);
+    using D = decltype(descriptor);
     const JsonNode& member = *value++;
-    if (!result) return;
-    if (member) {
-      result = read_json(place.member(key, member), out.*descriptor.pointer);
-    } else if constexpr (is_required<T>(key)) {
-      result = fail(missing_field(place, key));
+    if (!goes_on) return;
+    if (!member) {
+      bool is_missing = std::bool_constant<is_required<T>(kJsonKey<T, D>)>::value;
+      if constexpr (CheckedStruct<T>) is_missing = is_missing || (checks_rules(place) && is_required_member<T, D>());
+      if (is_missing) goes_on = add_error(place, result, missing_field(place, kJsonKey<T, D>));
+    } else if constexpr (!maps_to_json<MemberType<T, D>>(true)) {
+      refuse_member<D::pointer>();
+    } else if constexpr (HasRule<T, D>) {
+      const Result<> read =
+          read_with_rule(place.member(kJsonKey<T, D>, member), kRuleOf<T, D>, pattern_of<T, D>(), out.*D::pointer);
+      if (!read) goes_on = add_error(place, result, read.error());
+    } else {
+      const Result<> read = read_json(place.member(kJsonKey<T, D>, member), out.*D::pointer);
+      if (!read) goes_on = add_error(place, result, read.error());
     }
   });
-  if (result && *others) result = handle_unknown_fields(place, kKeys);
+  if (goes_on && *others) handle_unknown_fields(place, kKeys, result);
   if constexpr (requires { out.validate(); }) {
-    if (result)
-      result = std::as_const(out).validate();
-    else
-      return result;
+    if (!result) return result;
+    result = internal::run_validate(out);
     if (!result) result = fail(at_place(place, std::move(result).error()));
   }
   return result;
@@ -264,6 +375,8 @@ Result<> read_json(const JsonPlace& place, T& out) {
   if constexpr (std::same_as<T, boost::json::value>) {
     read_document(place, out);
     return {};
+  } else if constexpr (Converted<T>) {
+    return read_converted(place, out);
   } else if constexpr (std::same_as<T, bool>) {
     return store(read_bool(place), out);
   } else if constexpr (JsonInteger<T>) {
@@ -285,19 +398,25 @@ Result<> read_json(const JsonPlace& place, T& out) {
       return {};
     }
     return read_json(place, out.emplace());
-  } else if constexpr (kIsVector<T>) {
-    return read_vector(place, out);
+  } else if constexpr (kIsPatch<T>) {
+    std::optional<typename T::value_type> value;
+    Result<> read = read_json(place, value);
+    out = value ? T(*std::move(value)) : T(nullptr);
+    return read;
+  } else if constexpr (Sequence<T>) {
+    return read_sequence(place, out);
   } else if constexpr (kIsStringMap<T>) {
     return read_map(place, out);
+  } else if constexpr (CheckedStruct<T>) {
+    JsonPlace listing = place;
+    listing.lists_errors = true;
+    return read_struct(listing, out);
   } else if constexpr (DescribedStruct<T>) {
     return read_struct(place, out);
   } else {
     static_assert(kIsUnmapped<T>, "no JSON mapping for this type: is its BOOST_DESCRIBE_STRUCT line missing?");
   }
 }
-
-template <class T>
-void write_json(const T& source, JsonWriter& out);
 
 /// Whether an optional member starts with a value, which a missing key would bring back.
 template <class T, auto kMember>
@@ -310,16 +429,34 @@ bool has_default_value() {
   }
 }
 
+/// Whether an empty optional member is written as null.
+template <class T, class D>
+bool writes_null() {
+  if constexpr (HasRule<T, D>) {
+    if (kRuleOf<T, D>.writes_null || kRuleOf<T, D>.is_required) return true;
+    if (kRuleOf<T, D>.constraints.refuses_null) return has_default_value<T, D::pointer>();
+  }
+  return WritesNulls<T> || has_default_value<T, D::pointer>();
+}
+
 template <class T>
 void write_struct(const T& source, JsonWriter& out) {
+  static_assert(SoundDeclarations<T>::value);
   out.begin_object();
   boost::mp11::mp_for_each<JsonMembers<T>>([&](auto descriptor) {
-    const auto& field = source.*descriptor.pointer;
-    if constexpr (kIsOptional<std::remove_cvref_t<decltype(field)>>) {
-      if (!field && !has_default_value<T, decltype(descriptor)::pointer>()) return;
+    using D = decltype(descriptor);
+    using M = MemberType<T, D>;
+    [[maybe_unused]] const M& member = source.*D::pointer;
+    if constexpr (kIsOptional<M>) {
+      if (!member && !writes_null<T, D>()) return;
+    } else if constexpr (kIsPatch<M>) {
+      if (member.is_absent()) return;
     }
-    out.key(json_key(decltype(descriptor)::name));
-    write_json(field, out);
+    if constexpr (maps_to_json<M>(false)) {
+      write_json(member, out.key(kJsonKey<T, D>));
+    } else {
+      refuse_member<D::pointer>();
+    }
   });
   out.end_object();
 }
@@ -338,6 +475,8 @@ template <class T>
 void write_json(const T& source, JsonWriter& out) {
   if constexpr (std::same_as<T, boost::json::value>) {
     write_document(out, source);
+  } else if constexpr (Converted<T>) {
+    write_json(MappingOf<T>::encode(source), out);
   } else if constexpr (std::same_as<T, bool> || JsonInteger<T>) {
     out.value(source);
   } else if constexpr (std::same_as<T, double> || std::same_as<T, float>) {
@@ -346,9 +485,9 @@ void write_json(const T& source, JsonWriter& out) {
     out.value(std::string_view(source));
   } else if constexpr (DescribedEnum<T>) {
     write_enum(source, out);
-  } else if constexpr (kIsOptional<T>) {
-    source ? write_json(*source, out) : void(out.null());
-  } else if constexpr (kIsVector<T>) {
+  } else if constexpr (Nullable<T>) {
+    source.has_value() ? write_json(*source, out) : void(out.null());
+  } else if constexpr (Sequence<T>) {
     out.begin_array();
     for (const auto& element : source) write_json<typename T::value_type>(element, out);
     out.end_array();

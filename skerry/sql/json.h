@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Json<T> stores a T in a json, jsonb or text column. T is any type that skerry/base/json.h maps. To exchange JSON text
-// without parsing it, use std::string.
+// without parsing it, use std::string. In a struct that is sent as JSON, a Json<T> looks like its T.
 #pragma once
 
 #include <utility>
@@ -23,7 +23,7 @@ struct Codec<Json<T>> {
   static Result<Json<T>> decode(const Value& value) {
     auto text = internal::value_as_text(value);
     if (!text) return fail(std::move(text));
-    auto parsed = parse_json<T>(*text);
+    auto parsed = parse_json<T>(*text, {.check_rules = false});
     if (!parsed) {
       return fail(Error::internal("the JSON does not match the C++ type at \"{}\"", parsed.error().detail("field")));
     }
@@ -32,3 +32,9 @@ struct Codec<Json<T>> {
 };
 
 }  // namespace skerry::sql
+
+template <class T>
+struct skerry::internal::StandardMapping<skerry::sql::Json<T>> {
+  static const T& encode(const sql::Json<T>& json) { return json.value; }
+  static Result<sql::Json<T>> decode(T value) { return sql::Json<T>{std::move(value)}; }
+};

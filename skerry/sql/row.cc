@@ -59,6 +59,8 @@ Error not_one_column(std::size_t count) {
       .as_server_fault();
 }
 
+Error undecodable(const Error& error) { return {Code::kInternal, error.message()}; }
+
 }  // namespace internal
 
 const Value* Row::find(std::string_view column) const {
@@ -69,7 +71,12 @@ const Value* Row::find(std::string_view column) const {
   for (std::size_t i = 0; i < values_.size(); ++i) {
     if (equals_ignoring_case((*columns_)[i], column)) return &values_[i];
   }
-  return nullptr;
+  // The member namespace_ also reads the column "namespace".
+  return column.ends_with('_') ? find(skerry::internal::json_key(column)) : nullptr;
+}
+
+std::string Row::nested_prefix(const std::string& prefix, std::string_view member) {
+  return fmt::format("{}{}_", prefix, skerry::internal::json_key(member));
 }
 
 }  // namespace skerry::sql

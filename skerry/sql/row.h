@@ -27,6 +27,7 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/check.h"
 #include "skerry/base/result.h"
 #include "skerry/sql/value.h"
 
@@ -46,6 +47,8 @@ Result<Blob> value_as_blob(const Value& value);
 Error in_column(std::string_view column, Error error);
 Error no_column(std::string_view column);
 Error not_one_column(std::size_t count);
+/// Makes the error of a type's decode() INTERNAL.
+Error undecodable(const Error& error);
 
 template <class T>
 constexpr bool kIsOptional = false;
@@ -53,7 +56,30 @@ template <class T>
 constexpr bool kIsOptional<std::optional<T>> = true;
 
 template <class T>
-concept RowStruct = std::is_class_v<T> && boost::describe::has_describe_members<T>::value && !HasCodec<T>;
+concept RowStruct = skerry::internal::DescribedStruct<T> && !HasCodec<T> && !skerry::internal::HasOwnMapping<T>;
+template <class T>
+concept OptionalRowStruct = kIsOptional<T> && RowStruct<typename T::value_type>;
+
+/// Whether value_as<T> compiles.
+template <class T>
+constexpr bool is_column_type() {
+  if constexpr (skerry::internal::HasOwnMapping<T> && !HasCodec<T>) {
+    return skerry::internal::Decodable<T> && is_column_type<skerry::internal::Encoded<T>>();
+  } else if constexpr (kIsOptional<T> || IsList<T> || (skerry::internal::kIsSet<T> && !HasCodec<T>)) {
+    return is_column_type<typename T::value_type>();
+  } else {
+    return BindableInteger<T> || std::same_as<T, double> || std::same_as<T, std::string> || std::same_as<T, Blob> ||
+           std::same_as<T, Value> || HasCodec<T> || HasDefaultCodec<T>;
+  }
+}
+
+// A short compile error, like that of skerry/base/json_mapping.h.
+template <auto kMember>
+[[gnu::error("no SQL mapping for this member's type: wrap it in sql::Json, or specialize skerry::Mapping"),
+  gnu::noinline]] void
+unmapped_member() noexcept {
+  SKERRY_CHECK(false, "a member has no SQL mapping");
+}
 
 template <class T>
 Result<T> value_as(const Value& value) {
@@ -80,6 +106,14 @@ Result<T> value_as(const Value& value) {
     return value_as_blob(value);
   } else if constexpr (HasCodec<T>) {
     return Codec<T>::decode(value);
+  } else if constexpr (skerry::internal::HasOwnMapping<T>) {
+    auto encoded = value_as<skerry::internal::Encoded<T>>(value);
+    if (!encoded) return fail(std::move(encoded));
+    Result<T> decoded = skerry::internal::OwnMapping<T>::decode(*std::move(encoded));
+    if (!decoded) return fail(undecodable(decoded.error()));
+    return decoded;
+  } else if constexpr (HasDefaultCodec<T>) {
+    return DefaultCodec<T>::decode(value);
   } else {
     static_assert(sizeof(T) == 0, "unsupported SQL row or column type; a struct needs BOOST_DESCRIBE_STRUCT");
     std::unreachable();
@@ -97,8 +131,8 @@ class Row {
   const std::vector<Value>& values() const { return values_; }
 
   /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, a
-  /// type with a Codec, or a std::optional of these for a nullable column. Case matters only if it tells two columns
-  /// apart. Errors: INTERNAL for an unknown column or a type mismatch.
+  /// type of skerry/sql/types.h or with a Codec, or a std::optional of these for a nullable column. Case matters only
+  /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
@@ -109,13 +143,14 @@ class Row {
   }
 
   /// Converts the whole row to a described struct (fields match columns by name; extra columns are ignored), or a
-  /// one-column row to a single value. Errors: see get().
+  /// one-column row to a single value. A nested struct `author` reads the columns `author_id` and so on; if it is
+  /// optional, it is empty where they are all NULL. Errors: see get().
   template <class T>
   Result<T> as() const {
     if constexpr (std::same_as<T, Row>) {
       return *this;
     } else if constexpr (internal::RowStruct<T>) {
-      return as_struct<T>();
+      return as_struct<T>({});
     } else {
       if (values_.size() != 1) return fail(internal::not_one_column(values_.size()));
       return get<T>(columns_->front());
@@ -125,15 +160,50 @@ class Row {
  private:
   const Value* find(std::string_view column) const;
 
+  /// The start of the column names of a nested struct.
+  static std::string nested_prefix(const std::string& prefix, std::string_view member);
+
   template <class T>
-  Result<T> as_struct() const {
-    using Members = boost::describe::describe_members<T, boost::describe::mod_public | boost::describe::mod_inherited>;
+  bool is_null(const std::string& prefix, const char* name) const {
+    if constexpr (internal::OptionalRowStruct<T>) {
+      return is_null<typename T::value_type>(prefix, name);
+    } else if constexpr (internal::RowStruct<T>) {
+      bool all = true;
+      boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto member) {
+        all =
+            all && is_null<skerry::internal::MemberType<T, decltype(member)>>(nested_prefix(prefix, name), member.name);
+      });
+      return all;
+    } else {
+      const Value* value = find(prefix + name);
+      return value != nullptr && std::holds_alternative<std::monostate>(*value);
+    }
+  }
+
+  template <class T>
+  Result<T> get_member(const std::string& prefix, const char* name) const {
+    if constexpr (internal::OptionalRowStruct<T>) {
+      if (is_null<T>(prefix, name)) return T();
+      auto nested = get_member<typename T::value_type>(prefix, name);
+      if (!nested) return fail(std::move(nested));
+      return T(*std::move(nested));
+    } else if constexpr (internal::RowStruct<T>) {
+      return as_struct<T>(nested_prefix(prefix, name));
+    } else {
+      return prefix.empty() ? get<T>(name) : get<T>(prefix + name);
+    }
+  }
+
+  template <class T>
+  Result<T> as_struct(const std::string& prefix) const {
     T out{};
     Result<> result;
-    boost::mp11::mp_for_each<Members>([&](auto member) {
+    boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto member) {
+      using M = skerry::internal::MemberType<T, decltype(member)>;
       if (!result) return;
-      auto field = get<std::remove_reference_t<decltype(out.*member.pointer)>>(member.name);
-      if (field) {
+      if constexpr (!internal::RowStruct<M> && !internal::OptionalRowStruct<M> && !internal::is_column_type<M>()) {
+        internal::unmapped_member<decltype(member)::pointer>();
+      } else if (auto field = get_member<M>(prefix, member.name)) {
         out.*member.pointer = *std::move(field);
       } else {
         result = fail(std::move(field));

@@ -2,11 +2,9 @@
 //
 // Code that must not compile. Each call produces exactly one short error in a header (@*:*), which Clang compares with
 // the comment beside the call (skerry_misuse_test).
-#include <boost/describe/class.hpp>
-
 #include <cstdint>
+#include <deque>
 #include <optional>
-#include <set>
 #include <string_view>
 
 #include "skerry/sql/database.h"
@@ -17,10 +15,6 @@ enum class Color { kRed };
 struct Undescribed {
   int id = 0;
 };
-struct WithList {
-  std::set<int> ids;
-};
-BOOST_DESCRIBE_STRUCT(WithList, (), (ids))
 
 void unsupported_parameters(Database& db) {
   (void)db.execute("", std::uint64_t{1});    // expected-error@*:* {{unsupported SQL parameter type}}
@@ -32,7 +26,7 @@ void unsupported_rows(Database& db) {
   (void)db.one<Undescribed>("");         // expected-error@*:* {{unsupported SQL row or column type}}
   (void)db.one<std::uint64_t>("");       // expected-error@*:* {{unsupported SQL row or column type}}
   (void)db.query<std::string_view>("");  // expected-error@*:* {{unsupported SQL row or column type}}
-  (void)db.query<WithList>("");          // expected-error@*:* {{unsupported SQL row or column type}}
+  (void)db.query<std::deque<int>>("");   // expected-error@*:* {{unsupported SQL row or column type}}
 }
 
 }  // namespace skerry::sql

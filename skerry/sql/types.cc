@@ -2,19 +2,14 @@
 #include "skerry/sql/types.h"
 
 #include <algorithm>
-#include <bit>
+#include <cmath>
 #include <cstdlib>
 
-#include "skerry/base/encoding.h"
-#include "skerry/base/ids.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql {
 namespace {
-
-constexpr std::array<std::size_t, 4> kUuidHyphens{8, 13, 18, 23};
-constexpr std::size_t kUuidLength = 36;
 
 // The calendar repeats itself after 400 years. That takes std::chrono::year, which has 16 bits, through all Timestamps.
 constexpr int kYearsPerEra = 400;
@@ -113,37 +108,11 @@ Value parse_array_element(std::string_view text, internal::TextKind kind) {
 
 }  // namespace
 
-Uuid Uuid::random() {
-  auto id = std::bit_cast<Uuid>(std::array{random_u64(), random_u64()});
-  id.bytes[6] = (id.bytes[6] & 0x0fU) | 0x40U;  // version
-  id.bytes[8] = (id.bytes[8] & 0x3fU) | 0x80U;  // variant
-  return id;
-}
-
-Result<Uuid> Uuid::parse(std::string_view text) {
-  Uuid id;
-  if (text.size() == kUuidLength && std::ranges::all_of(kUuidHyphens, [&](std::size_t i) { return text[i] == '-'; })) {
-    std::string digits(text);
-    std::erase(digits, '-');
-    if (const auto decoded = hex_decode(digits); decoded && decoded->size() == id.bytes.size()) {
-      std::ranges::copy(*decoded, id.bytes.begin());
-      return id;
-    }
-  }
-  return fail(Error::invalid_argument("expected a UUID: hexadecimal digits in groups of 8-4-4-4-12"));
-}
-
-std::string Uuid::to_string() const {
-  std::string text = hex_encode({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
-  for (const std::size_t position : kUuidHyphens) text.insert(position, 1, '-');
-  return text;
-}
-
 Result<Uuid> Codec<Uuid>::decode(const Value& value) {
   auto text = internal::value_as_text(value);
   if (!text) return fail(std::move(text));
   auto id = Uuid::parse(*text);
-  if (!id) return fail(Error(Code::kInternal, id.error().message()));
+  if (!id) return fail(internal::undecodable(id.error()));
   return id;
 }
 
@@ -178,6 +147,42 @@ Result<Timestamp> Codec<Timestamp>::decode(const Value& value) {
   if (*text == "infinity") return Timestamp::max();
   if (const auto time = TimestampParser(*text).parse()) return *time;
   return fail(Error::internal("expected an ISO 8601 date or timestamp"));
+}
+
+Value internal::DefaultCodec<std::chrono::year_month_day>::encode(std::chrono::year_month_day date) {
+  return skerry::internal::StandardMapping<std::chrono::year_month_day>::encode(date);
+}
+
+Result<std::chrono::year_month_day> internal::DefaultCodec<std::chrono::year_month_day>::decode(const Value& value) {
+  auto text = value_as_text(value);
+  if (!text) return fail(std::move(text));
+  auto date = skerry::internal::StandardMapping<std::chrono::year_month_day>::decode(*text);
+  if (!date) return fail(undecodable(date.error()));
+  return date;
+}
+
+Result<float> internal::DefaultCodec<float>::decode(const Value& value) {
+  auto real = value_as_real(value);
+  if (!real) return fail(std::move(real));
+  const auto number = static_cast<float>(*real);
+  if (std::isinf(number) && !std::isinf(*real)) return fail(Error::internal("{} is out of range for a float", *real));
+  return number;
+}
+
+Value internal::encode_enum(std::span<const Enumerator> enumerators, std::int64_t number) {
+  const auto found = std::ranges::find(enumerators, number, &Enumerator::number);
+  if (found == enumerators.end()) return number;
+  return skerry::internal::enumerator_text(found->name);
+}
+
+Result<std::int64_t> internal::decode_enum(std::span<const Enumerator> enumerators, const Value& value) {
+  std::string text;
+  append_text(text, value);
+  const std::optional<std::int64_t> number = parse_number<std::int64_t>(text);
+  for (const Enumerator& each : enumerators) {
+    if (number == each.number || text == skerry::internal::enumerator_text(each.name)) return each.number;
+  }
+  return fail(Error::internal("the value is none of the enumerators that BOOST_DESCRIBE_ENUM lists"));
 }
 
 std::string internal::format_array(const std::vector<Value>& elements, TextKind kind) {

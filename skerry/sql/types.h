@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Timestamps, exact decimals, UUIDs and arrays as parameters and columns. PostgreSQL has a column type for each; on
-// SQLite, store them in text columns. For JSON, see skerry/sql/json.h.
+// Timestamp, Decimal, Uuid (see skerry/base/model.h), dates, arrays and sets as parameters and columns. PostgreSQL has
+// a column type for each; on SQLite, store them in text columns. A described enum is stored as its name, and a duration
+// as a count of its unit. For JSON, see skerry/sql/json.h.
 #pragma once
 
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,27 +16,6 @@
 #include "skerry/sql/row.h"
 
 namespace skerry::sql {
-
-/// For timestamptz, timestamp (taken as UTC) and date columns. SQLite sorts the years 0 to 9999. min() and max() are
-/// -infinity and infinity. Every other time point of the system clock works too, and is rounded down.
-using Timestamp = std::chrono::sys_time<std::chrono::microseconds>;
-
-/// A numeric with all its digits, such as "19.90". On SQLite, compare and sort it with `collate decimal`.
-struct Decimal {
-  std::string text;
-  friend bool operator==(const Decimal&, const Decimal&) = default;
-};
-
-struct Uuid {
-  std::array<std::uint8_t, 16> bytes = {};
-
-  /// Returns a version 4 UUID. Like the IDs of skerry/base/ids.h, it is not suitable as a secret.
-  static Uuid random();
-  /// Parses the form with four hyphens, in either case. Fails with INVALID_ARGUMENT.
-  static Result<Uuid> parse(std::string_view text);
-  std::string to_string() const;
-  friend auto operator<=>(const Uuid&, const Uuid&) = default;
-};
 
 template <>
 struct Codec<Decimal> {
@@ -90,6 +71,12 @@ template <class T>
 inline constexpr TextKind kTextKind<std::vector<T>> = TextKind::kArray;
 template <class T>
 inline constexpr TextKind kTextKind<std::optional<T>> = kTextKind<T>;
+template <skerry::internal::HasOwnMapping T>
+  requires(!HasCodec<T>)
+inline constexpr TextKind kTextKind<T> = kTextKind<skerry::internal::Encoded<T>>;
+template <HasDefaultCodec T>
+  requires(!skerry::internal::HasOwnMapping<T> && requires { DefaultCodec<T>::kKind; })
+inline constexpr TextKind kTextKind<T> = DefaultCodec<T>::kKind;
 
 std::string format_array(const std::vector<Value>& elements, TextKind kind);
 /// The array in a form that `in (?)` can tell from a string.
@@ -129,4 +116,68 @@ struct Codec<std::vector<T>> {
   }
 };
 
+namespace internal {
+
+template <>
+struct DefaultCodec<std::chrono::year_month_day> {
+  static Value encode(std::chrono::year_month_day date);
+  static Result<std::chrono::year_month_day> decode(const Value& value);
+};
+
+template <>
+struct DefaultCodec<float> {
+  static Value encode(float number) { return static_cast<double>(number); }
+  static Result<float> decode(const Value& value);
+};
+
+template <BindableInteger Count, class Period>
+struct DefaultCodec<std::chrono::duration<Count, Period>> {
+  using Duration = std::chrono::duration<Count, Period>;
+  static constexpr TextKind kKind = TextKind::kInteger;
+  static Value encode(Duration duration) { return internal::to_value(duration.count()); }
+  static Result<Duration> decode(const Value& value) {
+    auto count = value_as<Count>(value);
+    if (!count) return fail(std::move(count));
+    return Duration(*count);
+  }
+};
+
+struct Enumerator {
+  const char* name;
+  std::int64_t number;
+};
+Value encode_enum(std::span<const Enumerator> enumerators, std::int64_t number);
+/// Also accepts an enumerator's number, which is how an unscoped enum is bound.
+Result<std::int64_t> decode_enum(std::span<const Enumerator> enumerators, const Value& value);
+
+template <template <class...> class List, class... D>
+constexpr std::array<Enumerator, sizeof...(D)> enumerators_in(List<D...>) {
+  return {Enumerator{D::name, static_cast<std::int64_t>(D::value)}...};
+}
+
+template <skerry::internal::DescribedEnum E>
+struct DefaultCodec<E> {
+  static constexpr auto kEnumerators = enumerators_in(boost::describe::describe_enumerators<E>());
+  static Value encode(E choice) { return encode_enum(kEnumerators, static_cast<std::int64_t>(choice)); }
+  static Result<E> decode(const Value& value) {
+    auto number = decode_enum(kEnumerators, value);
+    if (!number) return fail(std::move(number));
+    return static_cast<E>(*number);
+  }
+};
+
+template <class Set>
+  requires skerry::internal::kIsSet<Set>
+struct DefaultCodec<Set> {
+  using List = std::vector<typename Set::value_type>;
+  static constexpr TextKind kKind = TextKind::kArray;
+  static Value encode(const Set& set) { return internal::to_parameter(List(set.begin(), set.end())); }
+  static Result<Set> decode(const Value& value) {
+    auto list = value_as<List>(value);
+    if (!list) return fail(std::move(list));
+    return Set(list->begin(), list->end());
+  }
+};
+
+}  // namespace internal
 }  // namespace skerry::sql

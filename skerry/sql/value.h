@@ -16,13 +16,9 @@
 #include <variant>
 #include <vector>
 
-namespace skerry::sql {
+#include "skerry/base/internal/value_types.h"
 
-/// Binary data, as opposed to text.
-struct Blob {
-  std::string bytes;
-  friend bool operator==(const Blob&, const Blob&) = default;
-};
+namespace skerry::sql {
 
 /// NULL, an integer, a real, text in UTF-8, or bytes: SQLite's storage classes
 /// (https://www.sqlite.org/datatype3.html). Every other type is represented by one of these; see Codec.
@@ -37,6 +33,13 @@ namespace internal {
 
 template <class T>
 concept HasCodec = requires(const T& value) { Codec<T>::encode(value); };
+
+/// For types without a Codec (skerry/sql/types.h). It is a template of its own, so that it never competes with a
+/// program's specializations of Codec.
+template <class T>
+struct DefaultCodec {};
+template <class T>
+concept HasDefaultCodec = !HasCodec<T> && requires(const T& value) { DefaultCodec<T>::encode(value); };
 
 template <class T>
 concept IsList = std::same_as<T, typename Codec<T>::List> && requires(const T& list) { Codec<T>::encode_list(list); };
@@ -69,8 +72,12 @@ Value to_parameter(T&& argument) {
     return Codec<std::remove_cvref_t<T>>::encode_list(argument);
   } else if constexpr (HasCodec<std::remove_cvref_t<T>>) {
     return Codec<std::remove_cvref_t<T>>::encode(argument);
+  } else if constexpr (skerry::internal::HasOwnMapping<std::remove_cvref_t<T>>) {
+    return internal::to_parameter(skerry::internal::OwnMapping<std::remove_cvref_t<T>>::encode(argument));
   } else if constexpr (requires { internal::to_value(std::forward<T>(argument)); }) {
     return internal::to_value(std::forward<T>(argument));
+  } else if constexpr (HasDefaultCodec<std::remove_cvref_t<T>>) {
+    return DefaultCodec<std::remove_cvref_t<T>>::encode(argument);
   } else {
     static_assert(sizeof(T) == 0, "unsupported SQL parameter type; convert it to int64_t, double, a string or Blob");
     std::unreachable();

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/base/model.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/base/clock.h"
+
+namespace {
+struct Sku {
+  std::string code;
+};
+}  // namespace
+
+template <>
+struct skerry::Mapping<Sku> {
+  static constexpr std::string_view kFormat = "sku";
+  static std::string encode(const Sku& sku) { return "SKU-" + sku.code; }
+  static Result<Sku> decode(std::string_view text) {
+    if (!text.starts_with("SKU-")) return fail(Error::invalid_argument("expected SKU-..."));
+    return Sku{std::string(text.substr(4))};
+  }
+};
+
+namespace skerry::model_test {
+
+using namespace std::chrono_literals;
+
+template <class T>
+struct Box {
+  T v;
+  BOOST_DESCRIBE_CLASS(Box, (), (v), (), ())
+};
+
+/// The JSON after reading and writing it, or the error's message.
+template <class T>
+std::string again(std::string_view json) {
+  const Result<T> read = parse_json<T>(json);
+  return read ? to_json(*read) : read.error().message();
+}
+
+/// Like again(), for the content of a string in the member v.
+template <class T>
+std::string text_again(std::string_view text) {
+  const Result<Box<T>> read = parse_json<Box<T>>(to_json(Box<std::string_view>{text}));
+  return read ? *parse_json<std::string>(to_json(read->v)) : read.error().message();
+}
+
+TEST(Model, times_are_written_in_utc_with_the_precision_of_their_type) {
+  EXPECT_EQ(text_again<Timestamp>("2026-01-31T20:00:00.1234567+08:00"), "2026-01-31T12:00:00.123456Z");
+  EXPECT_EQ(text_again<std::chrono::sys_time<std::chrono::milliseconds>>("1969-12-31t23:59:59.5z"),
+            "1969-12-31T23:59:59.500Z");
+  EXPECT_EQ(text_again<std::chrono::sys_seconds>("0001-01-01T00:00:00Z"), "0001-01-01T00:00:00Z");
+  EXPECT_EQ(to_json(Timestamp::max()), R"("9999-12-31T23:59:59.999999Z")");
+  EXPECT_EQ(to_json(std::chrono::sys_days::min()), R"("0001-01-01")");
+  using Fine = std::chrono::system_clock::time_point;
+  for (const Fine time : {Fine::min(), Fine::max()}) EXPECT_EQ(parse_json<Fine>(to_json(time)), time);
+  EXPECT_TRUE(text_again<Fine>("2300-01-01T00:00:00Z").starts_with("v: expected a time from 1677-"));
+}
+
+TEST(Model, odd_spellings_of_times_and_dates_name_the_field) {
+  for (const char* text : {"", "2026-01-31", "2026-01-31T12:00:00", "2026-01-31 12:00:00Z", "2026-02-30T12:00:00Z",
+                           "2026-01-31T24:00:00Z", "infinity", "0000-01-01T00:00:00Z", "9999-12-31T23:00:00-02:00"}) {
+    EXPECT_TRUE(text_again<Timestamp>(text).starts_with("v: expected a time")) << text;
+  }
+  for (const char* text : {"", "2026-1-31", "31.01.2026", "2026-02-29", "2026-01-31T00:00:00Z", "0000-01-01"}) {
+    EXPECT_EQ(text_again<Date>(text), "v: expected a date, such as 2026-01-31") << text;
+  }
+  EXPECT_EQ(text_again<Date>("2024-02-29"), "2024-02-29");
+  EXPECT_EQ(text_again<std::chrono::sys_days>("1900-03-01"), "1900-03-01");
+  EXPECT_EQ(again<Box<Timestamp>>(R"({"v":1769860800})"), "v: expected a string, got 1769860800");
+}
+
+TEST(Model, durations_are_exact) {
+  using std::chrono::nanoseconds;
+  EXPECT_EQ(text_again<std::chrono::minutes>("1d1.5h"), "91800s");
+  EXPECT_EQ(text_again<nanoseconds>("-1s500ms"), "-1.5s");
+  EXPECT_EQ(to_json(0ms), R"("0s")");
+  for (const auto span : {nanoseconds::min(), nanoseconds::max()})
+    EXPECT_EQ(parse_json<nanoseconds>(to_json(span)), span);
+  EXPECT_EQ(parse_json<std::chrono::days>(to_json(std::chrono::days::max())), std::chrono::days::max());
+  EXPECT_EQ(text_again<std::chrono::seconds>("500ms"), "v: expected a multiple of 1s");
+  for (const char* text : {"", "-", "30", "s", "1.s", ".5s", "1.2.3s", "1 s", "PT1S", "0.1ns", "9223372036854775808ns",
+                           "999999999999999999999999d", "9999999999999999999999999999999999999999d"}) {
+    EXPECT_TRUE(text_again<nanoseconds>(text).starts_with("v: expected a duration")) << text;
+  }
+}
+
+TEST(Model, uuids_decimals_and_bytes_are_strings) {
+  EXPECT_EQ(text_again<Uuid>("0193F0A1-0000-7000-8000-00000000000A"), "0193f0a1-0000-7000-8000-00000000000a");
+  EXPECT_TRUE(text_again<Uuid>("7").starts_with("v: expected a UUID"));
+  EXPECT_EQ(text_again<Decimal>("-12345678901234567890.10"), "-12345678901234567890.10");
+  for (const char* text : {"", "-", "1.", ".5", "1e3", "NaN", "1,5", "1.2.3"}) {
+    EXPECT_TRUE(text_again<Decimal>(text).starts_with("v: expected a decimal")) << text;
+  }
+  EXPECT_EQ(to_json(Blob{"\xff"}), R"("/w==")");
+  EXPECT_EQ(text_again<Blob>("/w"), "/w==");
+  EXPECT_EQ(text_again<Blob>("?"), "v: expected bytes in Base64");
+}
+
+TEST(Model, version_7_uuids_sort_by_time) {
+  internal::SimulatedClock clock{.system = Timestamp(0x0193f0a1b2c3ms)};
+  const auto* previous = internal::set_thread_clock(&clock);
+  Uuid last = Uuid::v7();
+  EXPECT_TRUE(last.to_string().starts_with("0193f0a1-b2c3-7000-"));
+  EXPECT_EQ(last.bytes[8] >> 6, 2);
+  EXPECT_NE(last, Uuid::v7());
+  for (int i = 0; i < 2000; ++i) {
+    clock.system += 1us;
+    const Uuid next = Uuid::v7();
+    EXPECT_LT(std::exchange(last, next), next);
+  }
+  internal::set_thread_clock(previous);
+}
+
+TEST(Model, sets_refuse_duplicates) {
+  EXPECT_EQ(again<std::set<int>>("[2,1]"), "[1,2]");
+  EXPECT_EQ(again<Box<std::unordered_set<std::string>>>(R"({"v":["a","b","a"]})"), "v[2]: expected no duplicates");
+}
+
+TEST(Model, a_mapping_converts_an_own_type) {
+  EXPECT_EQ(text_again<Sku>("SKU-1"), "SKU-1");
+  EXPECT_EQ(again<Box<std::vector<Sku>>>(R"({"v":["SKU-1","2"]})"), "v[1]: expected SKU-...");
+}
+
+TEST(Model, a_patch_tells_absent_from_null_and_a_value) {
+  using Change = Box<Patch<std::string>>;
+  const auto applied = [](std::string_view json, auto stored) {
+    EXPECT_EQ(again<Change>(json), json);
+    parse_json<Change>(json)->v.apply_to(stored);
+    return stored;
+  };
+  const std::optional<std::string> old = "old";
+  EXPECT_EQ(applied("{}", old), "old");
+  EXPECT_EQ(applied(R"({"v":null})", old), std::nullopt);
+  EXPECT_EQ(applied(R"({"v":""})", old), "");
+  EXPECT_EQ(applied("{}", *old), "old");
+  EXPECT_EQ(applied(R"({"v":"new"})", *old), "new");
+  EXPECT_EQ(*Patch<std::int64_t>(0), 0);
+  EXPECT_EQ(again<Box<Patch<bool>>>(R"({"v":null})"), R"({"v":null})");
+}
+
+struct Profile {
+  std::string display_name;
+  std::optional<std::string> image;
+  std::string kind;
+  static constexpr auto kJsonNames = JsonNames::kCamelCase;
+  static constexpr auto kJsonNulls = JsonNulls::kWrite;
+  static constexpr auto kRules = rules(field(&Profile::kind).key("@type"));
+};
+BOOST_DESCRIBE_STRUCT(Profile, (), (display_name, image, kind))
+
+template <JsonNames kNames>
+struct Spelled {
+  std::optional<int> line_2_id_, other;
+  static constexpr auto kJsonNames = kNames;
+  static constexpr auto kRules = rules(field(&Spelled::line_2_id_).write_null());
+  BOOST_DESCRIBE_CLASS(Spelled, (), (line_2_id_, other), (), ())
+};
+
+TEST(Model, keys_and_nulls_follow_the_declarations) {
+  EXPECT_EQ(again<Profile>(R"({"displayName":"A","@type":"b","kind":"c"})"),
+            R"({"displayName":"A","image":null,"@type":"b"})");
+  EXPECT_EQ(again<Profile>(R"({"displayName":1})"), "displayName: expected a string, got 1");
+  EXPECT_EQ(to_json(Spelled<JsonNames::kPascalCase>()), R"({"Line2Id":null})");
+  EXPECT_EQ(to_json(Spelled<JsonNames::kKebabCase>()), R"({"line-2-id":null})");
+  EXPECT_EQ(to_json(Spelled<JsonNames::kUnchanged>()), R"({"line_2_id":null})");
+}
+
+struct OtherConstants {
+  std::optional<int> a_b;
+  [[maybe_unused]] static constexpr int kRules = 1, kJsonNames = 1, kJsonNulls = 1;
+};
+BOOST_DESCRIBE_STRUCT(OtherConstants, (), (a_b))
+
+TEST(Model, constants_of_other_types_are_no_declarations) {
+  EXPECT_EQ(again<std::vector<OtherConstants>>(R"([{},{"a_b":1}])"), R"([{},{"a_b":1}])");
+}
+
+TEST(Model, deep_nesting_names_the_field) {
+  const auto read = parse_json<Box<int>>(R"({"v":[0,{"w":)" + std::string(10'000, '['));
+  ASSERT_FALSE(read);
+  EXPECT_EQ(read.error().detail("field"), "v[1].w");
+  EXPECT_TRUE(read.error().message().ends_with("too deep in v[1].w")) << read.error().message();
+}
+
+}  // namespace skerry::model_test

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Declares the valid values and the JSON keys of a struct's members. Reading JSON, parameters or configuration checks
+// the rules and reports all invalid fields; OpenAPI and configuration schemas list them. A member whose default breaks
+// its rules is required. See docs/build/models.md.
+//
+//   struct NewArticle {
+//     std::string title;
+//     std::vector<std::string> tag_list;
+//     static constexpr auto kJsonNames = JsonNames::kCamelCase;
+//     static constexpr auto kRules = rules(field(&NewArticle::title).length(1, 200));
+//   };
+//   BOOST_DESCRIBE_STRUCT(NewArticle, (), (title, tag_list))
+#pragma once
+
+#include <concepts>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "skerry/base/check.h"
+#include "skerry/base/internal/field_errors.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/base/json.h"
+
+namespace skerry {
+namespace internal {
+
+enum class JsonNames : std::uint8_t { kUnchanged, kCamelCase, kPascalCase, kKebabCase };
+
+/// Writes at most as many characters as `member` has.
+constexpr void spell_key(JsonNames names, std::string_view member, char* out) {
+  const bool joins_words = names == JsonNames::kCamelCase || names == JsonNames::kPascalCase;
+  bool starts_word = names == JsonNames::kPascalCase;
+  for (const char c : member) {
+    if (c != '_') *out++ = starts_word ? to_upper(c) : c;
+    if (c == '_' && !joins_words) *out++ = names == JsonNames::kKebabCase ? '-' : '_';
+    starts_word = c == '_' && joins_words;
+  }
+}
+
+/// The type that a member has in JSON if it is not null.
+template <class T>
+struct JsonForm : std::type_identity<T> {};
+template <Converted T>
+struct JsonForm<T> : JsonForm<Encoded<T>> {};
+template <Nullable T>
+  requires(!Converted<T>)
+struct JsonForm<T> : JsonForm<typename T::value_type> {};
+
+template <class T>
+concept TextForm = std::same_as<typename JsonForm<T>::type, std::string>;
+template <class T>
+concept NumberForm = JsonInteger<typename JsonForm<T>::type> || std::floating_point<typename JsonForm<T>::type>;
+template <class T>
+concept CollectionForm = Sequence<typename JsonForm<T>::type> || kIsStringMap<typename JsonForm<T>::type>;
+
+}  // namespace internal
+
+/// For a struct's `kJsonNames`. The member tag_list has the key "tag_list" (kUnchanged), "tagList" (kCamelCase),
+/// "TagList" (kPascalCase) or "tag-list" (kKebabCase). Columns keep the member's name.
+using JsonNames = internal::JsonNames;
+/// For a struct's `kJsonNulls`: whether its empty optionals are left out (kOmit, the default) or null (kWrite).
+using JsonNulls = internal::JsonNulls;
+
+/// The rules of one member, made by field(). For an optional or a Patch, they apply to its value if it has one.
+/// `Target` is what the next rule applies to: the member, or after each() its elements.
+template <class Pointer, class Member, class Target = Member>
+class FieldRules {
+ public:
+  using Entry = internal::RuleEntry<Pointer, Member>;
+  constexpr explicit FieldRules(Entry entry) : entry_(entry) {}
+  constexpr Entry entry() const { return entry_; }
+
+  /// The length of a string, in Unicode code points.
+  constexpr FieldRules length(std::size_t min, std::size_t max) { return min_length(min).max_length(max); }
+  constexpr FieldRules min_length(std::size_t min) { return set(text().min_length, min); }
+  constexpr FieldRules max_length(std::size_t max) { return set(text().max_length, max); }
+  /// The whole string matches this RE2 expression. If the expression is invalid, reading fails with INTERNAL.
+  constexpr FieldRules pattern(std::string_view expression) { return set(text().pattern, expression); }
+  /// An address that a browser's e-mail field accepts, of at most 254 characters.
+  constexpr FieldRules email() { return set(text().format, "email"); }
+
+  /// The range of a number, including both ends.
+  constexpr FieldRules range(long double low, long double high) { return min(low).max(high); }
+  constexpr FieldRules min(long double low) { return set(number().minimum, low); }
+  constexpr FieldRules max(long double high) { return set(number().maximum, high); }
+  constexpr FieldRules greater_than(long double low) { return set(number().exclusive_minimum, low); }
+  constexpr FieldRules less_than(long double high) { return set(number().exclusive_maximum, high); }
+
+  /// The size of a vector, set or map. It is checked before the elements are read.
+  constexpr FieldRules items(std::size_t min, std::size_t max) { return min_items(min).max_items(max); }
+  constexpr FieldRules min_items(std::size_t min) { return set(collection().min_items, min); }
+  constexpr FieldRules max_items(std::size_t max) { return set(collection().max_items, max); }
+  /// The rules for strings and numbers that follow apply to each element.
+  constexpr auto each() {
+    collection();
+    using Collection = typename internal::JsonForm<Member>::type;
+    if constexpr (internal::kIsStringMap<Collection>) {
+      return FieldRules<Pointer, Member, typename Collection::mapped_type>(entry_);
+    } else {
+      return FieldRules<Pointer, Member, typename Collection::value_type>(entry_);
+    }
+  }
+
+  /// The key must be present, even if the default is valid. An optional may still be null.
+  constexpr FieldRules required() { return set(whole().is_required, true); }
+  /// An optional or a Patch may be absent, but not null.
+  constexpr FieldRules not_null() { return set(whole().constraints.refuses_null, true); }
+  /// Your own rule, which runs once the others hold, and also once on the default. Schemas do not show it.
+  constexpr FieldRules check(bool (*holds)(const typename internal::Present<Member>::type&), std::string_view problem) {
+    SKERRY_CHECK(whole().check_count < internal::kMaxChecksPerMember, "too many checks for one member; combine them");
+    whole().checks[whole().check_count++] = {holds, problem};
+    return *this;
+  }
+
+  /// The member's key in JSON and its name as a parameter.
+  constexpr FieldRules key(std::string_view name) { return set(whole().key, name); }
+  /// An empty optional is written as null.
+  constexpr FieldRules write_null() { return set(whole().writes_null, true); }
+
+ private:
+  template <class V>
+  constexpr FieldRules set(V& setting, std::type_identity_t<V> value) {
+    setting = value;
+    return *this;
+  }
+  constexpr internal::MemberRule<Member>& whole() {
+    static_assert(std::same_as<Target, Member>, "this rule is for the whole member: put it before each()");
+    return entry_.rule;
+  }
+  constexpr internal::Constraints& text() {
+    static_assert(internal::TextForm<Target>, "this rule is for a string; for a list, use items() or each()");
+    return entry_.rule.constraints;
+  }
+  constexpr internal::Constraints& number() {
+    static_assert(internal::NumberForm<Target>, "this rule is for a number; for another type, use check()");
+    return entry_.rule.constraints;
+  }
+  constexpr internal::Constraints& collection() {
+    static_assert(internal::CollectionForm<Member>, "this rule is for a vector, set or map");
+    return whole().constraints;
+  }
+
+  Entry entry_;
+};
+
+/// Starts the rules of a member.
+template <class Struct, class Member>
+constexpr auto field(Member Struct::* member) {
+  return FieldRules<Member Struct::*, std::remove_cv_t<Member>>({member, {.is_declared = true}});
+}
+
+/// The value of a struct's public `kRules`. Name each member at most once.
+template <class... Fields>
+constexpr auto rules(const Fields&... fields) {
+  return internal::RuleList<typename Fields::Entry...>{{fields.entry()...}};
+}
+
+/// An invalid field: its path in `field`, and the problem in `message`.
+using FieldError = internal::FieldError;
+/// `field_errors(error)` returns all fields that an error blames, for an error format of your own.
+using internal::field_errors;
+
+/// Like invalid_field, for several fields. Precondition: there is at least one.
+Error invalid_fields(const std::vector<FieldError>& fields);
+
+}  // namespace skerry
