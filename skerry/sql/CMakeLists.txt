@@ -7,7 +7,7 @@ skerry_library(sql
     postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
-    backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
+    backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc patch.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
@@ -25,4 +25,7 @@ skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOUR
 
 if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
   add_subdirectory(testing)
+endif()
+if(SKERRY_BUILD_TESTS)
+  skerry_test(sql_models_test SRCS models_test.cc DEPS skerry::disk skerry::sql skerry::sql_testing ON_POSTGRES *)
 endif()

@@ -9,6 +9,7 @@
 
 #include "skerry/sql/database.h"
 #include "skerry/sql/executor.h"
+#include "skerry/sql/patch.h"
 #include "skerry/sql/row.h"
 #include "skerry/sql/value.h"
 
@@ -23,6 +24,10 @@ BOOST_DESCRIBE_STRUCT(User, (), (name, age))
 Task<> row(Database& db, int id) {
   auto user = co_await db.one<User>("select name, age from users where id = ?", id);  // std::optional<User>
   auto count = co_await db.one<std::int64_t>("select count(*) from users");
+}
+
+Task<> partial_update(Database& db, User change, int id) {
+  auto user = co_await sql::patch<User>(db, "update users set {changes} where id = ? returning *", change, id);
 }
 
 Task<> database(std::string sku) {
