@@ -14,7 +14,7 @@ skerry_library(grpc
         typed_unary_test.cc client/connection_test.cc client/service_config_wire_test.cc client/wire_test.cc
         rest/http_rule_test.cc rest/rest_test.cc server/attack_test.cc server/connect_call_test.cc
         server/grpc_web_call_test.cc server/json_call_test.cc server/storm_test.cc server/wire_test.cc
-        testing/typed_suite.cc wire/http_call_test.cc wire/json_array_test.cc
+        testing/typed_suite.cc wire/http_call_test.cc wire/json_array_test.cc rest/struct_schema_test.cc
   TEST_DEPS skerry::disk skerry::grpc_testing skerry::testing)
 skerry_header_samples(grpc SRC header_samples.cc)
 add_subdirectory(testing)

@@ -4,6 +4,7 @@
 // of the fields' types, so that skerry/base/json.h handles type checks, required fields, validation and error messages.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <span>
@@ -27,18 +28,28 @@ struct ParameterField {
   /// Takes all values with this name, not only the first.
   bool is_list = false;
   bool is_optional = false;
+  bool is_supported = true;
 };
 
-template <class T>
-constexpr bool kIsNoParameter = false;
+// A short compile error, like that of skerry/base/json_mapping.h.
+template <auto kMember>
+[[gnu::error("this member cannot be a parameter: use a type that maps to a string, number or bool, or a list of them"),
+  gnu::noinline]] void
+unmapped_member() noexcept {
+  SKERRY_CHECK(false, "a member cannot be a parameter");
+}
 
 template <class T>
 constexpr ParameterField parameter_field(std::string_view name) {
-  if constexpr (skerry::internal::kIsOptional<T>) {
+  if constexpr (skerry::internal::Converted<T>) {
+    ParameterField field = parameter_field<skerry::internal::Encoded<T>>(name);
+    field.may_be_empty = false;
+    return field;
+  } else if constexpr (skerry::internal::Nullable<T>) {
     ParameterField field = parameter_field<typename T::value_type>(name);
     field.is_optional = true;
     return field;
-  } else if constexpr (skerry::internal::kIsVector<T>) {
+  } else if constexpr (skerry::internal::Sequence<T>) {
     ParameterField field = parameter_field<typename T::value_type>(name);
     field.is_list = true;
     return field;
@@ -47,10 +58,7 @@ constexpr ParameterField parameter_field(std::string_view name) {
   } else if constexpr (skerry::internal::DescribedEnum<T>) {
     return {.name = name, .is_text = true};
   } else {
-    static_assert(std::is_arithmetic_v<T> || kIsNoParameter<T>,
-                  "unsupported member type: use std::string, a number, bool, a described enum, or an optional or "
-                  "vector of these");
-    return {.name = name};
+    return {.name = name, .is_supported = std::is_arithmetic_v<T>};
   }
 }
 
@@ -60,9 +68,8 @@ constexpr auto parameter_fields() {
                 "parameters must be parsed into a struct with a BOOST_DESCRIBE_STRUCT line");
   return []<class... D>(boost::mp11::mp_list<D...>) {
     return std::array<ParameterField, sizeof...(D)>{
-        parameter_field<std::remove_cvref_t<decltype(std::declval<T&>().*D::pointer)>>(
-            skerry::internal::json_key(D::name))...};
-  }(boost::mp11::mp_rename<skerry::internal::JsonMembers<T>, boost::mp11::mp_list>{});
+        parameter_field<skerry::internal::MemberType<T, D>>(skerry::internal::kJsonKey<T, D>)...};
+  }(skerry::internal::JsonMembers<T>{});
 }
 
 Result<> read_parameters(const Parameters& parameters, std::span<const ParameterField> fields,
@@ -74,9 +81,14 @@ template <class T>
 Result<T> parse_parameters(const Parameters& parameters) {
   static constexpr auto kFields = parameter_fields<T>();
   T out{};
-  const auto map = [&out](const skerry::internal::JsonPlace& root) { return skerry::internal::read_json(root, out); };
-  Result<> read = read_parameters(parameters, kFields, map);
-  if (!read) return fail(std::move(read));
+  if constexpr (constexpr auto kBad = std::ranges::find(kFields, false, &ParameterField::is_supported);
+                kBad != kFields.end()) {
+    unmapped_member<boost::mp11::mp_at_c<skerry::internal::JsonMembers<T>, kBad - kFields.begin()>::pointer>();
+  } else {
+    const auto map = [&out](const skerry::internal::JsonPlace& root) { return skerry::internal::read_json(root, out); };
+    Result<> read = read_parameters(parameters, kFields, map);
+    if (!read) return fail(std::move(read));
+  }
   return out;
 }
 

@@ -22,6 +22,13 @@ struct FieldShape {
   std::string_view key;
   ShapeFunction shape = nullptr;
   bool is_required = false;
+  /// When the struct is written: whether the key is always there, and whether an empty value is null.
+  bool is_always_written = true;
+  bool writes_null = true;
+  /// Null if the member has no rules.
+  const skerry::internal::Constraints* constraints = nullptr;
+  /// Writes the member's default. Null unless a schema may show it.
+  void (*write_default)(JsonWriter& out) = nullptr;
 };
 
 struct TypeShape {
@@ -39,23 +46,54 @@ struct TypeShape {
   std::span<const FieldShape> fields = {};
   /// For structs: the compiler's name of a function, which contains "T = " and the struct's qualified name.
   const char* signature = "";
+  /// For strings: the format and the pattern of the type.
+  skerry::internal::Constraints constraints = {};
+  /// For arrays.
+  bool is_set = false;
 };
 
 template <class T>
 TypeShape shape_of();
 
+/// Other defaults may be secrets or differ for each request. That of a string is shown if the member has rules.
+template <class M>
+concept HasShownDefault = std::is_arithmetic_v<M> || std::is_enum_v<M> || requires(M span) {
+  span.count();
+  typename M::period;
+};
+
+template <class T, class D>
+FieldShape field_shape() {
+  namespace mapping = skerry::internal;
+  using M = mapping::MemberType<T, D>;
+  FieldShape field{.key = mapping::kJsonKey<T, D>,
+                   .shape = &shape_of<M>,
+                   .is_required = mapping::is_required_member<T, D>(),
+                   .is_always_written = !mapping::kIsPatch<M>,
+                   .constraints = mapping::constraints_of<T, D>()};
+  if constexpr (mapping::kIsOptional<M>) field.is_always_written = field.writes_null = mapping::writes_null<T, D>();
+  if constexpr ((HasShownDefault<typename mapping::Present<M>::type> ||
+                 (mapping::HasRule<T, D> && std::same_as<M, std::string>)) &&
+                std::default_initializable<T> && mapping::maps_to_json<M>(false)) {
+    field.write_default = [](JsonWriter& out) { mapping::write_json(T{}.*D::pointer, out); };
+  }
+  return field;
+}
+
 template <class T, class... D>
-constexpr std::array<FieldShape, sizeof...(D)> field_shapes(boost::mp11::mp_list<D...>) {
-  using skerry::internal::json_key;
-  return {FieldShape{json_key(D::name), &shape_of<std::remove_cvref_t<decltype(std::declval<T&>().*D::pointer)>>,
-                     skerry::internal::is_required<T>(json_key(D::name))}...};
+std::array<FieldShape, sizeof...(D)> field_shapes(boost::mp11::mp_list<D...>) {
+  return {field_shape<T, D>()...};
 }
 
 template <class T>
 TypeShape shape_of() {
   namespace mapping = skerry::internal;
   using Kind = TypeShape::Kind;
-  if constexpr (std::is_same_v<T, bool>) {
+  if constexpr (mapping::Converted<T>) {
+    TypeShape shape = shape_of<mapping::Encoded<T>>();
+    shape.constraints.describe<mapping::MappingOf<T>>();
+    return shape;
+  } else if constexpr (std::is_same_v<T, bool>) {
     return {.kind = Kind::kBool};
   } else if constexpr (mapping::JsonInteger<T>) {
     return {.kind = Kind::kInteger, .bytes = sizeof(T), .is_unsigned = std::is_unsigned_v<T>};
@@ -66,15 +104,14 @@ TypeShape shape_of() {
   } else if constexpr (mapping::DescribedEnum<T>) {
     static constexpr auto kNames = mapping::enumerator_names<T>();
     return {.kind = Kind::kEnum, .enumerators = kNames};
-  } else if constexpr (mapping::kIsOptional<T>) {
+  } else if constexpr (mapping::Nullable<T>) {
     return {.kind = Kind::kOptional, .element = &shape_of<typename T::value_type>};
-  } else if constexpr (mapping::kIsVector<T>) {
-    return {.kind = Kind::kArray, .element = &shape_of<typename T::value_type>};
+  } else if constexpr (mapping::Sequence<T>) {
+    return {.kind = Kind::kArray, .element = &shape_of<typename T::value_type>, .is_set = mapping::kIsSet<T>};
   } else if constexpr (mapping::kIsStringMap<T>) {
     return {.kind = Kind::kMap, .element = &shape_of<typename T::mapped_type>};
   } else if constexpr (mapping::DescribedStruct<T>) {
-    static constexpr auto kFields =
-        field_shapes<T>(boost::mp11::mp_rename<mapping::JsonMembers<T>, boost::mp11::mp_list>{});
+    static const auto kFields = field_shapes<T>(mapping::JsonMembers<T>{});
     return {.kind = Kind::kStruct, .fields = kFields, .signature = __PRETTY_FUNCTION__};
   } else {
     return {};
