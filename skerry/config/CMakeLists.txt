@@ -21,7 +21,7 @@ skerry_library(config_store
        internal/followers.cc
   DEPS skerry::config_subscription
   TESTS gray_release_test.cc secrets_test.cc formats/convert_test.cc formats/schema_set_test.cc
-        subscription_test.cc
+        subscription_test.cc models_test.cc
   TEST_DEPS skerry::disk skerry::sim)
 target_include_directories(skerry_config_store SYSTEM PRIVATE ${SKERRY_TOML_HEADERS})
 

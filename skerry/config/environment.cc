@@ -30,17 +30,19 @@ bool place(std::string_view name, const std::string& text, const internal::Schem
   if (schema.kind != internal::Schema::Kind::kObject) return false;
   for (std::size_t i = 0; i < schema.keys.size(); ++i) {
     const std::string_view key = schema.keys[i];
-    if (names_field(name, key)) {
+    const std::string_view member = schema.names[i];
+    if (names_field(name, member)) {
       at.get_object()[key] = value_of(text, schema.fields[i].kind);
       return true;
     }
-    if (name.size() > key.size() + 2 && name.substr(key.size(), 2) == "__" &&
-        names_field(name.substr(0, key.size()), key) && schema.fields[i].kind == internal::Schema::Kind::kObject) {
+    if (name.size() > member.size() + 2 && name.substr(member.size(), 2) == "__" &&
+        names_field(name.substr(0, member.size()), member) &&
+        schema.fields[i].kind == internal::Schema::Kind::kObject) {
       json::value nested = json::object();
       if (const json::value* present = at.get_object().if_contains(key)) nested = *present;
       // Another variable set this object to a non-object value; let the mapping reject it.
       if (!nested.is_object()) return true;
-      if (!place(name.substr(key.size() + 2), text, schema.fields[i], nested)) return false;
+      if (!place(name.substr(member.size() + 2), text, schema.fields[i], nested)) return false;
       at.get_object()[key] = std::move(nested);
       return true;
     }

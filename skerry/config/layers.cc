@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/field_errors.h"
 #include "skerry/base/internal/saved_text.h"
 
 namespace skerry::config {
@@ -81,8 +82,11 @@ Result<> LayerStack::check_own_fields(Layer layer, const Documents& documents,
   std::vector<std::string> unknown;
   Result<> read = read_(merge(documents, layer), unknown, false);
   if (!read) {
-    const std::string_view field = read.error().detail("field");
-    if (field.empty() || has_field(own, field)) return fail(std::move(read).error().annotate(layer_name(layer)));
+    const auto fields = skerry::internal::field_errors(read.error());
+    const auto is_own = [&own](const auto& invalid) { return has_field(own, invalid.field); };
+    if (fields.empty() || std::ranges::any_of(fields, is_own)) {
+      return fail(std::move(read).error().annotate(layer_name(layer)));
+    }
   }
   for (const std::string& path : unknown) {
     if (has_field(own, path)) {

@@ -17,6 +17,7 @@ namespace skerry::config::internal {
 namespace {
 
 namespace json = boost::json;
+using skerry::internal::TextPattern;
 
 // A schema takes two levels for each level of its documents.
 constexpr std::size_t kMaxSchemaNesting = 2 * kMaxJsonDepth + 2;
@@ -34,7 +35,7 @@ struct Bound {
 };
 constexpr auto kAtLeast = [](long double actual, long double limit) { return actual >= limit; };
 constexpr auto kAtMost = [](long double actual, long double limit) { return actual <= limit; };
-constexpr std::array<Bound, 8> kBounds{{
+constexpr std::array<Bound, 10> kBounds{{
     {"minimum", "number", kAtLeast, "at least", ""},
     {"maximum", "number", kAtMost, "at most", ""},
     {"exclusiveMinimum", "number", [](long double a, long double b) { return a > b; }, "more than", ""},
@@ -43,13 +44,16 @@ constexpr std::array<Bound, 8> kBounds{{
     {"maxLength", "string", kAtMost, "at most", " characters"},
     {"minItems", "array", kAtLeast, "at least", " elements"},
     {"maxItems", "array", kAtMost, "at most", " elements"},
+    {"minProperties", "object", kAtLeast, "at least", " entries"},
+    {"maxProperties", "object", kAtMost, "at most", " entries"},
 }};
 
-// A number itself, or the length of a string or an array.
+// A number itself, or the length of a string, an array or an object.
 long double magnitude(const json::value& value) {
   if (value.is_int64()) return static_cast<long double>(value.get_int64());
   if (value.is_uint64()) return static_cast<long double>(value.get_uint64());
   if (value.is_double()) return value.get_double();
+  if (value.is_object()) return static_cast<long double>(value.get_object().size());
   if (value.is_array()) return static_cast<long double>(value.get_array().size());
   return static_cast<long double>(std::ranges::count_if(value.get_string(), [](char c) { return (c & 0xc0) != 0x80; }));
 }
@@ -89,7 +93,9 @@ bool is_supported(std::string_view keyword, const json::value& value) {
   if (keyword == "enum" || keyword == "required") return value.is_array();
   if (keyword == "properties" || keyword == "items") return value.is_object();
   if (keyword == "additionalProperties") return value.is_object() || value.is_bool();
-  if (keyword == "writeOnly") return value.is_bool();
+  if (keyword == "writeOnly" || keyword == "uniqueItems") return value.is_bool();
+  if (keyword == "pattern") return value.is_string() && TextPattern(value.get_string()).mistake().empty();
+  if (keyword == "format") return value.is_string() && skerry::internal::is_checked_format(value.get_string());
   return std::ranges::count(kAnnotations, keyword) > 0;
 }
 
@@ -114,7 +120,32 @@ Result<> check_keywords(const json::value& schema) {
   return {};
 }
 
-std::optional<std::string> violation(const json::object& schema, const json::value& value) {
+std::optional<std::string> text_violation(const json::object& schema, std::string_view text,
+                                          SchemaSet::Patterns& patterns) {
+  for (const std::string_view pattern : strings_of(schema.if_contains("pattern"))) {
+    if (!patterns.try_emplace(pattern, pattern).first->second.occurs_in(text)) {
+      return fmt::format("expected a match of {}", pattern);
+    }
+  }
+  const json::value* format = schema.if_contains("format");
+  return format != nullptr ? skerry::internal::format_problem(format->get_string(), text) : std::nullopt;
+}
+
+// The same text for equal values, whatever the order of their keys and the spelling of their numbers.
+std::string canonical_text(const json::value& value) {
+  if (value.is_primitive()) return value.is_number() ? fmt::to_string(magnitude(value)) : json_text(value);
+  std::vector<std::string> parts;
+  if (value.is_array()) {
+    for (const json::value& element : value.get_array()) parts.push_back(canonical_text(element));
+  } else {
+    for (const auto& [key, member] : value.get_object()) parts.push_back(json_text(key) + canonical_text(member));
+    std::ranges::sort(parts);
+  }
+  return fmt::format("{}({})", type_of(value), fmt::join(parts, ","));
+}
+
+std::optional<std::string> violation(const json::object& schema, const json::value& value,
+                                     SchemaSet::Patterns& patterns) {
   const auto types = strings_of(schema.if_contains("type"));
   if (!types.empty() && std::ranges::none_of(types, [&](std::string_view type) { return has_type(value, type); })) {
     return fmt::format("expected {}, got {}", fmt::join(types, " or "), type_of(value));
@@ -137,7 +168,14 @@ std::optional<std::string> violation(const json::object& schema, const json::val
   for (const std::string_view key : strings_of(schema.if_contains("required"))) {
     if (value.is_object() && !value.get_object().contains(key)) return fmt::format("the field {} is required", key);
   }
-  return std::nullopt;
+  if (const json::value* unique = schema.if_contains("uniqueItems");
+      unique != nullptr && unique->get_bool() && value.is_array()) {
+    std::set<std::string> seen;
+    for (const json::value& element : value.get_array()) {
+      if (!seen.insert(canonical_text(element)).second) return "expected no duplicates";
+    }
+  }
+  return value.is_string() ? text_violation(schema, value.get_string(), patterns) : std::nullopt;
 }
 
 }  // namespace
@@ -199,13 +237,15 @@ std::string SchemaSet::known_fields() const {
 
 SchemaSet::Problems SchemaSet::check(const json::value& document) const {
   Problems problems;
-  check(document, "", false, problems);
+  Patterns patterns;
+  check(document, "", false, patterns, problems);
   return problems;
 }
 
-void SchemaSet::check(const json::value& value, const std::string& path, bool is_secret, Problems& problems) const {
+void SchemaSet::check(const json::value& value, const std::string& path, bool is_secret, Patterns& patterns,
+                      Problems& problems) const {
   for (const json::object* schema : schemas_) {
-    if (const std::optional<std::string> found = violation(*schema, value)) {
+    if (const std::optional<std::string> found = violation(*schema, value, patterns)) {
       problems.invalid.push_back(path.empty() ? *found : path + ": " + *found);
       break;
     }
@@ -218,12 +258,12 @@ void SchemaSet::check(const json::value& value, const std::string& path, bool is
       if (schemas.empty() && any_has("additionalProperties", false)) {
         problems.invalid.push_back(fmt::format("{}: unknown field (expected {})", field_path, known_fields()));
       }
-      schemas.check(field.value(), field_path, is_secret, problems);
+      schemas.check(field.value(), field_path, is_secret, patterns, problems);
     }
   } else if (value.is_array()) {
     const SchemaSet schemas = element();
     for (std::size_t i = 0; i < value.get_array().size(); ++i) {
-      schemas.check(value.get_array()[i], fmt::format("{}[{}]", path, i), is_secret, problems);
+      schemas.check(value.get_array()[i], fmt::format("{}[{}]", path, i), is_secret, patterns, problems);
     }
   } else if (is_secret && !value.is_null()) {
     const json::string* text = value.if_string();

@@ -6,10 +6,12 @@
 
 #include <boost/json/value.hpp>
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "skerry/base/internal/constraints.h"
 #include "skerry/base/result.h"
 
 namespace skerry::config::internal {
@@ -26,6 +28,9 @@ class SchemaSet {
     std::vector<std::string> exposed;
   };
 
+  /// Those that one check has compiled so far.
+  using Patterns = std::map<std::string_view, skerry::internal::TextPattern>;
+
   SchemaSet() = default;
   /// Precondition: the schemas come from parse_schema().
   explicit SchemaSet(const std::vector<boost::json::value>& schemas);
@@ -39,7 +44,8 @@ class SchemaSet {
   Problems check(const boost::json::value& document) const;
 
  private:
-  void check(const boost::json::value& value, const std::string& path, bool is_secret, Problems& problems) const;
+  void check(const boost::json::value& value, const std::string& path, bool is_secret, Patterns& patterns,
+             Problems& problems) const;
   bool any_has(std::string_view keyword, bool flag) const;
   std::string known_fields() const;
 

@@ -69,8 +69,9 @@ TEST(SchemaSet, finds_plain_text_in_secret_fields) {
 }
 
 TEST(SchemaSet, rejects_keywords_that_it_would_not_enforce) {
-  for (const char* schema : {"[]", R"({"$ref":"#"})", R"({"items":{"pattern":"a"}})", R"({"minimum":"1"})",
-                             R"({"type":"int"})", R"({"properties":{"a":1}})"}) {
+  for (const char* schema :
+       {"[]", R"({"$ref":"#"})", R"({"items":{"multipleOf":2}})", R"({"pattern":"["})", R"({"format":"uri"})",
+        R"({"minimum":"1"})", R"({"type":"int"})", R"({"properties":{"a":1}})"}) {
     EXPECT_FALSE(parse_schema(schema)) << schema;
   }
 }

@@ -22,18 +22,23 @@ struct Schema {
   /// For kObject: the fields, in the order in which they are described.
   std::vector<std::string_view> keys;
   std::vector<Schema> fields;
+  /// The members' own names, from which variables take theirs.
+  std::vector<std::string_view> names = {};
 };
 
 template <class T>
 Schema schema_of() {
-  if constexpr (skerry::internal::kIsOptional<T>) {
+  if constexpr (skerry::internal::Converted<T>) {
+    return schema_of<skerry::internal::Encoded<T>>();
+  } else if constexpr (skerry::internal::Nullable<T>) {
     return schema_of<typename T::value_type>();
   } else if constexpr (skerry::internal::DescribedEnum<T> || std::is_same_v<T, std::string>) {
     return {.kind = Schema::Kind::kText, .keys = {}, .fields = {}};
   } else if constexpr (skerry::internal::DescribedStruct<T>) {
     Schema schema{.kind = Schema::Kind::kObject, .keys = {}, .fields = {}};
     boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
-      schema.keys.push_back(skerry::internal::json_key(decltype(descriptor)::name));
+      schema.keys.push_back(skerry::internal::kJsonKey<T, decltype(descriptor)>);
+      schema.names.push_back(skerry::internal::json_key(decltype(descriptor)::name));
       schema.fields.push_back(schema_of<std::remove_cvref_t<decltype(std::declval<T&>().*descriptor.pointer)>>());
     });
     return schema;
