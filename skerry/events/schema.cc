@@ -30,6 +30,7 @@ bool fits_in_json(std::string_view written, std::string_view read) {
     return static_cast<std::size_t>(std::ranges::find(kSigned, type) - kSigned.begin());
   };
   if (read == "any" || (written == "enum" && read == "string")) return true;
+  if ((written.ends_with(" string") && read == "string") || (written == "set" && read == "array")) return true;
   if (width(written) == kSigned.size()) return false;
   if (read == "number") return true;
   if (width(read) == kSigned.size() || (read.starts_with('u') && !written.starts_with('u'))) return false;

@@ -6,6 +6,7 @@
 
 #include <fstream>
 
+#include "skerry/base/model.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/events/internal/contract.h"
 #include "skerry/events/schema/schema_check.h"
@@ -133,6 +134,30 @@ TEST(EventContract, refuses_changes_that_break_old_subscribers_or_old_events) {
   EXPECT_EQ(problem({}), "");
   std::ofstream(path) << "<<<<<<< HEAD";
   EXPECT_TRUE(problem({}).contains("is not an event contract"));
+}
+
+struct Booked {
+  Uuid trip_id;
+  std::set<Date> days;
+  Patch<std::string> note;
+  static constexpr auto kJsonNames = JsonNames::kCamelCase;
+  static constexpr auto kRules = rules(field(&Booked::days).min_items(1), field(&Booked::trip_id).key("trip"));
+};
+BOOST_DESCRIBE_STRUCT(Booked, (), (trip_id, days, note))
+
+struct BookedAsText {
+  std::string trip;
+  std::vector<std::string> days;
+  std::string note;
+};
+BOOST_DESCRIBE_STRUCT(BookedAsText, (), (trip, days, note))
+
+TEST(EventSchemaOfModels, a_string_reads_a_uuid_and_an_array_a_set_but_not_the_reverse) {
+  EXPECT_EQ(incompatibilities(schema_of<Booked>(), schema_of<BookedAsText>()), Texts());
+  EXPECT_EQ(
+      incompatibilities(schema_of<BookedAsText>(), schema_of<Booked>()),
+      (Texts{"Booked.days is sent as array but read as set", "Booked.trip is sent as string but read as uuid string"}));
+  EXPECT_EQ(incompatibilities(schema_of<Line>(), schema_of<Booked>()), Texts{"Booked.days is required but not sent"});
 }
 
 }  // namespace skerry::events::schema_test

@@ -38,7 +38,13 @@ void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
     field.type = std::move(type);
     fields.push_back(std::move(field));
   };
-  if constexpr (mapping::kIsOptional<T>) {
+  if constexpr (mapping::Converted<T>) {
+    if constexpr (std::same_as<mapping::Encoded<T>, std::string> && requires { mapping::MappingOf<T>::kFormat; }) {
+      add(std::string(mapping::MappingOf<T>::kFormat) + " string");
+    } else {
+      add_json_field<mapping::Encoded<T>, Enclosing...>(std::move(field), fields);
+    }
+  } else if constexpr (mapping::Nullable<T>) {
     field.optional = true;
     // As an element, an optional value is written and read as null.
     if (id.ends_with(']') || id.ends_with('}')) field.required = false;
@@ -59,8 +65,8 @@ void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
       field.values.push_back(quoted.substr(1, quoted.size() - 2));
     }
     add("enum");
-  } else if constexpr (mapping::kIsVector<T>) {
-    add("array");
+  } else if constexpr (mapping::Sequence<T>) {
+    add(mapping::kIsSet<T> ? "set" : "array");
     add_json_field<typename T::value_type, Enclosing...>(json_field(id, "[]", true), fields);
   } else if constexpr (mapping::kIsStringMap<T>) {
     add("map");
@@ -76,9 +82,10 @@ void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
 template <class T, class... Enclosing>
 void add_json_members(const std::string& parent, std::vector<SchemaField>& fields) {
   boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
-    using Member = std::remove_cvref_t<decltype(std::declval<T&>().*descriptor.pointer)>;
-    constexpr std::string_view key = skerry::internal::json_key(decltype(descriptor)::name);
-    add_json_field<Member, T, Enclosing...>(json_field(parent, key, skerry::internal::is_required<T>(key)), fields);
+    namespace mapping = skerry::internal;
+    using D = decltype(descriptor);
+    add_json_field<mapping::MemberType<T, D>, T, Enclosing...>(
+        json_field(parent, mapping::kJsonKey<T, D>, mapping::is_required_member<T, D>()), fields);
   });
 }
 
@@ -87,7 +94,11 @@ EventSchema describe_event(std::string type) {
   EventSchema schema{.type = std::move(type), .format = "protobuf"};
   if constexpr (skerry::internal::DescribedStruct<T>) {
     schema.format = "json";
-    add_json_members<T>("", schema.fields);
+    if constexpr (!skerry::internal::Converted<T>) {
+      add_json_members<T>("", schema.fields);
+    } else {
+      schema.fields = describe_event<skerry::internal::Encoded<T>>({}).fields;
+    }
   } else if constexpr (requires { protobuf_fields(*T::descriptor()); }) {
     schema.fields = protobuf_fields(*T::descriptor());
   }
