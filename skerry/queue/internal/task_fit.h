@@ -15,13 +15,13 @@ Result<> task_misfit(std::string_view problem);
 
 template <class T>
 Result<> check_struct_fits(std::string_view json) {
-  if constexpr (skerry::internal::DescribedStruct<T>) {
+  if constexpr (skerry::internal::DescribedStruct<T> && !skerry::internal::Converted<T>) {
     using Members = skerry::internal::JsonMembers<T>;
     if constexpr (!boost::mp11::mp_empty<Members>::value) {
       return check_json_task(json, [](std::string_view key) {
         bool known = false;
         boost::mp11::mp_for_each<Members>(
-            [&](auto member) { known = known || key == skerry::internal::json_key(decltype(member)::name); });
+            [&](auto member) { known = known || key == skerry::internal::kJsonKey<T, decltype(member)>; });
         return known;
       });
     }
