@@ -44,11 +44,13 @@ TEST(ServiceOpenApi, describes_the_parameters_bodies_and_results_of_typed_handle
   TestService tree("tree", set_up_tree);
   const boost::json::value document = parse_json_value(tree.get("/openapi.json").body.bytes()).value();
   const auto at = [&](std::string_view pointer) { return json_text(document.at_pointer(pointer)); };
-  EXPECT_EQ(at("/components/schemas/tree.Node"),
+  EXPECT_EQ(at("/components/schemas/tree.NodeInput"),
             R"({"type":"object","properties":{"name":{"type":"string"},)"
             R"("weight":{"type":"number","format":"double","nullable":true},)"
             R"("marks":{"type":"object","additionalProperties":{"type":"boolean"}},)"
-            R"("children":{"type":"array","items":{"$ref":"#/components/schemas/tree.Node"}}},"required":["name"]})");
+            R"("children":{"type":"array","items":{"$ref":"#/components/schemas/tree.NodeInput"}}},)"
+            R"("required":["name"]})");
+  EXPECT_EQ(at("/components/schemas/tree.Node/required"), R"(["name","marks","children"])");
   EXPECT_EQ(
       at("/paths/~1nodes~1{id}/get/parameters"),
       R"([{"name":"id","in":"path","required":true,)"
@@ -56,7 +58,7 @@ TEST(ServiceOpenApi, describes_the_parameters_bodies_and_results_of_typed_handle
       R"({"name":"shade","in":"query","required":false,"schema":{"type":"string","enum":["light","very_dark"]}}])");
   EXPECT_EQ(at("/paths/~1nodes~1{id}/get/responses/200/content/application~1json/schema/type"), R"("array")");
   EXPECT_EQ(at("/paths/~1nodes/post/requestBody/content/application~1json/schema"),
-            R"({"$ref":"#/components/schemas/tree.Node"})");
+            R"({"$ref":"#/components/schemas/tree.NodeInput"})");
   EXPECT_EQ(at("/paths/~1nodes/post/responses/204"), R"({"description":"No Content"})");
   EXPECT_EQ(at("/paths/~1search/post/requestBody/content/application~1x-www-form-urlencoded/schema"),
             R"({"$ref":"#/components/schemas/tree.NodeFilter"})");
