@@ -7,7 +7,8 @@ skerry_library(sql
     postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
-    backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc patch.cc
+    backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
+    query.cc backend/binding.cc backend/slow_query.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

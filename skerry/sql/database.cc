@@ -7,9 +7,11 @@
 #include <span>
 
 #include "skerry/base/encoding.h"
+#include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/backend/slow_query.h"
 #include "skerry/sql/postgres/migration_script.h"
 #include "skerry/sql/postgres/postgres_backend.h"
 #include "skerry/sql/sqlite/migration_script.h"
@@ -17,6 +19,8 @@
 
 namespace skerry::sql {
 namespace {
+
+using internal::SlowQuery;
 
 constexpr std::chrono::hours kSchemaChangeTimeout{1};
 
@@ -188,18 +192,28 @@ Task<std::unique_ptr<Database>> Database::open(DatabaseOptions options) {
 
 DatabaseStats Database::stats() const { return backend_ ? backend_->stats() : DatabaseStats(); }
 
-Task<std::vector<Row>> Database::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) {
+Task<std::vector<Row>> Database::fetch(internal::Call call, internal::RowCheck check) {
   if (!backend_) return not_connected<std::vector<Row>>();
-  if (Result<> bound = internal::bind_lists(engine(), sql, arguments); !bound)
-    return refused<std::vector<Row>>(bound.error());
-  return internal::with_marks(backend_->fetch(std::move(sql), std::move(arguments), check));
+  SlowQuery slow(engine(), options_.slow_query_threshold, call.sql);
+  if (Result<> bound = internal::bind_call(engine(), call); !bound) return refused<std::vector<Row>>(bound.error());
+  return SlowQuery::watch(std::move(slow), internal::with_marks(backend_->fetch(std::move(call), check)));
 }
 
-Task<internal::Answer> Database::write(std::string sql, std::vector<Value> arguments) {
+Task<internal::Answer> Database::write(internal::Call call) {
   if (!backend_) return not_connected<internal::Answer>();
-  if (Result<> bound = internal::bind_lists(engine(), sql, arguments); !bound)
-    return refused<internal::Answer>(bound.error());
-  return internal::with_marks(backend_->write(std::move(sql), std::move(arguments)));
+  SlowQuery slow(engine(), options_.slow_query_threshold, call.sql);
+  if (Result<> bound = internal::bind_call(engine(), call); !bound) return refused<internal::Answer>(bound.error());
+  return SlowQuery::watch(std::move(slow), internal::with_marks(backend_->write(std::move(call))));
+}
+
+Task<> Database::stream_rows(internal::Call call, internal::RowSink consume) {
+  if (!backend_) co_return co_await not_connected();
+  SlowQuery slow(engine(), options_.slow_query_threshold, call.sql);
+  co_await internal::bind_call(engine(), call);
+  internal::CallbackErrors errors;
+  co_await errors.mark_others(SlowQuery::watch_stream(
+      std::move(slow), [&](internal::RowSink sink) { return backend_->stream(std::move(call), std::move(sink)); },
+      [&](Row row) { return errors.watch(consume(std::move(row))); }));
 }
 
 Task<std::vector<StatementResult>> Database::batch(std::vector<Statement> statements) {
@@ -208,16 +222,20 @@ Task<std::vector<StatementResult>> Database::batch(std::vector<Statement> statem
 
 Task<std::vector<StatementResult>> Database::batch(TransactionOptions options, std::vector<Statement> statements) {
   if (!backend_) return not_connected<std::vector<StatementResult>>();
+  SlowQuery slow(engine(), options_.slow_query_threshold, statements);
   if (Result<> bound = internal::bind_lists(engine(), statements); !bound)
     return refused<std::vector<StatementResult>>(bound.error());
-  return internal::with_marks(backend_->batch(std::move(options), std::move(statements)));
+  return SlowQuery::watch(std::move(slow),
+                          internal::with_marks(backend_->batch(std::move(options), std::move(statements))));
 }
 
 Task<> Database::run_transaction(TransactionOptions options, internal::TransactionBody body) {
   if (!backend_) co_return co_await not_connected();
   internal::CallbackErrors errors;
-  co_await errors.mark_others(
-      backend_->transaction(std::move(options), [&](Transaction& tx) { return errors.watch(body(tx)); }));
+  co_await errors.mark_others(backend_->transaction(std::move(options), [&](Transaction& tx) {
+    tx.slow_query_threshold_ = options_.slow_query_threshold;
+    return errors.watch(body(tx));
+  }));
 }
 
 Task<std::unique_ptr<Listener>> Database::listen(std::vector<std::string> channels) {

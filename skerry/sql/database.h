@@ -135,8 +135,9 @@ class Database final : public Executor {
   Task<> reconfigure(DatabaseOptions options);
 
  protected:
-  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) override;
-  Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) override;
+  Task<std::vector<Row>> fetch(internal::Call call, internal::RowCheck check) override;
+  Task<internal::Answer> write(internal::Call call) override;
+  Task<> stream_rows(internal::Call call, internal::RowSink consume) override;
 
  private:
   explicit Database(DatabaseOptions options);

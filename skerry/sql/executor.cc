@@ -11,6 +11,17 @@ Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
   co_return whole.changes;
 }
 
+Task<std::int64_t> Executor::execute(Query statement) {
+  return internal::changes_of(write(std::move(statement.call_)));
+}
+
+Task<Row> Executor::only_row(Task<std::vector<Row>> rows) {
+  std::vector<Row> found = co_await std::move(rows);
+  if (found.empty()) co_return Error::not_found("not found");
+  if (found.size() > 1) co_return too_many_rows(found.size());
+  co_return std::move(found.front());
+}
+
 Task<> Executor::notify(std::string channel, std::string payload) {
   if (engine_ != Engine::kPostgres) co_await internal::needs_postgres("NOTIFY");
   co_await execute("select pg_notify(?, ?)", std::move(channel), std::move(payload));

@@ -11,6 +11,7 @@
 // unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, the types of skerry/sql/types.h, or a
 // std::optional of these. They are bound as parameters and never become part of the SQL text. A std::vector fills
 // `in (?)`. A std::vector<Value> that is the only argument holds all the arguments, as in a Statement.
+// skerry/sql/query.h adds named parameters, optional filters and timeouts.
 //
 // Errors of all calls: ALREADY_EXISTS for a UNIQUE or primary key violation; FAILED_PRECONDITION for other constraints;
 // UNAVAILABLE for a locked file or an unreachable server; RESOURCE_EXHAUSTED for a full disk or too many rows; INTERNAL
@@ -23,6 +24,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +33,7 @@
 
 #include "skerry/async/task.h"
 #include "skerry/sql/options.h"
+#include "skerry/sql/query.h"
 #include "skerry/sql/row.h"
 #include "skerry/sql/types.h"
 
@@ -41,8 +44,7 @@ struct Answer;
 /// Checks that rows fit what the caller asked for, before the statement that returned them is committed.
 using RowCheck = Result<> (*)(const std::vector<Row>& rows);
 Task<std::int64_t> changes_of(Task<Answer> answer);
-/// Returns `list` as the arguments of the statement, or as its one argument if that must be a list or an array.
-std::vector<Value> spread(Engine engine, std::string_view sql, std::vector<Value> list);
+using RowSink = std::function<Task<>(Row)>;
 }  // namespace internal
 
 /// One statement of a batch. Build the arguments with values().
@@ -71,7 +73,11 @@ class Executor {
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
-    return map_all<T>(fetch(std::string(sql), arguments_for(sql, std::move(arguments)...), &check_all<T>));
+    return map_all<T>(fetch(internal::make_call(engine_, sql, std::move(arguments)...), &check_all<T>));
+  }
+  template <class T = Row>
+  Task<std::vector<T>> query(Query statement) {
+    return map_all<T>(fetch(std::move(statement.call_), &check_all<T>));
   }
 
   /// Like query(), but returns the only row, or nullopt if there is none. More than one row fails with INTERNAL, which
@@ -79,7 +85,37 @@ class Executor {
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::optional<T>> one(std::string_view sql, Args... arguments) {
-    return map_one<T>(fetch(std::string(sql), arguments_for(sql, std::move(arguments)...), &check_one<T>));
+    return map_one<T>(fetch(internal::make_call(engine_, sql, std::move(arguments)...), &check_one<T>));
+  }
+  template <class T = Row>
+  Task<std::optional<T>> one(Query statement) {
+    return map_one<T>(fetch(std::move(statement.call_), &check_one<T>));
+  }
+
+  /// Like one(), but fails with NOT_FOUND if there is no row. A handler can pass that error on: it names no table.
+  template <class T = Row, class... Args>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
+  Task<T> exactly_one(std::string_view sql, Args... arguments) {
+    return map_only<T>(fetch(internal::make_call(engine_, sql, std::move(arguments)...), &check_one<T>));
+  }
+  template <class T = Row>
+  Task<T> exactly_one(Query statement) {
+    return map_only<T>(fetch(std::move(statement.call_), &check_one<T>));
+  }
+
+  /// Passes each row of a SELECT to consume(T), which returns a Task<>. Only a small batch of rows is in memory at a
+  /// time, and max_rows does not apply. consume() may run other statements; its error ends the stream and is returned
+  /// unchanged. A timeout applies to each batch. A transaction that has streamed a row is not retried.
+  template <class T = Row, class F>
+  Task<> stream(Query statement, F consume) {
+    co_await stream_rows(std::move(statement.call_), [&consume](Row row) -> Task<> {
+      T mapped = co_await row.as<T>();
+      co_await consume(std::move(mapped));
+    });
+  }
+  template <class T = Row, class F>
+  Task<> stream(std::string_view sql, F consume) {
+    return stream<T>(Query(sql), std::move(consume));
   }
 
   /// Runs a write statement and returns the number of rows inserted, updated or deleted. On a Database, the statement
@@ -87,8 +123,9 @@ class Executor {
   template <class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::int64_t> execute(std::string_view sql, Args... arguments) {
-    return internal::changes_of(write(std::string(sql), arguments_for(sql, std::move(arguments)...)));
+    return internal::changes_of(write(internal::make_call(engine_, sql, std::move(arguments)...)));
   }
+  Task<std::int64_t> execute(Query statement);
 
   /// Runs the statements in order and returns one result for each, or the first error. On PostgreSQL they are
   /// pipelined: the batch takes one round trip. On a Database, the batch is one transaction.
@@ -99,17 +136,12 @@ class Executor {
   Task<> notify(std::string channel, std::string payload = {});
 
  protected:
-  virtual Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) = 0;
-  virtual Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) = 0;
+  virtual Task<std::vector<Row>> fetch(internal::Call call, internal::RowCheck check) = 0;
+  virtual Task<internal::Answer> write(internal::Call call) = 0;
+  virtual Task<> stream_rows(internal::Call call, internal::RowSink consume) = 0;
 
  private:
-  template <class... Args>
-  std::vector<Value> arguments_for(std::string_view, Args&&... arguments) const {
-    return values(std::forward<Args>(arguments)...);
-  }
-  std::vector<Value> arguments_for(std::string_view sql, std::vector<Value>&& list) const {
-    return internal::spread(engine_, sql, std::move(list));
-  }
+  static Task<Row> only_row(Task<std::vector<Row>> rows);
   static Error too_many_rows(std::size_t count) {
     return Error::internal("expected at most one row, got {}; use query() to read several", count).as_server_fault();
   }
@@ -135,6 +167,11 @@ class Executor {
     if (found.empty()) co_return std::nullopt;
     if (found.size() > 1) co_return too_many_rows(found.size());
     co_return co_await found.front().as<T>();
+  }
+  template <class T>
+  static Task<T> map_only(Task<std::vector<Row>> rows) {
+    const Row row = co_await only_row(std::move(rows));
+    co_return co_await row.as<T>();
   }
 
   const Engine engine_;

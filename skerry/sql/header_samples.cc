@@ -45,6 +45,12 @@ Task<> executor(Executor& db, int id, std::string sku) {
   auto changed = co_await db.execute("update products set stock = stock - ? where sku = ?", 2, sku);
 }
 
+Task<> query(Executor& db, std::optional<std::string> name) {
+  sql::Query query("select name, age from users where age >= :age", sql::named("age", 18));
+  query.append_if("and name = ?", name).append("order by name limit ?", 20);
+  auto users = co_await db.query<User>(query.timeout(std::chrono::seconds(2)));
+}
+
 Task<> value(Database& db, std::string name, std::string bytes) {
   co_await db.execute("insert into files values (?, ?, ?)", name, 12, Blob{bytes});
 }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace skerry::sql {
 
@@ -46,12 +47,14 @@ struct PostgresOptions {
   /// The time zone of each new connection; if empty, the server's. Only with "UTC" do current_timestamp and now() put
   /// the same time into a `timestamp` column as a Timestamp argument does.
   std::string time_zone = {};
+  /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
+  std::vector<std::string> shared_schemas = {};
 };
 
 struct DatabaseOptions {
   /// The SQLite file, which is created if it is missing. Its directory must exist.
   std::string path;
-  /// SQLite: the maximum number of read connections. They are opened on demand.
+  /// SQLite: the maximum number of read connections, and of further ones for streams. They are opened on demand.
   std::size_t max_readers = 4;
   /// SQLite: how long a call waits for a lock that another process holds, before it fails with UNAVAILABLE.
   std::chrono::milliseconds busy_limit{5'000};
@@ -64,12 +67,15 @@ struct DatabaseOptions {
   PostgresOptions postgres = {};
   /// Refuses SQL that is valid but seldom meant, where the default is a warning; see "Hazards" in the SQL guide.
   bool strict = false;
+  /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values.
+  std::chrono::milliseconds slow_query_threshold{0};
 };
 
 /// These options apply to PostgreSQL. SQLite runs each transaction once, on its single writer.
 struct TransactionOptions {
   /// The default is PostgresOptions::isolation, or kReadCommitted if `lock` is set.
   std::optional<Isolation> isolation = std::nullopt;
+  /// On SQLite, this lets a batch run on a read connection, without waiting for writes.
   bool read_only = false;
   /// If not empty, the transaction takes this lock before its first statement; see Transaction::lock.
   std::string lock = {};

@@ -4,13 +4,17 @@
 #include <algorithm>
 
 #include "skerry/async/finally.h"
+#include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/backend/slow_query.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/transaction_turn.h"
 
 namespace skerry::sql {
 namespace {
+
+using internal::SlowQuery;
 
 // The text of a statement may depend on its lists. Neighbours with the same text still run together.
 Task<std::int64_t> run_each_with_lists(internal::TransactionTurn& turn, Engine engine, std::string sql,
@@ -30,29 +34,44 @@ Task<std::int64_t> run_each_with_lists(internal::TransactionTurn& turn, Engine e
 }  // namespace
 
 // No check is needed: the caller maps the rows before the transaction commits.
-Task<std::vector<Row>> Transaction::fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck) {
-  internal::Answer answer = co_await write(std::move(sql), std::move(arguments));
+Task<std::vector<Row>> Transaction::fetch(internal::Call call, internal::RowCheck) {
+  internal::Answer answer = co_await write(std::move(call));
   co_return std::move(answer.rows);
 }
 
-Task<internal::Answer> Transaction::write(std::string sql, std::vector<Value> arguments) {
-  co_await internal::bind_lists(engine(), sql, arguments);
-  co_return co_await internal::with_marks(turn_.run(std::move(sql), std::move(arguments)));
+Task<internal::Answer> Transaction::write(internal::Call call) {
+  SlowQuery slow(engine(), slow_query_threshold_, call.sql);
+  co_await internal::bind_call(engine(), call);
+  co_return co_await SlowQuery::watch(
+      std::move(slow), internal::with_marks(turn_.run(std::move(call.sql), std::move(call.arguments), call.timeout)));
+}
+
+Task<> Transaction::stream_rows(internal::Call call, internal::RowSink consume) {
+  SlowQuery slow(engine(), slow_query_threshold_, call.sql);
+  co_await internal::bind_call(engine(), call);
+  internal::CallbackErrors errors;
+  co_await errors.mark_others(SlowQuery::watch_stream(
+      std::move(slow), [&](internal::RowSink sink) { return turn_.stream(std::move(call), std::move(sink)); },
+      [&](Row row) { return errors.watch(consume(std::move(row))); }));
 }
 
 Task<std::vector<StatementResult>> Transaction::batch(std::vector<Statement> statements) {
+  SlowQuery slow(engine(), slow_query_threshold_, statements);
   co_await internal::bind_lists(engine(), statements);
-  co_return co_await internal::with_marks(turn_.run_batch(std::move(statements)));
+  co_return co_await SlowQuery::watch(std::move(slow), internal::with_marks(turn_.run_batch(std::move(statements))));
 }
 
 Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<std::vector<Value>> lists) {
-  if (std::ranges::any_of(lists, internal::has_list)) {
-    return internal::with_marks(run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists)));
-  }
-  return internal::with_marks(turn_.run_each(std::string(sql), std::move(lists)));
+  Task<std::int64_t> each = std::ranges::any_of(lists, internal::has_list)
+                                ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
+                                : turn_.run_each(std::string(sql), std::move(lists));
+  return SlowQuery::watch({engine(), slow_query_threshold_, sql}, internal::with_marks(std::move(each)));
 }
 
-Task<> Transaction::script(std::string_view sql) { return internal::with_marks(turn_.run_script(std::string(sql))); }
+Task<> Transaction::script(std::string_view sql) {
+  return SlowQuery::watch({engine(), slow_query_threshold_, sql},
+                          internal::with_marks(turn_.run_script(std::string(sql))));
+}
 
 Task<> Transaction::savepoint(std::function<Task<>()> body) {
   co_await internal::with_marks(turn_.begin_savepoint());

@@ -59,10 +59,12 @@ class Transaction final : public Executor {
   void on_commit(std::function<void()> call) { on_commit_.push_back(std::move(call)); }
 
  protected:
-  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, internal::RowCheck check) override;
-  Task<internal::Answer> write(std::string sql, std::vector<Value> arguments) override;
+  Task<std::vector<Row>> fetch(internal::Call call, internal::RowCheck check) override;
+  Task<internal::Answer> write(internal::Call call) override;
+  Task<> stream_rows(internal::Call call, internal::RowSink consume) override;
 
  private:
+  friend class Database;
   friend class internal::TransactionTurn;
 
   void committed() {
@@ -70,6 +72,7 @@ class Transaction final : public Executor {
   }
 
   internal::TransactionTurn& turn_;
+  std::chrono::milliseconds slow_query_threshold_{0};
   std::vector<std::function<void()>> on_commit_;
 };
 

@@ -11,8 +11,9 @@ namespace skerry::sql::internal {
 class Backend {
  public:
   virtual ~Backend() = default;
-  virtual Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) = 0;
-  virtual Task<Answer> write(std::string sql, std::vector<Value> arguments) = 0;
+  virtual Task<std::vector<Row>> fetch(Call call, RowCheck check) = 0;
+  virtual Task<Answer> write(Call call) = 0;
+  virtual Task<> stream(Call call, RowSink consume) = 0;
   virtual Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) = 0;
   virtual Task<> transaction(TransactionOptions options, TransactionBody body) = 0;
   virtual Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels) = 0;

@@ -86,6 +86,10 @@ std::size_t sqlite_token_length(std::string_view text) {
   return starts_word(text[0]) ? run_length(text, continues_word) : 1;
 }
 
+bool is_space_or_comment(std::string_view text) {
+  return static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*");
+}
+
 std::optional<std::size_t> written_number(const Token& token) {
   return parse_number<std::size_t>(token.text.substr(1, run_length(token.text, is_digit) - 1));
 }
@@ -134,12 +138,18 @@ std::vector<Token> tokenize(std::string_view sql, Engine engine) {
   while (!sql.empty()) {
     const std::string_view text = sql.substr(0, token_length(sql));
     sql.remove_prefix(text.size());
-    if (static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*")) continue;
+    if (is_space_or_comment(text)) continue;
     if (text == ")") --depth;
     tokens.push_back({text, depth});
     if (text == "(") ++depth;
   }
   return tokens;
+}
+
+bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view keyword) {
+  const auto token_length = engine == Engine::kPostgres ? postgres_token_length : sqlite_token_length;
+  while (!sql.empty() && is_space_or_comment(sql)) sql.remove_prefix(token_length(sql));
+  return !sql.empty() && Token{sql.substr(0, token_length(sql))}.is({keyword});
 }
 
 void Rewriter::replace(const Token& token, std::string_view replacement) {

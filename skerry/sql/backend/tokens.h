@@ -34,6 +34,8 @@ struct Token {
 
 /// Leaves out white space and comments. The tokens point into `sql`.
 std::vector<Token> tokenize(std::string_view sql, Engine engine);
+/// Whether the first token is this keyword, in upper case. It does not read the rest.
+bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view keyword);
 
 /// Copies a text with some of its tokens replaced.
 class Rewriter {

@@ -23,7 +23,8 @@ class TransactionTurn {
   /// Runs the body, then finish(), and after a commit the calls registered with Transaction::on_commit.
   Task<> run_body(TransactionBody body);
 
-  virtual Task<Answer> run(std::string sql, std::vector<Value> arguments) = 0;
+  virtual Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) = 0;
+  virtual Task<> stream(Call call, RowSink consume) = 0;
   virtual Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) = 0;
   virtual Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) = 0;
   virtual Task<> run_script(std::string sql) = 0;

@@ -34,13 +34,19 @@ class PostgresBackend final : public Backend {
     });
   }
 
-  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) override {
-    Answer answer = co_await run_single({std::move(sql), std::move(arguments)}, check);
+  Task<std::vector<Row>> fetch(Call call, RowCheck check) override {
+    Answer answer = co_await run_single(std::move(call), check);
     co_return std::move(answer.rows);
   }
 
-  Task<Answer> write(std::string sql, std::vector<Value> arguments) override {
-    return run_single({std::move(sql), std::move(arguments)}, nullptr);
+  Task<Answer> write(Call call) override { return run_single(std::move(call), nullptr); }
+
+  // A cursor has one snapshot at any isolation level.
+  Task<> stream(Call call, RowSink consume) override {
+    const TransactionOptions options{.isolation = Isolation::kReadCommitted, .read_only = true};
+    co_await run_attempts(options, [&](PostgresTurn& turn) {
+      return turn.run_body([&](Transaction&) { return turn.stream(call, consume); });
+    });
   }
 
   Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) override {
@@ -79,11 +85,11 @@ class PostgresBackend final : public Backend {
   }
 
  private:
-  Task<Answer> run_single(Statement statement, RowCheck check) {
+  Task<Answer> run_single(Call call, RowCheck check) {
     Answer answer;
     co_await run_attempts({}, [&](PostgresTurn& turn) {
       answer = {};
-      return turn.run_single(&statement, check, &answer);
+      return turn.run_single(&call, check, &answer);
     });
     co_return answer;
   }

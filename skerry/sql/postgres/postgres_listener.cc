@@ -5,7 +5,9 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
 #include "skerry/sql/backend/error_marks.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal::postgres {
@@ -25,12 +27,20 @@ class PostgresListener final : public Listener {
     co_await retrying->keep_trying([this]() -> Task<> {
       const std::shared_ptr<Connector> connector = pool_->connector();
       auto session = co_await connector->connect();
+      if (!is_deaf_.has_value() && !session->keeps_state()) {
+        // The pooler may have no second connection to spare, which is no reason to fail.
+        auto sender = co_await connector->connect().result();
+        is_deaf_ = false;
+        if (sender) is_deaf_ = co_await misses_notifications(*session, **sender);
+      }
       co_await session->run_simple(script_, options_.connect_timeout);
       session->watch().detach();
       session_ = std::move(session);
       due_ = steady_now() + options_.health_check_interval;
     });
   }
+
+  bool is_deaf() const { return is_deaf_.value_or(false); }
 
   Task<Notification> next() override {
     const Defer detach([this] {
@@ -45,6 +55,16 @@ class PostgresListener final : public Listener {
   }
 
  private:
+  // A pooler does not tell its mode. The server delivers a committed notification before its next answer.
+  Task<bool> misses_notifications(Session& session, Session& sender) const {
+    const std::string channel = quote_identifier("skerry_" + random_id());
+    co_await session.run_simple("listen " + channel, options_.connect_timeout);
+    co_await sender.run_simple("notify " + channel, options_.connect_timeout);
+    co_await session.run_simple("select 1", options_.connect_timeout);
+    co_await session.run_simple("unlisten " + channel, options_.connect_timeout);
+    co_return !session.take_notification();
+  }
+
   Task<> receive_or_ping() {
     co_await session_->attach();
     // Input that arrived between two calls is not late.
@@ -63,6 +83,7 @@ class PostgresListener final : public Listener {
   const PostgresOptions options_;
   const std::string script_;
   std::unique_ptr<Session> session_;
+  std::optional<bool> is_deaf_;  // set once a pooler has been tested
   // When the next ping is due, or the answer to the current one.
   std::chrono::steady_clock::time_point due_;
 };
@@ -77,8 +98,14 @@ Task<std::unique_ptr<Listener>> open_listener(std::shared_ptr<SessionPool> pool,
     }
     script += fmt::format("listen {};", quote_identifier(channel));
   }
+  const bool strict = pool->connector()->options().strict;
   auto listener = std::make_unique<PostgresListener>(std::move(pool), std::move(script));
   co_await listener->subscribe();
+  if (listener->is_deaf()) {
+    co_await report_hazard(strict,
+                           "a listener receives nothing through a pooler in transaction mode; open a Database with the "
+                           "server's own address for it");
+  }
   co_return std::move(listener);
 }
 

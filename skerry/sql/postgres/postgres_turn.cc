@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/postgres_turn.h"
 
+#include <algorithm>
 #include <array>
+#include <bit>
 
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
+#include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
 #include "skerry/telemetry/span.h"
@@ -91,8 +95,8 @@ Error PostgresTurn::record_failure(Error error) {
   return error;
 }
 
-Task<> PostgresTurn::exchange(const StatementText* text) {
-  return observe(text, session_.exchange(*options_.statement_timeout));
+Task<> PostgresTurn::exchange(const StatementText* text, CallTimeout timeout) {
+  return observe(text, session_.exchange(timeout.value_or(*options_.statement_timeout)));
 }
 
 Task<Mutex::Guard> PostgresTurn::enter() {
@@ -135,9 +139,9 @@ void PostgresTurn::add_commit() {
   sent_commit_ = !options_.read_only;
 }
 
-Task<> PostgresTurn::run_single(const Statement* statement, RowCheck check, StatementResult* result) {
+Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
   co_await prepare_session();
-  CachedStatement* cached = co_await user_statement(statement->sql);
+  CachedStatement* cached = co_await user_statement(call->sql);
   const StatementKind kind = cached->text.kind;
   const bool reads = kind == StatementKind::kRead && check != nullptr;
   if (reads || (kind == StatementKind::kUtility && !options_.read_only)) {
@@ -148,11 +152,13 @@ Task<> PostgresTurn::run_single(const Statement* statement, RowCheck check, Stat
   } else {
     add_begin();
   }
-  session_.add(*cached, statement->arguments, result);
-  if (begun_ && check == nullptr) add_commit();
-  Result<> done = co_await exchange(&cached->text).result();
+  session_.add(*cached, call->arguments, result);
+  // With the commit on its way, a timeout would leave the outcome unknown.
+  const bool commits_later = check != nullptr || call->timeout;
+  if (begun_ && !commits_later) add_commit();
+  Result<> done = co_await exchange(&cached->text, call->timeout).result();
   if (done && begun_ && check != nullptr) done = check(result->rows);
-  if (begun_ && (!done || check != nullptr)) co_await finish(done.has_value());
+  if (begun_ && (!done || commits_later)) co_await finish(done.has_value());
   co_await std::move(done);
 }
 
@@ -179,14 +185,53 @@ Task<> PostgresTurn::run_whole_batch(const std::vector<Statement>* statements, s
   co_await std::move(done);
 }
 
-Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments) {
+Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) {
   const auto guard = co_await enter();
   CachedStatement* cached = co_await user_statement(sql);
   Answer answer;
   add_begin();
   session_.add(*cached, arguments, &answer);
-  co_await exchange(&cached->text);
+  co_await exchange(&cached->text, timeout);
   co_return answer;
+}
+
+// A cursor leaves the connection free for the statements of consume().
+Task<> PostgresTurn::stream(Call call, RowSink consume) {
+  const std::string operation = scan_statement(call.sql).operation;
+  if (operation != "SELECT" && operation != "VALUES" && operation != "TABLE") co_await cannot_stream();
+  const std::string cursor = fmt::format("skerry_cursor_{}", cursors_.fetch_add(1, std::memory_order_relaxed));
+  co_await run(fmt::format("declare {} no scroll cursor for {}", cursor, call.sql), std::move(call.arguments),
+               call.timeout);
+  Result<> read = co_await read_cursor(cursor, call.timeout, std::move(consume)).result();
+  const Result<Answer> closed = co_await run("close " + cursor, {}, std::nullopt).result();
+  co_await std::move(read);
+  if (!closed) co_await closed.error();
+}
+
+Task<> PostgresTurn::read_cursor(std::string cursor, CallTimeout timeout, RowSink consume) {
+  const auto ping_interval = database_.postgres.idle_transaction_timeout / 4;
+  for (std::size_t count = 1;;) {
+    Answer batch = co_await run(fmt::format("fetch {} from {}", count, cursor), {}, timeout);
+    if (batch.rows.empty()) co_return;
+    {
+      const auto guard = co_await one_at_a_time_.lock();
+      repeatable_ = false;
+    }
+    auto last_sent = steady_now();
+    std::size_t largest = 1;
+    for (Row& row : batch.rows) {
+      largest = std::max(largest, size_in_memory(row));
+      co_await consume(std::move(row));
+      // The server must not take a slow consumer for a frozen one.
+      if (ping_interval.count() == 0 || steady_now() - last_sent < ping_interval) continue;
+      co_await run("select 1", {}, std::nullopt);
+      last_sent = steady_now();
+    }
+    if (batch.rows.size() < count) co_return;
+    // Powers of two keep the number of distinct statements small.
+    count =
+        std::bit_floor(std::min({count * 8, kMaxStreamBatchRows, database_.max_rows, kStreamBatchBytes / largest + 1}));
+  }
 }
 
 Task<std::vector<StatementResult>> PostgresTurn::run_batch(std::vector<Statement> statements) {
@@ -254,7 +299,9 @@ Task<std::int64_t> PostgresTurn::copy_out(std::string sql, CopySink consume) {
   });
 }
 
-Task<> PostgresTurn::lock(std::string name) { co_await run(std::string(kLockSql), values(hex_encode(name))); }
+Task<> PostgresTurn::lock(std::string name) {
+  co_await run(std::string(kLockSql), values(hex_encode(name)), std::nullopt);
+}
 
 Task<> PostgresTurn::begin_savepoint() {
   const auto guard = co_await enter();

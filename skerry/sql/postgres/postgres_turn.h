@@ -5,6 +5,7 @@
 // safe, whatever the body has made of the error.
 #pragma once
 
+#include <atomic>
 #include <optional>
 
 #include "skerry/async/sync.h"
@@ -25,10 +26,11 @@ class PostgresTurn final : public TransactionTurn {
   }
 
   /// Each of these is a whole turn, in place of run_body(). `check` is null if the caller wants no rows.
-  Task<> run_single(const Statement* statement, RowCheck check, StatementResult* result);
+  Task<> run_single(const Call* call, RowCheck check, StatementResult* result);
   Task<> run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results);
 
-  Task<Answer> run(std::string sql, std::vector<Value> arguments) override;
+  Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;
+  Task<> stream(Call call, RowSink consume) override;
   Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) override;
   Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override;
   Task<> run_script(std::string sql) override;
@@ -52,8 +54,9 @@ class PostgresTurn final : public TransactionTurn {
   void add_begin();
   void add_commit();
   Result<> add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results);
-  Task<> exchange(const StatementText* text);
+  Task<> exchange(const StatementText* text, CallTimeout timeout = std::nullopt);
   Task<std::int64_t> run_simple(std::string sql, CopySource read, CopySink consume);
+  Task<> read_cursor(std::string cursor, CallTimeout timeout, RowSink consume);
   // Runs `work` in a span and records its failure.
   template <class T>
   Task<T> observe(const StatementText* text, Task<T> work);
@@ -66,6 +69,7 @@ class PostgresTurn final : public TransactionTurn {
   Value lock_key_;
   std::optional<Error> failure_;
   RetryReason retry_reason_ = RetryReason::kNone;
+  std::atomic<std::uint64_t> cursors_{0};
   bool begun_ = false;
   // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
   bool interrupted_ = false;

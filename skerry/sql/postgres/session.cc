@@ -165,7 +165,9 @@ Task<> Session::configure(DatabaseOptions options) {
       values(!keeps_state, options.postgres.idle_transaction_timeout.count())};
   if (!options.schema.empty()) {
     settings_.sql += ", set_config('search_path', ?3, ?1)";
-    settings_.arguments.emplace_back(quote_identifier(options.schema));
+    std::string path = quote_identifier(options.schema);
+    for (const std::string& shared : options.postgres.shared_schemas) path.append(", ") += quote_identifier(shared);
+    settings_.arguments.emplace_back(std::move(path));
   }
   if (!keeps_state) co_return;
   add(settings_.sql, settings_.arguments);

@@ -94,6 +94,8 @@ class Session {
   /// Keeps the session from being reused.
   void retire() { retired_ = true; }
 
+  /// False behind a pooler that may lend the server's session to other clients between transactions.
+  bool keeps_state() const { return keeps_state_; }
   const Host& host() const { return host_; }
   std::string_view database() const;
   std::chrono::steady_clock::time_point opened_at() const { return opened_at_; }

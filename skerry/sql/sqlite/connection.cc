@@ -13,6 +13,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/backend/hazard.h"
+#include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
@@ -49,6 +50,13 @@ Value value_of(sqlite3_stmt* statement, int column) {
     default:
       return std::monostate();
   }
+}
+
+Columns columns_of(sqlite3_stmt* statement) {
+  std::vector<std::string> names;
+  const int count = sqlite3_column_count(statement);
+  for (int i = 0; i < count; ++i) names.emplace_back(sqlite3_column_name(statement, i));
+  return std::make_shared<const std::vector<std::string>>(std::move(names));
 }
 
 // Binds without a copy: the values outlive the execution of the statement.
@@ -141,11 +149,27 @@ void Connection::install_handlers() {
         return static_cast<Connection*>(self)->authorize(action, first, second);
       },
       this);
-  // An interrupted write would roll back its whole transaction, which others may share: only readers are stopped.
-  if (!options_.read_only) return;
   sqlite3_progress_handler(
-      handle_, kStepsPerDeadlineCheck,
-      [](void* self) { return steady_now() >= static_cast<Connection*>(self)->deadline_ ? 1 : 0; }, this);
+      handle_, kStepsPerDeadlineCheck, [](void* self) { return static_cast<Connection*>(self)->must_stop() ? 1 : 0; },
+      this);
+}
+
+// An interrupted write rolls back its whole transaction, which others may share: a task's deadline stops only readers.
+bool Connection::must_stop() const {
+  if (options_.read_only) return steady_now() >= std::min(deadline_, timeout_at_);
+  return timeout_at_ != Deadline::max() && !(is_writing_ && shares_commit_) && steady_now() >= timeout_at_;
+}
+
+Result<Answer> Connection::within(CallTimeout timeout, bool shares_commit, const std::function<Result<Answer>()>& use) {
+  if (!timeout) return use();
+  timeout_at_ = steady_now() + *timeout;
+  shares_commit_ = shares_commit;
+  const Defer restore([this] { timeout_at_ = Deadline::max(); });
+  const bool is_member = !options_.read_only && in_transaction();
+  Result<Answer> answer = use();
+  if (steady_now() < timeout_at_ || (answer && !is_member)) return answer;
+  must_roll_back_ = is_member;
+  return fail(Error::deadline_exceeded("the statement did not finish within its timeout of {} ms", timeout->count()));
 }
 
 int Connection::authorize(int action, const char* first, const char* second) {
@@ -197,7 +221,7 @@ Result<> Connection::switch_to_wal() {
 
 void Connection::set_deadline(Deadline deadline) {
   deadline_ = deadline;
-  busy_end_ = std::min(deadline, steady_now() + options_.busy_limit);
+  busy_end_ = std::min({deadline, timeout_at_, steady_now() + options_.busy_limit});
 }
 
 Error Connection::last_error(std::string_view what) const {
@@ -367,12 +391,7 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
       if (error.code() == Code::kResourceExhausted && code != SQLITE_TOOBIG) out_of_space_at_ = steady_now();
       return fail(std::move(error));
     }
-    if (columns == nullptr) {
-      std::vector<std::string> names;
-      const int count = sqlite3_column_count(statement);
-      for (int i = 0; i < count; ++i) names.emplace_back(sqlite3_column_name(statement, i));
-      columns = std::make_shared<const std::vector<std::string>>(std::move(names));
-    }
+    if (columns == nullptr) columns = columns_of(statement);
     if (answer.rows.size() == options_.max_rows) {
       return fail(Error::resource_exhausted(
           "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", options_.max_rows));
@@ -386,6 +405,8 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
 
 Result<Answer> Connection::step_without_rounding(sqlite3_stmt* statement, std::span<const Value> parameters) {
   if (sqlite3_stmt_readonly(statement) != 0) return step_to_end(statement);
+  is_writing_ = true;
+  const Defer written([this] { is_writing_ = false; });
   const RoundingWatch watch(handle_, parameters);
   auto answer = step_to_end(statement);
   if (!answer) return answer;
@@ -486,6 +507,57 @@ Result<> Connection::run_script(std::string_view sql, Deadline deadline) {
     if (!answer) return fail(std::move(answer));
   }
   return {};
+}
+
+Result<> Connection::open_cursor(Cursor& cursor, const Call& call) {
+  auto text = adapt_text(call.sql);
+  if (!text) return fail(std::move(text));
+  std::size_t used = 0;
+  auto handle = compile(text->sql, &used, false);
+  if (!handle) return fail(std::move(handle));
+  cursor.handle.reset(*handle, sqlite3_finalize);
+  if (sqlite3_column_count(*handle) == 0 || sqlite3_stmt_readonly(*handle) == 0 ||
+      !has_no_statement(std::string_view(text->sql).substr(used))) {
+    return fail(cannot_stream());
+  }
+  if (Result<> named = check_quoted_names(text->sql); !named) return named;
+  return bind(*handle, call.arguments);
+}
+
+Result<Answer> Connection::read_batch(Cursor& cursor, const Call& call, Deadline deadline) {
+  set_deadline(deadline);
+  if (Result<> opened = cursor.handle ? Result<>() : open_cursor(cursor, call); !opened) return fail(std::move(opened));
+  Answer batch;
+  for (std::size_t bytes = 0; bytes < kStreamBatchBytes && batch.rows.size() < kMaxStreamBatchRows;) {
+    const int code = sqlite3_step(cursor.handle.get());
+    cursor.is_done = code == SQLITE_DONE;
+    if (cursor.is_done) break;
+    if (code != SQLITE_ROW) return fail(last_error("execute"));
+    if (cursor.columns == nullptr) cursor.columns = columns_of(cursor.handle.get());
+    bytes += size_in_memory(batch.rows.emplace_back(read_row(cursor.handle.get(), cursor.columns)));
+  }
+  return batch;
+}
+
+Result<Answer> Connection::vacuum(const Call& call, Deadline deadline) {
+  // query_only would also forbid writing the copy.
+  Result<> ready = options_.read_only ? control("pragma query_only=off", Deadline::max()) : check_file();
+  if (!ready) return fail(std::move(ready));
+  Result<Answer> answer = within(call.timeout, false, [&] {
+    controlling_ = true;  // SQLite attaches the copy and begins a transaction
+    const Defer restore([this] { controlling_ = false; });
+    set_deadline(deadline);
+    return run_new(call.sql, call.arguments, false);
+  });
+  if (options_.read_only) {
+    if (Result<> restored = control("pragma query_only=on", Deadline::max()); !restored)
+      return fail(std::move(restored));
+  } else {
+    max_wal_bytes_ = 0;  // the file shrinks only at a checkpoint
+    limit_wal();
+  }
+  if (answer && answer->needs_writer) return fail(Error::internal("the target of VACUUM INTO is read-only"));
+  return answer;
 }
 
 Result<> Connection::control(const char* sql, Deadline deadline) {

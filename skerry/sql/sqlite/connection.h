@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -66,6 +67,13 @@ class Connection {
  public:
   using Deadline = std::chrono::steady_clock::time_point;
 
+  /// A read that returns its rows in batches. Destroying it uses the connection.
+  struct Cursor {
+    std::shared_ptr<sqlite3_stmt> handle;  // null before the first batch
+    Columns columns;
+    bool is_done = false;
+  };
+
   /// Opens the file, creating it unless read_only. Enables WAL, synchronous=FULL and foreign keys.
   static Result<std::unique_ptr<Connection>> open(ConnectionOptions options);
   ~Connection();
@@ -82,6 +90,13 @@ class Connection {
   Result<std::int64_t> run_each(std::string_view sql, std::span<const std::vector<Value>> lists, Deadline deadline);
   /// Runs several semicolon-separated statements without parameters and discards their results.
   Result<> run_script(std::string_view sql, Deadline deadline);
+  /// Returns the next batch of a SELECT. The call must outlive the cursor.
+  Result<Answer> read_batch(Cursor& cursor, const Call& call, Deadline deadline);
+  /// Runs VACUUM on the writer, or VACUUM INTO on a reader. Call it between transactions.
+  Result<Answer> vacuum(const Call& call, Deadline deadline);
+  /// Calls use(), and interrupts its statement at the timeout, if there is one. An interrupted write undoes the whole
+  /// group commit, so one that `shares_commit` runs to its end. Either way, the member must then roll back.
+  Result<Answer> within(CallTimeout timeout, bool shares_commit, const std::function<Result<Answer>()>& use);
   /// Runs BEGIN, COMMIT, SAVEPOINT or a similar statement.
   Result<> control(const char* sql, Deadline deadline);
   /// The variant of control() for workers; see run_at_once().
@@ -144,6 +159,8 @@ class Connection {
   Result<Answer> run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep);
   Result<Answer> run_unlimited(std::string_view sql, std::span<const Value> parameters);
   Result<sqlite3_stmt*> compile(std::string_view sql, std::size_t* used, bool keep);
+  Result<> open_cursor(Cursor& cursor, const Call& call);
+  bool must_stop() const;
   Result<> check_quoted_names(std::string_view sql);
   Result<> bind(sqlite3_stmt* statement, std::span<const Value> parameters);
   Result<Answer> execute(Statement& statement, std::span<const Value> parameters);
@@ -158,9 +175,12 @@ class Connection {
   ConnectionOptions options_;
   sqlite3* handle_ = nullptr;
   Deadline deadline_ = Deadline::max();
+  Deadline timeout_at_ = Deadline::max();  // set by within()
   Deadline busy_end_ = Deadline::max();
   Deadline out_of_space_at_ = Deadline::min();
   std::uintmax_t max_wal_bytes_ = kMaxWalBytes;
+  bool shares_commit_ = false;
+  bool is_writing_ = false;
   bool controlling_ = false;
   bool must_roll_back_ = false;
   bool declared_rollback_ = false;

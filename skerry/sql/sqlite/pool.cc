@@ -8,7 +8,10 @@
 namespace skerry::sql::internal {
 
 Pool::Pool(DatabaseOptions options, std::unique_ptr<Connection> writer)
-    : options_(std::move(options)), writer_(std::move(writer)), readers_(options_.max_readers) {}
+    : options_(std::move(options)),
+      writer_(std::move(writer)),
+      readers_(options_.max_readers),
+      long_readers_(options_.max_readers) {}
 
 ConnectionOptions Pool::connection_options(const DatabaseOptions& options, bool read_only) {
   return {.path = options.path,
@@ -32,18 +35,8 @@ void Pool::give_back(std::unique_ptr<Connection> reader) {
   idle_.push_back(std::move(reader));
 }
 
-Task<Answer> Pool::read(std::string_view sql, std::span<const Value> arguments) {
-  co_await readers_.acquire();
-  Defer release([this] { readers_.release(); });
-  co_await skerry::internal::EndIfCancelled();
-  std::unique_ptr<Connection> reader = take_idle();
-  Defer back([this, &reader] { give_back(std::move(reader)); });
-  if (reader != nullptr) {
-    if (auto answer = reader->run_at_once(sql, arguments)) {
-      if (!*answer || !(*answer)->needs_writer) at_once_.fetch_add(1, std::memory_order_relaxed);
-      co_return co_await *std::move(answer);
-    }
-  }
+template <class F>
+Task<Answer> Pool::on_reader(std::unique_ptr<Connection>& reader, F use) {
   co_return co_await blocking([&, deadline = Context::capture().deadline()]() -> Result<Answer> {
     if (reader == nullptr) {
       auto opened = Connection::open(connection_options(options_, true));
@@ -53,8 +46,82 @@ Task<Answer> Pool::read(std::string_view sql, std::span<const Value> arguments) 
       if (!opened) return fail(std::move(opened).error().as_server_fault());
       reader = *std::move(opened);
     }
-    return reader->run(sql, arguments, deadline);
+    return use(*reader, deadline);
   });
+}
+
+Task<Answer> Pool::read(const Call* call) {
+  co_await readers_.acquire();
+  Defer release([this] { readers_.release(); });
+  co_await skerry::internal::EndIfCancelled();
+  std::unique_ptr<Connection> reader = take_idle();
+  Defer back([this, &reader] { give_back(std::move(reader)); });
+  if (reader != nullptr) {
+    if (auto answer = reader->run_at_once(call->sql, call->arguments)) {
+      if (!*answer || !(*answer)->needs_writer) at_once_.fetch_add(1, std::memory_order_relaxed);
+      co_return co_await *std::move(answer);
+    }
+  }
+  co_return co_await on_reader(reader, [call](Connection& connection, Connection::Deadline deadline) {
+    return connection.within(call->timeout, false,
+                             [&] { return connection.run(call->sql, call->arguments, deadline); });
+  });
+}
+
+Task<std::optional<std::vector<StatementResult>>> Pool::read_all(std::span<const Statement> statements) {
+  co_await readers_.acquire();
+  Defer release([this] { readers_.release(); });
+  std::unique_ptr<Connection> reader = take_idle();
+  Defer back([this, &reader] { give_back(std::move(reader)); });
+  std::vector<StatementResult> results;
+  co_await on_reader(reader, [&](Connection& connection, Connection::Deadline deadline) -> Result<Answer> {
+    if (Result<> begun = connection.control("begin", Connection::Deadline::max()); !begun)
+      return fail(std::move(begun));
+    const Defer end([&] { (void)connection.control("rollback", Connection::Deadline::max()); });
+    for (const Statement& statement : statements) {
+      auto answer = connection.run(statement.sql, statement.arguments, deadline);
+      // The statement may name a temporary table, which only the writer has.
+      if (answer ? answer->needs_writer : answer.error().code() == Code::kInternal) break;
+      if (!answer) return answer;
+      results.push_back({std::move(answer->rows)});
+    }
+    return Answer();
+  });
+  if (results.size() < statements.size()) co_return std::nullopt;
+  co_return std::move(results);
+}
+
+Task<> Pool::admit_long_read() {
+  if (long_readers_.try_acquire()) co_return;
+  const Result<> admitted = co_await with_timeout(options_.busy_limit, long_readers_.acquire()).result();
+  if (admitted) co_return;
+  co_await Error::unavailable(
+      "{} streams or backups are already running; try again or raise DatabaseOptions::max_readers",
+      options_.max_readers);
+}
+
+Task<> Pool::stream(Call call, RowSink consume) {
+  co_await admit_long_read();
+  Defer release([this] { long_readers_.release(); });
+  std::unique_ptr<Connection> reader = take_idle();
+  Defer back([this, &reader] { give_back(std::move(reader)); });
+  Connection::Cursor cursor;
+  while (!cursor.is_done) {
+    Answer batch = co_await on_reader(reader, [&](Connection& connection, Connection::Deadline deadline) {
+      return connection.within(call.timeout, false, [&] { return connection.read_batch(cursor, call, deadline); });
+    });
+    for (Row& row : batch.rows) co_await consume(std::move(row));
+  }
+}
+
+Task<Answer> Pool::vacuum_into(Call call) {
+  co_await admit_long_read();
+  Defer release([this] { long_readers_.release(); });
+  std::unique_ptr<Connection> reader = take_idle();
+  Answer answer = co_await on_reader(
+      reader, [&](Connection& connection, Connection::Deadline deadline) { return connection.vacuum(call, deadline); });
+  give_back(std::move(reader));  // after a failure it may be writable, and is closed
+  co_return answer;
 }
 
 }  // namespace skerry::sql::internal

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/sqlite/sqlite_backend.h"
 
+#include <algorithm>
+
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/sqlite/error.h"
 #include "skerry/sql/sqlite/pool.h"
 #include "skerry/telemetry/log.h"
@@ -20,17 +23,22 @@ class SqliteBackend final : public Backend {
       : pool_(std::move(options), std::move(writer)) {}
 
   // Tries a reader first, so reads pay nothing extra and SQLite decides what counts as a write.
-  Task<std::vector<Row>> fetch(std::string sql, std::vector<Value> arguments, RowCheck check) override {
-    Answer answer = co_await pool_.read(sql, arguments);
-    if (answer.needs_writer) answer = co_await write_checked(std::move(sql), std::move(arguments), check);
+  Task<std::vector<Row>> fetch(Call call, RowCheck check) override {
+    Answer answer{{}, true};
+    if (!is_vacuum(call)) answer = co_await pool_.read(&call);
+    if (answer.needs_writer) answer = co_await write_checked(std::move(call), check);
     co_return std::move(answer.rows);
   }
 
-  Task<Answer> write(std::string sql, std::vector<Value> arguments) override {
-    return write_checked(std::move(sql), std::move(arguments), nullptr);
-  }
+  Task<Answer> write(Call call) override { return write_checked(std::move(call), nullptr); }
+
+  Task<> stream(Call call, RowSink consume) override { return pool_.stream(std::move(call), std::move(consume)); }
 
   Task<std::vector<StatementResult>> batch(TransactionOptions options, std::vector<Statement> statements) override {
+    if (options.read_only) {
+      auto read = co_await pool_.read_all(statements);
+      if (read) co_return *std::move(read);
+    }
     std::vector<StatementResult> results;
     co_await run_statements(kind_of(options), [&](Writer::Turn& turn) -> Task<> {
       results = co_await turn.run_borrowed_batch(statements);
@@ -94,10 +102,21 @@ class SqliteBackend final : public Backend {
     }
   }
 
-  Task<Answer> write_checked(std::string sql, std::vector<Value> arguments, RowCheck check) {
+  static bool is_vacuum(const Call& call) { return starts_with_keyword(call.sql, Engine::kSqlite, "VACUUM"); }
+
+  Task<Answer> vacuum(Call call) {
+    const bool copies =
+        std::ranges::any_of(tokenize(call.sql, Engine::kSqlite), [](const Token& token) { return token.is({"INTO"}); });
+    return copies ? pool_.vacuum_into(std::move(call)) : pool_.writer().vacuum(std::move(call));
+  }
+
+  Task<Answer> write_checked(Call call, RowCheck check) {
+    if (is_vacuum(call)) co_return co_await vacuum(std::move(call));
     Answer answer;
-    co_await run_statements(TransactionKind::kShared, [&](Writer::Turn& turn) -> Task<> {
-      answer = co_await turn.run_borrowed(sql, arguments);
+    // Only a write that shares no commit can be interrupted.
+    const TransactionKind kind = call.timeout ? TransactionKind::kAlone : TransactionKind::kShared;
+    co_await run_statements(kind, [&](Writer::Turn& turn) -> Task<> {
+      answer = co_await turn.run_borrowed(call.sql, call.arguments, call.timeout);
       if (turn.has_foreign_keys_off()) {
         log::warning(
             "foreign keys stay on, because the pragma lasts only for its own transaction; put it into the migration or "

@@ -43,6 +43,14 @@ Task<Mutex::Guard> Writer::wait_for_turn() {
   co_return co_await mutex_.lock();
 }
 
+Task<Answer> Writer::vacuum(Call call) {
+  const Mutex::Guard guard = co_await wait_for_turn();
+  co_return co_await blocking([&, deadline = Context::capture().deadline()] {
+    if (open_group_ != nullptr) commit();
+    return connection_->vacuum(call, deadline);
+  });
+}
+
 Writer::Turn::Turn(Writer& writer, TransactionKind kind, Mutex::Guard guard)
     : TransactionTurn(Engine::kSqlite), writer_(writer), kind_(kind), guard_(std::move(guard)) {
   writer_.holder_.store(skerry::internal::Fiber::current(), std::memory_order_relaxed);
@@ -63,17 +71,42 @@ auto Writer::Turn::on_connection(F use) {
   });
 }
 
-Task<Answer> Writer::Turn::run(std::string sql, std::vector<Value> arguments) {
-  co_return co_await run_borrowed(sql, arguments);
+Task<Answer> Writer::Turn::run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) {
+  co_return co_await run_borrowed(sql, arguments, timeout);
 }
 
-Task<Answer> Writer::Turn::run_borrowed(std::string_view sql, std::span<const Value> arguments) {
+Task<Answer> Writer::Turn::run_borrowed(std::string_view sql, std::span<const Value> arguments, CallTimeout timeout) {
   auto guard = co_await one_at_a_time_.lock();
   co_await skerry::internal::EndIfCancelled();
-  if (auto answer = run_at_once(sql, arguments)) co_return co_await *std::move(answer);
-  co_return co_await on_connection([sql, arguments](Connection& connection, Connection::Deadline deadline) {
-    return connection.run(sql, arguments, deadline);
+  if (!timeout) {
+    if (auto answer = run_at_once(sql, arguments)) co_return co_await *std::move(answer);
+  }
+  co_return co_await on_connection([&](Connection& connection, Connection::Deadline deadline) {
+    return connection.within(timeout, group_->succeeded > 0, [&] { return connection.run(sql, arguments, deadline); });
   });
+}
+
+Task<> Writer::Turn::stream(Call call, RowSink consume) {
+  Connection::Cursor cursor;
+  const auto read = [&](Connection& connection, Connection::Deadline deadline) {
+    return connection.within(call.timeout, true, [&] { return connection.read_batch(cursor, call, deadline); });
+  };
+  co_await finally(
+      [&]() -> Task<> {
+        while (!cursor.is_done) {
+          Answer batch;
+          {
+            const auto guard = co_await one_at_a_time_.lock();
+            batch = co_await on_connection(read);
+          }
+          for (Row& row : batch.rows) co_await consume(std::move(row));
+        }
+      },
+      [&](bool) -> Task<> {
+        const auto guard = co_await one_at_a_time_.lock();
+        cursor.handle.reset();
+      },
+      {.timeout = kFinishLimit});
 }
 
 std::optional<Result<Answer>> Writer::Turn::run_at_once(std::string_view sql, std::span<const Value> arguments) {

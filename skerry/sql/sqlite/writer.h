@@ -57,7 +57,8 @@ class Writer {
     Turn(const Turn&) = delete;
     Turn& operator=(const Turn&) = delete;
 
-    Task<Answer> run(std::string sql, std::vector<Value> arguments) override;
+    Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;
+    Task<> stream(Call call, RowSink consume) override;
     Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) override;
     Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override;
     Task<> run_script(std::string sql) override;
@@ -70,7 +71,8 @@ class Writer {
     Task<> finish(bool succeeded) override;
 
     /// The arguments of these two must outlive the task.
-    Task<Answer> run_borrowed(std::string_view sql, std::span<const Value> arguments);
+    Task<Answer> run_borrowed(std::string_view sql, std::span<const Value> arguments,
+                              CallTimeout timeout = std::nullopt);
     Task<std::vector<StatementResult>> run_borrowed_batch(std::span<const Statement> statements);
 
     /// Whether the transaction was sound, and was undone with a group in which another member may have been at fault.
@@ -105,6 +107,8 @@ class Writer {
 
   /// Waits for the connection, first come, first served. Fails with INTERNAL if the calling task already holds it.
   Task<Mutex::Guard> wait_for_turn();
+  /// Runs VACUUM between two transactions.
+  Task<Answer> vacuum(Call call);
 
  private:
   // Whether the current member may leave its commit to a later one. Runs on a worker.

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reduces a call to what the engines understand: SQL with positional parameters, and plain values. Pure.
+#pragma once
+
+#include "skerry/sql/query.h"
+
+namespace skerry::sql::internal {
+
+/// Resolves the names and then the lists.
+Result<> bind_call(Engine engine, Call& call);
+
+/// Keeps a timeout such as milliseconds::max() from overflowing the clock.
+std::chrono::milliseconds bounded_timeout(std::chrono::milliseconds timeout);
+
+}  // namespace skerry::sql::internal
