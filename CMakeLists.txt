@@ -39,6 +39,7 @@ include(cmake/toolchain.cmake)
 include(cmake/skerry.cmake)
 include(cmake/programs.cmake)
 include(cmake/skerry_lifetimes.cmake)
+include(cmake/skerry_migrations.cmake)
 include(cmake/skerry_protobuf.cmake)
 include(cmake/install.cmake)
 

@@ -133,6 +133,6 @@ function(skerry_install)
     ${PROJECT_BINARY_DIR}/package/skerryConfig.cmake ${PROJECT_BINARY_DIR}/package/skerryConfigVersion.cmake
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake
     ${PROJECT_SOURCE_DIR}/cmake/skerry_lifetimes.cmake ${PROJECT_SOURCE_DIR}/cmake/compiler_check.cmake
-    ${PROJECT_SOURCE_DIR}/cmake/static_linking.cmake
+    ${PROJECT_SOURCE_DIR}/cmake/static_linking.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_migrations.cmake
     DESTINATION ${package_folder})
 endfunction()
