@@ -8,12 +8,20 @@ skerry_library(sql
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
     backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
-    query.cc backend/binding.cc backend/slow_query.cc
+    query.cc backend/binding.cc backend/slow_query.cc migration_set.cc migration/file_name.cc migration/folder.cc
+    migration/steps.cc migration/script.cc migration/ledger.cc migration/stepwise.cc migration/migrator.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
-    sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc hazards_test.cc
-  TEST_DEPS skerry::disk skerry::telemetry SQLite::SQLite3)
+    sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc hazards_test.cc query_test.cc migration_set_test.cc
+    differential_test.cc
+  TEST_DEPS skerry::disk skerry::sql_testing skerry::telemetry SQLite::SQLite3
+  ON_POSTGRES QueryTest.*:MigrationSetTest.*)
+if(SKERRY_BUILD_TESTS)
+  skerry_add_migrations(sql_test NAME compiled_migrations FILES
+    testing/migrations/0001_notes.up.sql testing/migrations/0001_notes.down.sql testing/migrations/0002_utf16.sql)
+  target_compile_definitions(sql_test PRIVATE SKERRY_TEST_MIGRATIONS="${CMAKE_CURRENT_SOURCE_DIR}/testing/migrations")
+endif()
 # Only its headers: libpq is loaded at run time, so the installed package does not depend on it.
 target_include_directories(skerry_sql SYSTEM PRIVATE ${libpq_INCLUDE_DIRS})
 if(SKERRY_STATIC_LIBRARIES)
@@ -23,6 +31,8 @@ endif()
 skerry_misuse_test(sql SRC sql_misuse.cc)
 skerry_header_samples(sql SRC header_samples.cc)
 skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_text)
+skerry_fuzzer(sql_migration SRC migration_fuzzer.cc DEPS skerry::sql
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_migration)
 
 if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
   add_subdirectory(testing)

@@ -1,20 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/database.h"
 
-#include <boost/describe/class.hpp>
-
-#include <algorithm>
-#include <span>
-
-#include "skerry/base/encoding.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/error_marks.h"
-#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/slow_query.h"
-#include "skerry/sql/postgres/migration_script.h"
+#include "skerry/sql/migration/ledger.h"
+#include "skerry/sql/migration/migrator.h"
 #include "skerry/sql/postgres/postgres_backend.h"
-#include "skerry/sql/sqlite/migration_script.h"
 #include "skerry/sql/sqlite/sqlite_backend.h"
 
 namespace skerry::sql {
@@ -23,21 +16,6 @@ namespace {
 using internal::SlowQuery;
 
 constexpr std::chrono::hours kSchemaChangeTimeout{1};
-
-// The server's default search path can gain a first schema, such as one that is named after the user. A new table there
-// would hide the record of what has run, so the user's table further down that path counts too.
-constexpr const char* kFindOwnTable =
-    "select 1 from pg_class c join pg_namespace n on n.oid = c.relnamespace "
-    "where c.relname = ? and (n.nspname = current_schema() or (pg_table_is_visible(c.oid) "
-    "and pg_get_userbyid(c.relowner) = current_user "
-    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session'))) limit 1";
-
-// The user's records of migrations that the server's default search path does not reach.
-constexpr const char* kFindHiddenRecords =
-    "select relnamespace::regnamespace::text from pg_class where relname = 'skerry_migrations' and relkind = 'r' "
-    "and not pg_table_is_visible(oid) and pg_get_userbyid(relowner) = current_user "
-    "and has_schema_privilege(relnamespace, 'usage') "
-    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session')";
 
 template <class T>
 Task<T> refused(Error error) {
@@ -53,91 +31,6 @@ Task<T> not_connected() {
 template <class F>
 Task<> set_up(F work) {
   co_await internal::with_marks(work(), internal::marked_as_fault);
-}
-
-Task<> create_own_table(Transaction& tx, std::string name, std::string columns) {
-  // PostgreSQL checks the CREATE privilege even if the table exists.
-  if (tx.engine() == Engine::kPostgres) {
-    const auto found = co_await tx.one(kFindOwnTable, name);
-    if (found) co_return;
-  }
-  co_await tx.script(fmt::format("create table if not exists {} ({}){}", name, columns,
-                                 tx.engine() == Engine::kSqlite ? " strict" : ""));
-}
-
-struct AppliedStep {
-  int version = 0;
-  std::string name;
-  std::int64_t checksum = 0;
-};
-BOOST_DESCRIBE_STRUCT(AppliedStep, (), (version, name, checksum))
-
-Result<> check_steps(const std::vector<Migration>& steps) {
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    if (steps[i].version <= 0) {
-      return fail(Error::invalid_argument("migration {} has the invalid version {}; versions start at 1", steps[i].name,
-                                          steps[i].version));
-    }
-    if (i > 0 && steps[i].version == steps[i - 1].version) {
-      return fail(Error::invalid_argument("duplicate migration version {}", steps[i].version));
-    }
-  }
-  return {};
-}
-
-// A new database would run the steps in another order, and may end up with other data. Precondition: they are sorted.
-Task<> check_order(Transaction& tx, std::span<const Migration> steps, bool strict) {
-  const Migration* pending = nullptr;
-  for (const Migration& step : steps) {
-    const auto applied = co_await tx.one("select 1 from skerry_migrations where version = ?", step.version);
-    if (!applied && pending == nullptr) pending = &step;
-    if (!applied || pending == nullptr) continue;
-    co_return co_await internal::report_hazard(
-        strict, fmt::format("migration {} ({}) is new, but migration {} ({}) has already been applied; give a new "
-                            "migration the highest version",
-                            pending->version, pending->name, step.version, step.name));
-  }
-}
-
-// If the default search path has lost the service's schema, a fresh start would put empty tables in place of its data.
-Task<> check_fresh_start(Transaction& tx, const Migration* first, bool strict) {
-  const auto begun = co_await tx.one("select 1 from skerry_migrations limit 1");
-  if (begun) co_return;
-  const std::int64_t checksum = crc32c(first->postgres_script.empty() ? first->script : first->postgres_script);
-  const std::vector<std::string> schemas = co_await tx.query<std::string>(kFindHiddenRecords);
-  for (const std::string& schema : schemas) {
-    const auto applied =
-        co_await tx.one(fmt::format("select 1 from {}.skerry_migrations where version = ? and checksum = ?", schema),
-                        first->version, checksum);
-    if (!applied) continue;
-    co_return co_await internal::report_hazard(
-        strict,
-        fmt::format("migration {} ({}) starts with empty tables, but has already been applied in the schema {}, "
-                    "which is not on the search path; name the schema that you mean in DatabaseOptions::schema "
-                    "or in the URL's search_path",
-                    first->version, first->name, schema));
-  }
-}
-
-Task<> apply_step(Transaction& tx, Migration step, bool strict) {
-  if (tx.engine() == Engine::kPostgres && !step.postgres_script.empty()) step.script = std::move(step.postgres_script);
-  const std::int64_t checksum = crc32c(step.script);
-  const auto applied = co_await tx.one<AppliedStep>(
-      "select version, name, checksum from skerry_migrations where version = ?", step.version);
-  if (applied && applied->checksum == checksum) co_return;
-  if (applied) {
-    co_await Error::failed_precondition(
-        "migration {} ({}) was changed after it had been applied; restore it and add a new migration", step.version,
-        applied->name);
-  }
-  Task<> script = tx.engine() == Engine::kSqlite ? internal::run_sqlite_migration(tx, step.script, strict)
-                                                 : internal::postgres::run_migration(tx, step.script);
-  Result<> done = co_await script.result();
-  if (!done) co_await std::move(done).error().annotate(fmt::format("migration {} ({})", step.version, step.name));
-  // A migration must do the same whether or not it shares its transaction with the one before.
-  if (tx.engine() == Engine::kSqlite) co_await tx.execute("pragma foreign_keys = on");
-  co_await tx.execute("insert into skerry_migrations values (?, ?, ?, current_timestamp)", step.version, step.name,
-                      checksum);
 }
 
 }  // namespace
@@ -248,27 +141,30 @@ TransactionOptions Database::schema_change() {
 }
 
 Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
-  co_await create_own_table(tx, "skerry_fills", "name text primary key, filled_at text not null");
+  co_await internal::create_own_table(tx, "skerry_fills", "name text primary key, filled_at text not null");
   const auto inserted = co_await tx.execute(
       "insert into skerry_fills values (?, current_timestamp) on conflict do nothing", std::move(name));
   co_return inserted == 1;
 }
 
 Task<> Database::migrate(std::vector<Migration> steps) {
-  std::sort(steps.begin(), steps.end(), [](const auto& a, const auto& b) { return a.version < b.version; });
-  return set_up([this, steps = std::move(steps)]() -> Task<> {
-    co_await check_steps(steps);
-    co_await run_transaction(schema_change(), [this, &steps](Transaction& tx) -> Task<> {
-      co_await create_own_table(
-          tx, "skerry_migrations",
-          fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
-                      tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
-      if (tx.engine() == Engine::kPostgres && !steps.empty())
-        co_await check_fresh_start(tx, &steps.front(), options_.strict);
-      co_await check_order(tx, steps, options_.strict);
-      for (const Migration& step : steps) co_await apply_step(tx, step, options_.strict);
-    });
-  });
+  return migrate(MigrationSet::from_files({}).after(std::move(steps)));
+}
+
+Task<> Database::migrate(MigrationSet migrations) {
+  if (!backend_) co_return co_await not_connected();
+  internal::Migrator migrator(*this, std::move(migrations), options_.strict);
+  co_await internal::with_marks(migrator.migrate(*backend_), internal::marked_as_fault);
+}
+
+Task<std::vector<MigrationStatus>> Database::migration_status(MigrationSet migrations) {
+  internal::Migrator migrator(*this, std::move(migrations), options_.strict);
+  co_return co_await internal::with_marks(migrator.status(), internal::marked_as_fault);
+}
+
+Task<> Database::baseline(MigrationSet migrations, std::string version) {
+  internal::Migrator migrator(*this, std::move(migrations), options_.strict);
+  co_await internal::with_marks(migrator.baseline(std::move(version)), internal::marked_as_fault);
 }
 
 }  // namespace skerry::sql

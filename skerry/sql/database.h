@@ -25,6 +25,7 @@
 #include "skerry/async/finally.h"
 #include "skerry/async/timeout.h"
 #include "skerry/sql/listener.h"
+#include "skerry/sql/migration_set.h"
 #include "skerry/sql/options.h"
 #include "skerry/sql/transaction.h"
 
@@ -32,15 +33,6 @@ namespace skerry::sql {
 
 /// The lock that migrate() and fill_once() hold; see TransactionOptions::lock.
 inline constexpr const char* kSchemaLock = "skerry_schema";
-
-/// One schema change. Never edit a migration that has been applied anywhere; add a new one instead.
-struct Migration {
-  int version;  ///< Positive. Migrations run in ascending order.
-  std::string name;
-  std::string script;
-  /// If not empty, replaces `script` on PostgreSQL.
-  std::string postgres_script = {};
-};
 
 /// Counters since open(). On SQLite, `transactions / commits` is the average number of transactions per fdatasync.
 struct DatabaseStats {
@@ -106,6 +98,14 @@ class Database final : public Executor {
   /// migrations that are not in `steps` belong to a newer program and are ignored. Errors: FAILED_PRECONDITION if an
   /// applied migration has changed, INVALID_ARGUMENT for a duplicate or non-positive version.
   Task<> migrate(std::vector<Migration> steps);
+  /// The same for files, each in a transaction of its own or, if it says so, in none. After a failure, the earlier
+  /// files stay applied, and the error names the file and the line.
+  Task<> migrate(MigrationSet migrations);
+  /// Compares the migrations with those that have been applied, in the order of their versions. It only reads.
+  Task<std::vector<MigrationStatus>> migration_status(MigrationSet migrations);
+  /// Records the migrations up to `version` as applied without running them, for a database that has their changes
+  /// already. Errors: INVALID_ARGUMENT if the set has no such version, FAILED_PRECONDITION if there are no tables.
+  Task<> baseline(MigrationSet migrations, std::string version);
 
   /// Runs body(tx), which returns a Task<>, in an exclusive transaction, unless any process has already committed one
   /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.

@@ -51,6 +51,11 @@ Task<> query(Executor& db, std::optional<std::string> name) {
   auto users = co_await db.query<User>(query.timeout(std::chrono::seconds(2)));
 }
 
+Task<> migration_set(Database& db) {
+  // A line of its own, as in the header.
+  co_await db.migrate(sql::MigrationSet::from_folder("migrations"));
+}
+
 Task<> value(Database& db, std::string name, std::string bytes) {
   co_await db.execute("insert into files values (?, ?, ?)", name, 12, Blob{bytes});
 }

@@ -2,6 +2,7 @@
 //
 // Fuzzes the statement scanner and the parsers for URLs and column text. Whatever decodes must survive a round trip.
 #include "skerry/base/check.h"
+#include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
@@ -30,6 +31,8 @@ void check_text(const std::string& text) {
     Statement statement{text, values(std::vector{text, text})};
     const Result<> bound = internal::bind_lists(engine, statement.sql, statement.arguments);
     SKERRY_CHECK(!bound || !internal::has_list(statement.arguments), "a list kept its mark");
+    internal::Call call = internal::make_call(engine, text, named("a", std::vector{text}), 1);
+    SKERRY_CHECK(!internal::bind_call(engine, call) || !internal::has_list(call.arguments), "a list kept its mark");
   }
   SKERRY_CHECK(internal::compare_decimals(text, text) == 0, "a decimal differs from itself");
   (void)internal::postgres::parse_hosts(text);

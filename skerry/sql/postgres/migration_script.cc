@@ -3,11 +3,11 @@
 
 namespace skerry::sql::internal::postgres {
 
-Task<> run_migration(Transaction& tx, std::string script) {
+Task<> run_migration(Transaction& tx, Task<> run) {
   const char* find_ledger = "select coalesce(to_regclass('skerry_migrations')::oid, 0)";
   const auto path = co_await tx.one<std::string>("select current_setting('search_path')");
   const auto ledger = co_await tx.one<std::int64_t>(find_ledger);
-  co_await tx.script(script);
+  co_await std::move(run);
   const auto ledger_now = co_await tx.one<std::int64_t>(find_ledger);
   if (ledger_now == ledger) co_return;
   // RESET also keeps the connection from being used again.

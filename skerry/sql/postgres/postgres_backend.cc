@@ -60,6 +60,11 @@ class PostgresBackend final : public Backend {
     co_await run_attempts(std::move(options), [&](PostgresTurn& turn) { return turn.run_body(std::ref(body)); });
   }
 
+  Task<> without_transaction(std::chrono::milliseconds statement_timeout, TransactionBody body) override {
+    const TransactionOptions options{.attempts = 1, .statement_timeout = statement_timeout};
+    co_await run_attempts(options, [&](PostgresTurn& turn) { return turn.run_without_transaction(std::ref(body)); });
+  }
+
   Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels) override {
     return open_listener(pool_, std::move(channels));
   }

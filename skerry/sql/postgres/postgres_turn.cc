@@ -106,6 +106,7 @@ Task<Mutex::Guard> PostgresTurn::enter() {
 }
 
 Task<> PostgresTurn::prepare_session() {
+  if (autocommits_) failure_.reset();
   if (failure_) co_await Error(*failure_).annotate("an earlier statement failed the transaction");
   if (interrupted_ || session_.busy())
     co_await Error::aborted("the transaction cannot continue after one of its statements was cancelled");
@@ -160,6 +161,18 @@ Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResul
   if (done && begun_ && check != nullptr) done = check(result->rows);
   if (begun_ && (!done || commits_later)) co_await finish(done.has_value());
   co_await std::move(done);
+}
+
+Task<> PostgresTurn::run_without_transaction(TransactionBody body) {
+  if (!session_.keeps_state()) {
+    co_await Error::failed_precondition(
+        "it needs a server session of its own; migrate at the server's address instead of the pooler's, or set "
+        "PostgresOptions::session_state for a pooler in session mode");
+  }
+  session_.retire();
+  autocommits_ = begun_ = true;  // no BEGIN is sent
+  Transaction session(Engine::kPostgres, *this);
+  co_await body(session);
 }
 
 Result<> PostgresTurn::add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results) {

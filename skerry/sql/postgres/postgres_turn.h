@@ -27,6 +27,7 @@ class PostgresTurn final : public TransactionTurn {
 
   /// Each of these is a whole turn, in place of run_body(). `check` is null if the caller wants no rows.
   Task<> run_single(const Call* call, RowCheck check, StatementResult* result);
+  Task<> run_without_transaction(TransactionBody body);
   Task<> run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results);
 
   Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;
@@ -70,6 +71,7 @@ class PostgresTurn final : public TransactionTurn {
   std::optional<Error> failure_;
   RetryReason retry_reason_ = RetryReason::kNone;
   std::atomic<std::uint64_t> cursors_{0};
+  bool autocommits_ = false;
   bool begun_ = false;
   // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
   bool interrupted_ = false;

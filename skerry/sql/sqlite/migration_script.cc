@@ -36,16 +36,16 @@ bool has_word(std::span<const Token> tokens, std::string_view word) {
 
 }  // namespace
 
-Task<> run_sqlite_migration(Transaction& tx, std::string script, bool strict) {
+Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, bool strict) {
   const std::vector<Token> tokens = tokenize(script, Engine::kSqlite);
-  if (!has_word(tokens, "drop")) co_return co_await tx.script(script);
+  if (!has_word(tokens, "drop")) co_return co_await std::move(run);
   const auto guards = co_await tx.one<std::string>(kGuardSnapshot);
   std::optional<std::string> counters;
   if (has_word(tokens, "rename") && !has_word(tokens, "sqlite_sequence")) {
     const auto has_counters = co_await tx.one("select 1 from sqlite_schema where name = 'sqlite_sequence'");
     if (has_counters) counters = co_await tx.one<std::string>(kCounterSnapshot);
   }
-  co_await tx.script(script);
+  co_await std::move(run);
   if (counters) {
     co_await tx.execute("update sqlite_sequence set seq = value from json_each(?) where key = name and value > seq",
                         counters);

@@ -9,8 +9,8 @@
 
 namespace skerry::sql::internal {
 
-/// Runs the script and keeps the counters of the tables that it rebuilds. It is a hazard if a table loses a trigger or
-/// a unique index that the script does not name.
-Task<> run_sqlite_migration(Transaction& tx, std::string script, bool strict);
+/// Awaits `run`, which runs the script, and keeps the counters of the tables that it rebuilds. It is a hazard if a
+/// table loses a trigger or a unique index that the script does not name.
+Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, bool strict);
 
 }  // namespace skerry::sql::internal

@@ -54,6 +54,10 @@ class SqliteBackend final : public Backend {
     co_await turn.run_body(std::move(body));
   }
 
+  Task<> without_transaction(std::chrono::milliseconds, TransactionBody) override {
+    co_await needs_postgres("server session");
+  }
+
   Task<std::unique_ptr<Listener>> listen(std::vector<std::string>) override { co_return needs_postgres("LISTEN"); }
 
   Task<std::function<void()>> prepare_options(DatabaseOptions) override { co_return needs_postgres("reconfigure()"); }

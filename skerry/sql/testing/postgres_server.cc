@@ -89,6 +89,10 @@ std::string PostgresServer::psql(const std::string& url, const std::string& sql)
       {program("psql"), "--no-psqlrc", "--quiet", "--no-align", "--tuples-only", "--command", sql, url});
 }
 
+std::string PostgresServer::dump(const std::string& url, const std::string& excluded_tables) {
+  return conformance::output_of({program("pg_dump"), "--schema-only", "--exclude-table", excluded_tables, url});
+}
+
 std::string PostgresServer::address() const { return fmt::format("127.0.0.1:{}", port_); }
 
 std::string PostgresServer::create_database() {

@@ -28,6 +28,8 @@ class PostgresServer {
   static std::string url_at(const std::string& hosts, const std::string& database = "postgres");
   /// Runs psql and returns its unaligned output.
   static std::string psql(const std::string& url, const std::string& sql);
+  /// Runs pg_dump --schema-only and returns its output.
+  static std::string dump(const std::string& url, const std::string& excluded_tables);
 
   std::uint16_t port() const { return port_; }
   /// "127.0.0.1:PORT"

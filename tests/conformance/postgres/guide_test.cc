@@ -24,6 +24,31 @@ struct Order {
 };
 BOOST_DESCRIBE_STRUCT(Order, (), (id, placed, total, tags, buyer))
 
+Task<> further_queries(sql::Database* db, int id, std::vector<std::string> names) {
+  const std::optional<int> min_points = 5;
+  int total = 0;
+
+  User user = co_await db->exactly_one<User>("select name, points from users where id = ?", id);
+
+  co_await db->execute("update users set name = :name, points = :points where id = :id", sql::named(user),
+                       sql::named("id", id));
+
+  sql::Query query("select name, points from users where true");
+  query.append_if("and points >= ?", min_points);  // a std::optional
+  if (!names.empty()) query.append("and name in (?)", names);
+  auto page = co_await db->query<User>(query.append("order by name limit ?", 20));
+
+  co_await db->stream<User>(sql::Query("select * from users where points > ?", 0), [&](User next) -> Task<> {
+    total += next.points;
+    co_return;
+  });
+
+  co_await db->execute(sql::Query("delete from users where points < ?", 0).timeout(std::chrono::minutes(5)));
+
+  EXPECT_EQ(page.size(), 1U);
+  EXPECT_EQ(total, 11);
+}
+
 Task<> on_both_engines(std::string url) {
   auto db = co_await sql::Database::open({.url = url});
   co_await db->migrate({
@@ -62,6 +87,8 @@ Task<> on_both_engines(std::string url) {
   auto count = co_await db->replica().one<int>("select count(*) from users");
 
   EXPECT_EQ(count, 2);
+
+  co_await further_queries(db.get(), 2, names);
 }
 
 Task<> on_postgres(std::string url) {

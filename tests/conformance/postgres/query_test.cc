@@ -66,6 +66,23 @@ TEST_P(CommonSql, a_strict_database_refuses_a_migration_below_an_applied_one) {
   EXPECT_EQ(counter(db), 1);
 }
 
+TEST_P(CommonSql, files_and_streams_work_except_where_a_session_is_needed) {
+  Database& db = open(options());
+  const auto files =
+      MigrationSet::from_files({{"2_fill.sql", "insert into t values ('a', 1), ('b', 2)"}, {"3_tidy.sql", "vacuum"}});
+  if (GetParam() == "transaction") {
+    EXPECT_TRUE(expect_error(Code::kFailedPrecondition, db.migrate(files)).message().contains("pooler"));
+  } else {
+    await(db.migrate(files));
+  }
+  int sum = 0;
+  await(db.stream<int>(Query("select v from t where v > ?", 0), [&sum](int v) -> Task<> {
+    sum += v;
+    co_return;
+  }));
+  EXPECT_EQ(sum, 3);
+}
+
 TEST_P(CommonSql, values_survive_parameters_and_copy) {
   Database& db = open(options());
   await(db.migrate(
@@ -609,6 +626,17 @@ TEST_F(Postgres, a_listener_gets_committed_notifications_and_reports_a_gap) {
   await(db.notify("Jobs", "two"));
   EXPECT_EQ(await(listener->next()).payload, "two");
   expect_error(Code::kInvalidArgument, db.listen({std::string(64, 'x')}));
+}
+
+TEST_F(Postgres, a_listener_is_a_hazard_only_in_a_poolers_transaction_mode) {
+  const PgBouncer by_session("session");
+  Database& db = open({.url = url_through(by_session.port), .strict = true});
+  const auto listener = await(db.listen({"news"}));
+  await(db.notify("news"));
+  EXPECT_EQ(await(listener->next()).channel, "news");
+  const PgBouncer by_transaction("transaction");
+  expect_error(Code::kFailedPrecondition,
+               open({.url = url_through(by_transaction.port), .strict = true}).listen({"news"}));
 }
 
 TEST_F(Postgres, health_checks_keep_a_connection_through_a_pooler) {

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/migration/ledger.h"
+
+#include <algorithm>
+#include <array>
+
+#include "skerry/sql/backend/hazard.h"
+
+namespace skerry::sql::internal {
+namespace {
+
+// The server's default search path can gain a first schema, such as one that is named after the user. A new table there
+// would hide the record of what has run, so the user's table further down that path counts too.
+constexpr const char* kFindOwnTable =
+    "select 1 from pg_class c join pg_namespace n on n.oid = c.relnamespace "
+    "where c.relname = ? and (n.nspname = current_schema() or (pg_table_is_visible(c.oid) "
+    "and pg_get_userbyid(c.relowner) = current_user "
+    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session'))) limit 1";
+
+// The user's records of migrations that the server's default search path does not reach.
+constexpr const char* kFindHiddenRecords =
+    "select relnamespace::regnamespace::text from pg_class where relname = 'skerry_migrations' and relkind = 'r' "
+    "and not pg_table_is_visible(oid) and pg_get_userbyid(relowner) = current_user "
+    "and has_schema_privilege(relnamespace, 'usage') "
+    "and (select source from pg_settings where name = 'search_path') not in ('client', 'session')";
+
+constexpr std::array kOtherLedgers{"flyway_schema_history", "goose_db_version", "_sqlx_migrations", "schema_migrations",
+                                   "gorp_migrations"};
+
+constexpr const char* kSelectLedger = "select version, name, checksum, applied_at from skerry_migrations";
+
+}  // namespace
+
+Task<bool> has_own_table(Executor& db, std::string name) {
+  const char* find = db.engine() == Engine::kPostgres ? kFindOwnTable : "select 1 from sqlite_schema where name = ?";
+  const auto found = co_await db.one(find, std::move(name));
+  co_return found.has_value();
+}
+
+Task<> create_own_table(Transaction& tx, std::string name, std::string columns) {
+  // PostgreSQL checks the CREATE privilege even if the table exists.
+  const bool exists = co_await has_own_table(tx, name);
+  if (exists) co_return;
+  co_await tx.script(fmt::format("create table if not exists {} ({}){}", name, columns,
+                                 tx.engine() == Engine::kSqlite ? " strict" : ""));
+}
+
+Task<> prepare_ledger(Transaction& tx, std::span<const MigrationStep> steps) {
+  co_await create_own_table(
+      tx, "skerry_migrations",
+      fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
+                  tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
+  const auto is_wide = [](const MigrationStep& step) { return step.version.key() > INT32_MAX; };
+  if (tx.engine() == Engine::kSqlite || std::ranges::none_of(steps, is_wide)) co_return;
+  const auto narrow = co_await tx.one(
+      "select 1 from pg_attribute where attrelid = to_regclass('skerry_migrations') and attname = 'version' and attlen "
+      "= 4");
+  if (narrow) co_await tx.execute("alter table skerry_migrations alter version type bigint");
+}
+
+// One row at a time, since max_rows may be 1, and a stream would keep the transaction from being retried.
+Task<Ledger> read_ledger(Executor& db) {
+  Ledger ledger;
+  const bool exists = co_await has_own_table(db, "skerry_migrations");
+  if (!exists) co_return ledger;
+  const std::string next = fmt::format("{} where version > cast(? as bigint) order by version limit 1", kSelectLedger);
+  for (std::int64_t last = INT64_MIN;;) {
+    auto entry = co_await db.one<LedgerEntry>(next, last);
+    if (!entry) co_return ledger;
+    last = entry->version;
+    ledger.emplace(last, *std::move(entry));
+  }
+}
+
+Result<> check_unchanged(const MigrationStep& step, const LedgerEntry& entry) {
+  if (step.matches(entry.checksum)) return {};
+  return fail(Error::failed_precondition(
+      "migration {} ({}) was changed after it had been applied; restore it and add a new migration",
+      step.version.text(), entry.name));
+}
+
+Task<bool> is_applied(Transaction& tx, const MigrationStep* step) {
+  const auto entry = co_await tx.one<LedgerEntry>(fmt::format("{} where version = cast(? as bigint)", kSelectLedger),
+                                                  step->version.key());
+  if (entry) co_await check_unchanged(*step, *entry);
+  co_return entry.has_value();
+}
+
+Task<> record_step(Transaction& tx, const MigrationStep* step, std::string ledger) {
+  co_await tx.execute(fmt::format("insert into {} values (cast(? as bigint), ?, ?, current_timestamp)", ledger),
+                      step->version.key(), step->name, step->checksum());
+}
+
+Task<> check_fresh_start(Transaction& tx, const MigrationStep* first, bool strict) {
+  for (const char* table : kOtherLedgers) {
+    if (!first->is_file) break;
+    const bool exists = co_await has_own_table(tx, table);
+    if (!exists) continue;
+    co_await Error::failed_precondition(
+        "another tool has migrated this database, and its migrations would run again; pass the last version in its "
+        "table {} to --migration-baseline or Database::baseline",
+        table);
+  }
+  if (tx.engine() != Engine::kPostgres) co_return;
+  // If the default search path has lost the service's schema, a fresh start would put empty tables in place of its
+  // data.
+  const std::vector<std::string> schemas = co_await tx.query<std::string>(kFindHiddenRecords);
+  for (const std::string& schema : schemas) {
+    const auto applied = co_await tx.one(
+        fmt::format("select 1 from {}.skerry_migrations where version = cast(? as bigint) and checksum = ?", schema),
+        first->version.key(), first->checksum());
+    if (!applied) continue;
+    co_return co_await report_hazard(
+        strict,
+        fmt::format("{} starts with empty tables, but has already been applied in the schema {}, which is not on the "
+                    "search path; name the schema that you mean in DatabaseOptions::schema or in the URL's search_path",
+                    first->title(), schema));
+  }
+}
+
+}  // namespace skerry::sql::internal

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Splits a migration file into statements, and adapts what was written for psql or sqlite3. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "skerry/base/result.h"
+#include "skerry/sql/options.h"
+
+namespace skerry::sql::internal {
+
+struct ScriptStatement {
+  std::string sql;
+  std::ptrdiff_t line = 0;
+  /// It follows another statement between the same BEGIN and COMMIT, which are left out.
+  bool continues_block = false;
+  /// SET, RESET or a call of set_config.
+  bool is_setting = false;
+  /// VACUUM, or work on an index CONCURRENTLY.
+  bool needs_no_transaction = false;
+  /// What CREATE INDEX CONCURRENTLY names, as written.
+  std::string index = {};
+  std::string table = {};
+};
+
+/// An error starts with the line.
+Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engine engine);
+
+}  // namespace skerry::sql::internal

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Runs a migration without a transaction on PostgreSQL. The table skerry_migration_progress counts the statements that
+// have run, so that the next attempt continues after them.
+#pragma once
+
+#include <chrono>
+#include <span>
+#include <vector>
+
+#include "skerry/sql/migration/script.h"
+#include "skerry/sql/migration/steps.h"
+#include "skerry/sql/transaction.h"
+
+namespace skerry::sql::internal {
+
+/// The keys of the migrations that have stopped halfway.
+Task<std::vector<std::int64_t>> partial_migrations(Executor& db);
+
+/// `session` comes from Backend::without_transaction. Returns false if another instance has applied the step.
+Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::span<const ScriptStatement> statements,
+                          std::chrono::milliseconds lock_timeout);
+
+}  // namespace skerry::sql::internal

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// MigrationSet is a folder of .sql files for Database::migrate or Service::database. The CMake function
+// skerry_add_migrations compiles one into the program. See docs/build/migrations.md.
+//
+//   co_await db.migrate(sql::MigrationSet::from_folder("migrations"));
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace skerry::sql {
+
+namespace internal {
+class Migrator;
+}
+
+/// One schema change. Never edit a migration that has been applied anywhere; add a new one instead.
+struct Migration {
+  int version;  ///< Positive. Migrations run in ascending order.
+  std::string name;
+  std::string script;
+  /// If not empty, replaces `script` on PostgreSQL.
+  std::string postgres_script = {};
+};
+
+struct MigrationFile {
+  /// Such as "0001_users.sql".
+  std::string name;
+  /// As saved, in UTF-8 or UTF-16.
+  std::string content;
+};
+
+enum class MigrationState : std::uint8_t {
+  kApplied,
+  kPending,
+  kPartial,  ///< It runs without a transaction, and only some of its statements have run.
+  kChanged,  ///< It was edited after it had been applied.
+  kUnknown,  ///< It is applied, but not in the set. A newer program has it.
+};
+
+struct MigrationStatus {
+  /// Such as "3", "20240115103000" or "1.2".
+  std::string version;
+  std::string name;
+  MigrationState state = MigrationState::kPending;
+  /// In the database's own format; empty if it has not been applied.
+  std::string applied_at = {};
+};
+
+/// Creating a set reads and checks nothing. The calls that take it report its mistakes.
+class MigrationSet {
+ public:
+  static MigrationSet from_folder(std::string path);
+  static MigrationSet from_files(std::vector<MigrationFile> files);
+
+  /// Adds migrations that are written in the program. They have lower versions than the files, and share a transaction.
+  MigrationSet& after(std::vector<Migration> earlier);
+  /// Limits each wait for another instance, and each statement on PostgreSQL. The default is one hour.
+  MigrationSet& timeout(std::chrono::milliseconds limit);
+
+ private:
+  friend class internal::Migrator;
+  // The tag keeps the braces of a list of Migration from matching this constructor.
+  enum class Tag : std::uint8_t {};
+  MigrationSet(Tag, std::optional<std::string> folder, std::vector<MigrationFile> files);
+
+  std::optional<std::string> folder_;
+  std::vector<MigrationFile> files_;
+  std::vector<Migration> listed_;
+  std::chrono::milliseconds timeout_ = std::chrono::hours(1);
+};
+
+}  // namespace skerry::sql

@@ -1,0 +1,313 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/migration_set.h"
+
+#include <fstream>
+
+#include "compiled_migrations.h"
+
+#include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/encoding.h"
+#include "skerry/sql/testing/engine_test.h"
+
+namespace skerry::sql {
+namespace {
+
+using Files = std::vector<MigrationFile>;
+
+const MigrationFile kTrail{"1_trail.sql", "create table trail (s text);\ninsert into trail values ('');\n"};
+
+std::string leave(std::string_view mark) { return fmt::format("update trail set s = s || '{}';\n", mark); }
+Task<std::string> trail(Database& db) { return db.exactly_one<std::string>("select s from trail"); }
+Task<> migrate_files(Database& db, Files files) { return db.migrate(MigrationSet::from_files(std::move(files))); }
+
+Task<std::string> states(Database& db, Files files) {
+  constexpr std::array kNames{"applied", "pending", "partial", "changed", "unknown"};
+  const auto all = co_await db.migration_status(MigrationSet::from_files(std::move(files)));
+  std::string text;
+  for (const MigrationStatus& one : all)
+    text += fmt::format("{} {};", one.version, kNames.at(std::to_underlying(one.state)));
+  co_return text;
+}
+
+Task<> until_found(Database& db, std::string sql) {
+  while (!co_await db.one(sql)) co_await sleep(std::chrono::milliseconds(5));
+}
+
+using MigrationSetTest = EngineTest;
+using MigrationSetOnPostgres = EngineTest;
+using MigrationSetOnSqlite = EngineTest;
+
+TEST_F(MigrationSetTest, the_names_of_other_tools_run_in_order_and_down_files_never) {
+  with_database([](Database& db) -> Task<> {
+    Files files{kTrail};
+    char mark = 'a';
+    for (const char* name : {"V1.2__a.sql", "V1_10__b.sql", "V2__3_c.SQL", "000003_2024_d.up.sql", "10-e.sql",
+                             "2024-01-15-1030_f.sql", "20240115_1030_2fa.sql", "20240115103000_h.sql"}) {
+      files.insert(files.begin(), {name, leave(std::string(1, mark++))});
+    }
+    for (const char* name :
+         {"000003_2024_d.down.sql", "4_x.down.sqlite.sql", "U2__c.sql", "README.md", "._1_trail.sql", "1_trail.sql~"})
+      files.push_back({name, leave("!")});
+    for (int run = 0; run < 2; ++run) co_await migrate_files(db, files);
+    co_await expect_equal(trail(db), "abcdefgh");
+    co_await expect_equal(states(db, {kTrail}),
+                          "1 applied;1.2 unknown;1.10 unknown;2 unknown;3 unknown;10 unknown;2024.1.15.1030 "
+                          "unknown;20240115.1030 unknown;20240115103000 unknown;");
+  });
+}
+
+TEST_F(MigrationSetTest, down_sections_never_run_and_may_change) {
+  with_database([](Database& db) -> Task<> {
+    for (const char* undo : {"drop table trail;", "it's gone"}) {
+      Files files{kTrail};
+      for (const char* form :
+           {"-- +goose Up\n-- +goose StatementBegin\n{}-- +goose StatementEnd\n-- +goose Down\n{}",
+            "--+goose down\n{1}\n--+goose up\n{0}", "-- migrate:up transaction:false\n{}-- migrate:down\n{}",
+            "-- +migrate Up\n{}  -- +migrate\u00a0Down\r\n{}", "{}---- create above / drop below ----\n{}",
+            "-- Up\nBEGIN;\n{}COMMIT;\n-- Down\n{}"}) {
+        files.push_back({fmt::format("{}_x.sql", files.size() + 1), fmt::format(fmt::runtime(form), leave("u"), undo)});
+      }
+      co_await migrate_files(db, files);
+      co_await expect_equal(trail(db), "uuuuuu");
+    }
+  });
+}
+
+TEST_F(MigrationSetTest, a_doubtful_file_is_refused_before_any_runs) {
+  with_database([](Database& db) -> Task<> {
+    const std::vector<std::pair<MigrationFile, std::string>> cases{
+        {{"users.sql", ""}, "users.sql has no version"},
+        {{"99999999999999999999_x.sql", ""}, "has no version"},
+        {{"V1.0__x.sql", ""}, "have the same version"},
+        {{"R__views.sql", ""}, "repeatable"},
+        {{"2_x.sql.txt", ""}, "only .sql files"},
+        {{"2_x/up.sql", ""}, "subfolder"},
+        {{db.engine() == Engine::kSqlite ? "2_x.postgres.sql" : "2_x.sqlite.sql", ""}, "another engine"},
+        {{db.engine() == Engine::kSqlite ? "1_x.sqlite.sql" : "1_x.postgres.sql", ""}, "would replace 1_trail.sql"},
+        {{"2_x.sql", "select 1;\n-- DOWN\ndrop table trail"}, "2_x.sql: line 2: if a down section"},
+        {{"2_x.sql", "-- +goose ENVSUB ON"}, "no variables"},
+        {{"2_x.sql", "\nselect 'caf\xe9'"}, "line 2: the text is not valid UTF-8"},
+        {{"2_x.sql", "create table x (id\u00a0int)"}, "plain space"},
+        {{"2_x.sql", "select 1; /* open\nselect 2;"}, "never closed"},
+        {{"2_x.sql", "begin; select 1;"}, "without COMMIT"},
+        {{"2_x.sql", "\\connect other"}, "command of psql"},
+        {{"2_x.sql", "COPY t FROM stdin;\nit's\n\\."}, "--inserts"}};
+    for (const auto& [file, words] : cases) co_await expect_error_with(words, migrate_files(db, {kTrail, file}));
+    co_await expect_equal(states(db, {kTrail}), "1 pending;");
+  });
+}
+
+TEST_F(MigrationSetTest, the_way_a_file_is_saved_does_not_change_it) {
+  with_database([](Database& db) -> Task<> {
+    const std::string windows = "create table trail (s text);\r\ninsert into trail values ('');";
+    std::string wide = "\xff\xfe";
+    for (const char c : windows) wide += {c, '\0'};
+    for (const std::string& saved : std::vector{wide, windows, "\xef\xbb\xbf" + kTrail.content, kTrail.content + "\n"})
+      co_await migrate_files(db, {{kTrail.name, saved}});
+    const Files edited{{kTrail.name, kTrail.content + leave("x")}};
+    co_await expect_error_with("was changed after", migrate_files(db, edited));
+    co_await expect_equal(states(db, edited), "1 changed;");
+  });
+}
+
+TEST_F(MigrationSetTest, compiled_files_equal_their_folder) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.migrate(compiled_migrations());
+    co_await expect_equal(db.exactly_one<std::string>("select body from notes"), R"(é; "${a}" @b@ \n $<c>中)");
+    const auto read = co_await db.migration_status(MigrationSet::from_folder(SKERRY_TEST_MIGRATIONS "/"));
+    EXPECT_EQ(std::ranges::count(read, MigrationState::kApplied, &MigrationStatus::state), 2);
+  });
+}
+
+TEST_F(MigrationSetTest, a_folder_may_be_a_config_map_but_not_missing_or_empty) {
+  const MigrationSet folder = MigrationSet::from_folder(path("m"));
+  const auto expect = [&](const char* words) {
+    with_database([&](Database& db) { return expect_error_with(words, db.migrate(folder)); });
+  };
+  expect("cannot read the migrations in");
+  std::filesystem::create_directories(path("m/..data"));
+  expect("has no migrations");
+  std::filesystem::create_symlink("..data/1_trail.sql", path("m/1_trail.sql"));
+  expect("m/1_trail.sql");
+  std::ofstream(path("m/..data/1_trail.sql")) << kTrail.content;
+  expect("success");
+  with_database([](Database& db) { return expect_equal(trail(db), ""); });
+}
+
+TEST_F(MigrationSetTest, a_failed_file_is_rolled_back_and_names_its_line) {
+  with_database([](Database& db) -> Task<> {
+    Files files{kTrail, {"2_x.sql", leave("a") + "\n-- why\nselect *\nfrom missing"}, {"3_x.sql", leave("b")}};
+    co_await expect_error_with("migration 2 (2_x.sql): rolled back", migrate_files(db, files));
+    co_await expect_error_with("line 4: ", migrate_files(db, files));
+    co_await expect_equal(states(db, files), "1 applied;2 pending;3 pending;");
+    files[1].content = leave("a");
+    co_await migrate_files(db, files);
+    co_await expect_equal(trail(db), "ab");
+  });
+}
+
+TEST_F(MigrationSetTest, each_engine_runs_its_own_file_with_semicolons_in_bodies) {
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(
+        db,
+        {kTrail,
+         {"2_x.sql", "create table e (n int); create trigger t after insert on e begin select case when 1 then 2 end;" +
+                         leave(";") + "end; insert into e values (1)"},
+         {"2_x.postgres.sql", "create procedure p() begin atomic select case when true then 2 end;" + leave(";") +
+                                  "end; do $x$ begin call p(); end $x$; select '{}'::jsonb ? 'k'"}});
+    co_await expect_equal(trail(db), ";");
+  });
+}
+
+TEST_F(MigrationSetTest, a_released_ledger_takes_files_and_timestamps) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      co_await tx.script(kTrail.content +
+                         "create table skerry_migrations (version integer primary key, name text not null, checksum "
+                         "bigint not null, applied_at text not null)");
+      co_await tx.execute("insert into skerry_migrations values (1, 'script 1', ?, 'then')", crc32c(kTrail.content));
+    });
+    const std::vector<Migration> listed{{1, "script 1", kTrail.content}};
+    const MigrationFile later{"20240115103000_x.sql", leave("a")};
+    co_await db.migrate(MigrationSet::from_files({later}).after(listed));
+    co_await migrate_files(db, {kTrail, later});
+    co_await db.migrate(listed);
+    co_await db.migrate({});
+    co_await expect_equal(trail(db), "a");
+    co_await expect_error_with("higher version", db.migrate(MigrationSet::from_files({kTrail}).after(listed)));
+  });
+}
+
+TEST_F(MigrationSetTest, a_baseline_adopts_the_database_of_another_tool) {
+  with_database([](Database& db) -> Task<> {
+    const auto set = MigrationSet::from_files({kTrail, {"2_x.sql", leave("a")}, {"3_x.sql", leave("b")}});
+    co_await expect_error_with("there are none", db.baseline(set, "2"));
+    co_await db.transaction(
+        [](Transaction& tx) { return tx.script(kTrail.content + "create table goose_db_version (id int)"); });
+    co_await expect_error_with("goose_db_version to --migration-baseline", db.migrate(set));
+    co_await expect_error_with("no migration has the version '7'", db.baseline(set, "7"));
+    for (const char* version : {"0002", "2"}) co_await db.baseline(set, version);
+    co_await db.migrate(set);
+    co_await expect_equal(trail(db), "b");
+  });
+}
+
+TEST_F(MigrationSetTest, instances_that_start_together_apply_each_file_once) {
+  options_.postgres.max_connections = 1;
+  const Files files{kTrail,
+                    {"2_x.sqlite.sql", leave("a") + "vacuum"},
+                    {"2_x.postgres.sql",
+                     "-- no-transaction\nselect pg_sleep(0.1); create index concurrently i on trail (s);" + leave("a")},
+                    {"20240115103000_x.sql", leave("b")}};
+  with_database([&](Database& db) -> Task<> {
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 5; ++i) {
+        scope.go([&]() -> Task<> {
+          const auto instance = co_await Database::open(options_);
+          co_await migrate_files(*instance, files);
+          co_await expect_equal(trail(*instance), "ab");
+        });
+      }
+      co_return;
+    });
+    co_await expect_equal(trail(db), "ab");
+  });
+}
+
+TEST_F(MigrationSetOnSqlite, a_rebuild_that_was_written_for_no_transaction_keeps_child_rows) {
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(db, {{"1_x.sql",
+                                 "create table p (id integer primary key); create table c (p references p on delete "
+                                 "cascade); insert into p values (1); insert into c values (1)"},
+                                {"2_x.sql",
+                                 "-- no-transaction\npragma foreign_keys=off; begin transaction; create table n (id "
+                                 "integer primary key); insert into n select * from p; drop table p; alter table n "
+                                 "rename to p; commit; pragma foreign_keys=on; vacuum"}});
+    co_await expect_equal(db.exactly_one<int>("select count(*) from c"), 1);
+    co_await expect_equal(db.exactly_one<int>("pragma freelist_count"), 0);
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_file_can_use_what_must_be_committed_first) {
+  with_database([](Database& db) -> Task<> {
+    Files files{kTrail,
+                {"2_x.sql", "create type state as enum ('new')"},
+                {"3_x.sql", "alter type state add value 'paid'"},
+                {"4_x.sql", "create table o (s state default 'paid')"},
+                {"5_x.sql", "create index concurrently on o (s)"},
+                {"6_x.sql", leave("a") + "do $$ begin " + leave("b") + "commit; end $$"}};
+    co_await expect_error_with("line 2 needs `-- no-transaction`", migrate_files(db, files));
+    files.back().content.insert(0, "-- +goose NO TRANSACTION\n");
+    co_await migrate_files(db, files);
+    co_await expect_equal(trail(db), "ab");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_file_without_a_transaction_continues_where_it_stopped) {
+  with_database([](Database& db) -> Task<> {
+    const std::string rest =
+        "create table d as select 1 as n from generate_series(1, 2); set my.mark = 'c';\n"
+        "create unique index concurrently if not exists \"One\" on d (n);\nbegin;" +
+        leave("b") +
+        "select 1 / count(*) from d; commit; update trail set s = s || current_setting('my.mark'); set search_path = "
+        "''";
+    const Files files{kTrail, {"2_x.sql", "-- no-transaction\n" + leave("a") + rest}};
+    co_await expect_error_with("stopped at line 4", migrate_files(db, files));
+    co_await expect_equal(states(db, files), "1 applied;2 partial;");
+    const char* indexes = "select indisvalid from pg_index where indrelid = 'd'::regclass";
+    co_await expect_equal(db.one<bool>(indexes), std::nullopt);
+    co_await expect_error_with("up to number 3 were changed",
+                               migrate_files(db, {kTrail, {"2_x.sql", leave("z") + rest}}));
+    co_await db.execute("delete from d");
+    co_await expect_error_with("stopped at line 5", migrate_files(db, files));
+    co_await db.execute("insert into d values (1)");
+    co_await migrate_files(db, files);
+    co_await expect_equal(trail(db), "abc");
+    co_await expect_equal(db.one<bool>(indexes), true);
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, an_interrupted_index_is_built_again) {
+  with_database([](Database& db) -> Task<> {
+    const Files files{kTrail, {"2_x.sql", "create index concurrently if not exists i on trail (s)"}};
+    co_await migrate_files(db, {kTrail});
+    co_await db.transaction([&](Transaction& tx) -> Task<> {
+      co_await tx.script(leave("a"));  // the build waits for this transaction
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&] { return expect_error_with("stopped at line 1", migrate_files(db, files)); });
+        co_await until_found(db,
+                             "select pg_terminate_backend(pid) from pg_stat_activity where query like 'create index%' "
+                             "and wait_event_type = 'Lock'");
+      });
+    });
+    const char* valid = "select indisvalid from pg_index where indrelid = 'trail'::regclass";
+    co_await expect_equal(db.one<bool>(valid), false);
+    co_await migrate_files(db, files);
+    co_await expect_equal(db.one<bool>(valid), true);
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, the_output_of_pg_dump_is_a_first_migration) {
+  for (const char* schema : {"shop", ""}) {
+    options_ = {.url = PostgresServer::shared().create_database(), .schema = schema};
+    with_database([](Database& db) {
+      return db.migrate({{1, "old",
+                          "create table t (id serial primary key, n int); comment on table t is 'a;b'; create function "
+                          "f() returns trigger language plpgsql as $$ begin new.n := 7; return new; end $$; create "
+                          "trigger g before insert on t for each row execute function f()"}});
+    });
+    const std::string whole = PostgresServer::dump(options_.url, "none");
+    const std::string dump = PostgresServer::dump(options_.url, "*.skerry_*");
+    options_.url = PostgresServer::shared().create_database();
+    with_database([&](Database& db) -> Task<> {
+      co_await expect_error_with("--exclude-table", migrate_files(db, {{"1_dump.sql", whole}}));
+      co_await migrate_files(db, {{"1_dump.sql", dump}, {"2_x.sql", "insert into t default values"}});
+      co_await expect_equal(db.exactly_one<int>("select n from t"), 7);
+      co_await expect_equal(db.exactly_one<std::string>("show row_security"), "on");
+    });
+  }
+}
+
+}  // namespace
+}  // namespace skerry::sql
