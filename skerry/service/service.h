@@ -70,6 +70,7 @@ namespace sql {
 class Database;
 struct DatabaseOptions;
 struct Migration;
+class MigrationSet;
 class Transaction;
 }  // namespace sql
 
@@ -157,6 +158,8 @@ class Service {
   /// Also adds migrations. Each script's version is its position in the list, from 1, so only append to the list.
   sql::Database& database(std::initializer_list<std::string_view> scripts);
   sql::Database& database(std::vector<sql::Migration> migrations);
+  /// Adds the service's migration files, which run after any scripts (docs/build/migrations.md).
+  sql::Database& database(const sql::MigrationSet& migrations);
   /// The location and limits of that database. Change them before the first call of database().
   sql::DatabaseOptions& database_options();
 
@@ -286,7 +289,7 @@ class Service {
     prepare_config(start.file, start.environment, start.reporter);
     auto made = config::Configuration<T>::create(std::move(start));
     if (!made) {
-      refuse(std::move(made).error().annotate("configuration"));
+      refuse_config(std::move(made).error());
       return Live<T>(T());
     }
     std::shared_ptr<config::Configuration<T>> configuration = *std::move(made);
@@ -330,6 +333,7 @@ class Service {
   void prepare_config(std::optional<std::string>& file, std::vector<config::EnvironmentVariable>& environment,
                       config::Reporter& reporter);
   void follow_config(config::ConfigKey key, internal::ConfigurationApply apply, std::string schema);
+  void refuse_config(Error error);
   void refuse(Error error);
   friend std::shared_ptr<queue::Broker> internal::queue_broker_of(Service& app);
   // Inline, so that only its callers need skerry::service_queue.

@@ -33,11 +33,13 @@ class Flags {
 
   // Each declares a flag and returns its value, or `usual` if it is absent or invalid.
   std::string text(const Flag& flag, const std::string& usual);
+  std::optional<std::string> optional_text(const Flag& flag) { return take(flag, "TEXT", ""); }
   bool boolean(const Flag& flag, bool usual);
   std::int64_t integer(const Flag& flag, std::int64_t usual, std::int64_t min, std::int64_t max);
   double number(const Flag& flag, double usual);
   std::chrono::milliseconds duration(const Flag& flag, std::chrono::milliseconds usual);
 
+  bool is_declared(const std::string& name) const { return declared_.contains(name); }
   /// The section for --help; empty without flags.
   std::string help() const;
   /// Fails with the first invalid declaration or value, or with the arguments that no flag has taken.
