@@ -60,6 +60,7 @@ sql::Database& Service::database(std::initializer_list<std::string_view> scripts
 sql::Database& Service::database(std::vector<sql::Migration> migrations) {
   return state_->database(std::move(migrations));
 }
+sql::Database& Service::database(const sql::MigrationSet& migrations) { return state_->database({}, migrations); }
 sql::DatabaseOptions& Service::database_options() { return state_->database_options(); }
 
 http::Routes& Service::routes() { return state_->routes(); }
@@ -123,6 +124,7 @@ Live<std::string> Service::config_text(config::ConfigKey key, std::string fallba
   return text;
 }
 
+void Service::refuse_config(Error error) { state_->refuse_every_mode(std::move(error).annotate("configuration")); }
 void Service::refuse(Error error) { state_->refuse(std::move(error)); }
 
 }  // namespace skerry

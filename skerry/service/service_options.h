@@ -36,6 +36,9 @@
 //   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/operate/discovery.md)
 //   --require-config SKERRY_REQUIRE_CONFIG          off; on: does not start without its documents or copies of them
 //
+// A service with a database also has --migrate-only, --migration-status, --migration-baseline and --no-migrate; see
+// docs/build/migrations.md.
+//
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
 #pragma once

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "skerry/async/crash_report.h"
+#include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
@@ -120,7 +121,7 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
   if (options) {
     options_ = *std::move(options);
   } else {
-    refuse(std::move(options).error());
+    refuse_every_mode(std::move(options).error());
   }
   flags_ = Flags(std::move(others), environment);
   if (Result<otlp::Settings> settings = otlp::read_settings(options_.otlp, environment)) {
@@ -155,6 +156,12 @@ void ServiceState::refuse(Error error) {
   } else if (!refusal_) {
     refusal_ = std::move(error);
   }
+}
+
+void ServiceState::refuse_every_mode(Error error) {
+  refuse(error);
+  std::lock_guard lock(mutex_);
+  if (!command_refusal_) command_refusal_ = std::move(error);
 }
 
 Result<> ServiceState::check_setup() {
@@ -246,16 +253,17 @@ const std::filesystem::path& ServiceState::data_directory() {
   std::error_code failed;
   std::filesystem::create_directories(options_.data, failed);
   if (failed) {
-    refuse(system_error(failed.value(), fmt::format("--data: cannot create {}", options_.data.string())));
+    refuse_every_mode(system_error(failed.value(), fmt::format("--data: cannot create {}", options_.data.string())));
   }
   return options_.data;
 }
 
-sql::Database& ServiceState::database(std::vector<sql::Migration> migrations) {
+sql::Database& ServiceState::database(std::vector<sql::Migration> migrations, std::optional<sql::MigrationSet> files) {
   std::lock_guard lock(clients_mutex_);
   if (server_ == nullptr) {
-    std::ranges::move(migrations, std::back_inserter(migrations_));
-  } else if (database_ == nullptr || !migrations.empty()) {
+    if (Result<> added = migrations_.add(std::move(migrations), std::move(files)); !added)
+      refuse_every_mode(added.error());
+  } else if (database_ == nullptr || !migrations.empty() || files) {
     refuse(Error::failed_precondition("database() was called too late to open or migrate it; call it before run()"));
   }
   if (database_ == nullptr) database_ = sql::Database::create(database_options_);
@@ -268,7 +276,7 @@ Task<> ServiceState::open_database() {
   co_await check_setup();
   Result<> connected = co_await runtime_settings_.connect(database_.get()).result();
   if (!connected) co_await std::move(connected).error().annotate("--database");
-  if (!migrations_.empty()) co_await database_->migrate(std::move(migrations_));
+  co_await migrations_.prepare(*database_);
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver(const std::string& service) {
@@ -408,8 +416,11 @@ void ServiceState::add_grpc_routes() {
 int ServiceState::run() {
   // The reader of standard output may exit first.
   if (signals_ != nullptr) std::signal(SIGPIPE, SIG_IGN);
+  if (Result<> read = has_database() ? migrations_.read_flags(flags_) : Result<>(); !read)
+    refuse_every_mode(read.error());
   if (answer_ && answer_->is_help) answer_->text += flags_.help();
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
+  if (migrations_.has_command()) return run_migration_command();
   grpc_.add(grpc::health_definition(health_));
   grpc::add_reflection(grpc_);
   add_grpc_routes();
@@ -432,6 +443,27 @@ int ServiceState::run() {
        }});
   Result<> outcome = runtime.run([this] { return serve(); });
   return outcome ? 0 : report_failure(outcome.error(), 1, outcome.error().to_string());
+}
+
+// Only the database is opened, so a missing broker or certificate is no obstacle.
+int ServiceState::run_migration_command() {
+  if (Result<> checked = flags_.check(); !checked) refuse_every_mode(checked.error());
+  if (!command_refusal_ && database_options_.url.empty()) data_directory();
+  if (command_refusal_)
+    return report_failure(*command_refusal_, 2, fmt::format("cannot start: {}", command_refusal_->message()));
+  Runtime runtime({.workers = 1});
+  const Result<int> exit_code = runtime.run([this]() -> Task<int> {
+    telemetry::AttachTelemetry attached(*telemetry_);
+    co_return co_await race(migrations_.run_command(*database_), interruption());
+  });
+  return exit_code ? *exit_code : report_failure(exit_code.error(), 1, exit_code.error().to_string());
+}
+
+Task<int> ServiceState::interruption() {
+  if (signals_ != nullptr)
+    go_named("signals", [this] { return stop_by_signal(*signals_, [this](int) { stop_.set(); }); });
+  co_await stop_.wait();
+  co_return Error::cancelled("interrupted; --migration-status shows what has been applied");
 }
 
 Task<> ServiceState::serve() {

@@ -28,6 +28,7 @@
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
+#include "skerry/service/lifecycle/migrations.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
 #include "skerry/service/lifecycle/task_queue.h"
 #include "skerry/service/service.h"
@@ -57,7 +58,8 @@ class ServiceState {
   http::ServerOptions& server_options() { return server_options_; }
   const std::filesystem::path& data_directory();
   sql::DatabaseOptions& database_options() { return database_options_; }
-  sql::Database& database(std::vector<sql::Migration> migrations);
+  sql::Database& database(std::vector<sql::Migration> migrations,
+                          std::optional<sql::MigrationSet> files = std::nullopt);
   bool has_database() const { return database_ != nullptr; }
   http::Client& http_client();
   std::shared_ptr<grpc::Channel> grpc_channel(std::string service, grpc::ClientInterceptors interceptors);
@@ -74,6 +76,8 @@ class ServiceState {
 
   /// Keeps the first reason why the service cannot start. After the start, logs the error instead.
   void refuse(Error error);
+  /// For a mistake that may concern the database, and so also stops a command such as --migrate-only.
+  void refuse_every_mode(Error error);
 
   int run();
   void stop() { stop_.set(); }
@@ -94,6 +98,9 @@ class ServiceState {
   /// The service config in the registry, shared by all clients of `service`. Requires clients_mutex_.
   Live<grpc::ServiceConfig> call_config(const std::string& service);
 
+  int run_migration_command();
+  /// Fails when the process is asked to stop.
+  Task<int> interruption();
   Task<> serve();
   Task<> serve_observed();
   Task<> start_and_stay(Scope& scope);
@@ -134,7 +141,7 @@ class ServiceState {
 
   // Declared before the routes and hooks, whose captures may refer to the database.
   sql::DatabaseOptions database_options_;
-  std::vector<sql::Migration> migrations_;
+  ServiceMigrations migrations_;
   std::unique_ptr<sql::Database> database_;  // null unless the service asks for it
 
   http::Routes routes_;
@@ -169,6 +176,7 @@ class ServiceState {
   std::mutex mutex_;
   bool start_hooks_done_ = false;
   std::optional<Error> refusal_;
+  std::optional<Error> command_refusal_;
   std::deque<Hook> start_hooks_;
   std::deque<Hook> stop_hooks_;
 

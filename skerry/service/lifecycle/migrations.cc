@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/service/lifecycle/migrations.h"
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::internal {
+namespace {
+
+constexpr int kSchemaIsBehindExitCode = 3;
+
+std::string_view migration_state_name(sql::MigrationState state) {
+  constexpr auto kNames = std::to_array<std::string_view>({"applied", "pending", "partial", "changed", "unknown"});
+  return kNames.at(std::to_underlying(state));
+}
+
+bool is_settled(const sql::MigrationStatus& status) {
+  return status.state == sql::MigrationState::kApplied || status.state == sql::MigrationState::kUnknown;
+}
+
+std::string migration_table(const std::vector<sql::MigrationStatus>& all) {
+  std::size_t version_width = std::string_view("VERSION").size();
+  std::size_t name_width = std::string_view("NAME").size();
+  for (const sql::MigrationStatus& status : all) {
+    version_width = std::max(version_width, status.version.size());
+    name_width = std::max(name_width, status.name.size());
+  }
+  const auto row = [&](std::string_view version, std::string_view state, std::string_view name, std::string_view time) {
+    return fmt::format("{:{}}  {:7}  {:{}}  {}\n", version, version_width, state, name, name_width,
+                       time.empty() ? "-" : time);
+  };
+  std::string table = row("VERSION", "STATE", "NAME", "APPLIED");
+  for (const sql::MigrationStatus& status : all)
+    table += row(status.version, migration_state_name(status.state), status.name, status.applied_at);
+  return table;
+}
+
+}  // namespace
+
+Result<> ServiceMigrations::add(std::vector<sql::Migration> listed, std::optional<sql::MigrationSet> files) {
+  if (files && files_)
+    return fail(Error::invalid_argument("database() got a second MigrationSet; put all files into one"));
+  if (files) files_ = std::move(files);
+  std::ranges::move(listed, std::back_inserter(listed_));
+  return {};
+}
+
+Result<> ServiceMigrations::read_flags(Flags& flags) {
+  const auto is_set = [&flags](const Flag& flag) {
+    return !flags.is_declared(flag.name) && flags.boolean(flag, false);
+  };
+  migrates_only_ = is_set({"--migrate-only", "Apply the pending migrations and exit", ""});
+  shows_status_ = is_set({"--migration-status", "List the migrations and exit, with 3 unless all are applied", ""});
+  only_checks_ =
+      is_set({"--no-migrate", "Start without migrating, and only if the schema is up to date", "SKERRY_NO_MIGRATE"});
+  const Flag baseline{"--migration-baseline", "Record the migrations up to this version as applied, and exit", ""};
+  if (!flags.is_declared(baseline.name)) baseline_ = flags.optional_text(baseline);
+  if (has_command() && is_empty())
+    return fail(Error::invalid_argument("the service has no migrations; pass them to Service::database()"));
+  return {};
+}
+
+sql::MigrationSet ServiceMigrations::all() const {
+  return files_.value_or(sql::MigrationSet::from_files({})).after(listed_);
+}
+
+Task<int> ServiceMigrations::run_command(sql::Database& database) const {
+  Result<> connected = co_await database.connect().result();
+  if (!connected) co_await std::move(connected).error().annotate("--database");
+  if (baseline_) {
+    co_await database.baseline(all(), *baseline_);
+    log::info("recorded the baseline", {{"migration", *baseline_}});
+  }
+  if (migrates_only_) {
+    co_await database.migrate(all());
+    log::info("the schema is up to date");
+  }
+  if (!shows_status_) co_return 0;
+  const std::vector<sql::MigrationStatus> status = co_await database.migration_status(all());
+  if (!print_to(stdout, "{}", migration_table(status))) co_return Error::unavailable("cannot write to standard output");
+  co_return std::ranges::all_of(status, is_settled) ? 0 : kSchemaIsBehindExitCode;
+}
+
+Task<> ServiceMigrations::prepare(sql::Database& database) const {
+  if (is_empty()) co_return;
+  if (!only_checks_) co_return co_await database.migrate(all());
+  const std::vector<sql::MigrationStatus> status = co_await database.migration_status(all());
+  const auto open = std::ranges::find_if_not(status, is_settled);
+  if (open == status.end()) co_return;
+  const char* problem = open->state == sql::MigrationState::kChanged
+                            ? "was changed after it had been applied; restore it and add a new migration"
+                            : "has not been applied; run the service with --migrate-only first";
+  co_await Error::failed_precondition("--no-migrate: migration {} ({}) {}", open->version, open->name, problem);
+}
+
+}  // namespace skerry::internal
