@@ -7,6 +7,7 @@ find_package(skerry 0.1 CONFIG REQUIRED)
 
 add_executable(consumer main.cc)
 target_link_libraries(consumer PRIVATE skerry::sql skerry::base)
+skerry_add_migrations(consumer FILES migrations/0001_greetings.sql)
 
 skerry_proto_library(greeter_proto PROTOS greeter.proto GRPC CONTRACT greeter.protoset)
 add_executable(greeter greeter.cc)

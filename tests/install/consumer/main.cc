@@ -3,6 +3,8 @@
 #include <string>
 #include <string_view>
 
+#include "migrations.h"
+
 #include "skerry/async/runtime.h"
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
@@ -18,7 +20,7 @@ BOOST_DESCRIBE_STRUCT(Greeting, (), (text, times))
 skerry::Task<std::string> stored_and_read(std::string path) {
   const auto greeting = co_await skerry::parse_json<Greeting>(R"({"text":"hello","times":3})");
   auto db = co_await skerry::sql::Database::open({.path = path});
-  co_await db->execute("create table greetings (text text, times int)");
+  co_await db->migrate(migrations());
   co_await db->execute("insert into greetings values (?, ?)", greeting.text, greeting.times);
   const auto read = co_await db->one<Greeting>("select text, times from greetings");
   co_return skerry::to_json(*read);
