@@ -107,6 +107,11 @@ function(skerry_install)
       skerry_install_generated_headers(${target})
     endif()
   endforeach()
+  # In a folder of its own, where it cannot hide a project's copy.
+  list(APPEND libraries skerry_protovalidate)
+  install(FILES ${PROJECT_SOURCE_DIR}/proto/protovalidate/buf/validate/validate.proto
+    ${PROJECT_BINARY_DIR}/proto/protovalidate/generated/skerry_protovalidate/buf/validate/validate.pb.h
+    DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/skerry-protovalidate/buf/validate)
 
   set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/skerry)
   # The generator is part of the package: skerry_proto_library runs it in the project outside.

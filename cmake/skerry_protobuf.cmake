@@ -9,6 +9,7 @@
 #   target_link_libraries(user_service PRIVATE user_proto skerry::service)
 #
 # With GRPC the files can import google/api/annotations.proto and google/api/httpbody.proto, for REST routes.
+# Any file can import buf/validate/validate.proto. Skerry supplies it unless ROOT, DEPS or IMPORT_DIRS have a copy.
 #
 # PROTOS       files, relative to the current source directory
 # ROOT         where imports start, and names of generated headers; the current source directory unless given
@@ -43,6 +44,12 @@ function(skerry_proto_library name)
     get_filename_component(directory ${directory} ABSOLUTE)
     list(APPEND import_dirs ${directory})
   endforeach()
+  skerry_lacks_protovalidate(lacks_rules "${arg_PROTOS}" "${import_dirs}")
+  if(lacks_rules)
+    list(APPEND arg_DEPS skerry::protovalidate)
+    get_target_property(directories skerry::protovalidate SKERRY_PROTO_DIRS)
+    list(APPEND import_dirs ${directories})
+  endif()
   list(REMOVE_DUPLICATES import_dirs)
   set(paths "")
   foreach(directory IN LISTS import_dirs)
@@ -117,6 +124,28 @@ function(skerry_proto_library name)
     target_link_libraries(${name} PUBLIC skerry::grpc)
   endif()
   set_target_properties(${name} PROPERTIES SKERRY_PROTO_DIRS "${import_dirs}")
+endfunction()
+
+# Whether a file imports buf/validate/validate.proto and no directory has it. Others must not get Skerry's copy,
+# because it could hide the project's own from the targets that link them.
+function(skerry_lacks_protovalidate result protos import_dirs)
+  set(${result} FALSE PARENT_SCOPE)
+  foreach(directory IN LISTS import_dirs)
+    if(EXISTS ${directory}/buf/validate/validate.proto)
+      return()
+    endif()
+  endforeach()
+  foreach(path IN LISTS protos)
+    get_filename_component(path ${path} ABSOLUTE)
+    get_source_file_property(is_generated ${path} GENERATED)
+    if(EXISTS ${path} AND NOT is_generated)
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${path})
+      file(STRINGS ${path} imports REGEX "^[^/]*[\"']buf/validate/validate\\.proto[\"']")
+      if(imports)
+        set(${result} TRUE PARENT_SCOPE)
+      endif()
+    endif()
+  endforeach()
 endfunction()
 
 # skerry_event_contract(NAME CONTRACT file.json HEADERS header ... TYPES type ... [DEPS target ...])
