@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "skerry/base/internal/field_errors.h"
 #include "skerry/base/internal/varint.h"
 #include "skerry/resilience/retry_after.h"
 
@@ -100,7 +101,24 @@ void read_error_info(std::string_view message, std::vector<Error::Detail>& detai
   std::ranges::move(metadata, std::back_inserter(details));
 }
 
+bool is_listed_field(const Error::Detail& detail) {
+  return detail.first.starts_with(skerry::internal::kListedFieldPrefix);
+}
+
+std::string bad_request_detail(const Error& error) {
+  std::string request;
+  for (const auto& [field, problem] : skerry::internal::field_errors(error)) {
+    std::string violation;
+    append_bytes_field(violation, 1, field);
+    append_bytes_field(violation, 2, problem);
+    append_bytes_field(request, 1, violation);
+  }
+  return request;
+}
+
 void read_bad_request(std::string_view message, std::vector<Error::Detail>& details) {
+  // The ErrorInfo of a Skerry server has the same list.
+  if (std::ranges::any_of(details, is_listed_field)) return;
   FieldReader reader(message);
   for (Field field; reader.next(field) && details.size() < kStatusDetailsMax;) {
     if (field.number != 1) continue;
@@ -144,6 +162,9 @@ std::vector<StatusDetail> status_details(const Error& error) {
     append_bytes_field(info, 3, entry);
   }
   std::vector<StatusDetail> details{{kErrorInfoType, std::move(info)}};
+  if (std::ranges::any_of(error.details(), is_listed_field)) {
+    details.push_back({kBadRequestType, bad_request_detail(error)});
+  }
   if (const auto delay = retry_after(error)) details.push_back({kRetryInfoType, retry_info(*delay)});
   return details;
 }

@@ -32,7 +32,7 @@ struct StatusDetail {
 
 /// The error's details become the metadata of one ErrorInfo, in order. "reason" and "domain" also fill the fields of
 /// those names, which default to the code's name and kErrorDomain. The retry_after() delay is also emitted as a
-/// RetryInfo. Empty for an error without details.
+/// RetryInfo, and a list of invalid fields as a BadRequest. Empty for an error without details.
 std::vector<StatusDetail> status_details(const Error& error);
 /// Serialises a google.rpc.Status with those details.
 std::string serialize_status(const Error& error, std::string_view message);
