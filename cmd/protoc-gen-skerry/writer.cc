@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <google/protobuf/descriptor.pb.h>
 
+#include <set>
+
 #include "cmd/protoc-gen-skerry/comments.h"
 #include "cmd/protoc-gen-skerry/names.h"
 #include "cmd/protoc-gen-skerry/signature.h"
@@ -140,9 +142,33 @@ std::string method_table(const ServiceDescriptor& service) {
   return out + "  };\n";
 }
 
+bool imports_rules(const FileDescriptor& file, std::set<const FileDescriptor*>& seen) {
+  if (!seen.insert(&file).second) return false;
+  for (int i = 0; i < file.dependency_count(); ++i) {
+    if (imports_rules(*file.dependency(i), seen)) return true;
+  }
+  return file.package() == "buf.validate";
+}
+
+// For grpc::validated. The fake serves as the wrapper, because it implements each method with a function.
+std::string method_wrapper(const ServiceDescriptor& service) {
+  if (std::set<const FileDescriptor*> seen; !imports_rules(*service.file(), seen)) return "";
+  const std::string qualified = qualified_interface_name(service);
+  std::string out = fmt::format(R"(  using Wrapper = {}::{};
+  template <class S, class Wrap>
+  static void wrap_methods([[maybe_unused]] Wrapper& wrapper, [[maybe_unused]] Wrap wrap) {{
+)",
+                                qualified.substr(0, qualified.rfind("::")), fake_name(service));
+  for (int i = 0; i < service.method_count(); ++i) {
+    out +=
+        fmt::format("    wrapper.on_{} = wrap(&S::{});\n", service.method(i)->name(), method_name(*service.method(i)));
+  }
+  return out + "  }\n";
+}
+
 std::string service_traits(const ServiceDescriptor& service) {
   Values values = service_values(service);
-  values.emplace_back("table", method_table(service));
+  values.emplace_back("table", method_table(service) + method_wrapper(service));
   return expand(R"(template <>
 struct skerry::grpc::ServiceTraits<$qualified$> {
   using Client = $qualified_client$;

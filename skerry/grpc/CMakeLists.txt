@@ -6,8 +6,10 @@ skerry_library(grpc
        server/protocols.cc server/stream.cc wire/descriptors.cc wire/frame_format.cc wire/http_call.cc
        wire/json_array.cc wire/status_details.cc rest/struct_schema.cc internal/limited_messages.cc
        rest/route_operation.cc
+       validate.cc validation/formats.cc validation/message_rules.cc validation/rule.cc validation/schema_keywords.cc
+       validation/value_checks.cc
   DEPS skerry::async skerry::base skerry::http skerry::resilience skerry::telemetry protobuf::libprotobuf
-  PRIVATE_DEPS skerry_grpc_config_proto ZLIB::ZLIB
+  PRIVATE_DEPS skerry_grpc_config_proto ZLIB::ZLIB skerry_re2
   TESTS compression_test.cc content_type_test.cc dispatcher_test.cc framing_test.cc guide_test.cc json_test.cc
         local_test.cc metadata_test.cc method_test.cc openapi_test.cc pipe_test.cc service_config_test.cc
         status_test.cc stub_test.cc telemetry_test.cc timeout_test.cc tls_guide_test.cc typed_stream_test.cc
@@ -18,6 +20,9 @@ skerry_library(grpc
   TEST_DEPS skerry::disk skerry::grpc_testing skerry::testing)
 skerry_header_samples(grpc SRC header_samples.cc)
 add_subdirectory(testing)
+if(SKERRY_BUILD_TESTS)
+  skerry_test(grpc_validate_test SRCS validate_test.cc DEPS grpc_signup_proto)
+endif()
 
 # The standard services that every server offers, and their clients; the messages are in proto/grpc.
 skerry_library(grpc_services
@@ -37,3 +42,5 @@ skerry_fuzzer(grpc_transcoding SRC rest/transcoding_fuzzer.cc DEPS skerry::grpc_
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/grpc_transcoding)
 skerry_fuzzer(grpc_headers SRC wire/headers_fuzzer.cc DEPS skerry::grpc
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/grpc_headers)
+skerry_fuzzer(grpc_formats SRC validation/formats_fuzzer.cc DEPS skerry::grpc
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/grpc_formats)

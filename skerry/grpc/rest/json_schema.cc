@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "skerry/grpc/validation/schema_keywords.h"
+
 namespace skerry::grpc {
 namespace {
 
@@ -93,6 +95,7 @@ boost::json::value JsonSchemas::of_message(const Descriptor& message) {
       properties[message.field(i)->json_name()] = of_field(*message.field(i));
     }
     object made{{"type", "object"}, {"properties", std::move(properties)}};
+    validation::add_required_fields(message, made);
     describe(name, made);
     schemas_[name] = std::move(made);
   }
@@ -140,6 +143,7 @@ boost::json::value JsonSchemas::of_field(const FieldDescriptor& field) {
   } else {
     made = of_value(field);
   }
+  validation::add_rule_keywords(field, made.as_object());
   // A $ref must not have sibling keys.
   if (made.as_object().contains("$ref") && comments_.contains(field.full_name())) {
     made = object{{"allOf", array{std::move(made)}}};
