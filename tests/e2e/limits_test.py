@@ -14,7 +14,8 @@ class Limits(unittest.TestCase):
         project.write_text(json.dumps({
             "platform": {"broker": {"max_topics": 1, "max_message_bytes": "3MiB"},
                          "kafka": {"properties": {"skerry.http.max.event.bytes": "2000000"}}},
-            "gateway": {"routes": [{"path": f"/{topic}", "publish": {"topic": topic, "type": "t"}} for topic in "ab"]}}))
+            "gateway": {"routes": [{"path": f"/{topic}", "publish": {"topic": topic, "type": "t"}}
+                                   for topic in "ab"]}}))
         dev = self.enterContext(running.Running(project, running.EndToEnd.binaries))
         self.assertEqual(dev.request("POST", "/a", {"text": "x" * 1_900_000}).status, 202)
         refused = dev.request("POST", "/a", {"text": "x" * 2_000_000})
