@@ -182,6 +182,13 @@ class Promise final : public PromiseOutcome<T> {
     this->outcome_.set_value(std::forward<U>(value));
   }
   [[gnu::noinline]] void return_value(Error error) noexcept { this->outcome_.set_error(std::move(error)); }
+  /// Only for a Result that the first overload does not take as the value.
+  template <class R>
+    requires(std::is_same_v<std::remove_cvref_t<R>, Result<T>> && !std::is_constructible_v<T, R &&>)
+  void return_value(R&& result) {
+    if (!result.has_value()) return this->outcome_.set_error(Error(std::forward<R>(result).error()));
+    this->outcome_.set_value(*std::forward<R>(result));
+  }
   void return_value(TaskEnd<T>& end) noexcept {
     if (end.error) [[unlikely]]
       return return_value(std::move(*end.error));

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -39,6 +41,22 @@ Task<int> refuse(std::string text) { co_return Error::not_found("{}", text); }
 Result<int> parse(bool good) {
   if (!good) return skerry::fail(Error::invalid_argument("not a number"));
   return 7;
+}
+
+TEST(Task, returns_the_value_or_the_error_of_a_result) {
+  using Owned = std::unique_ptr<int>;
+  EXPECT_EQ(*run_task([]() -> Task<Owned> { co_return Result<Owned>(std::make_unique<int>(7)); }).value(), 7);
+  EXPECT_EQ(run_task([]() -> Task<int> { co_return parse(false); }), parse(false));
+  Result<std::string> kept = "text";
+  EXPECT_EQ(run_task([&]() -> Task<std::string> { co_return kept; }).value(), "text");
+  EXPECT_EQ(kept.value(), "text");
+}
+
+TEST(Task, returns_as_a_value_whatever_constructs_one) {
+  using Maybe = std::optional<int>;
+  EXPECT_FALSE(run_task([]() -> Task<Maybe> { co_return {}; }).value());
+  EXPECT_FALSE(run_task([]() -> Task<Maybe> { co_return std::nullopt; }).value());
+  EXPECT_TRUE(run_task([]() -> Task<bool> { co_return Result<bool>(false); }).value());
 }
 
 TEST(Task, returns_awaited_value) {
