@@ -8,7 +8,9 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
+#include "skerry/async/scope.h"
 #include "skerry/async/testing/helpers.h"
+#include "skerry/async/testing/traced_request.h"
 
 namespace skerry {
 
@@ -23,6 +25,44 @@ Task<> write_to_nothing() {
   co_await async_test::until_waiting("sleep", 1);
   write_to(nullptr);
 }
+
+Task<> succeed() { co_return; }
+Task<> refuse() { co_await Error::not_found("nothing"); }
+
+// Leaves the awaiters of ended tasks in its frame.
+Task<> deep() {
+  co_await succeed();
+  (void)co_await refuse().result();
+  std::abort();
+}
+
+Task<> middle() {
+  co_await yield();
+  co_await succeed();
+  (void)co_await deep().result();
+}
+
+Task<> serve(Task<> work) {
+  const async_test::TracedRequest request;
+  co_await work;
+}
+
+Task<> fan_out() {
+  co_await with_scope([](Scope& scope) -> Task<> {
+    scope.go(middle);
+    co_return;
+  });
+}
+
+struct BreakLink : std::suspend_always {
+  template <class P>
+  void await_suspend(std::coroutine_handle<P> frame) {
+    *static_cast<volatile std::uintptr_t*>(static_cast<void*>(&frame.promise().continuation)) = 8;
+    std::abort();
+  }
+};
+
+Task<> corrupt() { co_await BreakLink(); }
 
 // Uses large frames because ThreadSanitizer supports only 64K frames.
 [[gnu::noinline]] int recurse(volatile int* depth) {
@@ -56,6 +96,30 @@ TEST_F(CrashReportDeathTest, shows_the_stack_the_task_and_the_live_tasks) {
               "    skerry::crash_report_test::wait_long at .*\n"
               "  spawned by .*\n"
               "(.*\n)*\\*\\*\\* end of report");
+}
+
+TEST_F(CrashReportDeathTest, shows_the_awaiters_and_the_request_of_the_running_task) {
+  EXPECT_EXIT(crash_in([] { return crash_report_test::serve(crash_report_test::middle()); }),
+              ::testing::KilledBySignal(SIGABRT),
+              "in task [0-9]+ \"main\": running\n"
+              "    skerry::crash_report_test::deep at [^\n]*\n"
+              "    skerry::crash_report_test::middle at [^\n]*\n"
+              "    skerry::crash_report_test::serve at [^\n]*\n"
+              "(  [^\n]*\n)*  request GET /orders/:id\n  trace 0af70{28}\n");
+}
+
+TEST_F(CrashReportDeathTest, follows_a_scope_to_the_request) {
+  EXPECT_EXIT(crash_in([] { return crash_report_test::serve(crash_report_test::fan_out()); }),
+              ::testing::KilledBySignal(SIGABRT),
+              "  trace 0af70{28}\n\\*\\*\\* in a scope of task [^\n]*\n"
+              "(  [^\n]*\n)*    skerry::crash_report_test::fan_out at [^\n]*\n"
+              "(  [^\n]*\n)*  request GET /orders/:id\n");
+}
+
+TEST_F(CrashReportDeathTest, shows_the_awaiters_outside_a_corrupt_frame) {
+  EXPECT_EXIT(crash_in([] { return crash_report_test::serve(crash_report_test::corrupt()); }),
+              ::testing::KilledBySignal(SIGABRT),
+              ": running\n    skerry::crash_report_test::serve at .*request GET.*end of report");
 }
 
 TEST_F(CrashReportDeathTest, reports_stack_overflow) {

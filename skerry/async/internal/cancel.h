@@ -57,6 +57,7 @@ class CancelNode {
   Deadline outer_deadline() const;
 
  private:
+  friend struct TaskLayout;
   friend class Fiber;
   Fiber& fiber_;
   CancelNode* const outer_;

@@ -14,7 +14,8 @@
 
 namespace skerry::internal {
 
-enum class ValueKind : std::uint8_t { kTrace, kBaggage, kCall };
+enum class ValueKind : std::uint8_t { kTrace, kBaggage, kCall, kRequestLabel };
+/// The kinds that other tasks inherit, and that find() and share() accept: all but kRequestLabel.
 inline constexpr std::size_t kValueKinds = 3;
 
 /// An immutable snapshot of a task's values. Copies of this handle share it, across threads too.
@@ -57,6 +58,7 @@ class SharedValues {
 };
 
 class ContextValues;
+struct TaskLayout;
 
 /// Returns the current task's values, or the thread's outside a task. Do not hold across a suspension.
 ContextValues& current_values();
@@ -82,6 +84,7 @@ class ContextValue {
  private:
   friend class ContextValues;
   friend class ReplacedValues;
+  friend struct TaskLayout;
   /// Replaces all earlier values with those in shared_.
   explicit ContextValue(SharedValues values) : shared_(std::move(values)), replaces_all_(true) {}
   /// Returns a copy that may outlive this object, or the value that it already shares.
@@ -126,6 +129,7 @@ class ContextValues {
 
  private:
   friend class ContextValue;
+  friend struct TaskLayout;
   ContextValue* innermost_ = nullptr;
   SharedValues inherited_;
 };

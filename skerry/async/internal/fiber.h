@@ -175,6 +175,7 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   friend class skerry::Worker;
   friend class CancelNode;
   friend class ScopeNode;
+  friend struct TaskLayout;
   enum class NextStep : std::uint8_t { kBegin, kGoOn, kEndCancelled };
   void resume();
   void after_step();

@@ -4,11 +4,13 @@
 #include <fcntl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+#include <unwind.h>
 
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <cstring>
 #include <span>
 #include <string_view>
@@ -16,6 +18,7 @@
 #include "skerry/async/diagnostics/code_place.h"
 #include "skerry/async/diagnostics/panic_origin.h"
 #include "skerry/async/diagnostics/signal_writer.h"
+#include "skerry/async/diagnostics/task_layout.h"
 #include "skerry/async/runtime.h"
 
 namespace skerry::internal {
@@ -70,7 +73,112 @@ void write_awaiters(SignalWriter& out, PromiseBase* frame) {
   }
 }
 
-void write_task(SignalWriter& out, const Copy<Fiber>& fiber, bool running) {
+// An address that may be invalid. As an integer, it is safe to compute with.
+using RawAddress = std::uintptr_t;
+
+constexpr std::size_t kWordBytes = sizeof(void*);
+// A frame starts with its resume and destroy functions.
+constexpr std::size_t kPromiseOffset = 2 * kWordBytes;
+// Frames and awaiters do not record their sizes, so this much of each is searched.
+constexpr std::size_t kSearchedFrameBytes = 128 * 1024;
+constexpr std::size_t kSearchedAwaiterBytes = 512;
+constexpr int kMaxFollowedLinks = 10'000;
+constexpr int kMaxShownScopes = 16;
+
+template <class T>
+T* pointer_at(RawAddress address) {
+  // NOLINTNEXTLINE(performance-no-int-to-ptr): the address was read from raw memory
+  return reinterpret_cast<T*>(address);
+}
+
+// Returns zeros if the memory is unreadable.
+template <class T = RawAddress>
+T peek_at(RawAddress address) {
+  T value{};
+  return copy_memory(pointer_at<void>(address), std::as_writable_bytes(std::span(&value, 1))) == sizeof(T) ? value
+                                                                                                           : T{};
+}
+
+// Returns the promise of the live frame that `awaiter` owns and that points back at it, or 0.
+RawAddress promise_owned_by(RawAddress awaiter) {
+  for (std::size_t offset = 0; offset < kSearchedAwaiterBytes; offset += kWordBytes) {
+    const RawAddress frame = peek_at(awaiter + offset);
+    if (frame % kWordBytes != 0 || peek_at(frame + kPromiseOffset) != awaiter) continue;
+    // Finishing clears the resume function, and freeing overwrites it. The lookup expects a return address.
+    if (_Unwind_FindEnclosingFunction(pointer_at<void>(peek_at(frame) + 1)) != nullptr) return frame + kPromiseOffset;
+  }
+  return 0;
+}
+
+// Returns the promise that `promise` awaits, or 0. Recording that would slow down every await, so this searches the
+// frame for an awaiter that is linked to both.
+RawAddress promise_awaited_by(RawAddress promise) {
+  // An aligned block lies within one page, so it is readable as a whole or not at all.
+  using Words = std::array<RawAddress, 128>;
+  for (std::size_t offset = 0; offset < kSearchedFrameBytes; offset += sizeof(Words)) {
+    RawAddress at = promise - promise % sizeof(Words) + offset;
+    for (const RawAddress word : peek_at<Words>(at)) {
+      if (word == promise && at > promise) {
+        if (const RawAddress child = promise_owned_by(at - kTaskLayout.parent)) return child;
+      }
+      at += kWordBytes;
+    }
+  }
+  return 0;
+}
+
+PromiseBase* innermost_promise(RawAddress fiber) {
+  RawAddress promise = peek_at(fiber + kTaskLayout.root);
+  for (int i = 0; promise != 0 && i < kMaxFollowedLinks; ++i) {
+    const RawAddress child = promise_awaited_by(promise);
+    if (child == 0) break;
+    promise = child;
+  }
+  return pointer_at<PromiseBase>(promise);
+}
+
+// Like ContextValues::find, for the trace and the request label.
+RawAddress context_value_of(RawAddress fiber, ValueKind kind) {
+  static_assert(ValueKind::kTrace == ValueKind{}, "a snapshot of values must start with the pointer to the trace");
+  const bool inherits = kind == ValueKind::kTrace;
+  RawAddress value = peek_at(fiber + kTaskLayout.innermost);
+  for (int i = 0; value != 0 && i < kMaxFollowedLinks; ++i, value = peek_at(value + kTaskLayout.outer)) {
+    if (peek_at<std::uint8_t>(value + kTaskLayout.replaces_all) != 0) {
+      if (inherits) return peek_at(peek_at(value + kTaskLayout.shared));
+    } else if (peek_at<ValueKind>(value + kTaskLayout.kind) == kind) {
+      return peek_at(value + kTaskLayout.value);
+    }
+  }
+  return inherits ? peek_at(peek_at(fiber + kTaskLayout.inherited)) : 0;
+}
+
+void write_sized_text_at(SignalWriter& out, const char* from, std::size_t size) {
+  std::array<char, 256> text;
+  out.write(
+      {text.data(), copy_memory(from, std::as_writable_bytes(std::span(text)).first(std::min(size, text.size())))});
+}
+
+void write_request_of(SignalWriter& out, RawAddress fiber) {
+  const auto label = peek_at<RequestLabel::Text>(context_value_of(fiber, ValueKind::kRequestLabel));
+  if (const Copy<std::string> route(label.route); route) {
+    out.write("  request ");
+    write_sized_text_at(out, label.method, label.method_size);
+    out.write(" ");
+    write_sized_text_at(out, route->data(), route->size());
+    out.write("\n");
+  }
+  using Id = std::array<std::uint8_t, 16>;
+  const Id id = peek_at<Id>(context_value_of(fiber, ValueKind::kTrace) + kTaskLayout.trace_id);
+  if (id == Id{}) return;
+  out.write("  trace ");
+  for (const std::uint8_t byte : id) {
+    out.write_number(byte / 16U, 16);
+    out.write_number(byte % 16U, 16);
+  }
+  out.write("\n");
+}
+
+void write_task(SignalWriter& out, const Copy<Fiber>& fiber, bool running, PromiseBase* innermost) {
   out.write("task ");
   out.write_number(fiber->id());
   out.write(" \"");
@@ -84,13 +192,27 @@ void write_task(SignalWriter& out, const Copy<Fiber>& fiber, bool running) {
     if (wait) write_text_at(out, wait->what());
   }
   out.write("\n");
-  if (!running) write_awaiters(out, fiber->frame());
+  write_awaiters(out, innermost);
   if (fiber->spawned_at() != nullptr) {
     out.write("  spawned by ");
     write_code_place(out, static_cast<const char*>(fiber->spawned_at()) - 1);
     out.write("\n");
   }
   out.flush();
+}
+
+// Also writes the tasks whose scopes it runs in.
+void write_running_task(SignalWriter& out) {
+  auto address = reinterpret_cast<RawAddress>(Fiber::current());
+  for (int i = 0; i <= kMaxShownScopes; ++i) {
+    const Copy<Fiber> fiber(pointer_at<Fiber>(address));
+    if (!fiber) return;
+    out.write(i == 0 ? "*** in " : "*** in a scope of ");
+    write_task(out, fiber, i == 0, innermost_promise(address));
+    write_request_of(out, address);
+    out.flush();
+    address = peek_at(peek_at(address + kTaskLayout.scope) + kTaskLayout.scope_fiber);
+  }
 }
 
 }  // namespace
@@ -102,10 +224,7 @@ void set_shown_runtime(Runtime* runtime) { shown_runtime = runtime; }
 void forget_shown_runtime(Runtime* runtime) { shown_runtime.compare_exchange_strong(runtime, nullptr); }
 
 void write_live_tasks(SignalWriter& out) noexcept {
-  if (const Copy<Fiber> running(Fiber::current()); running) {
-    out.write("*** in ");
-    write_task(out, running, true);
-  }
+  write_running_task(out);
   const Runtime* runtime = shown_runtime.load();
   if (runtime == nullptr) return;
   out.write("*** live tasks\n");
@@ -115,7 +234,8 @@ void write_live_tasks(SignalWriter& out) noexcept {
     for (const Fiber* next = worker.first_live(); next != nullptr && left > 0; --left) {
       const Copy<Fiber> fiber(next);
       if (!fiber) break;
-      write_task(out, fiber, next == worker.fiber());
+      const bool running = next == worker.fiber();
+      write_task(out, fiber, running, running ? nullptr : fiber->frame());
       next = fiber->next_live();
     }
   }

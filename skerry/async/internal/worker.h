@@ -119,6 +119,7 @@ class Worker {
   const internal::Fiber* first_live() const { return live_; }
 
  private:
+  friend struct internal::TaskLayout;
   friend class internal::Fiber;
   friend class internal::WorkerSteps;
   struct Queue {
