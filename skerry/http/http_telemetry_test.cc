@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include <csignal>
+#include <cstdlib>
+
+#include "skerry/async/crash_report.h"
 #include "skerry/async/panic.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/http/transport/trace.h"
@@ -39,6 +43,7 @@ Task<Response> routed(Request request) {
     co_return co_await chat(std::move(request));
   }
   request.set_route("/users/{id}");
+  if (request.path() == "/users/crash") std::abort();
   std::string seen = current_trace_id();
   seen.append(" ").append(telemetry::current_baggage().find("tenant").value_or("nobody"));
   co_return text(std::move(seen));
@@ -78,6 +83,19 @@ Task<> get_with(Client* client, Served served, std::string target, Headers heade
   request.headers = std::move(headers);
   *response = co_await client->send(std::move(request));
   *body = co_await response->body.read_all(1000);
+}
+
+TEST(HttpTelemetryDeathTest, crash_report_names_the_route_and_the_trace) {
+  const auto crash = [] {
+    report_crashes();
+    run_observed([](Served served, Telemetry*) -> Task<> {
+      Client client({.protocol = Protocol::kHttp1});
+      Request request = served.request("GET", "/users/crash");
+      (void)co_await client.send(std::move(request));
+    });
+  };
+  EXPECT_EXIT(crash(), ::testing::KilledBySignal(SIGABRT),
+              ": running\n    [^\n]*routed.*\n  request GET /users/[{]id[}]\n  trace [0-9a-f]{32}\n");
 }
 
 class HttpTelemetry : public ::testing::TestWithParam<Protocol> {};

@@ -2,6 +2,7 @@
 #include "skerry/telemetry/ambient.h"
 
 #include "skerry/async/internal/recycled.h"
+#include "skerry/async/internal/request_label.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {
@@ -9,6 +10,8 @@ namespace skerry::telemetry {
 using skerry::internal::ValueKind;
 
 namespace internal {
+
+static_assert(offsetof(Trace, span.trace_id) == skerry::internal::kTraceIdOffset, "crash reports read the id there");
 
 std::shared_ptr<const void> TraceValue::share() const { return skerry::internal::make_recycled<Trace>(trace); }
 

@@ -95,6 +95,7 @@ RequestRecord::RequestRecord(ServerTelemetry& server, Request& request)
   // The object may be reused from an earlier request, which had its own record.
   request.observe_route(is_recorded_ ? &route_ : nullptr);
   if (!is_recorded_) return;
+  label_.emplace(method_, &route_);
   if (std::optional<telemetry::Baggage> baggage = extract_baggage(request.headers)) {
     baggage_.emplace(std::move(*baggage));
   }

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/message.h"
 #include "skerry/telemetry/ambient.h"
@@ -107,6 +108,7 @@ class RequestRecord {
   int status_ = 0;
   bool is_recorded_ = true;
   bool is_active_ = true;
+  std::optional<skerry::internal::RequestLabel> label_;
   std::optional<telemetry::BaggageGuard> baggage_;
   std::optional<telemetry::Span> span_;
 };
