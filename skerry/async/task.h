@@ -172,19 +172,23 @@ class PromiseOutcome : public PromiseBase {
   }
 };
 
+/// A Result whose value or error a Task<T> passes on. Converted to bool, it would turn `false` into `true`.
+template <class R, class T>
+concept PassedOnResult =
+    std::is_same_v<std::remove_cvref_t<R>, Result<T>> &&
+    (!std::is_constructible_v<T, R&&> || std::is_same_v<T, bool> || std::is_same_v<T, std::optional<bool>>);
+
 template <class T>
 class Promise final : public PromiseOutcome<T> {
  public:
   Task<T> get_return_object() noexcept;
   template <class U = T>
-    requires std::is_constructible_v<T, U&&>
+    requires(std::is_constructible_v<T, U &&> && !PassedOnResult<U, T>)
   void return_value(U&& value) {
     this->outcome_.set_value(std::forward<U>(value));
   }
   [[gnu::noinline]] void return_value(Error error) noexcept { this->outcome_.set_error(std::move(error)); }
-  /// Only for a Result that the first overload does not take as the value.
-  template <class R>
-    requires(std::is_same_v<std::remove_cvref_t<R>, Result<T>> && !std::is_constructible_v<T, R &&>)
+  template <PassedOnResult<T> R>
   void return_value(R&& result) {
     if (!result.has_value()) return this->outcome_.set_error(Error(std::forward<R>(result).error()));
     this->outcome_.set_value(*std::forward<R>(result));

@@ -56,7 +56,11 @@ TEST(Task, returns_as_a_value_whatever_constructs_one) {
   using Maybe = std::optional<int>;
   EXPECT_FALSE(run_task([]() -> Task<Maybe> { co_return {}; }).value());
   EXPECT_FALSE(run_task([]() -> Task<Maybe> { co_return std::nullopt; }).value());
-  EXPECT_TRUE(run_task([]() -> Task<bool> { co_return Result<bool>(false); }).value());
+}
+
+TEST(Task, does_not_take_the_success_of_a_result_for_its_bool) {
+  EXPECT_FALSE(run_task([]() -> Task<bool> { co_return Result<bool>(false); }).value());
+  EXPECT_FALSE(run_task([]() -> Task<bool> { co_return Result<bool>(fail(Error::internal("no"))); }).has_value());
 }
 
 TEST(Task, returns_awaited_value) {
