@@ -17,6 +17,7 @@
 #include "skerry/http/http_error.h"
 #include "skerry/kafka/internal/property_names.h"
 #include "skerry/kafka/producer.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
