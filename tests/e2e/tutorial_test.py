@@ -26,7 +26,8 @@ class TutorialTest(EndToEnd):
 
     def test_the_gateway_describes_the_typed_handlers(self) -> None:
         schemas = self.shop.request("GET", "/openapi.json").json["components"]["schemas"]
-        self.assertEqual(schemas["todo.Todo"]["required"], ["owner", "title"])
+        self.assertEqual(schemas["todo.TodoInput"]["required"], ["owner", "title"])
+        self.assertEqual(schemas["todo.Todo"]["required"], list(schemas["todo.Todo"]["properties"]))
 
     def test_only_a_service_with_events_links_the_kafka_client(self) -> None:
         self.assertTrue(b"rd_kafka_" in self.program("todo").read_bytes())
