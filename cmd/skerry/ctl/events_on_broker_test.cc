@@ -758,7 +758,7 @@ class OtherPartitioner : public EventsOnBroker, public ::testing::WithParamInter
       const Paid paid{.order = std::to_string(key), .cents = partitions};
       const kafka::Record record{.topic = "orders", .key = paid.order, .value = to_json(paid)};
       const kafka::Delivery sent = co_await producer_->send(record);
-      if (sent.partition == 0) first.push_back(paid.order);
+      if (sent.partition.partition == 0) first.push_back(paid.order);
     }
     co_return first;
   }
