@@ -41,11 +41,12 @@ std::size_t max_requested(const Registry* registry) {
 // Only a Service, which registers both of these, says who it is. Others may have registered it under any name.
 Task<bool> has_been_replaced(http::Client& client, Instance instance, net::HostPort address) {
   if (instance.admin_address.empty() || instance.started_at.empty()) co_return false;
-  const Result<std::string> service =
+  const Result<ServiceAnswer> answer =
       co_await with_timeout(kLostProbeTimeout, probe_service(client, instance.service, address)).result();
-  if (!service) co_return false;
-  if (service->empty()) co_return instance.status.lost&& instance.metadata.contains(kSaysNameKey);
-  co_return *service != instance.service;
+  if (!answer) co_return false;
+  // A proxy may not pass the question on, so a nameless answer ends only an instance that has expired anyway.
+  if (answer->name.empty()) co_return instance.status.lost && answer->is_other_program;
+  co_return answer->name != instance.service;
 }
 
 // A lost instance that accepts connections has only lost its way to the registry, unless another service answers.

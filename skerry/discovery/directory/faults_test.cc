@@ -54,8 +54,7 @@ class DirectoryFaults : public ::testing::Test {
                             .service = service,
                             .address = "test:80",
                             .admin_address = "test:81",
-                            .started_at = "the start of " + service,
-                            .metadata = metadata_};
+                            .started_at = "the start of " + service};
     registry_->entries[service] = {{.key = instance_key(instance), .value = to_json(instance), .lease = 1}};
   }
 
@@ -64,7 +63,7 @@ class DirectoryFaults : public ::testing::Test {
     directory_->addresses("order");
     const Result<> ended = simulation_.run([&]() -> Task<> {
       http::Server server([this](http::Request request) -> Task<http::Response> {
-        if (nameless_status_ != 0) co_return http::Response(nameless_status_);
+        if (nameless_status_ != 0) co_return http::Response(nameless_status_, nameless_body_);
         http::Response response = http::text("");
         co_await response.headers.set(kServiceHeader, owner_.empty() ? request.authority : owner_);
         co_return std::move(response);
@@ -92,11 +91,10 @@ class DirectoryFaults : public ::testing::Test {
   std::string owner_;
   /// If not zero, the server answers with this status and no name.
   int nameless_status_ = 0;
-  std::map<std::string, std::string> metadata_;
+  std::string nameless_body_ = R"({"status":"ok"})";
 };
 
-TEST_F(DirectoryFaults, a_lost_instance_that_says_its_name_gets_no_calls_once_a_nameless_program_answers) {
-  metadata_ = {{kSaysNameKey, "true"}};
+TEST_F(DirectoryFaults, a_lost_instance_gets_no_calls_once_a_program_without_health_answers) {
   add("order");
   run([&]() -> Task<> {
     EXPECT_TRUE(co_await has_address_later("order"));
@@ -108,13 +106,15 @@ TEST_F(DirectoryFaults, a_lost_instance_that_says_its_name_gets_no_calls_once_a_
   });
 }
 
-TEST_F(DirectoryFaults, a_lost_instance_of_a_release_that_says_no_name_keeps_its_calls) {
+TEST_F(DirectoryFaults, a_release_that_says_no_name_is_told_from_a_program_that_answers_every_path) {
   add("order");
   nameless_status_ = 200;
   run([&]() -> Task<> {
     EXPECT_TRUE(co_await has_address_later("order"));
     registry_->entries.clear();
     EXPECT_TRUE(co_await has_address_later("order"));
+    nameless_body_ = "<html>";
+    EXPECT_FALSE(co_await has_address_later("order"));
   });
 }
 

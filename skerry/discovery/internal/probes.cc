@@ -79,15 +79,21 @@ std::string describe_probe(const HealthCheck& check, net::HostPort address) {
 
 Task<> probe_tcp(net::HostPort address) { (void)co_await net::connect(std::move(address)); }
 
-Task<std::string> probe_service(http::Client& client, std::string expected, net::HostPort address) {
+Task<ServiceAnswer> probe_service(http::Client& client, std::string expected, net::HostPort address) {
   const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
   http::Exchange exchange = co_await client.open(
       {.method = "GET", .target = "/health", .authority = std::move(expected)}, true, std::move(address));
   const http::ResponseHead head = co_await exchange.head();
-  if (!head.headers.get(kServiceHeader) && (head.status >= 500 || head.status == 429)) {
-    co_return Error::unavailable("status {}", head.status);
+  ServiceAnswer answer{.name = http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("")};
+  if (!answer.name.empty()) co_return answer;
+  // Other statuses may come from a limit, a guard or a port with TLS.
+  answer.is_other_program = head.status == 404;
+  if (head.status / 100 == 2) {
+    http::Body body = std::move(exchange).into_body();
+    const Result<std::string> text = co_await body.read_all(kMaxProbeResponseBytes).result();
+    answer.is_other_program = text ? *text != R"({"status":"ok"})" : text.error().code() == Code::kResourceExhausted;
   }
-  co_return http::percent_decode(head.headers.get(kServiceHeader).value_or("")).value_or("");
+  co_return answer;
 }
 
 Task<> probe_grpc(http::Client& client, http::RequestHead head, net::HostPort address, std::string service) {

@@ -16,8 +16,6 @@ namespace skerry::discovery {
 
 /// The header in which a Service answers GET /health with the name that it registers under.
 inline constexpr std::string_view kServiceHeader = "skerry-service";
-/// In the metadata of an instance whose address is sure to answer with that header.
-inline constexpr const char* kSaysNameKey = "says_name";
 
 /// Whether a probe failed because the instance answered that it is not healthy, rather than for lack of an answer.
 bool is_unhealthy_answer(const Error& error);
@@ -42,9 +40,15 @@ std::string describe_probe(const HealthCheck& check, net::HostPort address);
 
 Task<> probe_tcp(net::HostPort address);
 
-/// Returns the name of the service that gets the calls for `expected` at this address; empty if it does not say.
-/// Fails if the server is too busy to answer.
-Task<std::string> probe_service(http::Client& client, std::string expected, net::HostPort address);
+struct ServiceAnswer {
+  /// Empty if it does not say.
+  std::string name;
+  /// It has no /health, or one unlike that of a Service of 0.1.0, which says no name.
+  bool is_other_program = false;
+};
+
+/// Asks who gets the calls for `expected` at this address.
+Task<ServiceAnswer> probe_service(http::Client& client, std::string expected, net::HostPort address);
 
 /// Calls grpc.health.v1.Health/Check and expects SERVING. `client` must use HTTP/2; `head` supplies the scheme, the
 /// authority and any headers.

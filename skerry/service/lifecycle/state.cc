@@ -388,11 +388,6 @@ discovery::Instance ServiceState::instance() const {
       .id = options_.instance, .service = registered_name(), .address = address_, .admin_address = admin_address_};
   entry.started_at = discovery::utc_now();
   if (!rest_paths_.empty()) entry.metadata.emplace(kRestPathsKey, rest_paths_);
-  // Another advertised port may be a proxy's.
-  const std::uint16_t port = options_.advertise ? options_.advertise->port : 0;
-  if (server_options_.tls == nullptr && (port == 0 || port == options_.listen.port)) {
-    entry.metadata.emplace(discovery::kSaysNameKey, "true");
-  }
   entry = with_traits(std::move(entry), options_);
   if (entry.check && has_identity_) entry.check->tls = true;
   return entry;
