@@ -66,6 +66,8 @@ class InstallTest(unittest.TestCase):
         for root, pattern, suffixes in GENERATED_HEADERS:
             allowed |= {proto.relative_to(root).with_suffix(suffix).as_posix()
                         for proto in root.glob(pattern) for suffix in suffixes}
+        # In a folder of its own, so that it hides no project's copy.
+        allowed.add("skerry-protovalidate/buf/validate/validate.pb.h")
         include = self.prefix / "include"
         self.assertEqual({path.relative_to(include).as_posix() for path in include.rglob("*.h")}, allowed)
 
