@@ -57,7 +57,7 @@ Task<> fan_out() {
 struct BreakLink : std::suspend_always {
   template <class P>
   void await_suspend(std::coroutine_handle<P> frame) {
-    *static_cast<volatile std::uintptr_t*>(static_cast<void*>(&frame.promise().continuation)) = 8;
+    *reinterpret_cast<volatile std::uintptr_t*>(&frame.promise().continuation) = 8;
     std::abort();
   }
 };

@@ -20,6 +20,7 @@ struct skerry::Mapping<Sku> {
     return Sku{std::string(text.substr(4))};
   }
 };
+static_assert(skerry::internal::MappingOf<Sku>::kFormat == "sku");
 
 namespace skerry::model_test {
 

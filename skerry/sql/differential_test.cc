@@ -59,8 +59,8 @@ const std::map<char, std::vector<std::string_view>> kGrammar{
     {'Q',
      {"insert into items values ({d}, {i}, {r}, {s}, {f}, {t}, {b}, {k}) returning *",
       "insert into items values ({d}, {i}, {r}, {s}, {f}, {t}, {b}, null) on conflict do nothing",
-      "insert into items (id, n, s) values ({d}, {i}, {s}) on conflict (id) do update set n = items.n + 1, s = "
-      "excluded.s returning n, s",
+      ("insert into items (id, n, s) values ({d}, {i}, {s}) on conflict (id) do update set n = items.n + 1, s = "
+       "excluded.s returning n, s"),
       "insert into kinds values ({k}, {s})",
       "insert into kinds select id, coalesce(s, '') from items where id < 5 and {B} on conflict do nothing",
       "update items set n = {I} % 100, f = {B} where id = {d} returning n, f",

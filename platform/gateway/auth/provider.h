@@ -9,6 +9,7 @@
 
 #include "platform/gateway/stage/component.h"
 #include "platform/gateway/stage/request_context.h"
+#include "skerry/auth/credential_source.h"
 #include "skerry/auth/identity.h"
 
 namespace skerry::platform::gateway {

@@ -98,7 +98,8 @@ bool has_valid_host(std::string_view text) {
   std::string decoded(take_until(text, '%'));
   while (!text.empty()) {
     unsigned char byte = 0;
-    std::from_chars(text.data(), text.data() + 2, byte, 16);
+    const std::string_view digits = text.substr(0, 2);
+    std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16);
     decoded += static_cast<char>(byte);
     decoded += take_until(text, '%').substr(2);
   }

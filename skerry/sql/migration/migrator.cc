@@ -80,7 +80,7 @@ Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
   for (const MigrationStep& step : steps_) {
     if (ledger.contains(step.version.key())) continue;
     auto statements = split_script(step.is_file ? step.script : "", tx.engine());
-    if (!statements) co_await std::move(statements).error().annotate(step.name);
+    if (!statements) co_return std::move(statements).error().annotate(step.name);
     const bool is_stepwise =
         tx.engine() == Engine::kPostgres && (step.forbids_transaction || implies_no_transaction(*statements) ||
                                              std::ranges::count(partial, step.version.key()) > 0);

@@ -32,7 +32,8 @@ bool has_keyword(Tokens tokens, std::string_view keyword) {
 
 std::string source_of(Tokens tokens) {
   if (tokens.empty()) return {};
-  return {tokens.front().text.data(), tokens.back().text.data() + tokens.back().text.size()};
+  const char* const begin = tokens.front().text.data();
+  return {begin, tokens.back().text.data() + tokens.back().text.size()};
 }
 
 // The body of an SQLite trigger, or after PostgreSQL's BEGIN ATOMIC, has semicolons of its own.
@@ -111,8 +112,9 @@ Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engin
     return fail(Error::invalid_argument("line {}: {}", line, problem));
   };
   for (Tokens rest = all; !rest.empty();) {
-    line += std::count(counted, rest[0].text.data(), '\n');
-    counted = rest[0].text.data();
+    const char* const start = rest[0].text.data();
+    line += std::count(counted, start, '\n');
+    counted = start;
     // pg_dump writes these two lines for psql.
     if (begins_with(rest, {"\\", "RESTRICT"}) || begins_with(rest, {"\\", "UNRESTRICT"})) {
       const char* end = std::find(counted, text.data() + text.size(), '\n');
