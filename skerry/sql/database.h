@@ -27,6 +27,7 @@
 #include "skerry/sql/listener.h"
 #include "skerry/sql/migration_set.h"
 #include "skerry/sql/options.h"
+#include "skerry/sql/row.h"  // directly, which shortens the compile error for an unmapped member
 #include "skerry/sql/transaction.h"
 
 namespace skerry::sql {
