@@ -71,15 +71,16 @@ const std::map<char, std::vector<std::string_view>> kGrammar{
       "select id, {S} as x from items where {B} order by x nulls first, id limit {d} offset {k}",
       "select distinct {I} as x from items order by x desc nulls first",
       "select count(*), count(distinct {S}), sum({I}), min({S}), max({R}), avg(id), max(at) as at from items where {B}",
-      "select {B} as x, cast(sum(n) as bigint) / 2, sum(r), count(*) filter (where {B}) from items group by x having "
-      "count(*) > {k} order by x nulls last",
+      ("select {B} as x, cast(sum(n) as bigint) / 2, sum(r), count(*) filter (where {B}) from items group by x having "
+       "count(*) > {k} order by x nulls last"),
       "select id, label from items left join kinds on k = kind and {B} order by id",
-      "select sum({I}) over (partition by f order by id), rank() over (order by n nulls first), lag(s) over (order by "
-      "id) from items order by id",
-      "select x from (select {I} as x from items union select k from kinds except select n from items) as u order by x "
-      "nulls first",
-      "with recursive c(x) as (select cast({k} as bigint) union all select x + 1 from c where x < {d}) select x, {S} "
-      "as y from c join items on id = x order by x"}}};
+      ("select sum({I}) over (partition by f order by id), rank() over (order by n nulls first), lag(s) over (order by "
+       "id) from items order by id"),
+      ("select x from (select {I} as x from items union select k from kinds except select n from items) as u order by "
+       "x "
+       "nulls first"),
+      ("with recursive c(x) as (select cast({k} as bigint) union all select x + 1 from c where x < {d}) select x, {S} "
+       "as y from c join items on id = x order by x")}}};
 
 std::string comparable_text(const Value& value) {
   if (const auto* number = std::get_if<std::int64_t>(&value)) return std::to_string(*number);
