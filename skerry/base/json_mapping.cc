@@ -8,9 +8,9 @@
 #include <cmath>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/error_list.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
-#include "skerry/base/json/error_list.h"
 #include "skerry/base/json/tape.h"
 
 namespace skerry::internal {

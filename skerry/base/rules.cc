@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/base/rules.h"
 
-#include "skerry/base/json/error_list.h"
+#include "skerry/base/internal/error_list.h"
 
 namespace skerry {
 

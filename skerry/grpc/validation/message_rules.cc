@@ -8,7 +8,7 @@
 #include <map>
 #include <set>
 
-#include "skerry/base/internal/field_errors.h"
+#include "skerry/base/internal/error_list.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/grpc/validation/value_checks.h"
 
@@ -218,15 +218,7 @@ class Inspection {
 
   Result<> result() const {
     if (found_.empty()) return {};
-    std::string text;
-    for (const auto& [field, problem] : found_)
-      text += fmt::format("{}{}: {}", text.empty() ? "" : "; ", field, problem);
-    if (is_full_) text += "; further fields were not checked";
-    Error error = Error(Code::kInvalidArgument, std::move(text)).with_detail("field", found_[0].field);
-    for (const auto& [field, problem] : found_) {
-      error = std::move(error).with_detail(std::string(skerry::internal::kListedFieldPrefix) + field, problem);
-    }
-    return fail(std::move(error));
+    return fail(skerry::internal::error_list(found_, is_full_));
   }
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/base/json/error_list.h"
+#include "skerry/base/internal/error_list.h"
 
 #include <algorithm>
 
