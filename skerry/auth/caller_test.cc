@@ -67,7 +67,7 @@ class CallerApi : public ::testing::Test {
               {http::operation({.id = "removeArticle", .summary = "Removes an article", .errors = {404}})});
   }
 
-  std::string token() const { return *auth::sign_jwt(key, {.subject = "ada"}, {.issuer = "blog"}); }
+  std::string token() const { return *auth::sign_jwt(key, {.subject = "u1"}, {.issuer = "blog"}); }
   std::string get(const char* target, const testing::TestHeaders& headers = {}) const {
     const http::Response response = testing::send_request(app, "GET", target, headers);
     return response.status == 200 ? response.body.bytes() : std::to_string(response.status);
@@ -95,16 +95,16 @@ TEST_F(CallerApi, required_caller_is_checked_before_the_body) {
   EXPECT_EQ(testing::header(anonymous, "www-authenticate"), "Token");
   EXPECT_EQ(anonymous.body.bytes(), R"({"errors":{"body":["authentication is required; )"
                                     R"(send the header authorization: Token TOKEN or the cookie session"]}})");
-  const testing::TestHeaders ada{{"authorization", "token " + token()}};
-  const http::Response invalid = post("/articles", ada, R"({"slug":1})");
+  const testing::TestHeaders owner{{"authorization", "token " + token()}};
+  const http::Response invalid = post("/articles", owner, R"({"slug":1})");
   EXPECT_EQ(invalid.status, 422);
   EXPECT_EQ(invalid.body.bytes(), R"({"errors":{"slug":["expected a string, got 1"]}})");
-  EXPECT_EQ(post("/articles", ada, R"({"slug":"a"})").body.bytes(), R"({"slug":"a","author":"ada"})");
+  EXPECT_EQ(post("/articles", owner, R"({"slug":"a"})").body.bytes(), R"({"slug":"a","author":"u1"})");
 }
 
 TEST_F(CallerApi, optional_caller_may_be_absent_but_not_invalid) {
   EXPECT_EQ(get("/greeting"), "stranger");
-  EXPECT_EQ(get("/greeting", {{"authorization", "Token " + token()}}), "ada");
+  EXPECT_EQ(get("/greeting", {{"authorization", "Token " + token()}}), "u1");
   EXPECT_EQ(get("/greeting", {{"authorization", "Token stale"}}), "401");
   EXPECT_EQ(get("/api/v1/tags/a", {{"authorization", "Token stale"}}), R"({"items":[]})");
 }
@@ -112,7 +112,7 @@ TEST_F(CallerApi, optional_caller_may_be_absent_but_not_invalid) {
 TEST_F(CallerApi, token_is_read_only_from_its_source) {
   const std::string cookie = "session=" + token();
   EXPECT_EQ(get("/greeting", {{"authorization", "Bearer " + token()}}), "stranger");
-  EXPECT_EQ(get("/greeting", {{"cookie", "a=b; " + cookie}}), "ada");
+  EXPECT_EQ(get("/greeting", {{"cookie", "a=b; " + cookie}}), "u1");
   EXPECT_EQ(get("/greeting", {{"cookie", cookie + "; " + cookie}}), "401");
   EXPECT_EQ(get("/greeting", {{"cookie", cookie}, {"authorization", "Token stale"}}), "401");
   const auth::JwtOptions options{.rules = {.issuer = "blog"}, .keys = {key}, .source = {.header = "X-Token"}};
@@ -156,20 +156,20 @@ TEST_F(CallerApi, refusal_of_a_guard_goes_through_the_format_and_map_errors) {
 }
 
 TEST_F(CallerApi, caller_of_a_test_needs_no_token_but_must_meet_the_policy) {
-  const testing::TestHeaders ada = testing::signed_in({.subject = "ada", .roles = {"admin"}});
-  EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", ada).status, 204);
-  const testing::TestHeaders bob = testing::signed_in({.subject = "bob"});
-  EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", bob).status, 403);
-  EXPECT_EQ(get("/greeting", {{ada.begin()->first, R"({"subject":"ada"})"}}), "stranger");
+  const testing::TestHeaders owner = testing::signed_in({.subject = "u1", .roles = {"admin"}});
+  EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", owner).status, 204);
+  const testing::TestHeaders visitor = testing::signed_in({.subject = "u2"});
+  EXPECT_EQ(testing::send_request(app, "DELETE", "/admin/articles/a", visitor).status, 403);
+  EXPECT_EQ(get("/greeting", {{owner.begin()->first, R"({"subject":"u1"})"}}), "stranger");
 
   const auth::Guard admins(std::make_shared<auth::GatewayAuthenticator>(), {.roles = {"admin"}});
   app.get("/lazy", [](std::optional<auth::Caller>) -> Task<> { co_return; }, {admins.identify()});
-  EXPECT_EQ(get("/lazy", bob), "403");
+  EXPECT_EQ(get("/lazy", visitor), "403");
   server.serve<testing::EchoService>(std::make_shared<testing::EchoImplementation>());
   server.add_interceptor(admins.interceptor());
   EXPECT_TRUE(run_without_leaks([&]() -> Task<> {
     const auto client = server.local_client<testing::EchoService>();
-    co_await grpc::with_metadata({{ada.begin()->first, ada.begin()->second}}, client->Echo({}));
+    co_await grpc::with_metadata({{owner.begin()->first, owner.begin()->second}}, client->Echo({}));
   }));
 }
 

@@ -53,7 +53,7 @@ class Idempotent : public ::testing::Test {
   struct Call {
     std::string body = {};
     std::optional<std::string> key = "k";
-    std::string caller = "ada";
+    std::string caller = "u1";
     std::string method = "POST";
     std::string target = "/payments";
   };
@@ -111,7 +111,7 @@ TEST_F(Idempotent, key_belongs_to_one_caller_and_one_request) {
     co_await expect({"other"}, 422, "IDEMPOTENCY_KEY_REUSED");
     co_await expect({.method = "PATCH"}, 422);
     co_await expect({.target = "/payments?twice"}, 422);
-    co_await expect({.caller = "bob"}, 201, "run:2");
+    co_await expect({.caller = "u2"}, 201, "run:2");
     co_await expect({.caller = ""}, 201, "run:3");
     co_await expect({.caller = "anonymous"}, 201, "run:4");
     co_await expect({.key = std::nullopt}, 201, "run:5");
@@ -122,7 +122,7 @@ TEST_F(Idempotent, key_belongs_to_one_caller_and_one_request) {
 TEST_F(Idempotent, own_scope_replaces_the_caller) {
   run({.scope = [](const Request& request) { return request.param("path"); }}, [this]() -> Task<> {
     co_await expect({}, 201, "run:1");
-    co_await expect({.caller = "bob"}, 201, "run:1");
+    co_await expect({.caller = "u2"}, 201, "run:1");
     co_await expect({.target = "/refunds"}, 201, "run:2");
   });
 }

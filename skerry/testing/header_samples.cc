@@ -56,5 +56,5 @@ void test_service_sample(void (*set_up_todo)(Service&)) {
 }  // namespace skerry
 
 void signed_in_sample() {
-  const skerry::testing::TestHeaders ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+  const skerry::testing::TestHeaders owner = skerry::testing::signed_in({.subject = "u1", .roles = {"admin"}});
 }

@@ -4,7 +4,7 @@
 // headers in place of credentials, and still applies its policy. No other process accepts them. Link
 // skerry::testing_auth, or skerry::testing_service.
 //
-//   const skerry::testing::TestHeaders ada = skerry::testing::signed_in({.subject = "ada", .roles = {"admin"}});
+//   const skerry::testing::TestHeaders owner = skerry::testing::signed_in({.subject = "u1", .roles = {"admin"}});
 #pragma once
 
 #include "skerry/auth/identity.h"

@@ -99,7 +99,7 @@ Placeholders placeholders_of(const NewOptions& options) {
                       {"INTERFACE", interface_name(name)},
                       {"LINK", link("skerry::service")},
                       {"ROUTES", route("/hello")},
-                      {"CALL", R"("/hello/{name}", { params: { path: { name: "Ada" } } })"},
+                      {"CALL", R"("/hello/{name}", { params: { path: { name: "world" } } })"},
                       {"TRY", "curl http://127.0.0.1:8080/hello/world"}};
   if (options.kind == "grpc") {
     values["LINK"] = fmt::format("skerry_proto_library({} ROOT proto PROTOS proto/api.proto GRPC)\n{}", package,
