@@ -49,6 +49,8 @@ Task<> ServerProcess::stop_requested() {
 
 Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
   telemetry::AttachTelemetry attached(telemetry_);
+  const otlp::Settings settings = co_await otlp::read_settings("none", process_variable);
+  for (const std::string& warning : settings.warnings) log::warning("telemetry setting ignored", {{"reason", warning}});
   const std::vector<telemetry::MetricCallback> metrics =
       telemetry::add_runtime_metrics(telemetry_.metrics(), Runtime::current());
   add_health_routes(admin_routes_, telemetry_, readiness_);

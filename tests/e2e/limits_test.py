@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Limits in the project file reach the embedded broker and the gateway."""
+"""Limits in the project file and the environment take effect, or are reported."""
 import json
-import tempfile
-import unittest
-from pathlib import Path
 
 import running
+from standalone import Standalone
 
 
-class Limits(unittest.TestCase):
+class Limits(Standalone):
+    def test_a_server_reports_a_limit_that_it_ignores(self):
+        broker = self.server("kafka", SKERRY_MAX_SERIES_PER_METRIC="many")
+        broker.wait_for("SKERRY_MAX_SERIES_PER_METRIC: expected a number")
+
     def test_raised_and_lowered_limits_take_effect(self):
-        project = Path(self.enterContext(tempfile.TemporaryDirectory())) / "skerry.yaml"
+        project = self.folder / "skerry.yaml"
         project.write_text(json.dumps({
             "platform": {"broker": {"max_topics": 1, "max_message_bytes": "3MiB"},
                          "kafka": {"properties": {"skerry.http.max.event.bytes": "2000000"}}},
