@@ -151,8 +151,9 @@ class QueueModel::Lanes final : public Storage {
     std::vector<Envelope> tasks = model_.dead_;
     tasks.resize(std::min(limit, tasks.size()));
     for (const Envelope& task : tasks) {
-      const bool remove = co_await visit(task);
-      if (remove) std::erase(model_.dead_, task);
+      const Verdict verdict = co_await visit(task);
+      if (verdict.remove) std::erase(model_.dead_, task);
+      if (verdict.last) break;
     }
   }
 

@@ -4,6 +4,8 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
+#include <algorithm>
+
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
 #include "platform/operations/selection.h"
@@ -20,18 +22,6 @@ boost::json::object task_json(queue::DeadTask task) {
           {"error", task.error},
           {"trace_id", trace_id_in(task.traceparent)},
           {"data", data_json(std::move(task.body), task.content_type)}};
-}
-
-Task<> settle_tasks(UntypedQueue& tasks, Settlement settlement, Selection selection, std::size_t& settled) {
-  const bool redrive = settlement == Settlement::kRedrive;
-  if (selection.all) {
-    auto settling = redrive ? tasks.redrive_all() : tasks.discard_all();
-    settled = co_await std::move(settling);
-  }
-  for (const std::string& id : selection.ids) {
-    co_await tasks.remove_dead(id, redrive);
-    ++settled;
-  }
 }
 
 }  // namespace
@@ -75,15 +65,21 @@ Task<http::Response> QueueRoutes::settle(Settlement settlement, http::Request re
   const Selection selection = co_await read_change<Selection>(request);
   const std::string name = request.param("queue");
   const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
-  std::size_t settled = 0;
-  const auto action = [&](UntypedQueue& tasks) { return settle_tasks(tasks, settlement, selection, settled); };
+  std::vector<std::string> taken;
+  const auto action = [&](UntypedQueue& tasks) {
+    return tasks.take_dead_into(taken, selection.all ? std::nullopt : std::optional(selection.ids),
+                                settlement == Settlement::kRedrive);
+  };
   Result<> ended = co_await queues->with_failed_tasks(name, action).result();
+  for (const std::string& id : selection.ids) {
+    if (ended && std::ranges::count(taken, id) == 0)
+      ended = fail(Error::not_found("queue {} has no dead task {}", name, id));
+  }
+  const std::size_t settled = taken.size();
   const std::string done = fmt::format("{} {} of {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
                                        counted(static_cast<std::int64_t>(settled), "failed task"), name);
   if (!ended && settled > 0) co_return std::move(ended).error().annotate(done + ", then failed");
   co_await std::move(ended);
-  if (settled < selection.ids.size())
-    co_return Error::not_found("queue {} has no dead task {}", name, selection.ids[0]);
   co_return dashboard::describe_change(json_reply(settlement_json(settlement, settled)), done);
 }
 

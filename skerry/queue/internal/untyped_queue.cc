@@ -152,20 +152,22 @@ Task<std::vector<DeadTask>> UntypedQueue::dead_tasks(std::size_t limit) {
 
 Task<> UntypedQueue::visit_dead(std::size_t limit, std::function<void(DeadTask)> visit) {
   co_await usable_;
-  co_await as_broker_call(storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<bool> {
-    visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error), std::move(task.content_type),
-           std::move(task.traceparent)});
-    co_return false;
-  }));
+  co_await as_broker_call(
+      storage_->sweep_dead(std::min(limit, kMaxDeadTasks), [&](Envelope task) -> Task<Storage::Verdict> {
+        visit({std::move(task.id), std::move(task.body), task.attempts, std::move(task.error),
+               std::move(task.content_type), std::move(task.traceparent)});
+        co_return Storage::Verdict{};
+      }));
 }
 
-Task<std::size_t> UntypedQueue::take_dead(std::optional<std::vector<std::string>> ids, bool redrive) {
+Task<> UntypedQueue::take_dead_into(std::vector<std::string>& taken, std::optional<std::vector<std::string>> ids,
+                                    bool redrive, std::size_t limit) {
   co_await usable_;
-  std::size_t taken = 0;
-  if (ids && ids->empty()) co_return taken;
+  if (ids && ids->empty()) co_return;
   if (ids) std::ranges::sort(*ids);
-  co_await as_broker_call(storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<bool> {
-    if (ids && !std::ranges::binary_search(*ids, task.id)) co_return false;
+  co_await as_broker_call(storage_->sweep_dead(kMaxDeadTasks, [&](Envelope task) -> Task<Storage::Verdict> {
+    if (ids && !std::ranges::binary_search(*ids, task.id)) co_return Storage::Verdict{};
+    std::string id = task.id;
     if (redrive) {
       task.attempts = 0;
       task.isolated = false;
@@ -173,15 +175,21 @@ Task<std::size_t> UntypedQueue::take_dead(std::optional<std::vector<std::string>
       const Lane lane = route(task, current_time());
       co_await storage_->put(lane, std::move(task));
     }
-    ++taken;
-    co_return true;
+    taken.push_back(std::move(id));
+    co_return Storage::Verdict{.remove = true, .last = taken.size() >= limit};
   }));
-  co_return taken;
+}
+
+Task<std::size_t> UntypedQueue::take_dead(std::optional<std::vector<std::string>> ids, bool redrive) {
+  std::vector<std::string> taken;
+  co_await take_dead_into(taken, std::move(ids), redrive);
+  co_return taken.size();
 }
 
 Task<> UntypedQueue::remove_dead(std::string id, bool redrive) {
-  const std::size_t taken = co_await take_dead(std::vector<std::string>(1, id), redrive);
-  if (taken == 0) co_await Error::not_found("queue {} has no dead task {}", name_, id);
+  std::vector<std::string> taken;
+  co_await take_dead_into(taken, std::vector<std::string>(1, id), redrive, 1);
+  if (taken.empty()) co_await Error::not_found("queue {} has no dead task {}", name_, id);
 }
 
 Task<std::size_t> UntypedQueue::redrive_all() { return take_dead(std::nullopt, true); }

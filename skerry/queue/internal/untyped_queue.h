@@ -40,6 +40,9 @@ class UntypedQueue {
   Task<std::size_t> discard_all();
   /// Without ids, takes all dead tasks.
   Task<std::size_t> take_dead(std::optional<std::vector<std::string>> ids, bool redrive);
+  /// Adds the id of each task that it takes, also if it fails later. Stops when `taken` has `limit` ids.
+  Task<> take_dead_into(std::vector<std::string>& taken, std::optional<std::vector<std::string>> ids, bool redrive,
+                        std::size_t limit = kMaxDeadTasks);
 
  private:
   Result<> check_outbox() const;

@@ -205,9 +205,9 @@ Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {
     kafka::Record removal{.topic = dead.topic, .partition = dead.partition, .key = std::to_string(record.offset)};
     if (!present.contains(*removal.key)) co_return true;
     removal.headers.push_back({std::string(kRemovalHeader), "true"});
-    const bool remove = co_await visit(unpack_record(std::move(record)));
-    if (remove) co_await send(std::move(removal));
-    co_return --left > 0;
+    const Verdict verdict = co_await visit(unpack_record(std::move(record)));
+    if (verdict.remove) co_await send(std::move(removal));
+    co_return --left > 0 && !verdict.last;
   });
 }
 

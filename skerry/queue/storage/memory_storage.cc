@@ -121,8 +121,9 @@ class MemoryStorage final : public Storage {
       newer.splice(newer.begin(), dead);
     });
     for (auto next = dead.begin(); next != dead.end() && limit > 0; --limit) {
-      const bool remove = co_await visit(next->task);
-      next = remove ? dead.erase(next) : std::next(next);
+      const Verdict verdict = co_await visit(next->task);
+      next = verdict.remove ? dead.erase(next) : std::next(next);
+      if (verdict.last) break;
     }
   }
 

@@ -107,12 +107,13 @@ class RabbitStorage final : public Storage {
     for (std::size_t left = std::min<std::size_t>(limit, status.messages); left > 0; --left) {
       std::optional<amqp::Delivery> delivery = co_await client_.get(name_of(kDeadLane));
       if (!delivery) break;
-      const bool remove = co_await visit(unpack_message(std::move(delivery->message())));
-      if (remove) {
+      const Verdict verdict = co_await visit(unpack_message(std::move(delivery->message())));
+      if (verdict.remove) {
         delivery->ack();
       } else {
         kept.push_back(*std::move(delivery));
       }
+      if (verdict.last) break;
     }
     if (!kept.empty()) co_await requeue_dead(std::move(kept));
   }

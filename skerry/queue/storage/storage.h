@@ -56,8 +56,12 @@ class Subscription {
 /// The lanes of one queue, created on first use. Thread-safe. Must outlive its subscriptions.
 class Storage {
  public:
-  /// Returns whether to remove the task.
-  using Visitor = std::function<Task<bool>(Envelope)>;
+  struct Verdict {
+    bool remove = false;
+    /// Ends the sweep after this task.
+    bool last = false;
+  };
+  using Visitor = std::function<Task<Verdict>(Envelope)>;
 
   explicit Storage(std::string queue) : queue_(std::move(queue)) {}
   virtual ~Storage() = default;

@@ -278,6 +278,18 @@ TEST_F(WorkQueue, several_dead_tasks_are_redriven_or_discarded_at_once) {
   });
 }
 
+TEST_F(WorkQueue, the_scan_for_one_dead_task_ends_at_the_first_with_its_id) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    const Names names{"a", "b", "c"}, ids{"twin"};
+    for (const std::string& name : names) co_await jobs.push({name}, {.id = ids[0]});
+    const Jobs::Handler handler = record([](std::string) -> Task<> { co_await Error::internal("no luck"); });
+    co_await race(until_dead(jobs, 3), jobs.work(handler, {.max_attempts = 1}));
+    co_await jobs.discard(ids[0]);
+    const std::size_t others = co_await jobs.discard_many(ids);
+    EXPECT_EQ(others, 2U);
+  });
+}
+
 TEST_F(WorkQueue, committed_and_unique_tasks_outlast_an_outage_on_both_engines) {
   for (const sql::Engine engine : {sql::Engine::kSqlite, sql::Engine::kPostgres}) {
     sql::TestDatabases databases;
