@@ -80,10 +80,17 @@ function(skerry_proto_library name)
     endif()
     get_filename_component(folder ${out}/${stem} DIRECTORY)
     file(MAKE_DIRECTORY ${folder})
+    # protoc does not escape the spaces of paths in its dependency file, so the code would never count as up to date.
+    set(escape_spaces "")
+    if("${out};${import_dirs}" MATCHES " ")
+      set(escape_spaces COMMAND sed -i -E -e [[s/ /\\ /g]] -e [[s/(^|:)\\ /\1 /]] -e [[s/\\( \\)$/\1/]]
+        ${out}/${stem}.d)
+    endif()
     # The dependency file makes a change of an imported file generate again.
     add_custom_command(
       OUTPUT ${outputs}
       COMMAND protobuf::protoc ${options} --dependency_out=${out}/${stem}.d ${proto}
+      ${escape_spaces}
       DEPENDS ${path} $<$<BOOL:${arg_GRPC}>:skerry::protoc-gen-skerry>
       DEPFILE ${out}/${stem}.d
       WORKING_DIRECTORY ${root}
