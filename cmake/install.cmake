@@ -139,5 +139,6 @@ function(skerry_install)
     ${PROJECT_SOURCE_DIR}/cmake/dependencies.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_protobuf.cmake
     ${PROJECT_SOURCE_DIR}/cmake/skerry_lifetimes.cmake ${PROJECT_SOURCE_DIR}/cmake/compiler_check.cmake
     ${PROJECT_SOURCE_DIR}/cmake/static_linking.cmake ${PROJECT_SOURCE_DIR}/cmake/skerry_migrations.cmake
+    ${PROJECT_SOURCE_DIR}/cmake/skerry_service.cmake
     DESTINATION ${package_folder})
 endfunction()

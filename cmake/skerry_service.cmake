@@ -1,0 +1,119 @@
+# skerry_add_service(NAME MAIN file SOURCES file ... [TESTS file ...] [DIRECTORY dir] [DEPS target ...]
+#   [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER])
+#
+# One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test and,
+# with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with skerry_check_lifetimes().
+# docs/build/projects.md explains the arguments.
+#
+#   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
+
+function(skerry_add_service name)
+  cmake_parse_arguments(arg "NO_PRECOMPILED_HEADER" "MAIN;DIRECTORY" "SOURCES;TESTS;DEPS;TEST_DEPS" ${ARGN})
+  if(arg_UNPARSED_ARGUMENTS OR NOT arg_MAIN OR NOT arg_SOURCES)
+    message(FATAL_ERROR "skerry_add_service(${name}): expected MAIN with one file, SOURCES, and optionally TESTS, "
+      "DIRECTORY, DEPS, TEST_DEPS and NO_PRECOMPILED_HEADER")
+  endif()
+  if(DEFINED arg_DIRECTORY)
+    foreach(files arg_MAIN arg_SOURCES arg_TESTS)
+      list(TRANSFORM ${files} PREPEND "${arg_DIRECTORY}/" REGEX "^[^/]")
+    endforeach()
+  endif()
+  cmake_path(ABSOLUTE_PATH arg_MAIN)
+  cmake_path(GET arg_MAIN PARENT_PATH own_headers)
+
+  add_library(${name}_lib STATIC ${arg_SOURCES})
+  target_include_directories(${name}_lib PUBLIC ${own_headers} ${PROJECT_SOURCE_DIR})
+  target_compile_options(${name}_lib PRIVATE -Wall -Wextra -Wno-missing-field-initializers)
+  target_link_libraries(${name}_lib PUBLIC ${arg_DEPS} skerry::service)
+  add_executable(${name} ${arg_MAIN})
+  target_link_libraries(${name} PRIVATE ${name}_lib)
+  set(targets ${name})
+  if(CHECK_LIFETIMES)
+    skerry_check_lifetimes(${name}_lib)
+  else()
+    list(APPEND targets ${name}_lib)
+  endif()
+
+  if(BUILD_TESTING AND arg_TESTS)
+    find_package(GTest QUIET)
+    if(NOT GTest_FOUND)
+      message(FATAL_ERROR "The tests need GoogleTest: install libgtest-dev, or configure with -DBUILD_TESTING=OFF.")
+    endif()
+    add_executable(${name}_test ${arg_TESTS})
+    target_link_libraries(${name}_test PRIVATE ${name}_lib ${arg_TEST_DEPS} skerry::testing_service GTest::gtest_main)
+    add_test(NAME ${name}_test COMMAND ${name}_test)
+    list(APPEND targets ${name}_test)
+  endif()
+
+  # These calls wait for the end of the directory, so that they see what the project adds to the targets.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    if(BUILD_TESTING)
+      cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_add_lifetimes_test ${name})")
+    endif()
+    if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT arg_NO_PRECOMPILED_HEADER)
+      foreach(target IN LISTS targets)
+        cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_share_precompiled_header ${target})")
+      endforeach()
+    endif()
+  endif()
+endfunction()
+
+# A target that compiles the sources of another one in the same way, and only on request.
+function(_skerry_copy_target copy original)
+  add_library(${copy} OBJECT EXCLUDE_FROM_ALL)
+  foreach(property SOURCES INCLUDE_DIRECTORIES COMPILE_DEFINITIONS COMPILE_FEATURES COMPILE_OPTIONS CXX_STANDARD
+      LINK_LIBRARIES)
+    get_property(value TARGET ${original} PROPERTY ${property})
+    set_property(TARGET ${copy} PROPERTY ${property} ${value})
+  endforeach()
+  # The original's build generates the headers.
+  add_dependencies(${copy} ${original})
+endfunction()
+
+# The test compiles the service once more, and fails if a task refers to a temporary or to a local variable.
+function(_skerry_add_lifetimes_test name)
+  set(check ${name}_lifetimes)
+  _skerry_copy_target(${check} ${name}_lib)
+  target_compile_options(${check} PRIVATE -Werror=dangling -Werror=return-stack-address)
+  set_target_properties(${check} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+  skerry_check_lifetimes(${check})
+  add_test(NAME ${check} COMMAND ${CMAKE_COMMAND} --build ${CMAKE_BINARY_DIR} --target ${check})
+  # `ctest --parallel` must not run two builds in one folder.
+  set_tests_properties(${check} PROPERTIES RESOURCE_LOCK skerry_build_folder)
+endfunction()
+
+function(_skerry_share_precompiled_header target)
+  # Clang refuses a header that was precompiled for another language or kind of code.
+  foreach(property DISABLE_PRECOMPILE_HEADERS PRECOMPILE_HEADERS PRECOMPILE_HEADERS_REUSE_FROM
+      POSITION_INDEPENDENT_CODE)
+    get_target_property(value ${target} ${property})
+    if(value)
+      return()
+    endif()
+  endforeach()
+  get_target_property(sources ${target} SOURCES)
+  if(CMAKE_DISABLE_PRECOMPILE_HEADERS OR sources MATCHES "\\.c(;|$)")
+    return()
+  endif()
+
+  set(shared skerry_service_headers)
+  if(NOT TARGET ${shared})
+    set(source ${CMAKE_CURRENT_BINARY_DIR}/generated/${shared}.cc)
+    file(CONFIGURE OUTPUT ${source} CONTENT "")
+    add_library(${shared} OBJECT EXCLUDE_FROM_ALL ${source})
+    target_link_libraries(${shared} PRIVATE skerry::service)
+    # Not skerry/base/model.h, whose short names a program gets only by asking for them.
+    target_precompile_headers(${shared} PRIVATE
+      <skerry/service/service.h> <skerry/sql/database.h> <skerry/events/service_bus.h> <google/protobuf/message.h>)
+    set_target_properties(${shared} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+    # Many libraries pass this option on to their users, and the header must agree with them.
+    target_compile_options(${shared} PRIVATE -pthread)
+  endif()
+  # clang-tidy cannot read the precompiled header of another clang version, so tools get the commands of a copy.
+  if(CMAKE_EXPORT_COMPILE_COMMANDS)
+    _skerry_copy_target(${target}_for_tools ${target})
+    set_target_properties(${target} PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+  endif()
+  target_compile_options(${target} PRIVATE -pthread)
+  target_precompile_headers(${target} REUSE_FROM ${shared})
+endfunction()
