@@ -41,6 +41,7 @@ include(cmake/programs.cmake)
 include(cmake/skerry_lifetimes.cmake)
 include(cmake/skerry_migrations.cmake)
 include(cmake/skerry_protobuf.cmake)
+include(cmake/skerry_service.cmake)
 include(cmake/install.cmake)
 
 if(SKERRY_BUILD_TESTS)
