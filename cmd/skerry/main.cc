@@ -21,6 +21,7 @@
 #include "cmd/skerry/gateway/gateway_command.h"
 #include "cmd/skerry/kafka/kafka_command.h"
 #include "cmd/skerry/mcp/mcp_command.h"
+#include "cmd/skerry/new/add_command.h"
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/rules/rules_command.h"
 #include "cmd/skerry/schema/schema_command.h"
@@ -97,6 +98,16 @@ CLI::App* add_new_command(CLI::App& app, NewOptions& options) {
   command->add_option("--kind", options.kind, "http, grpc or events")->capture_default_str();
   command->add_option("--git-url", options.git_url, "Repository from which to build Skerry if it is not installed");
   command->add_option("--git-tag", options.git_tag, "Tag or commit in that repository");
+  command->add_flag("--empty", options.is_empty, "Create no service; `skerry add` adds them")->excludes("--kind");
+  return command;
+}
+
+CLI::App* add_add_command(CLI::App& app, AddOptions& options) {
+  CLI::App* command = app.add_subcommand("add", "Add a service to the project in or above the current directory");
+  command->add_option("NAME", options.name, "Name of the service and of its directory in services/")->required();
+  command->add_option("--kind", options.kind, "http, grpc or events")->capture_default_str();
+  command->add_flag("--no-edit", options.no_edit,
+                    "Print the lines for skerry.yaml and CMakeLists.txt instead of adding them");
   return command;
 }
 
@@ -381,6 +392,8 @@ int main(int argc, char** argv) {
 
   NewOptions project;
   CLI::App* new_command = add_new_command(app, project);
+  AddOptions added;
+  CLI::App* add_command = add_add_command(app, added);
   std::string checked_file = "skerry.yaml";
   add_project_file_commands(app, checked_file);
 
@@ -393,16 +406,12 @@ int main(int argc, char** argv) {
   EtcdCommand etcd;
   std::string snapshot;
   CLI::App* etcd_command = add_etcd_command(app, etcd, snapshot);
-
   KafkaCommand kafka;
   CLI::App* kafka_command = add_kafka_command(app, kafka);
-
   CollectorCommand collector;
   CLI::App* collector_command = add_collector_command(app, collector);
-
   GatewayCommand gateway;
   CLI::App* gateway_command = add_gateway_command(app, gateway);
-
   DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
 
@@ -423,6 +432,7 @@ int main(int argc, char** argv) {
 
   if (const std::optional<int> exit_code = parse_arguments(app, argc, argv)) return *exit_code;
   if (new_command->parsed()) return run_new(project);
+  if (add_command->parsed()) return run_add(added);
   if (app.got_subcommand(kCheck)) return run_check(checked_file);
   if (app.got_subcommand(kSchema)) return print_schema();
   if (deploy_command->parsed()) return run_deploy(deploy);

@@ -58,9 +58,7 @@ class ConfigureTest(unittest.TestCase):
         package = shutil.copy(Path(BUILD, "package/skerryConfig.cmake"), self.folder / "package")
         script = self.folder / "old.cmake"
         template = ROOT / "cmd/skerry/new/templates/common/CMakeLists.txt.in"
-        project = self.folder / "CMakeLists.txt"
-        project.write_text(template.read_text().replace("@LINK@", ""))
-        for file in (ROOT / "CMakeLists.txt", project, package):
+        for file in (ROOT / "CMakeLists.txt", template, package):
             script.write_text(f"set(CMAKE_VERSION 3.22.1)\ninclude({file})\n"
                               'message("${skerry_NOT_FOUND_MESSAGE}")')
             done = subprocess.run(["cmake", "-P", script], capture_output=True, text=True, check=False)

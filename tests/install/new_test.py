@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Each kind of `skerry new` project builds against the installed package, passes its test and answers."""
+"""What `skerry new` and `skerry add` write builds against the installed package, passes its test and answers."""
 
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -16,6 +17,49 @@ from running import Running, wait_until  # noqa: E402
 
 BUILD, COMPILER = sys.argv[1:3]
 KINDS = ("grpc", "events", "http")
+# Debug information would only slow the test down.
+CONFIGURE = ("cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+# ccache cannot keep what uses a precompiled header, so only one project has it.
+CONFIGURE_CACHED = (*CONFIGURE, "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
+MAILER = """
+#include "service.h"
+
+#include "events/board.h"
+#include "greeter.skerry.h"
+#include "skerry/events/service_bus.h"
+
+using namespace skerry;
+using namespace board_events;
+
+void set_up_mailer(Service& app) {
+  const auto greeter = app.client<greeter_api::GreeterService>();
+
+  app.subscribe<NoteSubmitted>(kNotesTopic, [greeter](NoteSubmitted note) -> Task<> {
+    greeter_api::GreetRequest request;
+    request.set_name(note.text);
+    const greeter_api::GreetResponse greeting = co_await greeter->Greet(request);
+    log::info("mailed", {{"text", greeting.text()}});
+  });
+}
+"""
+MAILER_TEST = """
+#include <gtest/gtest.h>
+#include "events/board.h"
+#include "service.h"
+#include "services/greeter/service.h"
+#include "skerry/testing/test_service.h"
+
+TEST(Mailer, calls_the_greeter) {
+  skerry::testing::TestService service("mailer", [](skerry::Service& app) { set_up_greeter(app); set_up_mailer(app); });
+  EXPECT_TRUE(service.deliver(board_events::kNotesTopic, board_events::NoteSubmitted{"Ada"}));
+  EXPECT_FALSE(service.deliver(board_events::kNotesTopic, board_events::NoteSubmitted{""}));
+}
+"""
+
+
+def replace_in(file: Path, old: str, new: str) -> None:
+    assert old in file.read_text(), file
+    file.write_text(file.read_text().replace(old, new))
 
 
 class Projects(unittest.TestCase):
@@ -52,8 +96,7 @@ class Projects(unittest.TestCase):
     def create_and_build(cls, kind: str) -> None:
         cls.create(kind)
         project = cls.folder / f"my-{kind}"
-        # Debug information would only slow the test down.
-        cls.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+        cls.command(project, *(CONFIGURE if kind == "http" else CONFIGURE_CACHED))
         cls.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1")
 
     def passes_its_test_and_runs(self, kind: str) -> Running:
@@ -82,6 +125,66 @@ class Projects(unittest.TestCase):
 
 
 class NewTest(Projects):
+    def test_added_services_share_a_proto_and_an_event_and_follow_their_changes(self) -> None:
+        self.command(self.folder, "skerry", "new", "office", "--empty")
+        project = self.folder / "office"
+        for name, kind in (("greeter", "grpc"), ("board", "events"), ("mailer", "http")):
+            self.command(project, "skerry", "add", name, "--kind", kind)
+        (project / "services/mailer/service.cc").write_text(MAILER)
+        (project / "services/mailer/service_test.cc").write_text(MAILER_TEST)
+        replace_in(project / "CMakeLists.txt", "DEPS skerry::service)",
+                   "DEPS greeter_api skerry::service_events TEST_DEPS greeter_lib)")
+        self.command(project, *CONFIGURE_CACHED)
+        self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "2")
+        self.assertIn("0 tests failed out of 3", self.command(project, "ctest", "--preset", "debug", "-R", "_test"))
+        programs = self.folder / "prefix/bin"
+        with Running(project / "skerry.yaml", programs, ["--watch"], environment=self.environment) as dev:
+            def expect_mail(name: str) -> None:
+                self.assertEqual(dev.request("POST", "/api/board/notes", {"text": name}).status, 204)
+                wait_until("the mail", lambda: f"Hello, {name}!" in dev.output())
+
+            def pids(*services: str) -> set[int]:
+                return {pid for service in services for pid in dev.pids(service).values()}
+
+            self.assertEqual(dev.request("GET", "/api/greeter/hello/world").json, {"text": "Hello, world!"})
+            expect_mail("Ada")
+            affected, (unaffected,) = pids("board", "mailer"), pids("greeter")
+            replace_in(project / "events/board.h", "board.notes", "board.renamed")
+            wait_until("both restarts", lambda: affected.isdisjoint(pids("board", "mailer")), limit=300)
+            expect_mail("Grace")
+            self.assertEqual(pids("greeter"), {unaffected})
+
+    def test_a_space_in_the_path_does_not_make_every_build_generate_again(self) -> None:
+        project = self.folder / "a b c/spaced"
+        project.parent.mkdir()
+        self.command(project.parent, "skerry", "new", "spaced", "--kind", "grpc")
+        self.command(project, *CONFIGURE)
+        for output in ("Generating C++", "no work to do"):
+            self.assertIn(output, self.command(project / "build/debug", "ninja", "generated/spaced_api/api.pb.h"))
+
+    def test_a_project_of_the_first_release_takes_a_service(self) -> None:
+        project = self.folder / "released"
+        shutil.copytree(Path(__file__).resolve().parents[1] / "compat/13b4c32/new/my-http", project)
+        self.assertIn("SKERRY_GIT_TAG", self.command(project / "src", "skerry", "add", "second"))
+        self.command(project, "skerry", "check")
+        self.command(project, *CONFIGURE_CACHED)
+        self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1", "--target", "second_test")
+        self.assertIn("100% tests passed", self.command(project, "ctest", "--preset", "debug", "-R", "second_test"))
+
+    @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC gets no precompiled header
+    def test_services_share_one_precompiled_header_that_tools_do_not_see(self) -> None:
+        self.command(self.folder, "skerry", "new", "one")
+        project = self.folder / "one"
+        for name in ("two", "plain"):
+            self.command(project, "skerry", "add", name)
+        replace_in(project / "CMakeLists.txt", "(plain ", "(plain NO_PRECOMPILED_HEADER ")
+        self.command(project, *CONFIGURE)
+        commands = self.command(project / "build/debug", "ninja", "-t", "commands", "one", "two", "plain")
+        self.assertEqual((commands.count("-emit-pch"), commands.count("_test.cc")), (1, 0))
+        self.assertRegex(commands, "(?s)-include-pch[^\n]*src/service.cc.*-include-pch[^\n]*two/service.cc")
+        self.assertNotRegex(commands, "-include-pch.*services/plain")
+        self.assertNotIn("cmake_pch", (project / "build/debug/compile_commands.json").read_text())
+
     @unittest.skipUnless("clang" in COMPILER, "needs clang")  # tidy: allow(skip) GCC has no such check
     def test_the_tests_find_a_handler_whose_task_outlives_its_parameter(self) -> None:
         self.command(self.folder, "skerry", "new", "dangling")
@@ -92,7 +195,7 @@ class NewTest(Projects):
             void set_up(Service& app) {
               app.get("/{name}", [](http::FromPath<Person> person) { return greet(person->name); });
               app.put("/{name}", [](http::FromPath<Person> other) { return greet((*other).name); });"""))
-        self.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+        self.command(project, *CONFIGURE_CACHED)
         self.assertIn("-D_GLIBCXX_ASSERTIONS", (project / "build/debug/compile_commands.json").read_text())
         dangles = "error: .*stack memory associated with parameter"
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
@@ -106,7 +209,7 @@ class NewTest(Projects):
         source = project / "src/service.cc"
         call = "for (int i = 0; i < 100; ++i) ::usleep(5'000);"  # tidy: allow(sleep) under test
         source.write_text("#include <unistd.h>\n" + source.read_text().replace("co_return", f"{call} co_return"))
-        self.command(project, "cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
+        self.command(project, *CONFIGURE_CACHED)
         self.command(project, "cmake", "--build", "--preset", "debug", "--parallel", "1", "--target", "blocked")
         with Running(project / "skerry.yaml", self.folder / "prefix/bin", environment=self.environment) as dev:
             def is_reported():

@@ -1,11 +1,12 @@
-# embed(TEMPLATE PATH): templates/KIND/FILE.in becomes PATH in a new project of that kind, or of any kind for "common".
+# embed(TEMPLATE PATH): templates/FOLDER/FILE.in becomes PATH. Every project gets the folder "common", and every service
+# gets "service" and the folder of its kind.
 set(table "")
 function(embed template path)
   set(file ${CMAKE_CURRENT_SOURCE_DIR}/templates/${template})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
   file(READ ${file} text)
-  cmake_path(GET template PARENT_PATH kind)
-  set(table "${table}{\"${kind}\", \"${path}\", R\"template(${text})template\"},\n" PARENT_SCOPE)
+  cmake_path(GET template PARENT_PATH folder)
+  set(table "${table}{\"${folder}\", \"${path}\", R\"template(${text})template\"},\n" PARENT_SCOPE)
 endfunction()
 
 embed(common/CMakeLists.txt.in CMakeLists.txt)
@@ -16,20 +17,22 @@ embed(common/clangd.in .clangd)
 embed(common/gitignore.in .gitignore)
 embed(common/skerry.yaml.in skerry.yaml)
 embed(common/skerry.schema.json.in skerry.schema.json)
-embed(common/main.cc.in src/main.cc)
-embed(common/service.h.in src/service.h)
-embed(events/events.h.in src/events.h)
-embed(grpc/api.proto.in proto/api.proto)
+embed(service/main.cc.in @SOURCES@/main.cc)
+embed(service/service.h.in @SOURCES@/service.h)
+embed(events/events.h.in events/@ID@.h)
+embed(grpc/api.proto.in proto/@PROTO@.proto)
 foreach(kind http grpc events)
-  embed(${kind}/service.cc.in src/service.cc)
-  embed(${kind}/service_test.cc.in tests/service_test.cc)
+  embed(${kind}/service.cc.in @SOURCES@/service.cc)
+  embed(${kind}/service_test.cc.in @TESTS@/service_test.cc)
 endforeach()
 file(CONFIGURE OUTPUT project_templates.inc CONTENT "@table@" @ONLY)
 
 skerry_library(cmd_new
-  SRCS new_command.cc
+  SRCS add_command.cc file_changes.cc new_command.cc service_plan.cc templates.cc yaml_append.cc
   DEPS skerry::base
-  PRIVATE_DEPS skerry::platform_project
-  TESTS new_command_test.cc
-  TEST_DEPS skerry::disk)
+  PRIVATE_DEPS skerry::config skerry::platform_project skerry_re2 yaml-cpp
+  TESTS add_command_test.cc new_command_test.cc yaml_append_test.cc
+  TEST_DEPS skerry::disk skerry::platform_project)
 target_include_directories(skerry_cmd_new PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
+skerry_fuzzer(yaml_append SRC yaml_append_fuzzer.cc DEPS skerry::cmd_new
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/yaml_append)

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry new NAME` creates the project of one service from the templates in this folder, which are compiled into the
-// program. See docs/learn/tutorial.md.
+// `skerry new NAME` creates a project, usually with its first service. See docs/build/projects.md.
 #pragma once
 
 #include <filesystem>
@@ -19,6 +18,8 @@ struct NewOptions {
   /// Where the build fetches Skerry if it is not installed. Both or neither.
   std::string git_url = {};
   std::string git_tag = {};
+  /// Creates no service.
+  bool is_empty = false;
 };
 
 /// Creates the directory `parent`/name, or fills it if it is empty. Overwrites nothing, and leaves nothing behind after
