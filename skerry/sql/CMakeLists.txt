@@ -10,6 +10,7 @@ skerry_library(sql
     backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
     query.cc backend/binding.cc backend/slow_query.cc migration_set.cc migration/file_name.cc migration/folder.cc
     migration/steps.cc migration/script.cc migration/ledger.cc migration/stepwise.cc migration/migrator.cc patch.cc
+    backend/unique_key.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} SQLite::SQLite3
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

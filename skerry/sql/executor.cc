@@ -2,6 +2,7 @@
 #include "skerry/sql/executor.h"
 
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/sqlite/error.h"
 
 namespace skerry::sql {
@@ -9,6 +10,14 @@ namespace skerry::sql {
 Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
   const Answer whole = co_await std::move(answer);
   co_return whole.changes;
+}
+
+std::vector<std::string> duplicate_columns(const Error& error) {
+  std::vector<std::string> columns;
+  for (const auto& [name, value] : error.details()) {
+    if (name == internal::kDuplicateColumn) columns.push_back(value);
+  }
+  return columns;
 }
 
 Task<std::int64_t> Executor::execute(Query statement) {

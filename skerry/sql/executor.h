@@ -59,6 +59,11 @@ struct StatementResult {
   std::int64_t changes = 0;
 };
 
+/// Returns the columns of the unique index or primary key that a write violated, in lower case and in the key's order.
+/// An expression such as `lower(email)` counts as the columns in it. The result is empty for any other error, and if
+/// PostgreSQL hides the key because of row-level security or a missing SELECT privilege.
+std::vector<std::string> duplicate_columns(const Error& error);
+
 class Executor {
  public:
   explicit Executor(Engine engine = Engine::kSqlite) : engine_(engine) {}

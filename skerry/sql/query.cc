@@ -16,6 +16,11 @@ internal::Call internal::make_call(Engine engine, std::string_view sql, std::vec
   return {std::string(sql), spread(engine, sql, std::move(list))};
 }
 
+Query& Query::append(Query part) {
+  if (!call_.timeout) call_.timeout = part.call_.timeout;
+  return append_call(std::move(part.call_));
+}
+
 Query& Query::timeout(std::chrono::milliseconds limit) {
   call_.timeout = internal::bounded_timeout(limit);
   return *this;

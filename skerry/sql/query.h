@@ -101,6 +101,9 @@ class Query {
     // The engine only decides whether a std::vector<Value> is an array, and only PostgreSQL has those.
     return append_call(internal::make_call(Engine::kPostgres, sql, std::forward<Args>(arguments)...));
   }
+  /// Adds the text and the arguments of another query, such as a filter that several statements share. Its timeout
+  /// applies if this query has none.
+  Query& append(Query part);
   /// Adds a line with one `?` if the argument has a value.
   template <class T>
   Query& append_if(std::string_view sql, const std::optional<T>& argument) {

@@ -89,6 +89,43 @@ TEST_F(QueryTest, filters_are_added_at_run_time) {
   });
 }
 
+TEST_F(QueryTest, two_statements_share_a_filter) {
+  with_pets([](Database& db) -> Task<> {
+    const Query filter("where id in (?) and id > :low -- shared", std::vector{1, 2, 3}, named("low", 1));
+    co_await expect_equal(db.one<int>(Query("select count(*) from pets").append(filter)), 2);
+    co_await expect_equal(
+        db.one<int>(Query("select id + ? from pets", 10).append(filter).append("order by id limit ?", 1)), 12);
+    co_await expect_error_with("20 ms", db.query(Query(kEndless).append(Query("select max(i) from c").timeout(20ms))));
+  });
+}
+
+TEST_F(QueryTest, a_unique_violation_names_its_columns) {
+  options_.max_rows = 1;
+  with_pets([](Database& db) -> Task<> {
+    using Names = std::vector<std::string>;
+    const auto columns_of = [&db](const char* sql) -> Task<Names> {
+      const auto failed = co_await db.transaction([sql](Transaction& tx) { return tx.execute(sql); }).result();
+      co_return failed ? Names{"success"} : duplicate_columns(failed.error());
+    };
+    co_await expect_equal(columns_of("update pets set id = 1"), Names{"id"});
+    co_await expect_equal(columns_of("update missing set id = 1"), Names());
+    co_await db.execute(R"(create table k (orgId int, email varchar(20), "a, ""b" int, lower int, text int))");
+    const char* insert = "insert into k values (1, 'x)=(text', 2, 3, 4)";
+    co_await db.execute(insert);
+    const std::vector<std::pair<std::string, Names>> keys{
+        {"(email)", {"email"}},
+        {R"(("a, ""b", orgId desc))", {"a, \"b", "orgid"}},
+        {"(lower(email)) where (text > 0)", {"email"}},
+        {R"((trim(email), coalesce(email, 'text'), cast("a, ""b" as text)))", {"email", "a, \"b"}},
+        {"((case when orgId > 0 then true end), text)", {"orgid", "text"}}};
+    for (const auto& [key, names] : keys) {
+      co_await db.execute("create unique index \"it's\" on k " + key);
+      co_await expect_equal(columns_of(insert), names);
+      co_await db.execute("drop index \"it's\"");
+    }
+  });
+}
+
 TEST_F(QueryTest, exactly_one_gives_a_public_not_found_and_undoes_a_wider_write) {
   with_pets([](Database& db) -> Task<> {
     const auto find = [](Executor& from) { return from.exactly_one<Pet>(Query("select * from pets where id = ?", 9)); };

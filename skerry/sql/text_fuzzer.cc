@@ -4,6 +4,7 @@
 #include "skerry/base/check.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
 #include "skerry/sql/sqlite/adapted_text.h"
@@ -27,6 +28,8 @@ void check_text(const std::string& text) {
   const auto scanned = internal::postgres::scan_statement(text);
   SKERRY_CHECK(text.contains('?') || text.contains('$') || scanned.sql == text, "SQL without placeholders changed");
   (void)internal::adapt_text(text);
+  (void)internal::postgres_key_columns(text);
+  (void)internal::sqlite_index_columns(text, internal::sqlite_key_columns(text));
   for (const Engine engine : {Engine::kSqlite, Engine::kPostgres}) {
     Statement statement{text, values(std::vector{text, text})};
     const Result<> bound = internal::bind_lists(engine, statement.sql, statement.arguments);

@@ -129,6 +129,16 @@ bool Token::is(std::initializer_list<std::string_view> keywords) const {
 
 bool Token::is_word() const { return starts_word(text[0]) && !text.contains('\''); }
 
+std::string Token::name() const {
+  if (!std::string_view("\"`[").contains(text[0])) return std::string(text);
+  std::string unquoted;
+  for (std::size_t i = 1; i + 1 < text.size(); ++i) {
+    unquoted += text[i];
+    if (text[i] == text.back()) ++i;
+  }
+  return unquoted;
+}
+
 bool Token::is_native_placeholder() const { return text.size() > 1 && text[0] == '$' && is_digit(text[1]); }
 
 std::vector<Token> tokenize(std::string_view sql, Engine engine) {

@@ -27,6 +27,8 @@ struct Token {
   bool is(std::initializer_list<std::string_view> keywords) const;
   bool is_word() const;
   bool is_name() const { return is_word() || text[0] == '"'; }
+  /// The text, without the quotes of a name.
+  std::string name() const;
   bool is_write() const { return is({"INSERT", "UPDATE", "DELETE", "MERGE"}); }
   /// $1, $2 and so on.
   bool is_native_placeholder() const;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/postgres/libpq.h"
 
 namespace skerry::sql::internal::postgres {
@@ -63,7 +64,8 @@ Error statement_error(const PGresult* result) {
     std::string value = error_field(result, field);
     if (!value.empty()) error = std::move(error).with_detail(name, std::move(value));
   }
-  return error;
+  if (error.code() != Code::kAlreadyExists) return error;
+  return with_duplicate_columns(std::move(error), postgres_key_columns(error_field(result, PG_DIAG_MESSAGE_DETAIL)));
 }
 
 Error connect_error(std::string_view message) {

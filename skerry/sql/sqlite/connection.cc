@@ -12,9 +12,11 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
@@ -226,6 +228,19 @@ void Connection::set_deadline(Deadline deadline) {
 
 Error Connection::last_error(std::string_view what) const {
   return sqlite_error(handle_, sqlite3_extended_errcode(handle_), what);
+}
+
+// The message ends with "failed: users.org, users.email", or with "failed: index 'name'" if the key has an expression.
+std::vector<std::string> Connection::violated_key(std::string_view message) {
+  take_until(message, ':');
+  if (!message.starts_with(" index '")) return sqlite_key_columns(trim(message));
+  const std::vector<Value> key = values(trim(message));  // the next query frees the message
+  const auto sql = own_query<std::string>("select sql from sqlite_schema where type || ' ' || quote(name) = ?", key);
+  const auto columns = own_query<std::string>(
+      "select c.name from sqlite_schema s, pragma_table_xinfo(s.tbl_name) c where s.type || ' ' || quote(s.name) = ?",
+      key);
+  if (!sql || sql->empty() || !columns) return {};
+  return sqlite_index_columns(sql->front(), *columns);
 }
 
 bool Connection::in_transaction() const { return sqlite3_get_autocommit(handle_) == 0; }
@@ -465,6 +480,8 @@ Result<Answer> Connection::execute(Statement& statement, std::span<const Value> 
   const auto begun = steady_now();
   auto answer = step_without_rounding(statement.handle, parameters);
   if (!answer && statement.rolls_back && is_conflict(sqlite3_extended_errcode(handle_))) must_roll_back_ = true;
+  if (!answer && answer.error().code() == Code::kAlreadyExists)
+    answer = fail(with_duplicate_columns(answer.error(), violated_key(sqlite3_errmsg(handle_))));
   const auto took = steady_now() - begun;
   if (took <= kQuickRun) {
     statement.slow_runs_left = kMaxSlowRuns;

@@ -169,6 +169,7 @@ class Connection {
   Result<Answer> step_to_end(sqlite3_stmt* statement);
   Row read_row(sqlite3_stmt* statement, const Columns& columns) const;
   Error last_error(std::string_view what) const;
+  std::vector<std::string> violated_key(std::string_view message);
   void set_deadline(Deadline deadline);
   void install_handlers();
 

@@ -45,6 +45,10 @@ Task<> further_queries(sql::Database* db, int id, std::vector<std::string> names
 
   co_await db->execute(sql::Query("delete from users where points < ?", 0).timeout(std::chrono::minutes(5)));
 
+  auto added = co_await db->execute("insert into users (name) values (?)", user.name).result();
+  const bool name_is_taken = !added && sql::duplicate_columns(added.error()) == std::vector<std::string>{"name"};
+
+  EXPECT_TRUE(name_is_taken);
   EXPECT_EQ(page.size(), 1U);
   EXPECT_EQ(total, 11);
 }
