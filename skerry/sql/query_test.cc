@@ -77,6 +77,11 @@ TEST_F(QueryOnPostgres, casts_slices_and_json_operators_are_no_parameters) {
   });
 }
 
+TEST_F(QueryOnPostgres, a_continued_string_keeps_its_escapes) {
+  with_database(
+      [](Database& db) { return expect_equal(db.one<std::string>("select E'a' -- it's\n '\\'?' || ?", "b"), "a'?b"); });
+}
+
 TEST_F(QueryTest, filters_are_added_at_run_time) {
   on_each_executor([](Executor& db) -> Task<> {
     Query query("select id from pets where id between ? and ? -- all", values(1, 9));
@@ -155,6 +160,19 @@ TEST_F(QueryTest, a_stream_passes_max_rows_and_its_consumer_can_use_the_database
           });
       EXPECT_EQ(seen, count);
     }
+  });
+}
+
+TEST_F(QueryTest, many_streams_leave_a_connection_for_their_consumers) {
+  options_.postgres.max_connections = 3;
+  with_pets([](Database& db) -> Task<> {
+    const auto look_up = [&db](int id) {
+      return expect_equal(db.one<int>("select id from pets where id = ?", id), id);
+    };
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (int i = 0; i < 8; ++i) scope.go([&] { return db.stream<int>("select id from pets", look_up); });
+      co_return;
+    });
   });
 }
 
@@ -295,7 +313,7 @@ TEST_F(QueryOnPostgres, a_timeout_can_be_longer_than_the_default) {
 }
 
 TEST_F(QueryTest, the_slow_query_log_has_the_statement_and_no_values) {
-  const std::string sql = endless("select max(i) from c /* secret */\n where 'secret' <> :word and i <> 4711");
+  const std::string sql = endless("select max(i) from c /* secret */\n where 'secret' <> :word and i <> 47.11e3");
   for (const auto threshold : {0ms, 10ms, 3'600'000ms}) {
     options_.slow_query_threshold = threshold;
     with_database([&](Database& db) -> Task<> {

@@ -14,12 +14,15 @@ constexpr std::size_t kMaxLoggedSqlBytes = 2'000;
 std::string without_literals(std::string_view sql, Engine engine) {
   std::string text;
   const char* previous_end = nullptr;
+  bool in_number = false;  // 1.5e7 and 0xbeef are several tokens
   for (const Token& token : tokenize(sql, engine)) {
-    if (!text.empty() && token.text.data() != previous_end) text += ' ';
+    const bool is_adjacent = token.text.data() == previous_end;
+    if (!text.empty() && !is_adjacent) text += ' ';
     previous_end = token.text.data() + token.text.size();
     const char first = token.text[0];
-    const bool is_literal =
-        token.text.contains('\'') || (first >= '0' && first <= '9') || (first == '$' && !token.is_native_placeholder());
+    if (in_number && is_adjacent && (first == '.' || continues_word(first))) continue;
+    in_number = first >= '0' && first <= '9';
+    const bool is_literal = token.text.contains('\'') || in_number || (first == '$' && !token.is_native_placeholder());
     text += is_literal ? "?" : token.text;
   }
   return text;

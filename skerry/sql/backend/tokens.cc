@@ -32,6 +32,17 @@ std::size_t quoted_length(std::string_view text, bool backslash_escapes) {
   return text.size();
 }
 
+// A string that follows E'...' on a later line continues it, with the same escapes.
+std::size_t escape_string_length(std::string_view text) {
+  for (std::size_t next = 1;;) {
+    const std::size_t end = next + quoted_length(text.substr(next), true);
+    next = text.find_first_not_of(" \t\f\r\n", end);
+    while (next < text.size() && text.substr(next).starts_with("--"))
+      next = text.find_first_not_of(" \t\f\r\n", text.find_first_of("\r\n", next));
+    if (next >= text.size() || text[next] != '\'' || text.find_first_of("\r\n", end) > next) return end;
+  }
+}
+
 std::size_t block_comment_length(std::string_view text) {
   std::size_t depth = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
@@ -56,7 +67,7 @@ std::size_t dollar_length(std::string_view text) {
 std::size_t postgres_token_length(std::string_view text) {
   if (text.starts_with("--")) return std::min(text.find_first_of("\r\n"), text.size());
   if (text.starts_with("/*")) return block_comment_length(text);
-  if (text.starts_with("e'") || text.starts_with("E'")) return 1 + quoted_length(text.substr(1), true);
+  if (text.starts_with("e'") || text.starts_with("E'")) return escape_string_length(text);
   if (text[0] == '\'' || text[0] == '"') return quoted_length(text, false);
   if (text[0] == '$') return dollar_length(text);
   if (text[0] == '?') return text.starts_with("??") ? 2 : run_length(text, is_digit);

@@ -2,6 +2,8 @@
 #include "skerry/sql/postgres/postgres_backend.h"
 
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/defer.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/postgres_listener.h"
@@ -16,6 +18,8 @@ constexpr BackoffPolicy kRetryBackoff{
     .first = std::chrono::milliseconds(2), .max = std::chrono::milliseconds(500), .jitter = 1};
 // Low, because the transaction itself may be what ends the connection.
 constexpr int kMaxReconnects = 2;
+// Each stream takes a share of these, so that their limit follows the size of a reconfigured pool.
+constexpr std::size_t kStreamPermits = 1U << 30U;
 
 class PostgresBackend final : public Backend {
  public:
@@ -43,6 +47,17 @@ class PostgresBackend final : public Backend {
 
   // A cursor has one snapshot at any isolation level.
   Task<> stream(Call call, RowSink consume) override {
+    const std::shared_ptr<Connector> connector = pool_->connector();
+    const PostgresOptions& limits = connector->options().postgres;
+    // If streams held all connections, their consumers would wait for each other.
+    const auto max_streams = std::clamp<std::size_t>(limits.max_connections * 3 / 4, 1, kStreamPermits);
+    const std::size_t share = kStreamPermits / max_streams;
+    const Result<> admitted = co_await with_timeout(limits.acquire_timeout, streams_.acquire(share)).result();
+    if (!admitted) {
+      co_await Error::unavailable("{} streams are already running; try again or raise PostgresOptions::max_connections",
+                                  max_streams);
+    }
+    const Defer release([this, share] { streams_.release(share); });
     const TransactionOptions options{.isolation = Isolation::kReadCommitted, .read_only = true};
     co_await run_attempts(options, [&](PostgresTurn& turn) {
       return turn.run_body([&](Transaction&) { return turn.stream(call, consume); });
@@ -137,6 +152,7 @@ class PostgresBackend final : public Backend {
   }
 
   const std::shared_ptr<SessionPool> pool_;
+  Semaphore streams_{kStreamPermits};
   std::atomic<std::uint64_t> commits_{0};
   std::atomic<std::uint64_t> retries_{0};
   telemetry::Counter retries_metric_ = telemetry::current().metrics().counter(
