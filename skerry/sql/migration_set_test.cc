@@ -82,6 +82,10 @@ TEST_F(MigrationSetTest, a_doubtful_file_is_refused_before_any_runs) {
         {{"V1.0__x.sql", ""}, "have the same version"},
         {{"R__views.sql", ""}, "repeatable"},
         {{"2_x.sql.txt", ""}, "only .sql files"},
+        {{"2_x.mysql.up.sql", ""}, "does not support"},
+        {{db.engine() == Engine::kSqlite ? "2_x.pg.sql" : "2_x.sqlite3.sql", ""}, "another engine"},
+        {{"2_x.sql", "begin;\nrollback;"}, "line 2: a migration can control"},
+        {{"2_x.sql", "savepoint s;"}, "plain BEGIN and COMMIT"},
         {{"2_x/up.sql", ""}, "subfolder"},
         {{db.engine() == Engine::kSqlite ? "2_x.postgres.sql" : "2_x.sqlite.sql", ""}, "another engine"},
         {{db.engine() == Engine::kSqlite ? "1_x.sqlite.sql" : "1_x.postgres.sql", ""}, "would replace 1_trail.sql"},
@@ -215,6 +219,56 @@ TEST_F(MigrationSetTest, instances_that_start_together_apply_each_file_once) {
   });
 }
 
+TEST_F(MigrationSetTest, a_renumbered_file_does_not_run_again) {
+  with_database([](Database& db) -> Task<> {
+    const MigrationFile second{"2_x.sql", leave("a")};
+    const MigrationFile third{"3_x.sql", leave("a")};
+    co_await migrate_files(db, {kTrail, second});
+    co_await expect_error_with("3_x.sql has already been applied as 2_x.sql", migrate_files(db, {kTrail, third}));
+    co_await migrate_files(db, {kTrail, second, third});
+    co_await expect_equal(trail(db), "aa");
+  });
+}
+
+TEST_F(MigrationSetTest, temporary_tables_and_settings_end_with_their_file) {
+  options_.postgres.max_connections = 1;
+  with_database([](Database& db) -> Task<> {
+    const std::string lax = db.engine() == Engine::kSqlite
+                                ? "pragma ignore_check_constraints = on;"
+                                : "select set_config('session_replication_role', 'replica', false);";
+    const char* checked = db.engine() == Engine::kSqlite ? "check (p > 0)" : "references c";
+    Files files{kTrail,
+                {"2_x.sql", lax + "create temp table trail (s text unique); create index i on trail (s)"},
+                {"3_x.sql", leave("a") + fmt::format("create table c (id int primary key, p int {})", checked)},
+                {"4_x.sql", lax + "wrong"}};
+    co_await expect_error_with("4_x.sql", migrate_files(db, std::move(files)));
+    co_await expect_equal(trail(db), "a");
+    co_await expect_error_with("FAILED_PRECONDITION", db.execute("insert into c values (1, 0)"));
+  });
+}
+
+TEST_F(MigrationSetTest, gooses_statements_need_no_semicolon_and_results_have_no_limit) {
+  options_.max_rows = 1;
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(
+        db, {kTrail, {"2_x.sql", "-- +goose StatementBegin\nvalues (1), (2)\n-- +goose StatementEnd\n" + leave("a")}});
+    co_await expect_equal(trail(db), "a");
+  });
+}
+
+TEST_F(MigrationSetOnSqlite, the_output_of_sqlite3_is_a_first_migration) {
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(
+        db, {{"1_schema.sql",
+              "CREATE TABLE a(id integer primary key autoincrement); CREATE TABLE sqlite_sequence(name,seq);"},
+             {"2_dump.sql",
+              "PRAGMA writable_schema=ON; INSERT INTO sqlite_schema VALUES('view','v','v',0,'CREATE VIEW v AS SELECT "
+              "7'); PRAGMA writable_schema=OFF;"},
+             {"3_x.sql", "insert into a select * from v"}});
+    co_await expect_equal(db.one<int>("select seq from sqlite_sequence"), 7);
+  });
+}
+
 TEST_F(MigrationSetOnSqlite, a_rebuild_that_was_written_for_no_transaction_keeps_child_rows) {
   with_database([](Database& db) -> Task<> {
     co_await migrate_files(db, {{"1_x.sql",
@@ -265,6 +319,54 @@ TEST_F(MigrationSetOnPostgres, a_file_without_a_transaction_continues_where_it_s
     co_await migrate_files(db, files);
     co_await expect_equal(trail(db), "abc");
     co_await expect_equal(db.one<bool>(indexes), true);
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_permanent_table_does_not_stand_in_for_a_lost_temporary_one) {
+  with_database([](Database& db) -> Task<> {
+    const std::string copy = "create temp table trail as select * from trail;";
+    const auto migrate = [&](const std::string& middle) {
+      return migrate_files(
+          db, {kTrail, {"2_x.sql", fmt::format("-- no-transaction\n{}\n{}\ndrop table Trail;", copy, middle)}});
+    };
+    co_await expect_error_with("stopped at line 3", migrate("wrong;"));
+    co_await expect_error_with("line 4 would use the permanent one", migrate("select 1;"));
+    co_await expect_error_with("syntax error", migrate(copy + "drop table trail; wrong;"));
+    co_await migrate(copy + "drop table trail;" + leave("a") + copy);
+    co_await expect_equal(trail(db), "a");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_file_without_a_transaction_keeps_its_role_and_local_settings) {
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(db, {kTrail, {"2_x.sql", R"(-- no-transaction
+        set local lock_timeout = '5s';
+        begin; set local lock_timeout = '7s'; select 1; commit;
+        set role pg_monitor;
+        select set_config('my.role', current_user, false);
+        reset role;
+        update trail set s = current_setting('lock_timeout') || current_setting('my.role');
+        set role pg_monitor;)"}});
+    co_await expect_equal(trail(db), "5spg_monitor");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_failed_procedure_reports_that_its_commits_stay) {
+  with_database([](Database& db) -> Task<> {
+    const std::string script = "-- no-transaction\ndo $$ begin " + leave("a") + "commit; raise 'no'; end $$";
+    co_await expect_error_with("has committed stays", migrate_files(db, {kTrail, {"2_x.sql", script}}));
+    co_await expect_equal(trail(db), "a");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_fresh_start_beside_another_tools_schema_is_logged) {
+  options_ = {.url = PostgresServer::shared().create_database(), .schema = "shop"};
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table public.flyway_schema_history ()");
+    for (const bool is_fresh : {true, false}) {
+      co_await migrate_files(db, {kTrail});
+      EXPECT_EQ(log_.take().contains("flyway_schema_history"), is_fresh);
+    }
   });
 }
 

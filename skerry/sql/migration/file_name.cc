@@ -82,7 +82,9 @@ Result<std::optional<MigrationName>> read_migration_name(std::string_view file) 
   }
   MigrationName read{*version, std::nullopt};
   cut_suffix(name, {".up"});
-  if (cut_suffix(name, {".postgres", ".postgresql"})) read.engine = Engine::kPostgres;
+  if (cut_suffix(name, {".mysql", ".mariadb", ".mssql", ".sqlserver", ".oracle", ".cockroach", ".h2"}))
+    return fail(Error::invalid_argument("{} is for an engine that Skerry does not support; remove it", file));
+  if (cut_suffix(name, {".postgres", ".postgresql", ".pg", ".pgsql", ".psql"})) read.engine = Engine::kPostgres;
   if (cut_suffix(name, {".sqlite", ".sqlite3"})) read.engine = Engine::kSqlite;
   return read;
 }

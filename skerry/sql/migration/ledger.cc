@@ -5,6 +5,7 @@
 #include <array>
 
 #include "skerry/sql/backend/hazard.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -26,6 +27,18 @@ constexpr const char* kFindHiddenRecords =
 
 constexpr std::array kOtherLedgers{"flyway_schema_history", "goose_db_version", "_sqlx_migrations", "schema_migrations",
                                    "gorp_migrations"};
+
+// Only a warning, because a new service may share its database with an older program.
+Task<> warn_of_public_ledger(Transaction& tx) {
+  const auto table = co_await tx.one<std::string>(
+      "select tablename from pg_tables where schemaname = 'public' and tablename in (?) limit 1",
+      std::vector<std::string>(kOtherLedgers.begin(), kOtherLedgers.end()));
+  if (!table) co_return;
+  log::warning(
+      "the migrations start with empty tables, but another tool has migrated the schema public; to use its tables, set "
+      "DatabaseOptions::schema to public and record a baseline",
+      {{"table", *table}});
+}
 
 constexpr const char* kSelectLedger = "select version, name, checksum, applied_at from skerry_migrations";
 
@@ -102,6 +115,7 @@ Task<> check_fresh_start(Transaction& tx, const MigrationStep* first, bool stric
         table);
   }
   if (tx.engine() != Engine::kPostgres) co_return;
+  if (first->is_file) co_await warn_of_public_ledger(tx);
   // If the default search path has lost the service's schema, a fresh start would put empty tables in place of its
   // data.
   const std::vector<std::string> schemas = co_await tx.query<std::string>(kFindHiddenRecords);

@@ -28,6 +28,19 @@ bool runs_after_commit(const ScriptStatement& statement, Engine engine) {
          starts_with_keyword(statement.sql, engine, "VACUUM");
 }
 
+Result<> check_not_renumbered(const MigrationStep& pending, std::span<const MigrationStep> steps,
+                              const Ledger& ledger) {
+  const std::int64_t checksum = pending.checksum();
+  for (const auto& [key, entry] : ledger) {
+    const auto has_key = [key](const MigrationStep& step) { return step.version.key() == key; };
+    if (entry.checksum != checksum || std::ranges::any_of(steps, has_key)) continue;
+    return fail(Error::failed_precondition(
+        "{} has already been applied as {}; restore that name, or add a comment to the file to run it again",
+        pending.name, entry.name));
+  }
+  return {};
+}
+
 Task<> run_file_statements(Transaction& tx, std::span<const ScriptStatement> statements) {
   for (const ScriptStatement& statement : statements) {
     if (runs_after_commit(statement, tx.engine())) continue;
@@ -81,9 +94,11 @@ Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
     if (ledger.contains(step.version.key())) continue;
     auto statements = split_script(step.is_file ? step.script : "", tx.engine());
     if (!statements) co_return std::move(statements).error().annotate(step.name);
+    if (!statements->empty()) co_await check_not_renumbered(step, steps_, ledger);
     const bool is_stepwise =
         tx.engine() == Engine::kPostgres && (step.forbids_transaction || implies_no_transaction(*statements) ||
                                              std::ranges::count(partial, step.version.key()) > 0);
+    if (is_stepwise) widen_local_settings(*statements);
     all.push_back({&step, *std::move(statements), is_stepwise});
   }
   co_return all;
@@ -95,11 +110,14 @@ Task<> Migrator::apply(Transaction& tx, const Pending* pending) const {
   if (step->is_file) co_await record_step(tx, step);
   Task<> run = step->is_file ? run_file_statements(tx, pending->statements) : tx.script(step->script);
   if (tx.engine() == Engine::kSqlite) {
+    if (step->is_file) run = restoring_connection(tx, step->script, std::move(run));
     co_await run_sqlite_migration(tx, step->script, std::move(run), strict_);
     // A migration must do the same whether or not it shares its transaction with the one before.
     co_await tx.execute("pragma foreign_keys = on");
   } else {
     co_await postgres::run_migration(tx, std::move(run));
+    // After any RESET, the pool closes the connection, which ends the file's settings and temporary tables.
+    if (step->is_file) co_await tx.execute("reset application_name");
   }
   if (!step->is_file) co_await record_step(tx, step);
 }

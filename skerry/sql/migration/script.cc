@@ -60,6 +60,10 @@ std::string problem_of(Tokens tokens, bool is_dump) {
   if (tokens[0].is({"\\", "."})) return "this is a command of psql or sqlite3, not SQL; remove it";
   if (tokens[0].is({"COPY"}) && has_keyword(tokens, "STDIN"))
     return "COPY FROM stdin needs psql; make the dump with --schema-only or --inserts";
+  if (tokens[0].is({"BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE"}) &&
+      !is_plain_control(tokens, {"BEGIN", "START", "COMMIT", "END"}))
+    return "a migration can control its transaction only with a plain BEGIN and COMMIT; change or remove this "
+           "statement";
   if (is_dump && has_keyword(tokens, "SKERRY_MIGRATIONS"))
     return "the dump has Skerry's own tables; make it with --exclude-table='*.skerry_*'";
   if (!is_utf8(source_of(tokens))) return "the text is not valid UTF-8; save the file as UTF-8";
@@ -73,8 +77,28 @@ std::string problem_of(Tokens tokens, bool is_dump) {
   return {};
 }
 
+// sqlite3's `.schema` lists the tables that SQLite creates by itself.
+bool creates_sqlite_table(Tokens tokens) {
+  return take_keywords(tokens, {"CREATE", "TABLE"}) && !tokens.empty() &&
+         tokens[0].is({"SQLITE_SEQUENCE", "SQLITE_STAT1", "SQLITE_STAT4"});
+}
+
+std::string created_temporary(Tokens tokens) {
+  if (!tokens[0].is({"CREATE", "SELECT", "WITH"})) return {};
+  for (std::size_t i = 1; i < tokens.size(); ++i) {
+    if (!tokens[i].is({"TEMP", "TEMPORARY"}) || !tokens[i - 1].is({"CREATE", "REPLACE", "LOCAL", "GLOBAL", "INTO"}))
+      continue;
+    for (const Token& token : tokens.subspan(i + 1)) {
+      if (!token.is({"TABLE", "VIEW", "SEQUENCE", "IF", "NOT", "EXISTS"}))
+        return std::string(token.is_name() ? token.text : "");
+    }
+  }
+  return {};
+}
+
 ScriptStatement read_script_statement(Tokens tokens, bool is_dump) {
   ScriptStatement statement{source_of(tokens)};
+  statement.temporary = created_temporary(tokens);
   statement.is_setting = tokens[0].is({"SET", "RESET"}) || begins_with(tokens, {"SELECT", "SET_CONFIG"}) ||
                          begins_with(tokens, {"SELECT", "PG_CATALOG", ".", "SET_CONFIG"});
   statement.needs_no_transaction = (tokens[0].is({"VACUUM"}) && !has_keyword(tokens, "INTO")) ||
@@ -123,7 +147,7 @@ Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engin
     }
     const Tokens tokens = rest.first(statement_length(rest, engine));
     rest = rest.subspan(std::min(tokens.size() + 1, rest.size()));
-    if (tokens.empty()) continue;
+    if (tokens.empty() || creates_sqlite_table(tokens)) continue;
     if (const std::string problem = problem_of(tokens, is_dump); !problem.empty()) return mistake(problem);
     if (is_plain_control(tokens, {"BEGIN", "START"})) {
       if (!block_start) block_start = statements.size();
@@ -139,6 +163,16 @@ Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engin
     return mistake("a quote or a comment that opens here or below is never closed");
   if (block_start) return mistake("the file ends after BEGIN without COMMIT; add it");
   return statements;
+}
+
+void widen_local_settings(std::span<ScriptStatement> statements) {
+  for (std::size_t i = 0; i < statements.size(); ++i) {
+    const bool in_block =
+        statements[i].continues_block || (i + 1 < statements.size() && statements[i + 1].continues_block);
+    if (in_block || !statements[i].is_setting) continue;
+    const std::vector<Token> all = tokenize(statements[i].sql, Engine::kPostgres);
+    if (Tokens rest = all; take_keywords(rest, {"SET", "LOCAL"})) statements[i].sql = "set " + source_of(rest);
+  }
 }
 
 }  // namespace skerry::sql::internal

@@ -3,6 +3,7 @@
 // Splits a migration file into statements, and adapts what was written for psql or sqlite3. Pure.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,9 +25,14 @@ struct ScriptStatement {
   /// What CREATE INDEX CONCURRENTLY names, as written.
   std::string index = {};
   std::string table = {};
+  /// The temporary table, view or sequence that it creates, as written.
+  std::string temporary = {};
 };
 
 /// An error starts with the line.
 Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engine engine);
+
+/// For a file without a transaction, where SET LOCAL outside a block would have no effect: turns it into SET.
+void widen_local_settings(std::span<ScriptStatement> statements);
 
 }  // namespace skerry::sql::internal

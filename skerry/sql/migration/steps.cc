@@ -51,6 +51,7 @@ Result<> read_sections(std::string_view text, MigrationStep& step) {
     } else if (note == "+gooseenvsubon" && !in_down) {
       return fail(Error::invalid_argument("line {}: Skerry substitutes no variables; write the values out", number));
     } else if (!in_down) {
+      if (note == "+goosestatementend") step.script += ';';
       step.script += line;
     }
     step.script += '\n';

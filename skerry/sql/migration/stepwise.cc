@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/migration/stepwise.h"
 
+#include <algorithm>
+
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/migration/ledger.h"
 #include "skerry/telemetry/log.h"
 
@@ -63,8 +67,40 @@ Task<> run_and_count(Transaction& session, std::span<const ScriptStatement> bloc
   Result<> alone = co_await session.script(block[0].sql).result();
   // If this fails too, the next attempt drops the index.
   if (!alone) (void)co_await drop_invalid_index(session, block.data()).result();
+  if (!alone && (starts_with_keyword(block[0].sql, Engine::kPostgres, "DO") ||
+                 starts_with_keyword(block[0].sql, Engine::kPostgres, "CALL")))
+    co_await Error(alone.error()).annotate("what this statement has committed stays too, and it will start over");
   co_await std::move(alone);
   co_await session.script(count);
+}
+
+// Returns the first pending statement that needs the temporary table of statements[0], of which `done` have run.
+const ScriptStatement* pending_use(std::span<const ScriptStatement> statements, std::size_t done) {
+  const std::string name = Token{statements[0].temporary}.name();
+  const auto is_table = [&name](const Token& token) { return equals_ignoring_case(token.name(), name); };
+  for (std::size_t i = 1; i < statements.size(); ++i) {
+    if (statements[i].temporary == statements[0].temporary) break;
+    const std::vector<Token> tokens = tokenize(statements[i].sql, Engine::kPostgres);
+    if (std::ranges::none_of(tokens, is_table)) continue;
+    if (i >= done) return &statements[i];
+    if (tokens[0].is({"DROP"})) break;
+  }
+  return nullptr;
+}
+
+// A statement fails by itself if its temporary table is gone, unless that table was hiding a permanent one.
+Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatement> statements, std::size_t done) {
+  for (std::size_t i = 0; i < done; ++i) {
+    const std::string& name = statements[i].temporary;
+    const ScriptStatement* use = name.empty() ? nullptr : pending_use(statements.subspan(i), done - i);
+    if (use == nullptr) continue;
+    const bool has_namesake = co_await session.exactly_one<bool>("select to_regclass(?) is not null", name);
+    if (!has_namesake) continue;
+    co_await Error::failed_precondition(
+        "the temporary table {} ended with the last attempt, so line {} would use the permanent one; create it again "
+        "just above line {}",
+        name, use->line, statements[done].line);
+  }
 }
 
 Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress) {
@@ -80,6 +116,7 @@ Task<> resume_session(Transaction& session, std::span<const ScriptStatement> sta
   for (const ScriptStatement& statement : done) {
     if (statement.is_setting) co_await session.script(statement.sql);
   }
+  co_await check_lost_temporaries(session, statements, done.size());
 }
 
 }  // namespace
@@ -112,7 +149,9 @@ Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::
     do {
       progress.checksum = extended_checksum(progress.checksum, statements[progress.statements++]);
     } while (progress.statements < statements.size() && statements[progress.statements].continues_block);
+    // The file may have changed to a role that cannot write to Skerry's tables.
     const std::string count = fmt::format(
+        "set local role to default; "
         "insert into {0} values ({1}, {2}, {3}) on conflict (version) do update set statements = {2}, checksum = {3}",
         table, key, progress.statements, progress.checksum);
     Result<> done =
@@ -123,6 +162,7 @@ Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::
                     "to continue there",
                     statements[first].line));
   }
+  co_await session.script("reset role");
   co_await record_step(session, step, schema + ".skerry_migrations");
   co_await session.execute(fmt::format("delete from {} where version = ?", table), key);
   co_return true;

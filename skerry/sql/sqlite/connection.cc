@@ -406,6 +406,7 @@ Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
       if (error.code() == Code::kResourceExhausted && code != SQLITE_TOOBIG) out_of_space_at_ = steady_now();
       return fail(std::move(error));
     }
+    if (statement == script_statement_) continue;
     if (columns == nullptr) columns = columns_of(statement);
     if (answer.rows.size() == options_.max_rows) {
       return fail(Error::resource_exhausted(
@@ -520,7 +521,9 @@ Result<> Connection::run_script(std::string_view sql, Deadline deadline) {
     if (!named) return named;
     declared_rollback_ = declared_rollback_ || (text && text->declares_rollback);
     Statement statement{*handle, false, false};
+    script_statement_ = unchanged ? *handle : nullptr;
     auto answer = unchanged ? execute_once(statement, {}) : run_new(source, {}, false);
+    script_statement_ = nullptr;
     if (!answer) return fail(std::move(answer));
   }
   return {};

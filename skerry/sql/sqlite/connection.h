@@ -175,6 +175,8 @@ class Connection {
 
   ConnectionOptions options_;
   sqlite3* handle_ = nullptr;
+  // The running statement of a script, whose rows nobody reads.
+  const sqlite3_stmt* script_statement_ = nullptr;
   Deadline deadline_ = Deadline::max();
   Deadline timeout_at_ = Deadline::max();  // set by within()
   Deadline busy_end_ = Deadline::max();

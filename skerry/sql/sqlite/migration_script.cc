@@ -4,6 +4,7 @@
 #include <boost/describe/class.hpp>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <span>
 #include <vector>
@@ -19,6 +20,13 @@ namespace {
 constexpr const char* kGuardSnapshot =
     "select json_group_object(name, tbl_name) from sqlite_schema where type = 'trigger' or sql like 'create unique %'";
 constexpr const char* kCounterSnapshot = "select json_group_object(name, seq) from sqlite_sequence";
+
+constexpr const char* kTemporarySnapshot = "select json_group_array(name) from sqlite_temp_schema";
+constexpr const char* kDropTemporaries =
+    R"(select coalesce(group_concat(printf('drop %s if exists temp."%w"', type, name), ';'), '') )"
+    "from sqlite_temp_schema where name not glob 'sqlite_*' and name not in (select value from json_each(?))";
+
+constexpr std::array kRestoredPragmas{"ignore_check_constraints", "legacy_alter_table", "recursive_triggers"};
 
 struct LostGuard {
   std::string name;
@@ -61,6 +69,24 @@ Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, boo
                             "drop it by name",
                             guard.name, guard.owner));
   }
+}
+
+Task<> restoring_connection(Transaction& tx, std::string script, Task<> run) {
+  const std::vector<Token> tokens = tokenize(script, Engine::kSqlite);
+  // RESET also loads the virtual tables that the output of `.dump` writes into the schema.
+  std::string pragmas = has_word(tokens, "writable_schema") ? "pragma writable_schema = reset;" : "";
+  for (const char* name : kRestoredPragmas) {
+    if (!has_word(tokens, name)) continue;
+    const int value = co_await tx.exactly_one<int>(fmt::format("pragma {}", name));
+    pragmas += fmt::format("pragma {} = {};", name, value);
+  }
+  const auto temporaries = co_await tx.exactly_one<std::string>(kTemporarySnapshot);
+  Result<> done = co_await run.result();
+  Result<> restored = co_await tx.script(pragmas).result();  // a rollback would not undo them
+  co_await std::move(done);
+  co_await std::move(restored);
+  const auto drops = co_await tx.exactly_one<std::string>(kDropTemporaries, temporaries);
+  co_await tx.script(drops);
 }
 
 }  // namespace skerry::sql::internal

@@ -13,4 +13,7 @@ namespace skerry::sql::internal {
 /// table loses a trigger or a unique index that the script does not name.
 Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, bool strict);
 
+/// Awaits `run`, and then drops the script's temporary tables and undoes its pragmas that change what a write does.
+Task<> restoring_connection(Transaction& tx, std::string script, Task<> run);
+
 }  // namespace skerry::sql::internal
