@@ -94,6 +94,16 @@ TEST_F(QueryTest, filters_are_added_at_run_time) {
   });
 }
 
+TEST_F(QueryTest, a_day_that_was_stored_as_sys_days_reads_as_a_date) {
+  with_database([](Database& db) -> Task<> {
+    const std::chrono::year_month_day date = 2026y / 1 / 31;
+    co_await db.execute("create table days (d date)");
+    co_await db.execute("insert into days values (?)", std::chrono::sys_days(date));
+    const auto read = co_await db.exactly_one<std::chrono::year_month_day>("select d from days");
+    EXPECT_TRUE(read == date);
+  });
+}
+
 TEST_F(QueryTest, two_statements_share_a_filter) {
   with_pets([](Database& db) -> Task<> {
     const Query filter("where id in (?) and id > :low -- shared", std::vector{1, 2, 3}, named("low", 1));

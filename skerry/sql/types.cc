@@ -156,6 +156,8 @@ Value internal::DefaultCodec<std::chrono::year_month_day>::encode(std::chrono::y
 Result<std::chrono::year_month_day> internal::DefaultCodec<std::chrono::year_month_day>::decode(const Value& value) {
   auto text = value_as_text(value);
   if (!text) return fail(std::move(text));
+  constexpr std::string_view kMidnight = " 00:00:00.000000Z";  // of a sys_days on SQLite
+  if (text->ends_with(kMidnight)) text->resize(text->size() - kMidnight.size());
   auto date = skerry::internal::StandardMapping<std::chrono::year_month_day>::decode(*text);
   if (!date) return fail(undecodable(date.error()));
   return date;
