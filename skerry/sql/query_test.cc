@@ -118,12 +118,12 @@ TEST_F(QueryTest, a_unique_violation_names_its_columns) {
   options_.max_rows = 1;
   with_pets([](Database& db) -> Task<> {
     using Names = std::vector<std::string>;
-    const auto columns_of = [&db](const char* sql) -> Task<Names> {
-      const auto failed = co_await db.transaction([sql](Transaction& tx) { return tx.execute(sql); }).result();
+    const auto columns_of = [](Database& on, const char* sql) -> Task<Names> {
+      const auto failed = co_await on.transaction([sql](Transaction& tx) { return tx.execute(sql); }).result();
       co_return failed ? Names{"success"} : duplicate_columns(failed.error());
     };
-    co_await expect_equal(columns_of("update pets set id = 1"), Names{"id"});
-    co_await expect_equal(columns_of("update missing set id = 1"), Names());
+    co_await expect_equal(columns_of(db, "update pets set id = 1"), Names{"id"});
+    co_await expect_equal(columns_of(db, "update missing set id = 1"), Names());
     co_await db.execute(R"(create table k (orgId int, email varchar(20), "a, ""b" int, lower int, text int))");
     const char* insert = "insert into k values (1, 'x)=(text', 2, 3, 4)";
     co_await db.execute(insert);
@@ -135,7 +135,7 @@ TEST_F(QueryTest, a_unique_violation_names_its_columns) {
         {"((case when orgId > 0 then true end), text)", {"orgid", "text"}}};
     for (const auto& [key, names] : keys) {
       co_await db.execute("create unique index \"it's\" on k " + key);
-      co_await expect_equal(columns_of(insert), names);
+      co_await expect_equal(columns_of(db, insert), names);
       co_await db.execute("drop index \"it's\"");
     }
   });
