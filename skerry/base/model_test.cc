@@ -184,4 +184,20 @@ TEST(Model, deep_nesting_names_the_field) {
   EXPECT_TRUE(read.error().message().ends_with("too deep in v[1].w")) << read.error().message();
 }
 
+TEST(Model, a_member_without_a_valid_default_is_required_without_rules) {
+  EXPECT_EQ(again<Box<Date>>("{}"), "v: this field is required");
+  EXPECT_EQ(again<Box<Box<Decimal>>>("{}"), "v: this field is required");
+  EXPECT_EQ(again<Box<std::optional<Date>>>("{}"), "{}");
+  EXPECT_EQ(again<Box<Sku>>("{}"), R"({"v":"SKU-"})");
+}
+
+TEST(Model, decimals_are_read_as_postgresql_stores_them) {
+  EXPECT_EQ(text_again<Decimal>("-007.10"), "-7.10");
+  EXPECT_EQ(text_again<Decimal>("-00.0"), "0.0");
+  const std::string longest = std::string(131'072, '9') + "." + std::string(16'383, '9');
+  EXPECT_TRUE(text_again<Decimal>(longest) == longest);
+  EXPECT_TRUE(text_again<Decimal>("9" + longest).starts_with("v: expected at most"));
+  EXPECT_TRUE(text_again<Decimal>(longest + "9").starts_with("v: expected at most"));
+}
+
 }  // namespace skerry::model_test

@@ -81,6 +81,8 @@ class FieldRules {
   constexpr FieldRules max_length(std::size_t max) { return set(text().max_length, max); }
   /// The whole string matches this RE2 expression. If the expression is invalid, reading fails with INTERNAL.
   constexpr FieldRules pattern(std::string_view expression) { return set(text().pattern, expression); }
+  /// The string does not contain U+0000, which PostgreSQL cannot store.
+  constexpr FieldRules without_nul() { return set(text().refuses_nul_character, true); }
   /// An address that a browser's e-mail field accepts, of at most 254 characters.
   constexpr FieldRules email() { return set(text().format, "email"); }
 
@@ -138,6 +140,7 @@ class FieldRules {
   }
   constexpr internal::Constraints& number() {
     static_assert(internal::NumberForm<Target>, "this rule is for a number; for another type, use check()");
+    entry_.rule.constraints.is_float = std::same_as<typename internal::JsonForm<Target>::type, float>;
     return entry_.rule.constraints;
   }
   constexpr internal::Constraints& collection() {

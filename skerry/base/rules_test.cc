@@ -168,4 +168,35 @@ TEST(Rules, an_invalid_pattern_is_the_fault_of_the_server) {
   EXPECT_TRUE(error.message().starts_with("the pattern for code is invalid: "));
 }
 
+struct Shares {
+  float part = 0.1F;
+  std::vector<float> odds;
+  static constexpr auto kRules =
+      rules(field(&Shares::part).range(-0.1, 0.1), field(&Shares::odds).each().greater_than(0).less_than(1));
+};
+BOOST_DESCRIBE_STRUCT(Shares, (), (part, odds))
+
+TEST(Rules, a_float_is_checked_as_it_is_stored) {
+  EXPECT_EQ(problems<Shares>("{}"), "");
+  EXPECT_EQ(problems<Shares>(to_json(Shares{-0.1F, {}})), "");
+  EXPECT_EQ(problems<Shares>(R"({"part":0.1000001,"odds":[1e-50,0.9999999999]})"),
+            "part: expected at most 0.1; odds[0]: expected more than 0; odds[1]: expected less than 1");
+  JsonWriter schema;
+  write_constraints(schema, std::get<0>(Shares::kRules.entries).rule.constraints, "number");
+  EXPECT_EQ(std::move(schema).text(), fmt::format(R"("minimum":-{0},"maximum":{0})", to_json(0.1F)));
+}
+
+struct Labels {
+  std::vector<std::string> all;
+  static constexpr auto kRules = rules(field(&Labels::all).each().without_nul());
+};
+BOOST_DESCRIBE_STRUCT(Labels, (), (all))
+
+TEST(Rules, nul_can_be_refused) {
+  EXPECT_EQ(problems<Labels>(R"({"all":["a\n","a\u0000"]})"), "all[1]: expected no NUL character");
+  JsonWriter schema;
+  write_constraints(schema, std::get<0>(Labels::kRules.entries).rule.constraints, "string");
+  EXPECT_EQ(std::move(schema).text(), R"("pattern":"^[^\\x00]*$")");
+}
+
 }  // namespace skerry::rules_test

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/value_types.h"
@@ -38,6 +39,11 @@ template <class T>
 std::optional<std::string> decoding_problem(std::string_view text) {
   const auto decoded = StandardMapping<T>::decode(text);
   return decoded ? std::nullopt : std::optional(decoded.error().message());
+}
+
+long double as_stored(const Constraints& limits, long double number) {
+  if (!limits.is_float || std::abs(number) > std::numeric_limits<float>::max()) return number;
+  return static_cast<float>(number);
 }
 
 std::string bound_text(long double bound) {
@@ -81,16 +87,18 @@ std::optional<std::string> text_problem(const Constraints& limits, const TextPat
         static_cast<std::size_t>(std::ranges::count_if(text, [](char c) { return (c & 0xc0) != 0x80; }));
     if (auto problem = size_problem(length, limits.min_length, limits.max_length, "character")) return problem;
   }
+  if (limits.refuses_nul_character && text.contains('\0')) return "expected no NUL character";
   if (pattern != nullptr && !pattern->matches(text)) return fmt::format("expected a match of {}", limits.pattern);
   return format_problem(limits.format, text);
 }
 
 std::optional<std::string> number_problem(const Constraints& limits, long double number) {
-  if (limits.minimum && number < *limits.minimum) return "expected at least " + bound_text(*limits.minimum);
-  if (limits.maximum && number > *limits.maximum) return "expected at most " + bound_text(*limits.maximum);
-  if (const auto& low = limits.exclusive_minimum; low && number <= *low)
+  const auto excess = [&](long double bound) { return as_stored(limits, number) - as_stored(limits, bound); };
+  if (limits.minimum && excess(*limits.minimum) < 0) return "expected at least " + bound_text(*limits.minimum);
+  if (limits.maximum && excess(*limits.maximum) > 0) return "expected at most " + bound_text(*limits.maximum);
+  if (const auto& low = limits.exclusive_minimum; low && excess(*low) <= 0)
     return "expected more than " + bound_text(*low);
-  if (const auto& top = limits.exclusive_maximum; top && number >= *top)
+  if (const auto& top = limits.exclusive_maximum; top && excess(*top) >= 0)
     return "expected less than " + bound_text(*top);
   return std::nullopt;
 }
@@ -106,11 +114,13 @@ void write_constraints(JsonWriter& out, const Constraints& limits, std::string_v
   if (type == "string") {
     if (!limits.format.empty()) out.key("format").value(limits.format);
     if (!limits.pattern.empty()) out.key("pattern").value(fmt::format("^(?:{})$", limits.pattern));
+    if (limits.pattern.empty() && limits.refuses_nul_character) out.key("pattern").value(R"(^[^\x00]*$)");
     write("minLength", limits.min_length);
     write("maxLength", limits.max_length);
   } else if (type == "integer" || type == "number") {
-    write("minimum", limits.minimum);
-    write("maximum", limits.maximum);
+    // The float 0.1 is written as 0.10000000149011612, which its schema has to allow.
+    write("minimum", limits.minimum.transform([&](long double low) { return std::min(low, as_stored(limits, low)); }));
+    write("maximum", limits.maximum.transform([&](long double top) { return std::max(top, as_stored(limits, top)); }));
     write("exclusiveMinimum", limits.exclusive_minimum);
     write("exclusiveMaximum", limits.exclusive_maximum);
   } else if (type == "array" || type == "object") {

@@ -29,10 +29,13 @@ struct Constraints {
   std::optional<long double> minimum, maximum, exclusive_minimum, exclusive_maximum;
   std::optional<std::size_t> min_items, max_items;
   bool refuses_null = false;
+  bool refuses_nul_character = false;
+  /// The number is stored in a float, so it and its bounds are rounded before they are compared.
+  bool is_float = false;
 
   constexpr bool limits_values() const {
     return min_length || max_length || !pattern.empty() || !format.empty() || minimum || maximum || exclusive_minimum ||
-           exclusive_maximum;
+           exclusive_maximum || refuses_nul_character;
   }
   constexpr Constraints for_elements() const {
     Constraints each = *this;

@@ -150,11 +150,11 @@ constexpr auto json_keys() {
   }(JsonMembers<T>{});
 }
 
-/// Whether T is a struct that has rules, or that always contains such a struct.
+/// Whether T has rules, may have a default that could not be read, or always contains such a type.
 template <class T>
 constexpr bool is_checked() {
   if constexpr (Converted<T>) {
-    return is_checked<Encoded<T>>();
+    return HasOwnMapping<T> || requires { typename MappingOf<T>::HasInvalidDefault; } || is_checked<Encoded<T>>();
   } else if constexpr (!DescribedStruct<T>) {
     return false;
   } else if constexpr (kHasRules<T>) {

@@ -135,6 +135,7 @@ struct StandardMapping<std::chrono::sys_time<std::chrono::duration<std::int64_t,
 template <>
 struct StandardMapping<std::chrono::year_month_day> {
   static constexpr std::string_view kFormat = "date";
+  using HasInvalidDefault = void;
   static std::string encode(std::chrono::year_month_day date);
   static Result<std::chrono::year_month_day> decode(std::string_view text);
 };

@@ -65,13 +65,25 @@ Result<sql::Blob> StandardMapping<sql::Blob>::decode(std::string_view text) {
 }
 
 Result<sql::Decimal> StandardMapping<sql::Decimal>::decode(std::string text) {
+  // The limits of PostgreSQL's numeric.
+  constexpr std::size_t kMaxWholeDigits = 131'072;
+  constexpr std::size_t kMaxFractionDigits = 16'383;
   const auto are_digits = [](std::string_view part) {
     return !part.empty() && part.find_first_not_of("0123456789") == std::string_view::npos;
   };
-  std::string_view rest = std::string_view(text).substr(text.starts_with('-') ? 1 : 0);
-  if (!are_digits(take_until(rest, '.')) || (text.contains('.') && !are_digits(rest))) {
+  const std::size_t sign = text.starts_with('-') ? 1 : 0;
+  std::string_view rest = std::string_view(text).substr(sign);
+  const std::string_view whole = take_until(rest, '.');
+  if (!are_digits(whole) || (text.contains('.') && !are_digits(rest))) {
     return fail(Error::invalid_argument("expected a decimal number, such as \"19.90\""));
   }
+  if (whole.size() > kMaxWholeDigits || rest.size() > kMaxFractionDigits) {
+    return fail(Error::invalid_argument("expected at most {} digits before the point and {} after it", kMaxWholeDigits,
+                                        kMaxFractionDigits));
+  }
+  // PostgreSQL drops leading zeros and the sign of zero, and SQLite would keep them.
+  text.erase(sign, whole.size() - std::max<std::size_t>(trim_start(whole, "0").size(), 1));
+  if (text.find_first_not_of("-0.") == std::string::npos) text.erase(0, sign);
   return sql::Decimal{std::move(text)};
 }
 
