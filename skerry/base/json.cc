@@ -42,6 +42,7 @@ class DocumentBuilder {
   bool on_key(json::string_view part, std::size_t, json::error_code&) {
     extend(part);
     open_.back().key = std::move(text_);
+    open_.back().awaits_value = true;
     text_.clear();
     return true;
   }
@@ -76,7 +77,7 @@ class DocumentBuilder {
     for (const Open& level : open_) {
       if (level.container.is_array()) {
         path += fmt::format("[{}]", level.container.get_array().size());
-      } else {
+      } else if (level.awaits_value) {
         end = path.append(path.empty() ? "" : ".").append(utf8_prefix(level.key, kMaxShownKeyBytes)).size();
       }
     }
@@ -87,6 +88,7 @@ class DocumentBuilder {
   struct Open {
     json::value container;
     std::string key;  // key of the current member, if the container is an object
+    bool awaits_value = false;
   };
 
   bool extend(json::string_view part) {
@@ -115,8 +117,12 @@ class DocumentBuilder {
       top.container.get_array().push_back(std::move(value));
       return true;
     }
-    if (top.container.get_object().emplace(top.key, std::move(value)).second) return true;
-    return refuse(fmt::format("duplicate key {}", json::serialize(json::string(top.key))), ec);
+    if (top.container.get_object().emplace(top.key, std::move(value)).second) {
+      top.awaits_value = false;
+      return true;
+    }
+    return refuse(
+        fmt::format("duplicate key {}", json::serialize(json::string(utf8_prefix(top.key, kMaxShownKeyBytes)))), ec);
   }
 
   bool refuse(std::string problem, json::error_code& ec) {
@@ -171,14 +177,12 @@ Result<json::value> parse_json_value(std::string_view text, const JsonOptions& o
   json::basic_parser<DocumentBuilder> parser(parse_options);
   json::error_code ec;
   const std::size_t used = parser.write_some(false, text.data(), text.size(), ec);
-  if (ec == json::error::too_deep) {
-    if (const std::string path = parser.handler().current_field(); !path.empty()) {
-      return fail(parse_error(text, used, fmt::format("{} in {}", ec.message(), path)).with_detail("field", path));
-    }
-  }
   if (ec) {
-    const std::string& problem = parser.handler().problem();
-    return fail(parse_error(text, used, problem.empty() ? ec.message() : problem));
+    std::string problem = parser.handler().problem().empty() ? ec.message() : parser.handler().problem();
+    const std::string path = parser.handler().current_field();
+    if (path.empty() || ec == json::error::incomplete) return fail(parse_error(text, used, problem));
+    if (ec == json::error::too_deep) problem += " in " + path;
+    return fail(parse_error(text, used, problem).with_detail("field", path));
   }
   if (used != text.size()) return fail(parse_error(text, used, "unexpected text after the document"));
   return std::move(parser.handler().document());

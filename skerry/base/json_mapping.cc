@@ -43,10 +43,15 @@ void append_path(const JsonPlace& place, std::string& path) {
   }
 }
 
+std::string shortened_path(std::string path) {
+  if (path.size() < kMaxListedPathBytes) return path;
+  return std::string(utf8_prefix(path, kMaxListedPathBytes)) + "...";
+}
+
 std::string path_of(const JsonPlace& place) {
   std::string path;
   append_path(place, path);
-  return path;
+  return shortened_path(std::move(path));
 }
 
 std::string shown(const json::value& value) {
@@ -232,7 +237,7 @@ bool add_error(const JsonPlace& place, Result<>& all, const Error& error) {
   for (FieldError& next : field_errors(error)) {
     if (is_full) break;
     const bool is_long = next.field.size() >= kMaxListedPathBytes;
-    if (is_long) next.field = std::string(utf8_prefix(next.field, kMaxListedPathBytes)) + "...";
+    next.field = shortened_path(std::move(next.field));
     fields.push_back(std::move(next));
     is_full = is_long || fields.size() == limit;
   }

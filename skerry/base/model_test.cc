@@ -200,4 +200,29 @@ TEST(Model, decimals_are_read_as_postgresql_stores_them) {
   EXPECT_TRUE(text_again<Decimal>(longest + "9").starts_with("v: expected at most"));
 }
 
+TEST(Model, a_time_that_looks_right_is_told_what_is_wrong) {
+  EXPECT_TRUE(text_again<Timestamp>("2026-01-31T12:00:00 01:00").ends_with("write %2B"));
+  EXPECT_TRUE(text_again<Timestamp>("2026-02-30T12:00:00Z").contains("that exists"));
+  EXPECT_TRUE(text_again<Timestamp>("2026-01-31T12:00:00").contains("with a zone"));
+}
+
+TEST(Model, a_value_that_is_not_json_names_its_field) {
+  const auto blamed = [](const std::string& json) {
+    return std::string(parse_json<Box<int>>(json).error().detail("field"));
+  };
+  for (const std::string value : {"NaN", "1e999", R"("\ud800")", "\"\xe9\"", R"(1,"w":2)"}) {
+    EXPECT_EQ(blamed(R"({"v":[{"a":1,"w":)" + value + "}]}"), "v[0].w") << value;
+  }
+  EXPECT_EQ(blamed(R"({"v":1,})"), "");
+  EXPECT_EQ(blamed(R"({"v":)"), "");
+}
+
+TEST(Model, an_error_does_not_repeat_a_huge_key) {
+  const std::string member = to_json(std::string(100'000, 'k')) + ":1";
+  for (const std::string& json : {"{" + member + "}", "{" + member + "," + member + "}"}) {
+    const Error error = parse_json<Box<int>>(json, {.unknown_fields = UnknownFields::kReject}).error();
+    EXPECT_LT(error.message().size() + error.detail("field").size(), 2000U);
+  }
+}
+
 }  // namespace skerry::model_test

@@ -59,6 +59,17 @@ std::optional<WideCount> take_nanoseconds(std::string_view& text) {
   return count;
 }
 
+Error unreadable_time(std::string_view text) {
+  std::string changed(text);
+  std::ranges::replace(changed, ' ', '+');
+  if (parse_rfc3339(changed))
+    return Error::invalid_argument("expected a time with + before its zone; in a URL, write %2B");
+  // With 1 for every digit, all parts are in range.
+  std::ranges::replace_if(changed, [](char c) { return c >= '0' && c <= '9'; }, '1');
+  if (parse_rfc3339(changed)) return Error::invalid_argument("expected a time that exists and is not a leap second");
+  return Error::invalid_argument("expected a time with a zone, such as 2026-01-31T12:00:00Z");
+}
+
 }  // namespace
 
 std::string enumerator_text(std::string_view name) {
@@ -87,7 +98,7 @@ std::string time_to_text(std::int64_t ticks, std::int64_t ticks_per_second) {
 Result<std::int64_t> time_from_text(std::string_view text, std::int64_t ticks_per_second) {
   using Limits = std::numeric_limits<std::int64_t>;
   const std::optional<Rfc3339Time> time = parse_rfc3339(text);
-  if (!time) return fail(Error::invalid_argument("expected a time with a zone, such as 2026-01-31T12:00:00Z"));
+  if (!time) return fail(unreadable_time(text));
   const WideCount ticks = WideCount{time->whole.time_since_epoch().count()} * ticks_per_second +
                           time->fraction.count() / (kNanosPerSecond / ticks_per_second);
   if (time->whole < kFirstMappedTime || time->whole >= kEndOfMappedTimes || ticks < Limits::min() ||
