@@ -23,18 +23,6 @@ bool is_alphanumeric_or(std::string_view text, std::string_view others) {
   });
 }
 
-// What a browser accepts in <input type="email">.
-bool is_email_address(std::string_view text) {
-  if (text.size() > kMaxEmailBytes || text.ends_with('.')) return false;
-  if (!is_alphanumeric_or(take_until(text, '@'), ".!#$%&'*+/=?^_`{|}~-")) return false;
-  do {
-    const std::string_view label = take_until(text, '.');
-    if (!is_alphanumeric_or(label, "-") || label.size() > kMaxDomainLabelBytes || trim(label, "-") != label)
-      return false;
-  } while (!text.empty());
-  return true;
-}
-
 template <class T>
 std::optional<std::string> decoding_problem(std::string_view text) {
   const auto decoded = StandardMapping<T>::decode(text);
@@ -69,11 +57,23 @@ const std::string& TextPattern::mistake() const { return compiled_->error(); }
 bool TextPattern::matches(std::string_view text) const { return RE2::FullMatch(text, *compiled_); }
 bool TextPattern::occurs_in(std::string_view text) const { return RE2::PartialMatch(text, *compiled_); }
 
+bool is_email_address(std::string_view text) {
+  if (text.ends_with('.')) return false;
+  if (!is_alphanumeric_or(take_until(text, '@'), ".!#$%&'*+/=?^_`{|}~-")) return false;
+  do {
+    const std::string_view label = take_until(text, '.');
+    if (!is_alphanumeric_or(label, "-") || label.size() > kMaxDomainLabelBytes || trim(label, "-") != label)
+      return false;
+  } while (!text.empty());
+  return true;
+}
+
 // No checked format accepts the empty string.
 bool is_checked_format(std::string_view format) { return format_problem(format, "").has_value(); }
 
 std::optional<std::string> format_problem(std::string_view format, std::string_view text) {
-  if (format == "email" && !is_email_address(text)) return "expected an e-mail address";
+  if (format == "email" && (text.size() > kMaxEmailBytes || !is_email_address(text)))
+    return "expected an e-mail address";
   if (format == "uuid") return decoding_problem<sql::Uuid>(text);
   if (format == "date") return decoding_problem<std::chrono::year_month_day>(text);
   if (format == "date-time") return decoding_problem<sql::Timestamp>(text);

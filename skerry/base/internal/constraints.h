@@ -70,6 +70,9 @@ class TextPattern {
   std::unique_ptr<const re2::RE2> compiled_;
 };
 
+/// The syntax of HTML's <input type="email">, which protovalidate uses too. It does not limit the total length.
+bool is_email_address(std::string_view text);
+
 /// Whether format_problem() checks this format of JSON Schema.
 bool is_checked_format(std::string_view format);
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "skerry/base/internal/constraints.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
@@ -125,8 +126,7 @@ Accepts uri(bool is_relative) {
 
 std::span<const Format> formats() {
   static const std::vector<Format> kFormats{
-      {"string.email", "an e-mail address",
-       matching(fmt::format(R"([\w.!#$%&'*+/=?^`{{|}}~-]+@{0}(\.{0})*)", kDnsLabel))},
+      {"string.email", "an e-mail address", skerry::internal::is_email_address},
       {"string.hostname", "a host name", is_hostname},
       {"string.ip", "an IP address", either(is_ipv4, is_ipv6)},
       {"string.ipv4", "an IPv4 address", is_ipv4},
