@@ -78,7 +78,7 @@ Result<> RouteGroup::add(std::string_view method, std::string_view pattern, Rout
   std::vector<Middleware> chain = chain_;
   chain.insert(chain.end(), around.begin(), around.end());
   internal::DescribedHandler& described = handler.described_;
-  if (is_strict_ && described.make_strict != nullptr) described.make_strict(described.handler);
+  if (!is_strict_) described.make_strict = nullptr;
   return routes_->add_route(method, prefix_ + std::string(pattern), std::move(described), chain);
 }
 
@@ -127,7 +127,12 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
     if (running || !middleware) chain.push_back(std::move(running));
     if (!middleware) signature.defects.emplace_back("one of its middleware is null; assign it before you add it");
   }
+  const bool middleware_reads_body = signature.body != nullptr;
   if (described.describe != nullptr) described.describe(signature);
+  if (described.make_strict != nullptr) {
+    described.make_strict(described.handler);
+    signature.rejects_unknown_fields = !middleware_reads_body && signature.body_type == "application/json";
+  }
   check_path_fields(pattern, signature);
   const std::string& id = signature.operation_id;
   if (!id.empty() && std::ranges::count(signatures_, id, &internal::RouteSignature::operation_id) > 0) {

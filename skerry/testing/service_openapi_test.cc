@@ -49,7 +49,7 @@ TEST(ServiceOpenApi, describes_the_parameters_bodies_and_results_of_typed_handle
             R"("weight":{"type":"number","format":"double","nullable":true},)"
             R"("marks":{"type":"object","additionalProperties":{"type":"boolean"}},)"
             R"("children":{"type":"array","items":{"$ref":"#/components/schemas/tree.NodeInput"}}},)"
-            R"("required":["name"]})");
+            R"("required":["name"],"additionalProperties":false})");
   EXPECT_EQ(at("/components/schemas/tree.Node/required"), R"(["name","marks","children"])");
   EXPECT_EQ(
       at("/paths/~1nodes~1{id}/get/parameters"),
@@ -62,6 +62,7 @@ TEST(ServiceOpenApi, describes_the_parameters_bodies_and_results_of_typed_handle
   EXPECT_EQ(at("/paths/~1nodes/post/responses/204"), R"({"description":"No Content"})");
   EXPECT_EQ(at("/paths/~1search/post/requestBody/content/application~1x-www-form-urlencoded/schema"),
             R"({"$ref":"#/components/schemas/tree.NodeFilter"})");
+  EXPECT_FALSE(at("/components/schemas/tree.NodeFilter").contains("additionalProperties"));
 }
 
 TEST(ServiceOpenApi, strict_mode_names_a_misspelled_nested_field) {

@@ -102,6 +102,7 @@ TEST(GatewayApiDocument, adds_the_authentication_of_routes_and_keeps_ids_unique)
     const boost::json::value document = co_await parse_json_value(answer.body);
     const auto at = [&](const std::string& path) { return json_text(document.at_pointer("/paths/~1" + path)); };
     EXPECT_EQ(at("required/get/security"), R"([{"header.authorization.token":[]},{"cookie.jwt":[]}])");
+    EXPECT_EQ(document.at_pointer("/components/securitySchemes/header.authorization.token/name"), "Authorization");
     EXPECT_EQ(at("optional/get/security"), R"([{"bearer":[]},{}])");
     EXPECT_EQ(at("optional/put/security"), R"([{"bearer":[]}])");
     EXPECT_EQ(at("own/get/security"), R"([{"key":[],"bearer":[]}])");

@@ -71,7 +71,8 @@ void describe_handler(boost::json::object& operation, const RouteSignature& sign
                                    {"schema", structs.of_parameter(field)}});
   }
   if (signature.body != nullptr) {
-    const object content{{signature.body_type, object{{"schema", structs.of(signature.body)}}}};
+    const object schema = structs.of(signature.body, signature.rejects_unknown_fields);
+    const object content{{signature.body_type, object{{"schema", schema}}}};
     operation["requestBody"] = object{{"required", true}, {"content", content}};
   }
   object& responses = operation["responses"].emplace_object();

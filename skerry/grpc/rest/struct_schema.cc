@@ -111,7 +111,9 @@ void add_default(boost::json::object& schema, const http::internal::FieldShape& 
 
 }  // namespace
 
-boost::json::object StructSchemas::of(http::internal::ShapeFunction type) { return of_type(type, Use::kRequest, {}); }
+boost::json::object StructSchemas::of(http::internal::ShapeFunction type, bool rejects_unknown_fields) {
+  return of_type(type, rejects_unknown_fields ? Use::kStrictRequest : Use::kRequest, {});
+}
 
 boost::json::object StructSchemas::of_response(http::internal::ShapeFunction type) {
   return of_type(type, Use::kResponse, {});
@@ -158,15 +160,15 @@ boost::json::object StructSchemas::of_type(http::internal::ShapeFunction type, U
 }
 
 boost::json::object StructSchemas::of_field(const http::internal::FieldShape& field, Use use, bool may_be_null) {
-  Constraints limits = use == Use::kRequest && field.constraints != nullptr ? *field.constraints : Constraints();
+  Constraints limits = use != Use::kResponse && field.constraints != nullptr ? *field.constraints : Constraints();
   if (!may_be_null) limits.refuses_null = true;
   boost::json::object schema = of_type(field.shape, use, limits);
-  if (use == Use::kRequest) add_default(schema, field);
+  if (use != Use::kResponse) add_default(schema, field);
   return schema;
 }
 
 std::string StructSchemas::add_struct(const TypeShape& shape, Use use) {
-  const bool is_request = use == Use::kRequest;
+  const bool is_request = use != Use::kResponse;
   const auto [entry, is_new] = names_.try_emplace({shape.fields.data(), shape.signature, use});
   std::string& name = entry->second;
   if (!is_new) return name;
@@ -185,6 +187,7 @@ std::string StructSchemas::add_struct(const TypeShape& shape, Use use) {
   }
   boost::json::object schema{{"type", "object"}, {"properties", std::move(properties)}};
   if (!required.empty()) schema["required"] = std::move(required);
+  if (use == Use::kStrictRequest) schema["additionalProperties"] = false;
   // If a field has referred to the name, the schemas differ.
   if (other != names_.end() && schemas_[other->second].as_object() == schema) {
     schemas_.erase(name);

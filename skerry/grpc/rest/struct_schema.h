@@ -23,7 +23,7 @@ class StructSchemas {
 
   /// What a request may hold, with constraints and defaults. For a struct, returns a reference to the schema, which is
   /// stored for take().
-  boost::json::object of(http::internal::ShapeFunction type);
+  boost::json::object of(http::internal::ShapeFunction type, bool rejects_unknown_fields = false);
   /// What a response holds: every member that is always written is required, and nothing checks constraints. If a
   /// struct's two schemas differ, the name of the one that is asked for second ends in "Input" or "Output".
   boost::json::object of_response(http::internal::ShapeFunction type);
@@ -33,7 +33,7 @@ class StructSchemas {
   boost::json::object take() && { return std::move(schemas_); }
 
  private:
-  enum class Use : std::uint8_t { kRequest, kResponse };
+  enum class Use : std::uint8_t { kRequest, kStrictRequest, kResponse };
 
   boost::json::object of_type(http::internal::ShapeFunction type, Use use, skerry::internal::Constraints limits);
   boost::json::object of_field(const http::internal::FieldShape& field, Use use, bool may_be_null);

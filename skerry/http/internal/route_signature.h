@@ -52,6 +52,7 @@ struct RouteSignature {
   std::vector<Parameter> parameters;
   ShapeFunction body = nullptr;
   std::string_view body_type;
+  bool rejects_unknown_fields = false;
   /// Empty if the handler returns a Response.
   std::vector<Success> successes;
   std::vector<int> error_statuses;

@@ -23,6 +23,8 @@ std::string define_scheme(boost::json::object& components, const SecurityScheme&
   // Generators know no other scheme of the type "http".
   const std::string_view in = scheme.is_cookie ? "cookie" : "header";
   boost::json::object definition{{"type", "apiKey"}, {"in", in}, {"name", scheme.name}};
+  // Some tools compare the name in its usual spelling.
+  if (!scheme.is_cookie && scheme.name == "authorization") definition["name"] = "Authorization";
   if (!word.empty()) definition["description"] = fmt::format("\"{}\", a space, and the token", scheme.word);
   std::string key = fmt::format("{}.{}{}{}", in, scheme.name, word.empty() ? "" : ".", word);
   std::ranges::replace_if(key, [](char c) { return std::string_view("!#$%&'*+^`|~").contains(c); }, '_');

@@ -70,10 +70,9 @@ class Conduit(unittest.TestCase):
             with self.subTest(engine):
                 user = {"username": "fuzzer", "email": "fuzzer@example.com", "password": secrets.token_hex(12)}
                 token = dev.request("POST", "/api/users", {"user": user}).json["user"]["token"]
-                # To try a request without the header, schemathesis needs its name in the letter case of the document.
                 print(self.run_program("schemathesis", "--config-file", HERE / "schemathesis.toml", "run",
                                        dev.endpoints["gateway"] + "/openapi.json",
-                                       "--header", f"authorization: Token {token}"))
+                                       "--header", f"Authorization: Token {token}"))
 
 
 if __name__ == "__main__":
