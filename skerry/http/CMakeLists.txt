@@ -11,7 +11,7 @@ skerry_library(http
        server/telemetry.cc transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc
        websocket/frame.cc websocket/handshake.cc websocket/reader.cc websocket/session.cc internal/client_error.cc
        error_format.cc operation.cc pagination.cc with_status.cc internal/error_responses.cc
-       internal/route_signature.cc internal/security_scheme.cc
+       internal/route_signature.cc internal/security_scheme.cc internal/error_schema.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc

@@ -8,6 +8,7 @@
 #include "skerry/auth/internal/credential_schemes.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
+#include "skerry/http/internal/error_schema.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -28,6 +29,17 @@ object& make_object_at(object& parent, std::string_view key) {
   return value.as_object();
 }
 
+/// The component that `value` refers to, or else `value`.
+const boost::json::value& resolved(const boost::json::value& value, const object& components) {
+  const boost::json::value* reference = value.is_object() ? value.as_object().if_contains("$ref") : nullptr;
+  if (reference == nullptr || !reference->is_string()) return value;
+  std::string_view name = reference->as_string();
+  if (!name.starts_with(kComponents)) return value;
+  name.remove_prefix(kComponents.size());
+  const object* those = object_at(components, take_until(name, '/'));
+  return those != nullptr && those->contains(name) ? those->at(name) : value;
+}
+
 }  // namespace
 
 Result<> ApiDocument::add(std::string_view service, std::string_view text) {
@@ -46,6 +58,7 @@ Result<> ApiDocument::add(std::string_view service, std::string_view text) {
       if (!merged.is_object()) continue;
       make_id_unique(merged.as_object(), service);
       add_authentication(merged.as_object(), *match.route, *source);
+      add_gateway_errors(merged.as_object());
     }
   }
   return {};
@@ -107,8 +120,41 @@ void ApiDocument::add_authentication(object& operation, const Route& route, cons
     schemes.insert(schemes.end(), own.begin(), own.end());
   }
   http::internal::add_security(operation, components_, schemes, is_required);
-  make_object_at(operation, "responses")
-      .emplace("401", object{{"description", "The credentials are missing or invalid"}});
+  object& responses = make_object_at(operation, "responses");
+  // The service's own 401 has so far been covered by its default.
+  const object* usual = object_at(responses, "default");
+  responses.emplace("401",
+                    usual != nullptr ? *usual : object{{"description", "The credentials are missing or invalid"}});
+}
+
+void ApiDocument::add_gateway_errors(object& operation) {
+  if (object_at(operation, "responses") == nullptr) return;
+  object& responses = operation["responses"].as_object();
+  responses.emplace("default", object{{"description", "The call failed"}, {"content", object()}});
+  for (auto& response : responses) {
+    const std::string_view status = response.key();
+    // Only a service finds a conflict or invalid content.
+    if (status == "409" || status == "422") continue;
+    if (status == "default" || status.starts_with('4') || status.starts_with('5'))
+      allow_gateway_error(response.value());
+  }
+}
+
+void ApiDocument::allow_gateway_error(boost::json::value& response) {
+  static const object kStandard = http::internal::standard_error_schema();
+  boost::json::value widened = resolved(response, components_);
+  // A response without a schema promises nothing.
+  if (!widened.is_object() || object_at(widened.as_object(), "content") == nullptr) return;
+  object& content = widened.as_object()["content"].as_object();
+  object schema{{"$ref", "#/components/schemas/skerry.GatewayError"}};
+  if (const object* json = object_at(content, "application/json")) {
+    const boost::json::value* own = json->if_contains("schema");
+    if (own == nullptr || resolved(*own, components_) == kStandard) return;
+    schema = object{{"anyOf", boost::json::array{*own, schema}}};
+  }
+  make_object_at(content, "application/json")["schema"] = std::move(schema);
+  make_object_at(components_, "schemas").emplace("skerry.GatewayError", kStandard);
+  response = std::move(widened);
 }
 
 void ApiDocument::miss(std::string_view service) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // ApiDocument merges the OpenAPI documents of several services. It keeps only the paths and types that the gateway's
-// routes expose, and adds the authentication of those routes. Pure.
+// routes expose, and adds the authentication of those routes and the errors of the gateway. Pure.
 //
 //   ApiDocument document(table);
 //   document.add("order", text_of_its_openapi_json);
@@ -38,6 +38,8 @@ class ApiDocument {
   void add_components(const boost::json::value& user, const boost::json::object& source);
   void add_component(std::string_view kind, std::string_view name, const boost::json::object& source);
   void add_authentication(boost::json::object& operation, const Route& route, const boost::json::object& source);
+  void add_gateway_errors(boost::json::object& operation);
+  void allow_gateway_error(boost::json::value& response);
   void make_id_unique(boost::json::object& operation, std::string_view service);
 
   const RouteTable& table_;

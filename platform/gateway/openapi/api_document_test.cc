@@ -5,6 +5,7 @@
 
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/base/json.h"
+#include "skerry/http/internal/error_schema.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -119,6 +120,31 @@ TEST(GatewayApiDocument, is_disabled_by_default) {
     const Answer answer = co_await fixture->ask("GET", "/openapi.json");
     EXPECT_EQ(answer.status, 404);
   });
+}
+
+TEST(GatewayApiDocument, allows_the_gateways_errors_beside_those_of_the_service) {
+  const RouteTable table = *RouteTable::make({{.path_prefix = "/a", .service = "first"}});
+  const std::string standard = json_text(http::internal::standard_error_schema());
+  const std::string described = R"({"paths":{"/a":{"get":{"responses":{
+      "200":{"$ref":"#/components/responses/own"}, "403":{"$ref":"#/components/responses/own"},
+      "422":{"$ref":"#/components/responses/own"}, "429":{"content":{"application/problem+json":{}}},
+      "500":{"content":{"application/json":{"schema":{"$ref":"#/components/schemas/Error"}}}},
+      "501":{"description":"anything"}, "502":{"$ref":"#/components/none"}, "503":7}}}},
+    "components":{"responses":{"own":{"content":{"application/json":{"schema":{"type":"string"}}}}},
+      "schemas":{"Error":)";
+  ApiDocument document(table);
+  EXPECT_TRUE(document.add("first", described + standard + "}}}"));
+  const boost::json::value made = *parse_json_value(std::move(document).text());
+  const auto at = [&](const std::string& path) {
+    return json_text(made.at_pointer("/paths/~1a/get/responses/" + path));
+  };
+  const std::string gateway = R"({"$ref":"#/components/schemas/skerry.GatewayError"})";
+  EXPECT_EQ(at("403/content/application~1json/schema"), R"({"anyOf":[{"type":"string"},)" + gateway + "]}");
+  EXPECT_EQ(at("429/content"), R"({"application/problem+json":{},"application/json":{"schema":)" + gateway + "}}");
+  EXPECT_EQ(at("default/content/application~1json/schema"), gateway);
+  for (const char* status : {"200", "422", "500", "501", "502", "503"})
+    EXPECT_FALSE(at(status).contains(gateway)) << status;
+  EXPECT_EQ(json_text(made.at_pointer("/components/schemas/skerry.GatewayError")), standard);
 }
 
 }  // namespace

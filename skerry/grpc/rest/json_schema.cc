@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/grpc/validation/schema_keywords.h"
+#include "skerry/http/internal/error_schema.h"
 
 namespace skerry::grpc {
 namespace {
@@ -52,22 +53,6 @@ object enum_schema(const EnumDescriptor& type) {
   array names;
   for (int i = 0; i < type.value_count(); ++i) names.emplace_back(type.value(i)->name());
   return {{"type", "string"}, {"enum", std::move(names)}};
-}
-
-/// As http::error_response writes it.
-object error_schema() {
-  const auto object_with = [](const object& properties, const std::vector<std::string_view>& required) {
-    return object{
-        {"type", "object"}, {"properties", properties}, {"required", array(required.begin(), required.end())}};
-  };
-  const object text = type_schema("string");
-  const object field = object_with({{"field", text}, {"message", text}}, {"field", "message"});
-  const object fields{{"code", object{{"type", "string"}, {"example", "NOT_FOUND"}}},
-                      {"message", text},
-                      {"details", object{{"type", "object"}, {"additionalProperties", text}}},
-                      {"fields", object{{"type", "array"}, {"items", field}}},
-                      {"trace_id", text}};
-  return object_with({{"error", object_with(fields, {"code", "message", "trace_id"})}}, {"error"});
 }
 
 }  // namespace
@@ -192,7 +177,7 @@ void JsonSchemas::add_query(const Descriptor& message, const std::string& prefix
 }
 
 object JsonSchemas::take() && {
-  schemas_["Error"] = error_schema();
+  schemas_["Error"] = http::internal::standard_error_schema();
   return std::move(schemas_);
 }
 

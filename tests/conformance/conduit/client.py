@@ -21,8 +21,9 @@ from generated.api.users import get_user, post_users, post_users_login, put_user
 T = TypeVar("T")
 
 
-def ok(result: T | models.UsersErrors | models.ArticlesErrors | None) -> T:
+def ok(result: T | models.UsersErrors | models.ArticlesErrors | models.SkerryGatewayError | None) -> T:
     assert result is not None and not isinstance(result, (models.UsersErrors, models.ArticlesErrors)), result
+    assert not isinstance(result, models.SkerryGatewayError), result
     return result
 
 
