@@ -172,9 +172,9 @@ class IdempotentRequests {
   }
 
   Task<> check_room(std::string caller) {
-    const std::int64_t count = co_await table_.count_keys(std::move(caller));
-    if (count < options_.max_keys_per_caller) co_return;
-    co_await limit_error("max_keys_per_caller", 429, "you have {} idempotency keys; wait until some expire", count);
+    const std::int64_t limit = options_.max_keys_per_caller;
+    if (co_await table_.admit_key(std::move(caller), limit)) co_return;
+    co_await limit_error("max_keys_per_caller", 429, "you have {} idempotency keys; wait until some expire", limit);
   }
 
   Task<Response> run_once(const Attempt* attempt, std::string abandoned, Request request, Next next) {

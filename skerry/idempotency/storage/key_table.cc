@@ -3,6 +3,7 @@
 
 #include <boost/describe/class.hpp>
 
+#include <algorithm>
 #include <utility>
 
 #include "skerry/sql/internal/portable_script.h"
@@ -13,6 +14,10 @@ namespace {
 // Claims delete expired keys faster than they add new ones.
 constexpr std::uint32_t kClaimsPerPruning = 32;
 constexpr int kMaxPrunedKeys = 256;
+
+constexpr std::int64_t kCountedKeysPerAllowance = 100;
+// A caller that is forgotten is counted again.
+constexpr std::size_t kMaxAllowances = 4096;
 
 constexpr std::string_view kKeyTableScript =
     "create table skerry_idempotency (caller text not null, id text not null, fingerprint text not null, "
@@ -39,11 +44,28 @@ Task<std::optional<KeyRow>> KeyTable::find(const Attempt* attempt) {
       now, attempt->caller, attempt->key);
 }
 
-Task<std::int64_t> KeyTable::count_keys(std::string caller) {
-  const auto count = co_await database_.one<std::int64_t>(
-      "select count(*) from skerry_idempotency where caller = ? and expires_at > ?", std::move(caller),
-      clock_.now_ms());
-  co_return count.value_or(0);
+Task<bool> KeyTable::admit_key(std::string caller, std::int64_t max_keys) {
+  if (take_allowance(caller)) co_return true;
+  const auto count = co_await database_.exactly_one<std::int64_t>(
+      "select count(*) from skerry_idempotency where caller = ? and expires_at > ?", caller, clock_.now_ms());
+  set_allowance(std::move(caller), std::min(count / kCountedKeysPerAllowance, max_keys - count - 1));
+  co_return count < max_keys;
+}
+
+bool KeyTable::take_allowance(const std::string& caller) {
+  const std::lock_guard lock(mutex_);
+  const auto entry = allowances_.find(caller);
+  if (entry == allowances_.end()) return false;
+  allowances_.touch(entry);
+  if (--entry->value == 0) allowances_.erase(entry);
+  return true;
+}
+
+void KeyTable::set_allowance(std::string caller, std::int64_t keys) {
+  const std::lock_guard lock(mutex_);
+  allowances_.erase(caller);
+  if (keys > 0) allowances_.insert(std::move(caller), keys);
+  if (allowances_.size() > kMaxAllowances) allowances_.erase(allowances_.begin());
 }
 
 Task<bool> KeyTable::claim(const Attempt* attempt, std::string abandoned) {

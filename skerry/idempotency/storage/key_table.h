@@ -7,9 +7,11 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <string>
 
+#include "skerry/base/internal/lru_map.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/internal/database_clock.h"
 
@@ -42,7 +44,8 @@ class KeyTable {
 
   /// Returns the key's row unless it has expired. Call it first: it creates the table and reads the clock.
   Task<std::optional<KeyRow>> find(const Attempt* attempt);
-  Task<std::int64_t> count_keys(std::string caller);
+  /// Whether the caller may add a key. After counting N keys, it admits up to N / 100 more without counting again.
+  Task<bool> admit_key(std::string caller, std::int64_t max_keys);
   /// Leases the key if it is new, has expired, or still belongs to the unanswered attempt `abandoned`.
   Task<bool> claim(const Attempt* attempt, std::string abandoned);
   /// Ends the lease.
@@ -51,12 +54,18 @@ class KeyTable {
   Task<> release(const Attempt* attempt);
 
  private:
+  bool take_allowance(const std::string& caller);
+  void set_allowance(std::string caller, std::int64_t keys);
+
   sql::Database& database_;
   const std::int64_t lease_ms_;
   const std::int64_t retention_ms_;
   sql::internal::DatabaseClock clock_;
   std::atomic<bool> exists_{false};
   std::atomic<std::uint32_t> claims_{0};
+  std::mutex mutex_;
+  /// How many keys each caller may add before the next count. Always positive.
+  LruMap<std::string, std::int64_t> allowances_;
 };
 
 }  // namespace skerry::idempotency
