@@ -70,6 +70,11 @@ struct NewArticle {
 };
 BOOST_DESCRIBE_STRUCT(NewArticle, (), (title, tag_list))
 
+void keyed_sample() {
+  using Tags = Keyed<"tags", std::vector<std::string>>;
+  std::string json = to_json(Tags{{"sea"}});  // {"tags":["sea"]}
+}
+
 void patch_sample() {
   Patch<std::string> bio = nullptr;
   std::optional<std::string> stored = "gardener";

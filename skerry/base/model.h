@@ -16,6 +16,7 @@
 
 #include "skerry/base/internal/value_types.h"
 #include "skerry/base/json.h"
+#include "skerry/base/keyed.h"
 #include "skerry/base/patch.h"
 #include "skerry/base/rules.h"
 

@@ -225,4 +225,17 @@ TEST(Model, an_error_does_not_repeat_a_huge_key) {
   }
 }
 
+using ProfileBody = Keyed<"profile", Profile>;
+
+inline constexpr auto kPositive = [](auto number) { return number.min(1); };
+using Id = Keyed<"id", std::int64_t, kPositive>;
+
+TEST(Model, a_keyed_value_is_a_struct_with_one_required_member) {
+  EXPECT_EQ(again<Id>(R"({"id":7})"), R"({"id":7})");
+  EXPECT_EQ(again<Id>(R"({"id":0})"), "id: expected at least 1");
+  EXPECT_EQ(again<ProfileBody>(R"({"displayName":"A"})"), "profile: this field is required");
+  EXPECT_EQ(again<ProfileBody>(R"({"profile":{"image":1}})"), "profile.image: expected a string, got 1");
+  EXPECT_EQ((again<Keyed<"q", std::optional<int>>>("{}")), "{}");
+}
+
 }  // namespace skerry::model_test

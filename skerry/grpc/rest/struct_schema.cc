@@ -26,19 +26,33 @@ std::string joined_type_name(std::string_view type) {
     if (word.empty() || word == "(anonymous" || (word == "char" && name.ends_with("String"))) continue;
     name += name.empty() ? word.front() : to_upper(word.front());
     name += word.substr(1);
+    // Each compiler spells its arguments differently.
+    if (word == "Keyed") break;
   }
   return name;
 }
 
-/// "order.Item" for the struct shop::Item of the service "order", with only the characters that OpenAPI allows in a
-/// component's name.
-std::string component_name(std::string_view service, std::string_view signature) {
+/// "Item" for shop::Item, "TagsBody" for Keyed<"tags", ...>, and "GiftBodyItem" for Keyed<"gift", shop::Item>.
+std::string struct_name(const TypeShape& shape) {
   constexpr std::string_view kIntroduction = "T = ";
-  std::string_view type = signature.substr(signature.find(kIntroduction) + kIntroduction.size());
+  std::string_view type = shape.signature;
+  type.remove_prefix(type.find(kIntroduction) + kIntroduction.size());
+  if (type.starts_with("skerry::Keyed<")) {
+    const std::string_view key = shape.fields.front().key;
+    const TypeShape value = shape.fields.front().shape();
+    return fmt::format("{}{}Body{}", to_upper(key.front()), key.substr(1),
+                       value.kind == TypeShape::Kind::kStruct ? struct_name(value) : "");
+  }
   type = type.substr(0, type.find_first_of(";]"));
   const std::size_t scope = type.rfind("::", type.find('<'));
   if (scope != std::string_view::npos) type.remove_prefix(scope + 2);
-  std::string name = fmt::format("{}.{}", service, joined_type_name(type));
+  return joined_type_name(type);
+}
+
+/// "order.Item" for the struct shop::Item of the service "order", with only the characters that OpenAPI allows in a
+/// component's name.
+std::string component_name(std::string_view service, const TypeShape& shape) {
+  std::string name = fmt::format("{}.{}", service, struct_name(shape));
   for (char& c : name) {
     const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
     if (!is_letter && !(c >= '0' && c <= '9') && c != '.' && c != '-') c = '_';
@@ -173,8 +187,8 @@ std::string StructSchemas::add_struct(const TypeShape& shape, Use use) {
   std::string& name = entry->second;
   if (!is_new) return name;
   const auto other = names_.find({shape.fields.data(), shape.signature, is_request ? Use::kResponse : Use::kRequest});
-  const std::string wanted = other == names_.end() ? component_name(service_, shape.signature)
-                                                   : other->second + (is_request ? "Input" : "Output");
+  const std::string wanted =
+      other == names_.end() ? component_name(service_, shape) : other->second + (is_request ? "Input" : "Output");
   name = wanted;
   for (int number = 2; schemas_.contains(name); ++number) name = fmt::format("{}{}", wanted, number);
   // The name is taken first, because a field may refer to this struct.

@@ -92,4 +92,14 @@ TEST(StructSchemas, parameters_are_read_as_their_schema_says) {
       "text: this field is required; pageSize: expected at least 1; days[0]: expected a date, such as 2026-01-31");
 }
 
+TEST(StructSchemas, a_keyed_value_is_named_after_its_key) {
+  StructSchemas schemas("s");
+  schemas.of(&shape_of<Keyed<"boss", Owner>>);
+  schemas.of(&shape_of<Listing<Keyed<"name", std::string>>>);
+  const boost::json::object all = std::move(schemas).take();
+  EXPECT_TRUE(all.contains("s.BossBodyOwner") && all.contains("s.ListingKeyed")) << json_text(all);
+  EXPECT_EQ(json_text(all.at("s.NameBody")),
+            R"({"type":"object","properties":{"name":{"type":"string"}},"required":["name"]})");
+}
+
 }  // namespace skerry::grpc::struct_schema_test
