@@ -96,6 +96,21 @@ TEST(Pagination, walks_all_items_once_and_names_a_bad_parameter) {
   }
 }
 
+TEST(Pagination, reads_an_offset_and_names_a_bad_parameter) {
+  Routes routes;
+  routes.get("/",
+             [](OffsetPaging<2, 3> page) -> Task<std::vector<int>> { co_return std::vector{page.limit, page.offset}; });
+  const auto get = [&](const std::string& query) {
+    return send_request(routes, "GET", "/?" + query).body.take_bytes();
+  };
+  EXPECT_EQ(get(""), "[2,0]");
+  EXPECT_EQ(get("limit=3&offset=7"), "[3,7]");
+  for (const std::string bad : {"limit=0", "limit=4", "offset=-1", "offset=2147483648"}) {
+    EXPECT_TRUE(get(bad).contains(R"("field":")" + bad.substr(0, bad.find('=')))) << bad;
+  }
+  EXPECT_EQ(routes.signatures().at(0).parameters.at(1).name, "offset");
+}
+
 TEST(BrokenRoutes, are_refused_if_they_need_a_missing_value_or_contradict_themselves) {
   Routes routes;
   const auto problem = [&](RouteHandler handler, const std::vector<Middleware>& around = {}) {

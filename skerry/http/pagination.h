@@ -39,6 +39,9 @@ struct PageQuery {
 Result<PageQuery> parse_page_query(const Request& request, int default_limit, int max_limit);
 Error invalid_cursor();
 void describe_paging(RouteSignature& signature, int default_limit, int max_limit);
+/// Returns the limit and the offset.
+Result<std::pair<int, int>> parse_offset_query(const Request& request, int default_limit, int max_limit);
+void describe_offset_paging(RouteSignature& signature, int default_limit, int max_limit);
 
 }  // namespace internal
 
@@ -74,6 +77,25 @@ struct Paging {
   }
   static void describe_route(internal::RouteSignature& signature) {
     internal::describe_paging(signature, kDefaultLimit, kMaxLimit);
+  }
+};
+
+/// Like Paging, with `offset` in place of `cursor`. A client can jump to any page, but inserted and deleted rows shift
+/// the pages, and the database reads all the rows that it skips.
+template <int kDefaultLimit = 20, int kMaxLimit = 100>
+struct OffsetPaging {
+  static_assert(0 < kDefaultLimit && kDefaultLimit <= kMaxLimit, "the default limit must be from 1 to the maximum");
+
+  int limit = kDefaultLimit;
+  int offset = 0;
+
+  static Result<OffsetPaging> take(const Request& request) {
+    Result<std::pair<int, int>> query = internal::parse_offset_query(request, kDefaultLimit, kMaxLimit);
+    if (!query) return fail(std::move(query));
+    return OffsetPaging{.limit = query->first, .offset = query->second};
+  }
+  static void describe_route(internal::RouteSignature& signature) {
+    internal::describe_offset_paging(signature, kDefaultLimit, kMaxLimit);
   }
 };
 
