@@ -7,10 +7,7 @@
 
 namespace conduit {
 
-struct Errors {
-  std::map<std::string, std::vector<std::string>> errors;
-};
-BOOST_DESCRIBE_STRUCT(Errors, (), (errors))
+using Errors = Keyed<"errors", std::map<std::string, std::vector<std::string>>>;
 
 Result<auth::Key> set_up_api(Service& app) {
   app.database_options().strict = true;

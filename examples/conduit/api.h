@@ -13,15 +13,14 @@ namespace conduit {
 using namespace skerry;
 
 inline constexpr auto kIssuer = "conduit";
-/// Any text without NUL, which PostgreSQL cannot store.
-inline constexpr auto kText = R"([^\x00]*)";
 
 constexpr auto text_field(auto member, std::size_t min, std::size_t max) {
-  return field(member).length(min, max).pattern(kText);
+  return field(member).length(min, max).without_nul();
 }
 
 /// The rules for a user name or a slug, which appear in paths.
-constexpr auto name_field(auto member) { return field(member).length(1, 100).pattern("[A-Za-z0-9_-]+"); }
+inline constexpr auto kNameRules = [](auto text) { return text.length(1, 100).pattern("[A-Za-z0-9_-]+"); };
+constexpr auto name_field(auto member) { return kNameRules(field(member)); }
 
 struct Profile {
   std::string username;

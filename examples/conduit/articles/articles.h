@@ -16,7 +16,7 @@ struct NewArticle {
   static constexpr auto kRules =
       rules(text_field(&NewArticle::title, 1, 200), text_field(&NewArticle::description, 1, 1000),
             text_field(&NewArticle::body, 1, 100'000),
-            field(&NewArticle::tag_list).max_items(10).each().length(1, 50).pattern(kText));
+            field(&NewArticle::tag_list).max_items(10).each().length(1, 50).without_nul());
 };
 BOOST_DESCRIBE_STRUCT(NewArticle, (), (title, description, body, tag_list))
 
@@ -75,19 +75,13 @@ struct Authored : T {
 
 // The specification wraps each body, as in {"article": {...}}.
 
-template <class T>
-struct ArticleBody {
-  T article;
-  BOOST_DESCRIBE_CLASS(ArticleBody, (), (article), (), ())
-};
-using OneArticle = ArticleBody<Authored<Article>>;
-
-template <class T>
-struct CommentBody {
-  T comment;
-  BOOST_DESCRIBE_CLASS(CommentBody, (), (comment), (), ())
-};
-using OneComment = CommentBody<Authored<Comment>>;
+using NewArticleBody = Keyed<"article", NewArticle>;
+using ArticleChangeBody = Keyed<"article", ArticleChange>;
+using OneArticle = Keyed<"article", Authored<Article>>;
+using NewCommentBody = Keyed<"comment", NewComment>;
+using OneComment = Keyed<"comment", Authored<Comment>>;
+using CommentList = Keyed<"comments", std::vector<Authored<Comment>>>;
+using TagList = Keyed<"tags", std::vector<std::string>>;
 
 struct ArticleList {
   std::vector<Authored<Preview>> articles;
@@ -96,41 +90,12 @@ struct ArticleList {
 };
 BOOST_DESCRIBE_STRUCT(ArticleList, (), (articles, articles_count))
 
-struct CommentList {
-  std::vector<Authored<Comment>> comments;
-};
-BOOST_DESCRIBE_STRUCT(CommentList, (), (comments))
-
-struct TagList {
-  std::vector<std::string> tags;
-};
-BOOST_DESCRIBE_STRUCT(TagList, (), (tags))
-
-// The parameters in queries and paths.
-
-struct Page {
-  int limit = 20, offset = 0;
-  static constexpr auto kRules = rules(field(&Page::limit).range(1, 100), field(&Page::offset).min(0));
-};
-BOOST_DESCRIBE_STRUCT(Page, (), (limit, offset))
-
 struct Filter {
   std::optional<std::string> tag, author, favorited;
   static constexpr auto kRules =
       rules(text_field(&Filter::tag, 1, 50), name_field(&Filter::author), name_field(&Filter::favorited));
 };
 BOOST_DESCRIBE_STRUCT(Filter, (), (tag, author, favorited))
-
-struct ArticlePath {
-  std::string slug;
-  static constexpr auto kRules = rules(name_field(&ArticlePath::slug));
-};
-BOOST_DESCRIBE_STRUCT(ArticlePath, (), (slug))
-
-struct CommentPath : ArticlePath {
-  std::int64_t id = 0;
-};
-BOOST_DESCRIBE_STRUCT(CommentPath, (ArticlePath), (id))
 
 void set_up_articles(Service& app);
 

@@ -25,11 +25,10 @@ void set_up_with_fake_users(Service& app) {
 
 struct ConduitArticles : ::testing::Test {
   static std::string path_of(const http::Response& response) {
-    return "/api/articles/" + parse_json<OneArticle>(response.body.bytes()).value().article.slug;
+    return "/api/articles/" + parse_json<OneArticle>(response.body.bytes()).value().value.slug;
   }
   std::string publish(const std::string& title, const std::string& tag = "sea") {
-    return path_of(
-        service.post("/api/articles", to_json(ArticleBody<NewArticle>{{title, "about", "text", {tag}}}), writer));
+    return path_of(service.post("/api/articles", to_json(NewArticleBody{{title, "about", "text", {tag}}}), writer));
   }
 
   skerry::testing::TestService service{

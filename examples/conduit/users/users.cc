@@ -36,15 +36,15 @@ void add_accounts(http::RouteGroup api, sql::Database& db, const Result<auth::Ke
 
   api.post("/users", [&db, key, hasher](http::FromJson<UserBody<NewUser>> in) -> Task<http::Created<UserBody<User>>> {
     const std::string id = time_ordered_id();
-    const std::string hash = co_await hasher->hash(in->user.password);
-    co_await db.execute("insert into users (id, email, username, password) values (?, ?, ?, ?)", id, in->user.email,
-                        in->user.username, hash);
+    const std::string hash = co_await hasher->hash(in->value.password);
+    co_await db.execute("insert into users (id, email, username, password) values (?, ?, ?, ?)", id, in->value.email,
+                        in->value.username, hash);
     co_return co_await sign_in(db, *key, id);
   });
 
   api.post("/users/login", [&db, key, hasher](http::FromJson<UserBody<Login>> in) -> Task<UserBody<User>> {
-    const auto row = co_await db.one<LoginRow>("select * from users where lower(email) = lower(?)", in->user.email);
-    const bool matches = co_await hasher->verify(row ? row->password : "", in->user.password);
+    const auto row = co_await db.one<LoginRow>("select * from users where lower(email) = lower(?)", in->value.email);
+    const bool matches = co_await hasher->verify(row ? row->password : "", in->value.password);
     if (!matches) co_return Error::unauthenticated("wrong email or password");
     co_return co_await sign_in(db, *key, row->id);
   });
@@ -53,8 +53,8 @@ void add_accounts(http::RouteGroup api, sql::Database& db, const Result<auth::Ke
 
   api.put("/user",
           [&db, key, hasher](auth::Caller user, http::FromJson<UserBody<UserChange>> in) -> Task<UserBody<User>> {
-            if (in->user.password) in->user.password = co_await hasher->hash(*in->user.password);
-            co_await sql::patch(db, "update users set {changes} where id = ?", in->user, user.subject());
+            if (in->value.password) in->value.password = co_await hasher->hash(*in->value.password);
+            co_await sql::patch(db, "update users set {changes} where id = ?", in->value, user.subject());
             co_return co_await sign_in(db, *key, user.subject());
           });
 }
@@ -71,21 +71,21 @@ Task<ProfileBody> find_profile(sql::Database& db, Viewer viewer, std::string nam
 void add_profiles(http::RouteGroup profile, sql::Database& db) {
   profile.use(http::operation({.errors = {404}}));
 
-  profile.get("", [&db](Viewer viewer, http::FromPath<ProfilePath> path) {
-    return find_profile(db, std::move(viewer), path->username);
+  profile.get("", [&db](Viewer viewer, http::FromPath<ProfilePath> name) {
+    return find_profile(db, std::move(viewer), name->value);
   });
 
-  profile.post("/follow", [&db](auth::Caller user, http::FromPath<ProfilePath> path) -> Task<ProfileBody> {
+  profile.post("/follow", [&db](auth::Caller user, http::FromPath<ProfilePath> name) -> Task<ProfileBody> {
     co_await db.execute("insert into follows select ?, id from users where username = ? on conflict do nothing",
-                        user.subject(), path->username);
-    co_return co_await find_profile(db, user, path->username);
+                        user.subject(), name->value);
+    co_return co_await find_profile(db, user, name->value);
   });
 
-  profile.del("/follow", [&db](auth::Caller user, http::FromPath<ProfilePath> path) -> Task<ProfileBody> {
+  profile.del("/follow", [&db](auth::Caller user, http::FromPath<ProfilePath> name) -> Task<ProfileBody> {
     co_await db.execute(
         "delete from follows where follower = ? and followed = (select id from users where username = ?)",
-        user.subject(), path->username);
-    co_return co_await find_profile(db, user, path->username);
+        user.subject(), name->value);
+    co_return co_await find_profile(db, user, name->value);
   });
 }
 

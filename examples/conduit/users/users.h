@@ -40,21 +40,10 @@ BOOST_DESCRIBE_STRUCT(User, (), (email, username, token, bio, image))
 
 /// The specification wraps each body, as in {"user": {...}}.
 template <class T>
-struct UserBody {
-  T user;
-  BOOST_DESCRIBE_CLASS(UserBody, (), (user), (), ())
-};
+using UserBody = Keyed<"user", T>;
+using ProfileBody = Keyed<"profile", Profile>;
 
-struct ProfileBody {
-  Profile profile;
-};
-BOOST_DESCRIBE_STRUCT(ProfileBody, (), (profile))
-
-struct ProfilePath {
-  std::string username;
-  static constexpr auto kRules = rules(name_field(&ProfilePath::username));
-};
-BOOST_DESCRIBE_STRUCT(ProfilePath, (), (username))
+using ProfilePath = Keyed<"username", std::string, kNameRules>;
 
 void set_up_users(Service& app);
 

@@ -20,7 +20,7 @@ struct ConduitUsers : ::testing::Test {
     return service.post("/api/users/login", to_json(UserBody<Login>{{email, password}})).status;
   }
   static User user_of(const http::Response& response) {
-    return parse_json<UserBody<User>>(response.body.bytes()).value().user;
+    return parse_json<UserBody<User>>(response.body.bytes()).value().value;
   }
 
   TestService service{"users", set_up_users, {.environment = {{"CONDUIT_SECRET", random_id()}}}};

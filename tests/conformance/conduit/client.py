@@ -21,8 +21,8 @@ from generated.api.users import get_user, post_users, post_users_login, put_user
 T = TypeVar("T")
 
 
-def ok(result: T | models.UsersErrors | models.ArticlesErrors | models.SkerryGatewayError | None) -> T:
-    assert result is not None and not isinstance(result, (models.UsersErrors, models.ArticlesErrors)), result
+def ok(result: T | models.UsersErrorsBody | models.ArticlesErrorsBody | models.SkerryGatewayError | None) -> T:
+    assert result is not None and not isinstance(result, (models.UsersErrorsBody, models.ArticlesErrorsBody)), result
     assert not isinstance(result, models.SkerryGatewayError), result
     return result
 
@@ -76,4 +76,4 @@ assert not ok(get_articles_by_slug_comments.sync(slug, client=reader)).comments
 delete_articles_by_slug.sync(slug, client=writer)
 
 refused = get_articles.sync(client=reader, limit=0)
-assert isinstance(refused, models.ArticlesErrors) and len(refused.errors["limit"]) == 1
+assert isinstance(refused, models.ArticlesErrorsBody) and len(refused.errors["limit"]) == 1
