@@ -5,9 +5,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/telemetry/attribute.h"
 
@@ -28,11 +28,9 @@ constexpr std::array<std::pair<DeadReason, std::string_view>, 5> kReasons = {{
 constexpr std::string_view kRedriveActions[] = {"handle", "discard"};
 
 template <class N>
-std::optional<N> parse_number(std::string_view text) {
-  N number{};
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stop != text.data() + text.size() || number < 0) return std::nullopt;
-  return number;
+std::optional<N> parse_non_negative(std::string_view text) {
+  const std::optional<N> number = parse_number<N>(text);
+  return number < 0 ? std::nullopt : number;
 }
 
 /// Reads a record's `dlq_` headers and tracks missing or malformed ones.
@@ -48,7 +46,7 @@ class DeathHeaders {
   template <class N>
   N number(std::string_view name) {
     const std::string* value = record_.header(name);
-    const auto number = value == nullptr ? std::nullopt : parse_number<N>(*value);
+    const auto number = value == nullptr ? std::nullopt : parse_non_negative<N>(*value);
     if (!number) broken_ = name;
     return number.value_or(0);
   }
@@ -248,7 +246,7 @@ kafka::Record resolution(const DeadLetter& letter, std::string_view how) {
 
 std::optional<std::int64_t> resolved_offset(const kafka::Record& record) {
   const std::string* offset = record.header("dlq_resolved");
-  return offset == nullptr ? std::nullopt : parse_number<std::int64_t>(*offset);
+  return offset == nullptr ? std::nullopt : parse_non_negative<std::int64_t>(*offset);
 }
 
 }  // namespace skerry::events

@@ -6,7 +6,7 @@
 #include <cmath>
 #include <optional>
 
-#include "skerry/redis/protocol/number.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::redis {
@@ -71,9 +71,9 @@ bool is_about_data(Code code, std::string_view text) {
 }
 
 std::optional<std::int64_t> whole_number(std::string_view text) {
-  if (!text.contains("e+")) return internal::parse_number<std::int64_t>(text);
+  if (!text.contains("e+")) return parse_number<std::int64_t>(text);
   // Redis writes a large score with an exponent.
-  const std::optional<double> value = internal::parse_number<double>(text);
+  const std::optional<double> value = parse_number<double>(text);
   if (!value || std::abs(*value) >= 0x1p63 || std::trunc(*value) != *value) return std::nullopt;
   return static_cast<std::int64_t>(*value);
 }
@@ -106,13 +106,13 @@ Result<std::int64_t> Reply::to_integer() const {
 }
 
 Result<double> Reply::to_real() const {
-  if (const std::optional<double> value = internal::parse_number<double>(text_); value && !is_error()) return *value;
+  if (const std::optional<double> value = parse_number<double>(text_); value && !is_error()) return *value;
   return fail(unexpected_reply(*this, "a number"));
 }
 
 std::int64_t Reply::integer() const { return number_or_zero(*this, whole_number(text_)); }
 
-double Reply::real() const { return number_or_zero(*this, internal::parse_number<double>(text_)); }
+double Reply::real() const { return number_or_zero(*this, parse_number<double>(text_)); }
 
 const Reply& Reply::operator[](std::size_t index) const {
   static const Reply kNull;

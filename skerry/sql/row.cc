@@ -3,6 +3,7 @@
 
 #include <array>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 

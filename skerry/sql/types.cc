@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/text_format.h"
 
@@ -52,7 +53,7 @@ class TimestampParser {
     return true;
   }
   unsigned number(std::size_t digits, unsigned max) {
-    const auto parsed = internal::parse_number<unsigned>(rest_.substr(0, digits));
+    const auto parsed = parse_number<unsigned>(rest_.substr(0, digits));
     if (rest_.size() < digits || !parsed || *parsed > max) {
       failed_ = true;
       return 0;

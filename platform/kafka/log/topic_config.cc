@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <limits>
 #include <optional>
 #include <string_view>
 
 #include "platform/kafka/log/errors.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::kafka::log {
@@ -80,14 +80,6 @@ constexpr std::array kKeptConfigs = {
     KeptConfig{{"segment.ms", 1, kAnyNumber, Type::kLong}, "604800000"},
     KeptConfig{{"unclean.leader.election.enable", 0, 0, Type::kBoolean}, "false"},
 };
-
-template <class Number = std::int64_t>
-std::optional<Number> parse_number(std::string_view text) {
-  Number number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stop != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 Error invalid(std::string message) { return make_kafka_error(ErrorCode::kInvalidConfig, std::move(message)); }
 

@@ -3,10 +3,10 @@
 
 #include <map>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/uri.h"
-#include "skerry/redis/protocol/number.h"
 
 namespace skerry::redis::internal {
 namespace {

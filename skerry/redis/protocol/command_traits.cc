@@ -3,8 +3,8 @@
 
 #include <boost/crc.hpp>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/redis/protocol/number.h"
 
 namespace skerry::redis::internal {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "skerry/redis/protocol/number.h"
+#include "skerry/base/internal/number.h"
 
 namespace skerry::redis::internal {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/redis/routing/slots.h"
 
-#include "skerry/redis/protocol/number.h"
+#include "skerry/base/internal/number.h"
 
 namespace skerry::redis::internal {
 namespace {

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <utility>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/number.h"
 
 namespace skerry::sql::internal {
 namespace {

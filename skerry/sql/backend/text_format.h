@@ -3,7 +3,6 @@
 // PostgreSQL's text form of values, as used in parameters, results, arrays and COPY. Pure.
 #pragma once
 
-#include <charconv>
 #include <optional>
 #include <span>
 #include <string>
@@ -12,15 +11,6 @@
 #include "skerry/sql/types.h"
 
 namespace skerry::sql::internal {
-
-/// Returns nullopt unless the whole text is a number that fits T.
-template <class T>
-std::optional<T> parse_number(std::string_view text) {
-  T number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
-}
 
 /// Returns how to parse a column with this type OID.
 TextKind kind_of_type(unsigned oid);

@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 

@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 

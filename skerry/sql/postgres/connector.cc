@@ -6,6 +6,7 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/sql/backend/text_format.h"
 

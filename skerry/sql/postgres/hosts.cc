@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/libpq.h"
 

@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/cancel.h"
 #include "skerry/sql/postgres/error.h"

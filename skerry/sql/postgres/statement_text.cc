@@ -5,6 +5,7 @@
 #include <span>
 #include <vector>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"

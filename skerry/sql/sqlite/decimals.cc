@@ -10,6 +10,7 @@
 #include <optional>
 #include <tuple>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 

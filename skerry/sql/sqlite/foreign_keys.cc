@@ -5,6 +5,7 @@
 
 #include <vector>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/sqlite/connection.h"

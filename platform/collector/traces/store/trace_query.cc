@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <optional>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
@@ -23,13 +23,6 @@ constexpr std::uint64_t kDefaultLookback = 2ULL * 24 * 3600 * 1'000'000'000;
 Error bad_parameter(std::string_view name, std::string_view value, std::string_view expected) {
   return Error::invalid_argument("parameter '{}': expected {}, got '{}'", name, expected, value)
       .with_detail("field", std::string(name));
-}
-
-std::optional<std::uint64_t> parse_number(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stopped != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 class RequestReader {
@@ -86,7 +79,7 @@ class RequestReader {
   }
 
   static Result<> take_time(const std::string& name, const std::string& value, std::uint64_t& place) {
-    const std::optional<std::uint64_t> micros = parse_number(value);
+    const auto micros = parse_number<std::uint64_t>(value);
     if (!micros || *micros > std::numeric_limits<std::uint64_t>::max() / kNanosPerMicro) {
       return fail(bad_parameter(name, value, "microseconds since the Unix epoch"));
     }
@@ -104,7 +97,7 @@ class RequestReader {
   }
 
   Result<> take_limit(const std::string& value) {
-    const std::optional<std::uint64_t> limit = parse_number(value);
+    const auto limit = parse_number<std::uint64_t>(value);
     if (!limit || *limit == 0) return fail(bad_parameter("limit", value, "a positive integer"));
     request_.query.limit = std::min<std::uint64_t>(*limit, kMaxTracesPerQuery);
     return {};

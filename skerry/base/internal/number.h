@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
+//
+// Reads a number without regard to the locale. No public header includes this one, as programs may use the same name.
 #pragma once
 
 #include <charconv>
+#include <cstdint>
 #include <optional>
 #include <string_view>
 
-namespace skerry::redis::internal {
+namespace skerry {
 
-/// Returns nullopt unless the whole text is a decimal number that fits into T.
-template <class T>
+/// Returns nullopt unless the whole text is a number that fits T.
+template <class T = std::int64_t>
 std::optional<T> parse_number(std::string_view text) {
   T value{};
   const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
@@ -16,4 +19,4 @@ std::optional<T> parse_number(std::string_view text) {
   return value;
 }
 
-}  // namespace skerry::redis::internal
+}  // namespace skerry
