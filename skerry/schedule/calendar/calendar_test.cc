@@ -26,6 +26,10 @@ std::string next_three(const When& when, const std::string& after, const Options
   return text.substr(1);
 }
 
+TEST(Calendar, ignores_the_line_end_of_an_expression_from_a_file) {
+  EXPECT_EQ(next_three("0 7 * * *\r\n", "2030-01-01T00:00"), "01-01T07:00 01-02T07:00 01-03T07:00");
+}
+
 TEST(Calendar, reads_every_form_of_expression) {
   const std::pair<When, const char*> cases[] = {{"* * * * *", "01-01T00:01 01-01T00:02 01-01T00:03"},
                                                 {"*/25 * * * * ?", "01-01T00:00:25 01-01T00:00:50 01-01T00:01"},

@@ -106,7 +106,7 @@ Result<Cron> Cron::parse_shorthand(std::string_view text) {
 }
 
 Result<Cron> Cron::parse(std::string_view text) {
-  text = trim(text);
+  text = trim(text, " \t\r\n");
   if (text.starts_with('@')) return parse_shorthand(text);
   if (text.contains("TZ=")) return fail(Error::invalid_argument("set the time zone in the option `zone`"));
   std::vector<std::string_view> words;

@@ -4,9 +4,11 @@
 #include <gtest/gtest.h>
 
 #include <deque>
+#include <set>
 #include <stdexcept>
 
 #include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/clock_shift.h"
@@ -188,6 +190,43 @@ TEST_F(SchedulerTest, a_stop_hands_a_long_run_to_the_next_instance) {
   });
   EXPECT_EQ(starts_.at(1).id, starts_.at(0).id);
   EXPECT_EQ(starts_.at(1).attempt, 2);
+}
+
+TEST_F(SchedulerTest, a_run_that_outlasts_its_cancellation_keeps_its_lease) {
+  options_.drain_timeout = 0s;
+  options_.lease_timeout = 3s;
+  handler_ = Handler([this](schedule::Run run) { return shielded(100s, hold(std::move(run))); });
+  run([this]() -> Task<> {
+    co_await begin_run();
+    instances_[0].stop.set();
+    // Five renewals take longer than a stop waits for the database.
+    std::set<std::string> revisions;
+    co_await eventually(
+        [&]() -> Task<bool> {
+          const auto revision = co_await instances_[0].database->one<std::string>("select revision from skerry_job");
+          revisions.insert(revision.value());
+          co_return revisions.size() > 5;
+        },
+        {.poll_interval = 50ms});
+    release_.set();
+    co_await instances_[0].stopped.wait();
+    co_await start();
+    co_await expect_history("interrupted succeeded");
+  });
+}
+
+TEST_F(SchedulerTest, a_run_that_ends_during_an_outage_of_the_database_is_not_repeated) {
+  options_.lease_timeout = 3s;
+  run([this]() -> Task<> {
+    co_await begin_run();
+    co_await start();
+    co_await instances_[0].database->execute("alter table skerry_job rename to away");
+    release_.set();
+    co_await sleep(options_.lease_timeout);
+    co_await instances_[0].database->execute("alter table away rename to skerry_job");
+    co_await instances_[1].jobs->idle_time();  // wakes it before the owner
+    co_await expect_history("succeeded");
+  });
 }
 
 TEST_F(SchedulerTest, services_that_share_tables_keep_their_jobs_apart) {

@@ -76,9 +76,8 @@ void Decisions::open_runs(std::int64_t first, const std::vector<std::int64_t>& t
     return;
   }
   replace_runs();
-  // A run that only waits for an instance does not count, or a crash would also cost the runs after it.
-  const bool busy =
-      std::ranges::any_of(state_.runs, [this](const OpenRun& run) { return run.is_running() || run.until_ms > now_; });
+  // A run that waits for an instance or a takeover does not count, or a crash would also cost the runs after it.
+  const bool busy = std::ranges::any_of(state_.runs, [this](const OpenRun& run) { return run.until_ms > now_; });
   for (const std::int64_t time : times) {
     if (busy && options().overlap == Overlap::kSkip) {
       record(run_at(time), {kSkipped, "an earlier run had not ended"});
@@ -137,15 +136,18 @@ void Decisions::end_attempt(const std::string& id, int attempt, const AttemptEnd
   }
 }
 
-void Decisions::check_leases() {
+void Decisions::renew_leases() {
   const std::int64_t lease = options().lease_timeout.count();
+  for (OpenRun& run : state_.runs) {
+    if (run.owner == job_->owner && run.until_ms - now_ <= lease * 3 / 4) run.until_ms = now_ + lease;
+  }
+}
+
+void Decisions::check_leases() {
+  renew_leases();
   for (std::size_t i = state_.runs.size(); i-- > 0;) {
-    OpenRun& run = state_.runs[i];
-    if (run.owner == job_->owner) {
-      if (run.until_ms - now_ <= lease * 3 / 4) run.until_ms = now_ + lease;
-    } else if (run.is_running() && run.until_ms <= now_) {
-      end_run(i, {kLost, "the instance stopped renewing its lease"}, 0);
-    }
+    const OpenRun& run = state_.runs[i];
+    if (run.is_running() && run.until_ms <= now_) end_run(i, {kLost, "the instance stopped renewing its lease"}, 0);
   }
 }
 

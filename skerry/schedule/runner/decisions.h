@@ -43,6 +43,7 @@ class Decisions {
   void end_attempt(const std::string& id, int attempt, const AttemptEnd& end, double random);
   /// Renews this process's leases, and takes expired ones from the others.
   void check_leases();
+  void renew_leases();
   /// Opens the runs that are due, and takes those that may start.
   void start_due_runs();
 

@@ -130,6 +130,13 @@ TEST_F(DecisionsTest, a_lost_run_starts_again_once_and_ignores_its_old_owner) {
   EXPECT_EQ(turn('a', 200), "200 starts");
 }
 
+TEST_F(DecisionsTest, a_run_that_awaits_its_takeover_does_not_cost_the_next_one) {
+  start_two({});
+  turn('a', 100);
+  EXPECT_EQ(turn('b', 200, [](Decisions& decisions) { decisions.start_due_runs(); }), "100 lost, 100 starts");
+  EXPECT_EQ(end('b', 201, kSucceeded), "100 succeeded, 200 starts");
+}
+
 TEST_F(DecisionsTest, a_stop_uses_up_no_attempt) {
   start_two({.retry = {.attempts = 2, .backoff = {.first = 10s, .max = 10s}}, .max_recoveries = 0});
   turn('a', 100);

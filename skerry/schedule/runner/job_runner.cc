@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/race.h"
 #include "skerry/async/recover.h"
 #include "skerry/async/sleep.h"
@@ -20,6 +21,7 @@ namespace {
 constexpr std::chrono::milliseconds kMaxTurnInterval{5'000};
 constexpr std::chrono::seconds kTurnTimeout{10};
 constexpr std::chrono::seconds kHandBackTimeout{2};
+constexpr std::chrono::milliseconds kDrainPollInterval{50};
 constexpr std::size_t kMaxReasonBytes = 1024;
 
 }  // namespace
@@ -42,7 +44,11 @@ void JobRunner::stop() {
 Task<> JobRunner::limit_drain() {
   co_await stopping_.wait();
   co_await sleep(options().drain_timeout);
-  for (auto& [key, attempt] : attempts_) attempt.cancel({kInterrupted, "the instance stopped"});
+  // A handler in blocking() outlasts its cancellation, and needs its lease for as long.
+  while (std::ranges::any_of(attempts_, [](const auto& entry) { return !entry.second.end; })) {
+    for (auto& [key, attempt] : attempts_) attempt.cancel({kInterrupted, "the instance stopped"});
+    co_await sleep(kDrainPollInterval);
+  }
   co_await sleep(kHandBackTimeout);
   log::warning("cannot record the end of a job's runs; they will count as lost", {{"name", job_.definition.name}});
 }
@@ -51,6 +57,7 @@ Task<> JobRunner::take_turns(Scope& scope) {
   const auto interval = std::min(kMaxTurnInterval, options().lease_timeout / 6);
   Backoff backoff({.first = std::chrono::milliseconds(100), .max = interval});
   const auto is_done = [this] { return stopping_.is_set() && attempts_.empty(); };
+  stored_at_ = steady_now();
   while (!is_done()) {
     wake_.reset();
     Result<Moment> due = co_await with_timeout(kTurnTimeout, take_turn(scope)).result();
@@ -75,10 +82,19 @@ Task<JobRunner::Moment> JobRunner::take_turn(Scope& scope) {
     for (const auto& [key, attempt] : attempts_) {
       if (attempt.end) decisions.end_attempt(key.first, key.second, *attempt.end, random_fraction());
     }
-    decisions.check_leases();
+    // If this process was without the database, the owner of a run may have been too, and may have an end to record.
+    if (decided - stored_at_ > options().lease_timeout / 2) {
+      patient_until_ = decided + options().lease_timeout;
+    }
+    if (decided < patient_until_) {
+      decisions.renew_leases();
+    } else {
+      decisions.check_leases();
+    }
     if (!stopping_.is_set()) decisions.start_due_runs();
     return Result<>();
   });
+  stored_at_ = decided;
   reporter_.report(stored);
   match_attempts(scope, stored, asked);
   const std::optional<std::int64_t> due = stored.next_due();
@@ -121,6 +137,7 @@ Task<AttemptEnd> JobRunner::watch_lease(Attempt& attempt) {
 }
 
 Task<> JobRunner::call(Run run) const {
+  const skerry::internal::RequestLabel label("job", &job_.definition.name);
   const Moment deadline = steady_now() + options().attempt_timeout;
   Result<> ended = co_await with_deadline(deadline, job_.definition.handler(std::move(run))).result();
   if (ended || steady_now() < deadline) co_return co_await std::move(ended);

@@ -62,6 +62,10 @@ class JobRunner {
   const JobReporter reporter_;
   /// By the run's id and the attempt's number.
   std::map<std::pair<std::string, int>, Attempt> attempts_;
+  /// When a turn last succeeded, or else when the turns began.
+  Moment stored_at_;
+  /// Until then, this process takes no run from another.
+  Moment patient_until_ = Moment::min();
   Event wake_;
   Event stopping_;
 };
