@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/async/finally.h"
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/recover.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -101,10 +102,14 @@ class StreamMember {
  private:
   Task<Reply> fetch(std::size_t limit) {
     static const Script kClaim(kClaimScript);
+    if (start_after_ == "$") {
+      // A group that Redis loses must not start again at a later end, behind entries that nobody has handled.
+      const Reply last = co_await client_.call("XREVRANGE", options_.stream, "+", "-", "COUNT", 1);
+      start_after_ = last.elements().empty() ? "0" : last[0][0].text();
+    }
     if (!has_group_) {
       const Result<Reply> created =
-          co_await client_.call("XGROUP", "CREATE", options_.stream, options_.group, options_.start_after, "MKSTREAM")
-              .result();
+          co_await client_.call("XGROUP", "CREATE", options_.stream, options_.group, start_after_, "MKSTREAM").result();
       // A server that is out of memory refuses this even if the group exists, and can still be read.
       const std::string_view refusal = created ? std::string_view() : created.error().detail("redis_error");
       if (!created && refusal != "BUSYGROUP" && refusal != "OOM") co_return created.error();
@@ -149,7 +154,10 @@ class StreamMember {
   }
 
   // A handler that is no coroutine can panic before it has returned a task.
-  Task<> call_handler(StreamEntry& entry) { co_await handler_(entry); }
+  Task<> call_handler(StreamEntry& entry) {
+    const skerry::internal::RequestLabel label("stream", &options_.stream);
+    co_await handler_(entry);
+  }
 
   /// There is no outcome if this member was cancelled.
   Task<> settle(StreamEntry& entry, std::optional<Result<>> outcome) {
@@ -202,6 +210,7 @@ class StreamMember {
   const telemetry::CounterFamily attempts_ = telemetry::current().metrics().counters(
       "redis_stream_attempts_total", "Attempts to handle a stream entry, by outcome", {"stream", "group", "outcome"});
   Semaphore slots_{options_.concurrency};
+  std::string start_after_ = options_.start_after;
   bool has_group_ = false;
   std::chrono::steady_clock::time_point next_claim_;
 };

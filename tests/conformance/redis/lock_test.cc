@@ -54,6 +54,21 @@ TEST_F(RedisLock, is_renewed_beyond_its_first_lease) {
   });
 }
 
+TEST_F(RedisLock, is_renewed_for_work_that_outlasts_its_cancellation) {
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    Event begun;
+    std::string rival;
+    const auto work = [&](std::int64_t) {
+      begun.set();
+      return shielded(kPatience, with_scope([&](Scope&) -> Task<> { rival = co_await try_lock(client, 4s); }));
+    };
+    co_await race(with_lock(client, "report", work, {.lease_timeout = 3s}), begun.wait());
+    EXPECT_CONTAINS(rival, "is busy");
+    EXPECT_EQ(co_await try_lock(client), "ok");
+  });
+}
+
 TEST_F(RedisLock, is_released_after_an_error_a_panic_and_a_cancellation) {
   run([&]() -> Task<> {
     const Client client = client_for(server.url());

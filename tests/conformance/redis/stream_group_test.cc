@@ -128,6 +128,23 @@ TEST_F(RedisStreamGroup, continues_after_the_server_has_lost_the_group) {
   });
 }
 
+TEST_F(RedisStreamGroup, a_group_for_new_entries_skips_none_when_it_is_created_again) {
+  options.start_after = "$";
+  add("old");
+  run([&]() -> Task<> {
+    co_await race(consume(), with_scope([&](Scope&) -> Task<> {
+                    co_await until_reported(server, {"XINFO", "GROUPS", "orders"}, "billing");
+                    server.cli({"XGROUP", "DESTROY", "orders", "billing"});
+                    add("first");
+                    co_await until_settled(1);
+                    server.restart();
+                    add("second");
+                    co_await until_settled(2);
+                  }));
+  });
+  EXPECT_EQ(seen, (Attempts{"first 1", "second 1"}));
+}
+
 TEST_F(RedisStreamGroup, fails_for_what_waiting_cannot_cure) {
   server.cli({"SET", "orders", "text"});
   run([&]() -> Task<> {
