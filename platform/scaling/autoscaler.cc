@@ -61,7 +61,7 @@ const ScaleDecision& Autoscaler::decide(TimePoint now, const ServiceLoad& load, 
   const TimePoint from = std::exchange(decided_at_, now);
   if (active_at_) samples_.push_back({from, now, load.concurrency});
   while (!samples_.empty() && samples_.front().to <= now - policy_.window) samples_.pop_front();
-  if (load.is_active || load.lag.records > 0) active_at_ = now;
+  if (load.is_active || load.has_jobs || load.lag.records > 0) active_at_ = now;
   if (!active_at_) return decision_;
   if (now - *active_at_ >= policy_.idle_timeout) {
     rest();
@@ -72,6 +72,7 @@ const ScaleDecision& Autoscaler::decide(TimePoint now, const ServiceLoad& load, 
     for_lag.is_panic = wanted.is_panic;
     wanted = std::move(for_lag);
   }
+  if (wanted.instances == 0 && load.has_jobs) wanted = {1, "it has recurring jobs, so one instance stays awake"};
   if (wanted.instances == 0) {
     wanted.instances = 1;
     wanted.reason = *active_at_ == now

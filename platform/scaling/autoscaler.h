@@ -32,6 +32,8 @@ struct ServiceLoad {
   /// Whether there was any request, or any event was handled.
   bool is_active = false;
   ConsumerLag lag = {};
+  /// Recurring jobs need an instance at all times.
+  bool has_jobs = false;
 };
 
 struct ScaleDecision {

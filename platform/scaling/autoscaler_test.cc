@@ -45,6 +45,14 @@ TEST(Autoscaler, sleeps_until_the_first_request_and_after_the_idle_timeout) {
   EXPECT_EQ(service.changes, (Changes{1, 0}));
 }
 
+TEST(Autoscaler, recurring_jobs_keep_one_instance) {
+  ScaledService service;
+  EXPECT_EQ(service.run(500, {.has_jobs = true}).reason, "it has recurring jobs, so one instance stays awake");
+  EXPECT_EQ(service.changes, Changes{1});
+  EXPECT_EQ(service.run(100, {.concurrency = 30, .is_active = true, .has_jobs = true}).instances, 3U);
+  EXPECT_EQ(service.run(500, {.has_jobs = true}).instances, 1U);
+}
+
 TEST(Autoscaler, occasional_requests_keep_one_instance) {
   ScaledService service;
   for (int round = 0; round < 20; ++round) {

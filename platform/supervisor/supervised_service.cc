@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
+#include "platform/supervisor/program_jobs.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -180,17 +182,26 @@ void SupervisedService::direct_requests() {
   }
 }
 
+Task<> SupervisedService::look_for_jobs() {
+  if (policy_.min > 0 || !entry_.command.empty()) co_return;
+  const Result<bool> found =
+      co_await blocking([path = plan_.instance.program.program] { return program_has_jobs(path); }).result();
+  if (!found) context_.terminal->note(entry_.name, found.error().message(), Tone::kWarning);
+  has_jobs_ = found.value_or(has_jobs_);
+}
+
 Task<> SupervisedService::keep_scaling() {
   for (auto measured_at = steady_now();;) {
+    if (!std::exchange(knows_program_, true)) co_await look_for_jobs();
     const std::uint32_t before = autoscaler_->decision().instances;
     if (before == 0 && !pinned_) {
-      co_await gate_->wanted().wait();
+      if (!has_jobs_) co_await gate_->wanted().wait();
     } else {
       co_await sleep(autoscaler_->interval());
     }
     const auto now = steady_now();
     const ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
-    if (load.is_active || load.lag.records > 0) replace_hanging();
+    if (load.is_active || load.has_jobs || load.lag.records > 0) replace_hanging();
     const auto ready = static_cast<std::uint32_t>(std::ranges::count_if(instances_, &MonitoredInstance::is_serving));
     const ScaleDecision& decision = autoscaler_->decide(now, load, ready);
     if (decision.instances == before || pinned_ || is_stopped_) continue;
@@ -218,7 +229,8 @@ Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elaps
   const bool is_launching = std::ranges::any_of(running, &MonitoredInstance::is_starting);
   co_return ServiceLoad{.concurrency = std::max(demand.concurrency, direct),
                         .is_active = demand.is_active || served.count > 0 || served.is_any_in_flight || is_launching,
-                        .lag = lag_watcher_ ? lag_watcher_->lag() : ConsumerLag()};
+                        .lag = lag_watcher_ ? lag_watcher_->lag() : ConsumerLag(),
+                        .has_jobs = has_jobs_};
 }
 
 void SupervisedService::record_exit(ExitStatus exit) {
@@ -261,6 +273,8 @@ void SupervisedService::restart(const Result<Environment>& current) {
   }
   wake_failure_.clear();
   recent_exits_.clear();
+  knows_program_ = false;
+  if (autoscaler_) gate_->wanted().set();
   changed_.set();
 }
 

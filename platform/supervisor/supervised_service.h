@@ -77,6 +77,7 @@ class SupervisedService {
   void replace_hanging();
   void direct_requests();
   Task<> keep_scaling();
+  Task<> look_for_jobs();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);
   void describe(ProjectService& status) const;
@@ -108,6 +109,9 @@ class SupervisedService {
   std::unique_ptr<LagWatcher> lag_watcher_;
   /// Why the latest attempt to wake the service failed, or empty.
   std::string wake_failure_;
+  /// Whether look_for_jobs() has seen the current program, and what it has found.
+  bool knows_program_ = false;
+  bool has_jobs_ = false;
 
   std::uint64_t restarts_ = 0;
   /// Both newest first.

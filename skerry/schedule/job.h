@@ -17,6 +17,7 @@
 
 #include "skerry/async/task.h"
 #include "skerry/resilience/retry_state.h"
+#include "skerry/schedule/internal/jobs_mark.h"
 
 namespace skerry::schedule {
 
@@ -111,6 +112,7 @@ struct JobDefinition {
   When when;
   Options options;
   Handler handler;
+  const char* mark = kJobsMark;
 
   /// Checks all but the expression and the zone.
   Result<> validate() const;

@@ -154,5 +154,16 @@ class Operations(operating.Operating):
         self.assertEqual(page.problems, [])
 
 
+class Scaled(operating.Operating):
+    PROJECT = "tests/e2e/jobs/scaled.yaml"
+
+    def test_only_the_service_with_jobs_stays_awake(self) -> None:
+        wait_until("it has started", lambda: self.get("jobs")["jobs"])
+        wait_until("it runs beyond the idle timeout", lambda: len(self.get("jobs/jobs/tick")["runs"]) > 3)
+        reasons = {one["name"]: one.get("desired_reason") for one in self.ctl("ps")["services"]}
+        self.assertIn("recurring jobs", reasons["jobs"])
+        self.assertEqual(reasons["hello"], "no requests or events yet")
+
+
 if __name__ == "__main__":
     running.main()

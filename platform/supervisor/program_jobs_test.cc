@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/program_jobs.h"
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "skerry/disk/temporary_directory.h"
+#include "skerry/schedule/internal/jobs_mark.h"
+
+namespace skerry::platform {
+namespace {
+
+TEST(ProgramJobs, finds_the_mark_anywhere_in_the_file) {
+  const disk::TemporaryDirectory folder;
+  const std::string path = (folder.path() / "program").string();
+  EXPECT_FALSE(program_has_jobs(path).has_value());
+  for (const std::size_t offset : {0U, 65'510U, 65'535U, 65'536U, 200'000U}) {
+    std::ofstream(path) << std::string(offset, '@');
+    EXPECT_FALSE(program_has_jobs(path).value()) << offset;
+    std::ofstream(path, std::ios::app) << skerry::internal::kJobsMark;
+    EXPECT_TRUE(program_has_jobs(path).value()) << offset;
+  }
+}
+
+}  // namespace
+}  // namespace skerry::platform
