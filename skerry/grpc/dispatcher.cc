@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/panic.h"
 #include "skerry/base/check.h"
 #include "skerry/http/http_error.h"
@@ -14,6 +15,7 @@ namespace skerry::grpc {
 namespace {
 
 constexpr std::size_t kSlotsPerMethod = 4;
+const std::string kGrpcLabel = "(gRPC)";
 
 // Hop-by-hop details describe a connection of this process; if forwarded, they would refer to the wrong one.
 bool is_hop_detail(const Error::Detail& detail) {
@@ -116,6 +118,7 @@ Task<> Dispatcher::run(Entry entry, std::shared_ptr<ServerCall> call, Task<> met
   if (!served.remote_baggage().empty()) {
     if (auto received = telemetry::Baggage::parse(served.remote_baggage())) baggage.emplace(std::move(*received));
   }
+  const skerry::internal::RequestLabel label(entry.definition->method.path, &kGrpcLabel);
   CallRecord record(*entry.metrics, served);
   std::exception_ptr panic;
   Result<> result;

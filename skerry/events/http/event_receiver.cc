@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/events/telemetry/flow.h"
@@ -94,6 +95,7 @@ Task<> EventReceiver::handle(std::string group, const TopicSubscription* topic, 
 Task<> EventReceiver::attempt(Handling& handling, GroupStore* store) {
   const CloudEvent& event = handling.event();
   const std::string& topic = handling.position().topic;
+  const skerry::internal::RequestLabel label("event", &topic);
   telemetry::Span span = telemetry::Span::start(process_span_name(handling.position()), process_span_options(event));
   const FlowGuard flow(event);
   const auto started = steady_now();

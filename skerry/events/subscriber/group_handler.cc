@@ -5,6 +5,7 @@
 #include <exception>
 #include <utility>
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -261,6 +262,7 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
 
 // Runs one attempt in its own span. Returns the next step, or nullopt if the delivery must become a dead letter.
 Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery, Handling& handling) {
+  const skerry::internal::RequestLabel label("event", &handling.position().topic);
   telemetry::Span span =
       telemetry::Span::start(process_span_name(handling.position()), process_span_options(handling.event()));
   FlowGuard flow(handling.event());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/worker/queue_worker.h"
 
+#include "skerry/async/internal/request_label.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -134,6 +135,7 @@ Task<bool> QueueWorker::attempt(Lease& lease) {
 }
 
 Task<> QueueWorker::call_handler(Envelope& task) {
+  const skerry::internal::RequestLabel label("task", &storage_.queue());
   const auto parent = telemetry::parse_trace_headers(task.traceparent, task.tracestate);
   const telemetry::BaggageGuard baggage(telemetry::Baggage::parse(task.baggage).value_or(telemetry::Baggage()));
   telemetry::Span span = telemetry::Span::start(telemetry::SpanName::outliving(span_name_),
