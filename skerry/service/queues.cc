@@ -10,8 +10,11 @@ namespace skerry::internal {
 
 Result<std::shared_ptr<queue::Broker>> make_queue_broker(Service& app, ServiceState& state) {
   const bool is_under_test = state.embedding() && !state.embedding()->owns_process;
-  if (is_under_test && app.amqp().empty() && app.kafka().empty())
-    return std::make_shared<queue::internal::MemoryBroker>();
+  if (is_under_test && app.amqp().empty() && app.kafka().empty()) {
+    auto memory = std::make_shared<queue::internal::MemoryBroker>();
+    if (const auto& tell = state.embedding()->on_memory_queues) tell([memory] { return memory->idle_time(); });
+    return memory;
+  }
   auto made = queue::Broker::make(
       {.amqp = app.amqp(), .kafka = app.kafka(), .kafka_properties = app.kafka_properties(), .name = app.name()});
   if (!made) return made;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/internal/memory_broker.h"
 
+#include <algorithm>
+
 #include "skerry/queue/outbox/task_outbox.h"
 #include "skerry/queue/storage/memory_storage.h"
 
@@ -69,6 +71,32 @@ Task<bool> MemoryBroker::is_idle(std::string name) {
   if (!before) co_return false;
   const bool is_empty = co_await is_outbox_empty(std::move(name));
   co_return is_empty&& changes_if_idle(lanes) == before;
+}
+
+Task<std::chrono::milliseconds> MemoryBroker::idle_time() {
+  std::map<std::string, std::uint64_t> changes;
+  Time due = Time::max();
+  {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [name, lanes] : queues_) {
+      const std::lock_guard lanes_lock(lanes->mutex);
+      if (lanes->subscribers.empty()) continue;
+      changes[name] = lanes->changes;
+      for (const Lane lane : kConsumedLanes) {
+        for (const MemoryLanes::Stored& stored : lanes->waiting[lane.suffix]) due = std::min(due, stored.task.due);
+      }
+    }
+  }
+  constexpr std::chrono::milliseconds kBusy{0};
+  for (const auto& queue : changes) {
+    const bool is_empty = co_await is_outbox_empty(queue.first);
+    if (!is_empty) co_return kBusy;
+  }
+  // A handler may have pushed to another queue meanwhile.
+  for (const auto& [name, before] : changes) {
+    if (changes_if_idle(lanes_named(name)) != before) co_return kBusy;
+  }
+  co_return std::max(due - current_time(), kBusy);
 }
 
 }  // namespace skerry::queue::internal

@@ -29,6 +29,8 @@ class MemoryBroker final : public Broker {
   Task<bool> is_outbox_empty(std::string name);
   /// Whether no task is in the outbox, due or running.
   Task<bool> is_idle(std::string name);
+  /// The time until a queue that has a worker next has a task for it. Zero while one is not idle.
+  Task<std::chrono::milliseconds> idle_time();
 
  private:
   std::unique_ptr<Storage> storage(const std::string& name, QueueOptions options) override;

@@ -3,11 +3,13 @@
 // What a Service needs to run inside another program, such as a test.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
+#include "skerry/async/task.h"
 #include "skerry/base/error.h"
 #include "skerry/http/message.h"
 
@@ -26,6 +28,8 @@ struct Embedding {
   http::Handler proxy = nullptr;
   /// For the sidecar: with INVALID_ARGUMENT, rejects a version of a document that config_text() follows.
   std::function<Result<>(const std::string&)> check_text = nullptr;
+  /// For a test: receives MemoryBroker::idle_time, if the service keeps queues in memory.
+  std::function<void(std::function<Task<std::chrono::milliseconds>()>)> on_memory_queues = nullptr;
 };
 
 }  // namespace skerry::internal
