@@ -3,7 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <csignal>
+#include <cstdlib>
+
+#include "skerry/async/crash_report.h"
 #include "skerry/cache/cache.h"
+#include "skerry/schedule/job.h"
 #include "skerry/sql/database.h"
 
 namespace skerry::testing::test_queue_test {
@@ -65,6 +70,47 @@ TEST(TestQueue, runs_a_delayed_task_when_the_clock_has_moved) {
   EXPECT_TRUE(emails.handled().empty());
   mailer.advance_clock(1h);
   EXPECT_EQ(emails.handled().size(), 1U);
+}
+
+TEST(TestQueue, a_move_of_the_clock_waits_for_each_task_and_retry_on_the_way) {
+  const auto set_up = [](Service& app) {
+    auto emails = app.queue<SendEmail>("email", {.database = &app.database()});
+    auto unserved = app.queue<SendEmail>("unserved");
+    app.work(emails, [unserved](SendEmail email) -> Task<> {
+      co_await unserved.push(email);
+      co_await Error::unavailable("the mail server is down");
+    });
+    app.schedule("digest", 1h,
+                 [emails](schedule::Run) -> Task<> { co_await emails.push({"all"}, {.unique_key = "digest"}); });
+  };
+  TestService mailer("mailer", set_up, {.start_time = "2030-01-01T00:30:00Z"});
+  mailer.advance_clock(3h);
+  EXPECT_EQ(TestQueue<SendEmail>(mailer, "email").dead_tasks().size(), 3U);
+  EXPECT_EQ(TestQueue<SendEmail>(mailer, "unserved").pushed().size(), 18U);
+}
+
+Task<> crash() {
+  report_crashes();
+  std::abort();
+  co_return;
+}
+
+TEST(TestQueueDeathTest, crash_report_names_the_queue_the_job_or_the_topic) {
+  const auto crash_in = [](std::string_view kind) {
+    TestService mailer("mailer", [](Service& app) {
+      app.work(app.queue<SendEmail>("email"), [](const SendEmail&) { return crash(); });
+      app.schedule("digest", "@yearly", [](const schedule::Run&) { return crash(); });
+      app.subscribe<SendEmail>("signups", [](const SendEmail&) { return crash(); });
+    });
+    if (kind == "job") (void)mailer.run_job("digest");
+    if (kind == "event") (void)mailer.deliver("signups", SendEmail{"buyer"});
+    TestQueue<SendEmail> emails(mailer, "email");
+    emails.push({"buyer"});
+    emails.handled();
+  };
+  EXPECT_EXIT(crash_in("task"), ::testing::KilledBySignal(SIGABRT), "  request task email\n");
+  EXPECT_EXIT(crash_in("job"), ::testing::KilledBySignal(SIGABRT), "  request job digest\n");
+  EXPECT_EXIT(crash_in("event"), ::testing::KilledBySignal(SIGABRT), "  request event signups\n");
 }
 
 TEST(TestQueue, refuses_a_wrong_name_or_type) {

@@ -67,6 +67,7 @@ struct TestService::State {
   bool exited = false;
   std::optional<Error> failure;
   std::vector<kafka::Record> records;
+  std::function<Task<std::chrono::milliseconds>()> queues_idle_time;
 
   std::vector<telemetry::SpanData> spans;
   std::unique_ptr<Service> app;
@@ -93,9 +94,9 @@ TestService::TestService(std::string name, const std::function<void(Service&)>& 
                               {"OTEL_EXPORTER_OTLP_ENDPOINT", "none"},
                               {"OTEL_TRACES_SAMPLER", "always_on"}});
   const auto keep_failure = [&state](const Error& error) { state.announce([&] { state.failure = error; }); };
-  state.app = std::make_unique<Service>(
-      std::move(name),
-      skerry::internal::Embedding{std::move(options.arguments), std::move(options.environment), keep_failure});
+  skerry::internal::Embedding embedding{std::move(options.arguments), std::move(options.environment), keep_failure};
+  embedding.on_memory_queues = [&state](const auto& ask) { state.announce([&] { state.queues_idle_time = ask; }); };
+  state.app = std::make_unique<Service>(std::move(name), std::move(embedding));
   state.app->telemetry().spans().open();
   state.app->events()->use_memory(
       [&state](kafka::Record record) { state.announce([&] { state.records.push_back(std::move(record)); }); });
@@ -239,16 +240,21 @@ std::vector<events::CloudEvent> TestService::events_of(std::string_view topic, s
 std::chrono::milliseconds TestService::wait_for_jobs() {
   auto idle = std::chrono::milliseconds::max();
   skerry::internal::ServiceJobs* jobs = skerry::internal::ServiceJobs::of(app());
-  if (jobs == nullptr) return idle;
+  std::unique_lock lock(state_->mutex);
+  const auto queues_idle_time = state_->queues_idle_time;
+  lock.unlock();
+  if (jobs == nullptr && !queues_idle_time) return idle;
   Result<> waited = run([&] {
     return eventually(
         [&]() -> Task<bool> {
-          idle = co_await jobs->idle_time();
+          idle = std::chrono::milliseconds::max();
+          if (jobs != nullptr) idle = co_await jobs->idle_time();
+          if (queues_idle_time) idle = std::min(idle, co_await queues_idle_time());
           co_return idle.count() > 0;
         },
         {.timeout = state_->timeout});
   });
-  if (!waited) give_up(std::move(waited).error().annotate("waiting for the running jobs to end"));
+  if (!waited) give_up(std::move(waited).error().annotate("waiting for the running jobs and tasks to end"));
   return idle;
 }
 

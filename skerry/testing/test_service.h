@@ -118,7 +118,7 @@ class TestService {
     return messages;
   }
 
-  /// Moves the clock forwards, and waits for each run of a job that is due on the way, and for its retries. The clock
+  /// Moves the clock forwards, and waits for each job, task in memory and retry that is due on the way. The clock
   /// keeps ticking. It is that of system_now(), jobs, tokens, caches in memory, and delayed tasks and events; sleeps
   /// and timeouts do not follow it. The whole process shares it, until the last TestService is destroyed.
   void advance_clock(std::chrono::milliseconds by);
@@ -136,7 +136,7 @@ class TestService {
   struct State;
 
   void start();
-  /// Returns the time until the next job is due.
+  /// Returns the time until the next job or task is due.
   std::chrono::milliseconds wait_for_jobs();
   Result<> run_task(std::function<Task<>()> task);
   std::shared_ptr<grpc::Channel> channel();

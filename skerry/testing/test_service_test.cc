@@ -3,6 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <csignal>
+#include <cstdlib>
+
+#include "skerry/async/crash_report.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/timeout.h"
@@ -71,11 +75,23 @@ TEST(TestService, reports_a_failed_start_a_stuck_start_and_a_panic) {
 struct SilentEcho final : EchoService {
   Task<EchoResponse> Echo(EchoRequest request) override {
     if (request.text() == "wait") co_await wait_forever();
+    if (request.text() == "crash") std::abort();
     EchoResponse response;
     response.set_text(request.text());
     co_return response;
   }
 };
+
+TEST(TestServiceDeathTest, crash_report_names_the_grpc_method) {
+  const auto crash = [] {
+    report_crashes();
+    TestService service("echo", [](Service& app) { app.serve<EchoService>(std::make_shared<SilentEcho>()); });
+    EchoRequest request;
+    request.set_text("crash");
+    (void)service.call(&EchoService::Echo, request);
+  };
+  EXPECT_EXIT(crash(), ::testing::KilledBySignal(SIGABRT), "  request /[^ ]*EchoService/Echo [(]gRPC[)]\n");
+}
 
 TEST(TestService, calls_grpc_methods_and_a_missed_deadline_names_the_call) {
   TestService service("echo", [](Service& app) {
