@@ -20,8 +20,12 @@ void Caller::describe_route(http::internal::RouteSignature& signature, bool is_r
     signature.refusals.emplace_back("auth::Caller needs a guard; add guard.identify() or guard.middleware() before it");
     return;
   }
-  signature.authentications.back().is_read = true;
-  if (is_required) signature.authentications.back().is_required = true;
+  signature.provided.emplace_back(typeid(internal::TakenCaller));
+  for (auto& guard : signature.authentications) {
+    if (!guard.has_policy && &guard != &signature.authentications.back()) continue;
+    guard.is_read = true;
+    if (is_required) guard.is_required = true;
+  }
 }
 
 }  // namespace skerry::auth

@@ -2,7 +2,8 @@
 //
 // Caller is a handler parameter with the verified identity of whoever sent the request. An anonymous request gets 401,
 // unless the parameter is a std::optional<Caller>; invalid credentials get 401 in both cases. The route needs a guard's
-// identify() or middleware(), and is refused without one. The innermost guard decides, and verifies a request once.
+// identify() or middleware(), and is refused without one. The innermost guard names the caller, who must meet the
+// policies of all guards. Each verifies a request at most once.
 //
 //   routes.use(guard.identify());
 //   routes.get("/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });

@@ -139,6 +139,28 @@ TEST_F(CallerApi, credentials_are_verified_once) {
   EXPECT_EQ(get("/api/tenant"), R"({"name":"2"})");
 }
 
+TEST_F(CallerApi, caller_must_meet_the_policies_of_all_guards) {
+  const auto tokens = std::make_shared<auth::GatewayAuthenticator>();
+  const auth::Guard anyone(tokens);
+  const http::Middleware admins = auth::Guard(tokens, {.roles = {"admin"}}).identify();
+  const auto handler = [](auth::Caller) -> Task<> { co_return; };
+  const auto tenant = http::provide([](auth::Caller) -> Task<Tenant> { co_return {}; });
+  app.get("/lazy", handler, {admins, anyone.identify()});
+  app.get("/eager", handler, {admins, anyone.middleware()});
+  app.get("/provided", remove_article, {tenant, anyone.identify(), admins});
+  app.get("/optional", [](std::optional<auth::Caller>) -> Task<> { co_return; }, {admins, anyone.identify()});
+  app.get("/untaken", remove_article, {admins, anyone.middleware(), admins});
+  const testing::TestHeaders visitor = testing::signed_in({.subject = "u2"});
+  for (const std::string path : {"/lazy", "/eager", "/provided", "/optional"}) {
+    SCOPED_TRACE(path);
+    EXPECT_EQ(get(path.c_str(), testing::signed_in({.subject = "u1", .roles = {"admin"}})), "204");
+    EXPECT_EQ(get(path.c_str(), visitor), "403");
+    EXPECT_EQ(get(path.c_str()), path == "/optional" ? "204" : "401");
+    EXPECT_NE(documented("/paths/~1" + path.substr(1) + "/get/responses/403"), "");
+  }
+  EXPECT_EQ(get("/untaken", visitor), "204");
+}
+
 TEST_F(CallerApi, route_without_a_guard_is_refused) {
   const Result<> added = http::Routes().add("GET", "/", [](std::optional<auth::Caller>) -> Task<> { co_return; });
   EXPECT_TRUE(!added && added.error().message().contains("auth::Caller needs a guard"));

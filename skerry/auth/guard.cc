@@ -14,6 +14,14 @@ namespace {
 
 Task<IdentityPtr> known_identity(IdentityPtr identity) { co_return std::move(identity); }
 
+Task<http::Response> run_if_admitted(const internal::GuardedRequest* guarded, http::Request request, http::Next next) {
+  const Result<IdentityPtr> caller = co_await guarded->check(&request, true).result();
+  if (caller) co_return co_await next(std::move(request));
+  if (caller.error().detail(http::internal::kChallengeDetail).empty()) co_return caller.error();
+  // A response, so that the challenge survives middleware that converts errors in its own way.
+  co_return http::internal::propagated_error_response(caller.error());
+}
+
 }  // namespace
 
 Task<IdentityPtr> Guard::authenticate(Credentials credentials) const {
@@ -44,14 +52,16 @@ Task<IdentityPtr> Guard::check(grpc::ServerCall& call) const {
 }
 
 http::Middleware Guard::described(http::Middleware middleware, bool checks_all) const {
-  const bool has_policy =
-      !policy_.scopes.empty() || !policy_.roles.empty() || !policy_.subjects.empty() || !policy_.claims.empty();
+  const bool has_policy = internal::has_conditions(policy_);
   const auto describe = [=, authenticator = authenticator_](http::internal::RouteSignature& signature) {
     if (signature.replays_responses) {
       signature.refusals.emplace_back("a replay would bypass the guard; add the guard before http::idempotent");
     }
     auto& added = signature.authentications.emplace_back();
-    added.is_read = added.is_required = checks_all;
+    const bool is_caller_taken =
+        std::ranges::count(signature.provided, std::type_index(typeid(internal::TakenCaller))) > 0;
+    added.is_read = checks_all || (has_policy && is_caller_taken);
+    added.is_required = checks_all;
     added.has_policy = has_policy;
     if (authenticator) {
       added.schemes = internal::security_schemes(authenticator->credential_source());
@@ -63,21 +73,17 @@ http::Middleware Guard::described(http::Middleware middleware, bool checks_all) 
 }
 
 http::Middleware Guard::middleware() const {
-  http::Middleware check_all([guard = *this](http::Request request, http::Next next) -> Task<http::Response> {
-    request.attach(internal::GuardedRequest(guard));
-    const Result<IdentityPtr> caller = co_await internal::GuardedRequest::caller_of(&request, true).result();
-    if (caller) co_return co_await next(std::move(request));
-    if (caller.error().detail(http::internal::kChallengeDetail).empty()) co_return caller.error();
-    // A response, so that the challenge survives middleware that converts errors in its own way.
-    co_return http::internal::propagated_error_response(caller.error());
+  http::Middleware check_all([guard = *this](http::Request&& request, http::Next next) {
+    const internal::GuardedRequest& guarded = internal::GuardedRequest::attach(request, guard);
+    return run_if_admitted(&guarded, std::move(request), next);
   });
   return described(std::move(check_all), true);
 }
 
 http::Middleware Guard::identify() const {
   const auto attach_guard = [guard = *this](http::Request&& request, http::Next next) {
-    request.attach(internal::GuardedRequest(guard));
-    return next(std::move(request));
+    const internal::GuardedRequest& guarded = internal::GuardedRequest::attach(request, guard);
+    return guarded.must_check_now() ? run_if_admitted(&guarded, std::move(request), next) : next(std::move(request));
   };
   return described(attach_guard, false);
 }

@@ -5,15 +5,35 @@
 
 namespace skerry::auth::internal {
 
+bool has_conditions(const Policy& policy) {
+  return !policy.scopes.empty() || !policy.roles.empty() || !policy.subjects.empty() || !policy.claims.empty();
+}
+
+const GuardedRequest& GuardedRequest::attach(http::Request& request, const Guard& guard) {
+  request.attach(GuardedRequest(guard, request.attached<GuardedRequest>()));
+  return *request.attached<GuardedRequest>();
+}
+
 Task<IdentityPtr> GuardedRequest::caller_of(const http::Request* request, bool is_required) {
   const auto* self = request->attached<GuardedRequest>();
   if (self == nullptr) {
     co_return Error::internal("no guard is in front of {}; add guard.identify()", request->route).as_server_fault();
   }
-  const Guard& guard = *self->guard_;
-  if (!self->verified_) self->verified_ = co_await guard.authenticate(Credentials::of(*request)).result();
-  Result<IdentityPtr> caller = *self->verified_;
+  IdentityPtr caller = co_await self->check(request, is_required);
+  if (!caller) co_return std::move(caller);
+  for (const GuardedRequest* outer = self->outer_; outer != nullptr; outer = outer->outer_) {
+    if (!outer->has_admitted_ && has_conditions(outer->guard_->policy_)) co_await outer->check(request, true);
+  }
+  self->is_caller_taken_ = true;
+  co_return std::move(caller);
+}
+
+Task<IdentityPtr> GuardedRequest::check(const http::Request* request, bool is_required) const {
+  const Guard& guard = *guard_;
+  if (!verified_) verified_ = co_await guard.authenticate(Credentials::of(*request)).result();
+  Result<IdentityPtr> caller = *verified_;
   if (caller && (*caller || is_required)) caller = guard.admit(*caller, request->parameters);
+  has_admitted_ = caller && *caller;
   if (caller) co_return *std::move(caller);
   const bool is_rejected = request->headers.contains("authorization");
   std::string challenge = guard.authenticator_->challenge(is_rejected);
