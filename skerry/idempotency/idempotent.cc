@@ -3,12 +3,16 @@
 
 #include <algorithm>
 #include <exception>
+#include <functional>
+#include <limits>
 #include <memory>
 #include <utility>
 
+#include "skerry/async/context.h"
 #include "skerry/async/timeout.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/text.h"
@@ -16,6 +20,7 @@
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/limit.h"
 #include "skerry/idempotency/storage/key_table.h"
+#include "skerry/resilience/retry.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::http {
@@ -25,9 +30,12 @@ using idempotency::Attempt;
 using idempotency::KeyRow;
 
 constexpr std::string_view kKeyHeader = "Idempotency-Key";
+constexpr std::string_view kBodyWasRead =
+    "http::idempotent must compare the body; add it before the middleware that reads the body";
 constexpr std::size_t kMaxKeyBytes = 255;
 /// For claiming a key and for storing the outcome. A lease covers both and the handler.
 constexpr std::chrono::seconds kKeyWriteTimeout{10};
+constexpr int kKeyWriteAttempts = 3;
 constexpr std::chrono::days kMaxDuration{3650};
 
 bool is_safe_method(std::string_view method) { return method == "GET" || method == "HEAD" || method == "OPTIONS"; }
@@ -95,20 +103,37 @@ Result<Response> replay(const KeyRow& row) {
   return response;
 }
 
-/// A failure is only logged: the client is better off with the handler's response.
-Task<> record_outcome(Task<> write) {
-  Result<> written = co_await shielded(kKeyWriteTimeout, std::move(write)).result();
+bool is_database_outage(const Error& error) {
+  return error.code() == Code::kUnavailable || error.code() == Code::kUnknown ||
+         error.code() == Code::kDeadlineExceeded;
+}
+
+/// Returns the write that ends an attempt's lease.
+using OutcomeWrite = std::function<Task<>()>;
+
+/// A client that still waits is better off with the handler's response, so a failure is soon given up and only logged.
+/// One that has left depends on the stored outcome, so the write is then repeated for as long as the lease lasts.
+Task<> record_outcome(OutcomeWrite write, std::chrono::steady_clock::time_point lease_end) {
+  RetryPolicy policy{.attempts = kKeyWriteAttempts, .retryable = is_database_outage};
+  Result<> written = co_await shielded(kKeyWriteTimeout, retry(policy, write)).result();
+  if (!written && is_database_outage(written.error()) && is_cancelled()) {
+    policy.attempts = std::numeric_limits<int>::max();
+    written = co_await shielded(lease_end - steady_now(), retry(policy, write)).result();
+  }
   if (written) co_return;
   internal::log_failure(
       std::move(written).error().annotate("cannot store the outcome for an Idempotency-Key").as_server_fault());
 }
 
+/// Calls `next` only once it is awaited, so that inner middleware sees the handler's deadline and not the client's.
+Task<Response> call_next(Next next, Request request) { co_return co_await next(std::move(request)); }
+
 class IdempotentRequests {
  public:
   IdempotentRequests(sql::Database& database, IdempotencyOptions options)
       : options_(std::move(options)),
-        table_(database, std::min<std::chrono::milliseconds>(options_.timeout, kMaxDuration) + 2 * kKeyWriteTimeout,
-               options_.retention) {}
+        lease_(std::min<std::chrono::milliseconds>(options_.timeout, kMaxDuration) + 2 * kKeyWriteTimeout),
+        table_(database, lease_, options_.retention) {}
 
   bool applies_to(const Request& request) const {
     return !is_safe_method(request.method) && (options_.require_key || request.headers.contains(kKeyHeader));
@@ -119,6 +144,10 @@ class IdempotentRequests {
     attempt.caller = co_await scope_of(request);
     attempt.key = co_await idempotency_key(request.headers);
     std::string body = co_await request.body.read_all(options_.max_request_bytes);
+    if (body.empty() &&
+        request.headers.get("content-length").value_or("").find_first_of("123456789") != std::string_view::npos) {
+      co_return Error::internal("{}: {}", request.route, kBodyWasRead).as_server_fault();
+    }
     attempt.fingerprint = digest_of({request.method, request.target, body});
     attempt.id = random_id();
     request.body = Body(std::move(body), request.body.take_trailers());
@@ -133,8 +162,7 @@ class IdempotentRequests {
       co_return co_await replay(*row);
     }
     std::string abandoned = row ? row->attempt : "";
-    // A client that gives up will retry, and must then find the outcome.
-    co_return co_await shielded(kMaxDuration, run_once(&attempt, std::move(abandoned), std::move(request), next));
+    co_return co_await run_once(&attempt, std::move(abandoned), std::move(request), next);
   }
 
   void describe(internal::RouteSignature& signature) const {
@@ -147,6 +175,7 @@ class IdempotentRequests {
     if (std::exchange(signature.replays_responses, true)) {
       signature.refusals.emplace_back("it has http::idempotent twice; keep one");
     }
+    if (signature.body != nullptr) signature.refusals.emplace_back(kBodyWasRead);
     if (!options_.scope) {
       if (signature.authentications.empty()) {
         signature.refusals.emplace_back("http::idempotent must know the caller; add a guard before it, or set `scope`");
@@ -177,43 +206,56 @@ class IdempotentRequests {
     co_await limit_error("max_keys_per_caller", 429, "you have {} idempotency keys; wait until some expire", limit);
   }
 
+  /// Each step is shielded: a client that gives up will retry, and must then find the outcome.
   Task<Response> run_once(const Attempt* attempt, std::string abandoned, Request request, Next next) {
-    const Result<bool> claimed =
-        co_await with_timeout(kKeyWriteTimeout, table_.claim(attempt, std::move(abandoned))).result();
+    const auto lease_end = steady_now() + lease_;
+    const RetryPolicy policy{.attempts = kKeyWriteAttempts, .retryable = is_database_outage};
+    const auto claim = [&] { return table_.claim(attempt, abandoned); };
+    const Result<bool> claimed = co_await shielded(kKeyWriteTimeout, retry(policy, claim)).result();
     if (!claimed) {
       // The claim may have been committed all the same.
-      co_await record_outcome(table_.release(attempt));
-      co_return claimed.error();
+      co_await record_outcome(release(attempt), lease_end);
+      if (!is_database_outage(claimed.error())) co_return claimed.error();
+      co_return Error::unavailable("cannot claim an Idempotency-Key").caused_by(claimed.error()).as_server_fault();
     }
     if (!*claimed) co_return key_in_use();
 
     Result<Response> handled;
     std::exception_ptr panicked;
     try {
-      handled = co_await with_timeout(options_.timeout, next(std::move(request))).result();
+      handled = co_await shielded(options_.timeout, call_next(next, std::move(request))).result();
     } catch (...) {
       panicked = std::current_exception();
     }
     if (panicked) {
-      co_await record_outcome(table_.finish(attempt, 0, std::nullopt));
+      co_await record_outcome(finish(attempt, 0, std::nullopt), lease_end);
       std::rethrow_exception(panicked);
     }
     Response response = handled ? *std::move(handled) : internal::propagated_error_response(handled.error());
-    co_await record_outcome(store(attempt, response));
+    co_await record_outcome(store(attempt, response), lease_end);
     co_return std::move(response);
   }
 
-  SKERRY_COPIES_ARGUMENTS Task<> store(const Attempt* attempt, const Response& response) {
+  OutcomeWrite release(const Attempt* attempt) {
+    return [this, attempt] { return table_.release(attempt); };
+  }
+
+  OutcomeWrite finish(const Attempt* attempt, int status, std::optional<sql::Blob> stored) {
+    return [this, attempt, status, stored = std::move(stored)] { return table_.finish(attempt, status, stored); };
+  }
+
+  OutcomeWrite store(const Attempt* attempt, const Response& response) {
     const int status = response.status;
     // Even a 429 or a 503 may come from a call that the handler made after it had changed something.
     const bool may_rerun = options_.rerun_after_failure && (status == 429 || status >= 500);
-    if (may_rerun || status == 401 || status == 403) return table_.release(attempt);
+    if (may_rerun || status == 401 || status == 403) return release(attempt);
     std::optional<sql::Blob> stored = stored_form(response, options_.max_response_bytes);
     if (!stored) count_limit("max_response_bytes");
-    return table_.finish(attempt, status, std::move(stored));
+    return finish(attempt, status, std::move(stored));
   }
 
   const IdempotencyOptions options_;
+  const std::chrono::milliseconds lease_;
   idempotency::KeyTable table_;
 };
 

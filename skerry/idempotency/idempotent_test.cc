@@ -6,8 +6,10 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
-#include "skerry/auth/guard.h"
+#include "skerry/auth/caller.h"
 #include "skerry/auth/identity_headers.h"
+#include "skerry/http/provide.h"
+#include "skerry/idempotency/storage/key_table.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/testing/signed_in.h"
@@ -38,7 +40,7 @@ class Idempotent : public ::testing::Test {
   Task<Response> pay(Request request) {
     const int number = ++runs;
     const std::string order = number == 1 ? request.body.bytes() : "";
-    started.set();
+    if (order == "wait") started.set();
     if (order == "wait") co_await proceed.wait();
     if (order == "panic") throw std::runtime_error("a bug");
     if (order == "fail") co_return Error::unavailable("the bank did not answer");
@@ -80,6 +82,15 @@ class Idempotent : public ::testing::Test {
       co_await body();
       proceed.set();
     });
+  }
+
+  Task<> leave_during_first_run() {
+    (void)co_await with_scope([this](Scope& scope) -> Task<> {
+      scope.go([this]() -> Task<> { co_await send({"wait"}); });
+      co_await started.wait();
+      scope.cancel();
+      proceed.set();
+    }).result();
   }
 
   sql::TestDatabases databases;
@@ -146,12 +157,7 @@ TEST_F(Idempotent, simultaneous_requests_run_once_and_the_others_get_409) {
 
 TEST_F(Idempotent, handler_finishes_although_the_client_has_left) {
   run({}, [this]() -> Task<> {
-    (void)co_await with_scope([this](Scope& scope) -> Task<> {
-      scope.go([this]() -> Task<> { co_await send({"wait"}); });
-      co_await started.wait();
-      scope.cancel();
-      proceed.set();
-    }).result();
+    co_await leave_during_first_run();
     co_await expect({"wait"}, 201, "run:1");
   });
 }
@@ -236,6 +242,94 @@ TEST_F(Idempotent, database_failure_loses_no_response_and_runs_no_handler) {
   EXPECT_EQ(runs, 1);
 }
 
+TEST_F(Idempotent, body_that_was_read_earlier_is_not_taken_for_an_empty_one) {
+  run({}, [this]() -> Task<> {
+    Request request = testing::make_request("POST", "/payments", {{"idempotency-key", "k"}}, "10 EUR");
+    co_await request.headers.set("content-length", "6");
+    co_await request.body.read_all(100);
+    const Response response = co_await testing::call_handler(instances[0].handler(), std::move(request));
+    EXPECT_EQ(response.status, 500);
+  });
+  EXPECT_EQ(runs, 0);
+}
+
+struct Member {
+  std::string tenant;
+  std::string subject;
+};
+BOOST_DESCRIBE_STRUCT(Member, (), (tenant, subject))
+
+TEST_F(Idempotent, scope_separates_the_tenants_of_one_caller) {
+  IdempotencyOptions options;
+  options.scope = [](const http::Request& request) { return to_json(*request.attached<Member>()); };
+  for (Routes& routes : instances) {
+    routes.use(guard.identify());
+    routes.use(provide([](Request& request, auth::Caller user) -> Result<Member> {
+      return Member{request.param("path"), user.subject()};
+    }));
+  }
+  run(options, [this]() -> Task<> {
+    co_await expect({}, 201, "run:1");
+    co_await expect({.target = "/other"}, 201, "run:2");
+    co_await expect({.caller = "u2"}, 201, "run:3");
+    co_await expect({}, 201, "run:1");
+  });
+}
+
+TEST_F(Idempotent, claim_can_be_repeated_only_by_its_attempt) {
+  run({}, [this]() -> Task<> {
+    idempotency::KeyTable table(*db, 1h, 1h);
+    for (const std::string id : {"first", "first", "second"}) {
+      const idempotency::Attempt attempt{"u1", "k", "", id};
+      co_await table.find(&attempt);
+      const bool claimed = co_await table.claim(&attempt, "");
+      EXPECT_EQ(claimed, id == "first");
+    }
+  });
+}
+
+class IdempotentOnPostgres : public Idempotent {
+ protected:
+  IdempotentOnPostgres() { databases.use(sql::Engine::kPostgres); }
+
+  /// The next `count` writes of this kind lose their connection.
+  Task<> interrupt(std::string kind, int count) {
+    co_await expect({.key = "creates the table"}, 201);
+    runs = 0;
+    co_await sql::create_test_tables(
+        *db,
+        fmt::format("create sequence writes; create function hang_up() returns trigger language plpgsql as $$ begin "
+                    "if nextval('writes') <= {} then perform pg_terminate_backend(pg_backend_pid()); end if; return "
+                    "new; end $$;"
+                    "create trigger hang_up before {} on skerry_idempotency for each row execute function hang_up()",
+                    count, kind));
+  }
+};
+
+TEST_F(IdempotentOnPostgres, unconfirmed_claim_is_repeated_and_then_reported_as_unavailable) {
+  run({}, [this]() -> Task<> {
+    co_await interrupt("insert", 4);
+    co_await expect({}, 503);
+    co_await expect({}, 201, "run:1");
+  });
+}
+
+TEST_F(IdempotentOnPostgres, unconfirmed_outcome_is_written_again) {
+  run({}, [this]() -> Task<> {
+    co_await interrupt("update", 1);
+    co_await expect({}, 201, "run:1");
+    co_await expect({}, 201, "run:1");
+  });
+}
+
+TEST_F(IdempotentOnPostgres, outcome_outlasts_a_longer_outage_if_the_client_has_left) {
+  run({}, [this]() -> Task<> {
+    co_await interrupt("update", 7);
+    co_await leave_during_first_run();
+    co_await expect({"wait"}, 201, "run:1");
+  });
+}
+
 TEST_F(Idempotent, unsafe_arrangements_are_refused) {
   const auto unopened = sql::Database::create(databases.options("unused"));
   const Middleware once = idempotent(*unopened);
@@ -246,6 +340,9 @@ TEST_F(Idempotent, unsafe_arrangements_are_refused) {
   EXPECT_EQ(problem({once}, "GET"), "");
   EXPECT_TRUE(problem({once}).contains("must know the caller"));
   EXPECT_TRUE(problem({guard.identify(), once, guard.middleware()}).contains("would bypass the guard"));
+  const Middleware reads = provide([](FromJson<Member> member) -> Task<Member> { co_return *member; });
+  EXPECT_TRUE(problem({guard.identify(), reads, once}).contains("must compare the body"));
+  EXPECT_EQ(problem({guard.identify(), once, reads}), "");
   EXPECT_TRUE(problem({guard.identify(), once, once}).contains("twice"));
   EXPECT_TRUE(problem({guard.identify(), idempotent(*unopened, {.retention = 0s})}).contains("retention"));
 }

@@ -80,7 +80,7 @@ Task<bool> KeyTable::claim(const Attempt* attempt, std::string abandoned) {
       "insert into skerry_idempotency as known values (?, ?, ?, ?, ?, ?, 0, null) on conflict (caller, id) do update "
       "set fingerprint = excluded.fingerprint, attempt = excluded.attempt, leased_until = excluded.leased_until, "
       "expires_at = excluded.expires_at, status = 0, response = null "
-      "where known.expires_at <= ? or (known.attempt = ? and known.status = 0)",
+      "where known.expires_at <= ? or (known.attempt in (?, excluded.attempt) and known.status = 0)",
       attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
       now + lease_ms_ + retention_ms_, now, std::move(abandoned));
   co_return changed == 1;

@@ -36,7 +36,7 @@ struct KeyRow {
   std::optional<sql::Blob> response;
 };
 
-/// Thread-safe. The attempts must outlive the tasks.
+/// Thread-safe. The attempts must outlive the tasks. A change whose commit was not confirmed can be repeated.
 class KeyTable {
  public:
   KeyTable(sql::Database& database, std::chrono::milliseconds lease, std::chrono::milliseconds retention)
