@@ -64,6 +64,19 @@ TEST_F(HazardsTest, an_unknown_name_in_double_quotes) {
   });
 }
 
+TEST_F(HazardsTest, a_default_time_that_equals_no_timestamp_is_only_logged) {
+  for (const std::string time : {"CURRENT_TIMESTAMP", "( datetime('now'))", "(strftime('%Y-%m-%d %H:%M:%f000Z'))"}) {
+    const bool is_comparable = time.contains("strftime");
+    const std::string logged = outcome(true, [&](Database& db) -> Task<> {
+      co_await db.migrate({{2, "notes", fmt::format("create table notes (at datetime default {})", time)}});
+      const auto at = co_await db.exactly_one<Timestamp>("insert into notes default values returning at");
+      const bool is_equal = co_await db.exactly_one<bool>("select at = ? from notes", at);
+      EXPECT_EQ(is_equal, is_comparable);
+    });
+    EXPECT_TRUE(is_comparable ? logged.empty() : logged.contains("never equals a Timestamp")) << logged;
+  }
+}
+
 TEST_F(HazardsTest, a_migration_that_comes_after_a_higher_one) {
   expect_hazard("migration 2 (clear) is new, but migration 3 (fill)", [](Database& db) -> Task<> {
     const Migration fill{3, "fill", "insert into orders values (1)"};

@@ -12,6 +12,7 @@
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -42,10 +43,25 @@ bool has_word(std::span<const Token> tokens, std::string_view word) {
   });
 }
 
+/// Not a hazard that `strict` refuses, since such a column is harmless until it is compared with a Timestamp.
+void warn_of_time_default(std::span<const Token> tokens) {
+  bool follows_default = false;
+  for (const Token& token : tokens) {
+    if (follows_default &&
+        (equals_ignoring_case(token.text, "current_timestamp") || equals_ignoring_case(token.text, "datetime"))) {
+      log::warning("a column's default time never equals a Timestamp on SQLite, so cursors skip or repeat rows",
+                   {{"advice", "write default (strftime('%Y-%m-%d %H:%M:%f000Z')), or pass the time as a parameter"}});
+      return;
+    }
+    if (token.text != "(") follows_default = equals_ignoring_case(token.text, "default");
+  }
+}
+
 }  // namespace
 
 Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, bool strict) {
   const std::vector<Token> tokens = tokenize(script, Engine::kSqlite);
+  warn_of_time_default(tokens);
   if (!has_word(tokens, "drop")) co_return co_await std::move(run);
   const auto guards = co_await tx.one<std::string>(kGuardSnapshot);
   std::optional<std::string> counters;
