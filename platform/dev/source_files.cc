@@ -20,8 +20,9 @@ bool is_source_name(const std::string& name) {
 }
 
 bool is_output_directory(const std::filesystem::path& directory) {
-  return directory.filename() == "build" || directory.filename() == "node_modules" ||
-         stamp_of(directory / "CMakeCache.txt").has_value();
+  // `skerry add build` writes a service into a directory of that name.
+  return (directory.filename() == "build" && !stamp_of(directory / "service.h")) ||
+         directory.filename() == "node_modules" || stamp_of(directory / "CMakeCache.txt").has_value();
 }
 
 }  // namespace

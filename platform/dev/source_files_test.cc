@@ -13,7 +13,7 @@ namespace {
 TEST(SourceFiles, lists_sources_and_named_files_but_no_outputs_or_backups) {
   const disk::TemporaryDirectory root;
   for (const char* name : {"CMakeLists.txt", "src/a.cc", "src/a.cc~", "src/.#a.cc", "src/a.o", "page.html",
-                           "build/b.cc", "out/CMakeCache.txt", "out/c.h", ".git/d.h"}) {
+                           "build/b.cc", "out/CMakeCache.txt", "out/c.h", ".git/d.h", "services/build/service.h"}) {
     std::filesystem::create_directories((root.path() / name).parent_path());
     std::ofstream(root.path() / name) << "x";
   }
@@ -21,7 +21,7 @@ TEST(SourceFiles, lists_sources_and_named_files_but_no_outputs_or_backups) {
   const SourceFiles files = list_source_files({root.path(), root.path() / "page.html", root.path() / "gone"}).value();
   std::vector<std::string> names;
   for (const auto& [path, stamp] : files) names.push_back(path.lexically_relative(root.path()).string());
-  EXPECT_EQ(names, (std::vector<std::string>{"CMakeLists.txt", "page.html", "src/a.cc"}));
+  EXPECT_EQ(names, (std::vector<std::string>{"CMakeLists.txt", "page.html", "services/build/service.h", "src/a.cc"}));
   EXPECT_EQ(list_source_files({root.path()}, 3).error().code(), Code::kResourceExhausted);
 }
 
