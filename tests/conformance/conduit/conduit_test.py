@@ -61,7 +61,8 @@ class Conduit(unittest.TestCase):
     def test_generated_typescript_client(self) -> None:
         shutil.copy(HERE / "client.mts", self.folder)
         (self.folder / "node_modules").symlink_to(NODE_PROGRAMS.parent)
-        self.run_program(NODE_PROGRAMS / "openapi-typescript", "openapi.json", "--output", "api.ts")
+        self.run_program(NODE_PROGRAMS / "openapi-typescript", "openapi.json", "--output", "api.ts",
+                         "--default-non-nullable=false")
         self.run_program(NODE_PROGRAMS / "tsc", "--strict", "--skipLibCheck", "--module", "nodenext", "client.mts")
         self.assert_does_every_operation("node", "client.mjs")
 
