@@ -17,7 +17,9 @@ void check_file(std::string_view input, Engine engine) {
   const MigrationStep& step = steps->front();
   SKERRY_CHECK(MigrationVersion::parse(step.version.text()) == step.version, "a version changed in a round trip");
   std::ptrdiff_t line = 1;
-  for (const ScriptStatement& statement : split_script(step.script, engine).value_or(std::vector<ScriptStatement>())) {
+  auto statements = split_script(step.script, engine).value_or(std::vector<ScriptStatement>());
+  if (engine == Engine::kPostgres) scope_settings(statements, !step.forbids_transaction, "public");
+  for (const ScriptStatement& statement : statements) {
     SKERRY_CHECK(!statement.sql.empty() && statement.line >= line, "a statement is empty or out of order");
     line = statement.line;
   }

@@ -8,6 +8,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/encoding.h"
+#include "skerry/sql/migration/script.h"
 #include "skerry/sql/testing/engine_test.h"
 
 namespace skerry::sql {
@@ -90,6 +91,13 @@ TEST_F(MigrationSetTest, a_doubtful_file_is_refused_before_any_runs) {
         {{db.engine() == Engine::kSqlite ? "2_x.postgres.sql" : "2_x.sqlite.sql", ""}, "another engine"},
         {{db.engine() == Engine::kSqlite ? "1_x.sqlite.sql" : "1_x.postgres.sql", ""}, "would replace 1_trail.sql"},
         {{"2_x.sql", "select 1;\n-- DOWN\ndrop table trail"}, "2_x.sql: line 2: if a down section"},
+        {{"2_x.sql", "-- UP\nselect 1;\n-- DOWN (rollback)\ndrop table trail"}, "line 3: if a down section"},
+        {{"2_x.sql", "select 1; -- +goose Down\ndrop table trail"}, "line 1: if a down section"},
+        {{"2_x.sql", "select 1;\n-- +micrate Down\ndrop table trail"}, "line 2: if a down section"},
+        {{"2_x.sql", "select 1;\n/* Rollback script */\ndrop table trail"}, "line 2: if a down section"},
+        {{"2_x.sql", "-- Migrate: down payments\nselect 1"}, "line 1: if a down section"},
+        {{"2_x.sql", "-- +goose Up\n-- down\nselect 1"}, "line 2: if a down section"},
+        {{"2_x.sql", "-- migrate:down\n-- Migrate: update it\ndrop table trail"}, "line 2: if the down section ends"},
         {{"2_x.sql", "-- +goose ENVSUB ON"}, "no variables"},
         {{"2_x.sql", "\nselect 'caf\xe9'"}, "line 2: the text is not valid UTF-8"},
         {{"2_x.sql", "create table x (id\u00a0int)"}, "plain space"},
@@ -254,6 +262,83 @@ TEST_F(MigrationSetTest, gooses_statements_need_no_semicolon_and_results_have_no
         db, {kTrail, {"2_x.sql", "-- +goose StatementBegin\nvalues (1), (2)\n-- +goose StatementEnd\n" + leave("a")}});
     co_await expect_equal(trail(db), "a");
   });
+}
+
+TEST_F(MigrationSetTest, strings_and_remarks_start_no_section) {
+  with_database([](Database& db) -> Task<> {
+    const std::string text = "\n-- up\n-- down\n;\n-- undo\n";
+    co_await migrate_files(db, {kTrail,
+                                {"2_x.sql", leave(text)},
+                                {"3_x.sql", "-- Rollback:\n-- none\n" + leave("a") + "-- Undo the discount\n" +
+                                                leave("b") + "-- Rollback:\n-- none"},
+                                {"4_x.sql", "-- +goose Down\n-- up\n" + leave("!")}});
+    co_await expect_equal(trail(db), text + "ab");
+  });
+}
+
+TEST_F(MigrationSetTest, the_history_of_other_tools_asks_for_a_baseline) {
+  with_database([](Database& db) -> Task<> {
+    for (const char* table : {"_prisma_migrations", "__drizzle_migrations", "schema_version"}) {
+      co_await db.execute(fmt::format("create table {} (id int)", table));
+      co_await expect_error_with(table, migrate_files(db, {kTrail}));
+      co_await db.execute(fmt::format("drop table {}", table));
+    }
+  });
+}
+
+TEST_F(MigrationSetTest, an_instance_with_nothing_to_apply_does_not_wait_for_the_lock) {
+  with_database([this](Database& db) -> Task<> {
+    co_await migrate_files(db, {kTrail});
+    co_await db.fill_once("long", [this](Transaction&) -> Task<> {
+      const auto old = co_await Database::open(options_);
+      co_await old->migrate(MigrationSet::from_files({kTrail}).timeout(std::chrono::seconds(1)));
+    });
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_renumbered_file_does_not_repeat_its_first_half) {
+  with_database([](Database& db) -> Task<> {
+    const std::string half = "-- no-transaction\n" + leave("a");
+    co_await expect_error_with("stopped at line 3", migrate_files(db, {kTrail, {"2_x.sql", half + "wrong"}}));
+    co_await expect_error_with("statement in line 2", migrate_files(db, {kTrail, {"3_x.sql", half + leave("b")}}));
+    co_await migrate_files(db, {kTrail, {"3_x.sql", leave("b")}});
+    co_await expect_equal(trail(db), "ab");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, a_reset_search_path_leads_to_the_own_schema) {
+  with_database([](Database& db) -> Task<> {
+    std::string script;
+    for (const char* reset : {"reset search_path;", "RESET ALL;", "set search_path to default;"})
+      script += fmt::format("set search_path = public; {} {}", reset, leave("a"));
+    co_await migrate_files(db, {kTrail, {"2_x.sql", script}, {"3_x.sql", "-- no-transaction\n" + script}});
+    co_await expect_equal(trail(db), "aaaaaa");
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, the_server_watches_for_the_death_of_a_migrating_instance) {
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(
+        db, {kTrail, {"2_x.sql", "update trail set s = current_setting('client_connection_check_interval')"}});
+    co_await expect_equal(trail(db), "1s");
+  });
+}
+
+TEST(MigrationScript, a_transaction_leaves_no_setting_to_a_pooler) {
+  const std::vector<std::pair<std::string, std::string>> cases{
+      {"SET role r", "set local role r"},
+      {"begin; set session a = 1; select 1; commit", "set local a = 1"},
+      {"set local a = 1", "set local a = 1"},
+      {"set session authorization r", "set local session authorization r"},
+      {"set session.id = 1", "set local session.id = 1"},
+      {"set constraints all deferred", "set constraints all deferred"},
+      {"select set_config('a', f(1, false), false), f(1, false)",
+       "select set_config('a', f(1, false), true), f(1, false)"}};
+  for (const auto& [written, sent] : cases) {
+    auto statements = internal::split_script(written, Engine::kPostgres).value();
+    internal::scope_settings(statements, true, "shop");
+    EXPECT_EQ(statements.at(0).sql, sent);
+  }
 }
 
 TEST_F(MigrationSetOnSqlite, the_output_of_sqlite3_is_a_first_migration) {

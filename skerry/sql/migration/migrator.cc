@@ -15,6 +15,12 @@
 namespace skerry::sql::internal {
 namespace {
 
+// Otherwise the statement of a killed instance keeps its locks until it ends, only to be rolled back. Servers before
+// version 14 lack the setting, and those on some systems refuse it.
+constexpr const char* kWatchClient =
+    "select set_config(name, '1s', true) from pg_settings "
+    "where name = 'client_connection_check_interval' and setting = '0' and version() like '%linux%'";
+
 // Flyway and golang-migrate need no annotation for such a file.
 bool implies_no_transaction(std::span<const ScriptStatement> statements) {
   return std::ranges::any_of(statements, &ScriptStatement::needs_no_transaction) &&
@@ -28,12 +34,15 @@ bool runs_after_commit(const ScriptStatement& statement, Engine engine) {
          starts_with_keyword(statement.sql, engine, "VACUUM");
 }
 
+bool has_step(std::span<const MigrationStep> steps, std::int64_t key) {
+  return std::ranges::any_of(steps, [key](const MigrationStep& step) { return step.version.key() == key; });
+}
+
 Result<> check_not_renumbered(const MigrationStep& pending, std::span<const MigrationStep> steps,
                               const Ledger& ledger) {
   const std::int64_t checksum = pending.checksum();
   for (const auto& [key, entry] : ledger) {
-    const auto has_key = [key](const MigrationStep& step) { return step.version.key() == key; };
-    if (entry.checksum != checksum || std::ranges::any_of(steps, has_key)) continue;
+    if (entry.checksum != checksum || has_step(steps, key)) continue;
     return fail(Error::failed_precondition(
         "{} has already been applied as {}; restore that name, or add a comment to the file to run it again",
         pending.name, entry.name));
@@ -98,7 +107,13 @@ Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
     const bool is_stepwise =
         tx.engine() == Engine::kPostgres && (step.forbids_transaction || implies_no_transaction(*statements) ||
                                              std::ranges::count(partial, step.version.key()) > 0);
-    if (is_stepwise) widen_local_settings(*statements);
+    if (step.is_file && tx.engine() == Engine::kPostgres) {
+      const auto search_path = co_await tx.exactly_one<std::string>("select current_setting('search_path')");
+      scope_settings(*statements, !is_stepwise, search_path);
+    }
+    for (const std::int64_t key : partial) {
+      if (!ledger.contains(key) && !has_step(steps_, key)) co_await check_not_begun_as(tx, key, &step, *statements);
+    }
     all.push_back({&step, *std::move(statements), is_stepwise});
   }
   co_return all;
@@ -115,6 +130,7 @@ Task<> Migrator::apply(Transaction& tx, const Pending* pending) const {
     // A migration must do the same whether or not it shares its transaction with the one before.
     co_await tx.execute("pragma foreign_keys = on");
   } else {
+    if (step->is_file) co_await tx.execute(kWatchClient);
     co_await postgres::run_migration(tx, std::move(run));
     // After any RESET, the pool closes the connection, which ends the file's settings and temporary tables.
     if (step->is_file) co_await tx.execute("reset application_name");
@@ -154,6 +170,12 @@ Task<bool> Migrator::apply_without_transaction(Backend& backend, const Pending* 
 
 Task<> Migrator::migrate(Backend& backend) {
   co_await load();
+  if (!set_.files_.empty()) {
+    // An old instance must be able to restart while a new one holds the lock for a long migration.
+    const Ledger ledger = co_await read_ledger(database_);
+    const auto is_recorded = [&ledger](const MigrationStep& step) { return ledger.contains(step.version.key()); };
+    if (std::ranges::all_of(steps_, is_recorded)) co_return co_await check_history(ledger);
+  }
   std::vector<Pending> all;
   co_await locked([&](Transaction& tx) -> Task<> {
     all = co_await plan(tx);

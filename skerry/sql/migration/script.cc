@@ -106,9 +106,6 @@ ScriptStatement read_script_statement(Tokens tokens, bool is_dump) {
   if (is_dump && take_keywords(tokens, {"CREATE", "SCHEMA"})) {
     take_keywords(tokens, {"IF", "NOT", "EXISTS"});
     statement.sql = "create schema if not exists " + source_of(tokens);  // Database has created its own
-  } else if (is_dump && take_keywords(tokens, {"SET"})) {
-    take_keywords(tokens, {"LOCAL"});
-    statement.sql = "set local " + source_of(tokens);  // a pooler would pass the setting on to other clients
   } else if (take_keywords(tokens, {"CREATE", "INDEX", "CONCURRENTLY"}) ||
              take_keywords(tokens, {"CREATE", "UNIQUE", "INDEX", "CONCURRENTLY"})) {
     take_keywords(tokens, {"IF", "NOT", "EXISTS"});
@@ -120,6 +117,31 @@ ScriptStatement read_script_statement(Tokens tokens, bool is_dump) {
       statement.table += tokens[0].text;
   }
   return statement;
+}
+
+// Rewrites SET or a call of set_config to last for the transaction or for the session.
+std::string with_setting_scope(const std::string& sql, bool is_local) {
+  const std::vector<Token> all = tokenize(sql, Engine::kPostgres);
+  if (Tokens rest = all; take_keywords(rest, {"SET"})) {
+    if (begins_with(rest, {"CONSTRAINTS"})) return sql;
+    if (rest.size() > 1 && rest[0].is({"LOCAL", "SESSION"}) && !rest[1].is({"AUTHORIZATION", "CHARACTERISTICS", "."}))
+      rest = rest.subspan(1);
+    return (is_local ? "set local " : "set ") + source_of(rest);
+  }
+  Rewriter rewriter(sql);
+  bool in_call = false;
+  for (std::size_t i = 2; i < all.size(); ++i) {
+    if (all[i].depth != 0) continue;
+    if (in_call && all[i - 2].text == "," && all[i - 1].is({"TRUE", "FALSE"}))
+      rewriter.replace(all[i - 1], is_local ? "true" : "false");
+    in_call = all[i - 1].is({"SET_CONFIG"});
+  }
+  return std::move(rewriter).finish();
+}
+
+bool resets_search_path(Tokens tokens) {
+  if (tokens[0].is({"RESET"})) return tokens.back().is({"ALL", "SEARCH_PATH"});
+  return has_keyword(tokens, "SEARCH_PATH") && tokens.back().is({"DEFAULT"});
 }
 
 }  // namespace
@@ -165,13 +187,17 @@ Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engin
   return statements;
 }
 
-void widen_local_settings(std::span<ScriptStatement> statements) {
+void scope_settings(std::span<ScriptStatement> statements, bool in_transaction, std::string_view search_path) {
   for (std::size_t i = 0; i < statements.size(); ++i) {
     const bool in_block =
         statements[i].continues_block || (i + 1 < statements.size() && statements[i + 1].continues_block);
-    if (in_block || !statements[i].is_setting) continue;
-    const std::vector<Token> all = tokenize(statements[i].sql, Engine::kPostgres);
-    if (Tokens rest = all; take_keywords(rest, {"SET", "LOCAL"})) statements[i].sql = "set " + source_of(rest);
+    if (!statements[i].is_setting) continue;
+    std::string& sql = statements[i].sql;
+    if (in_transaction || !in_block) sql = with_setting_scope(sql, in_transaction);
+    const std::vector<Token> tokens = tokenize(sql, Engine::kPostgres);
+    if (!resets_search_path(tokens)) continue;
+    const bool is_local = in_transaction || begins_with(tokens, {"SET", "LOCAL"});
+    sql += fmt::format("; select set_config('search_path', $skerry${}$skerry$, {})", search_path, is_local);
   }
 }
 

@@ -32,7 +32,9 @@ struct ScriptStatement {
 /// An error starts with the line.
 Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engine engine);
 
-/// For a file without a transaction, where SET LOCAL outside a block would have no effect: turns it into SET.
-void widen_local_settings(std::span<ScriptStatement> statements);
+/// Makes PostgreSQL's settings last as long as their file. In a transaction they become local, or a pooler would pass
+/// them on to other clients. Without one, a local setting outside a block would have no effect. A reset of the search
+/// path leads to `search_path`, since the server's default has the tables of others.
+void scope_settings(std::span<ScriptStatement> statements, bool in_transaction, std::string_view search_path);
 
 }  // namespace skerry::sql::internal

@@ -8,6 +8,7 @@
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/tokens.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -26,25 +27,87 @@ constexpr auto kUpAnnotations = std::to_array<std::string_view>({"+gooseup", "+m
 constexpr auto kDownAnnotations = std::to_array<std::string_view>(
     {"+goosedown", "+migratedown", "migrate:down", "!downs", "createabove/dropbelow", "//@undo"});
 
-Result<> read_sections(std::string_view text, MigrationStep& step) {
-  bool has_up = false;
+bool starts_like(std::string_view note, std::span<const std::string_view> annotations) {
+  return std::ranges::any_of(annotations, [note](std::string_view start) { return note.starts_with(start); });
+}
+
+bool is_annotation(std::string_view note, std::span<const std::string_view> annotations) {
+  for (const std::string_view option : {"notransaction", "transaction:false", "transaction:true"}) {
+    if (note.ends_with(option)) note.remove_suffix(option.size());
+  }
+  return std::ranges::count(annotations, note) > 0;
+}
+
+// Whether the text ends inside a string, the body of a function or a block comment.
+bool ends_in_quotes(std::string text, Engine engine) {
+  text += "\n;";
+  const std::vector<Token> tokens = tokenize(text, engine);
+  return tokens.empty() || tokens.back().text.data() != &text.back();
+}
+
+// Such as `-- DOWN (rollback)`, `/* Undo */` or `-- +tool Down`.
+bool reads_like_down_heading(std::string_view line) {
+  if (!trim(line).starts_with("--") && !trim(line).starts_with("/*")) return false;
+  const std::string note = annotation_of(line);
+  if (note.starts_with("down:") || note.starts_with("down(") || note.starts_with("downmigration")) return true;
+  if (note.starts_with('+') && note.ends_with("down")) return true;
+  std::string letters = lower_case(line);
+  std::ranges::replace_if(letters, [](char c) { return c < 'a' || c > 'z'; }, ' ');
+  bool undoes = false;
+  for (const Token& word : tokenize(letters, Engine::kSqlite)) {
+    if (word.is({"MIGRATE", "MIGRATION", "SCRIPT", "SECTION", "SQL", "GOOSE"})) continue;
+    if (!word.is({"DOWN", "DOWNGRADE", "ROLLBACK", "UNDO", "REVERT"})) return false;
+    undoes = true;
+  }
+  return undoes;
+}
+
+Error doubtful_section(std::ptrdiff_t line) {
+  return Error::invalid_argument(
+      "line {}: if a down section starts here, write `-- migrate:down` on a line of its own; otherwise reword the "
+      "comment",
+      line);
+}
+
+// A wrong guess would either undo the migration or skip a part of it. `script` is what would run.
+Result<> check_no_down_section(std::string_view script, Engine engine) {
+  const std::vector<Token> tokens = tokenize(script, engine);
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    const char* const start = i == 0 ? script.data() : tokens[i - 1].text.data() + tokens[i - 1].text.size();
+    const bool follows_statement = i > 0 && tokens[i - 1].text == ";";
+    for (std::string_view comments(start, tokens[i].text.data()); !comments.empty();) {
+      const std::string_view line = take_until(comments, '\n');
+      if (starts_like(annotation_of(line), kDownAnnotations) || (follows_statement && reads_like_down_heading(line)))
+        return fail(doubtful_section(1 + std::count(script.data(), line.data(), '\n')));
+    }
+  }
+  return {};
+}
+
+Result<> read_sections(std::string_view text, Engine engine, MigrationStep& step) {
+  bool has_plain_up = false;  // `-- Up` and `-- Down` count only as a pair, without a tool's annotations
+  bool has_annotation = false;
   bool in_down = false;
   for (int number = 1; !text.empty(); ++number) {
     const std::string_view line = take_until(text, '\n');
     const std::string note = annotation_of(line);
-    const auto starts_note = [&note](std::string_view start) { return note.starts_with(start); };
-    if (note == "up" || note == "upmigration" || std::ranges::any_of(kUpAnnotations, starts_note)) {
-      has_up = true;
+    const auto is_plain = [&](std::string_view word, std::string_view phrase) {
+      return (note == word || note == phrase) && !ends_in_quotes(step.script, engine);
+    };
+    if (is_annotation(note, kUpAnnotations)) {
+      has_annotation = true;
       in_down = false;
       if (note.ends_with("notransaction") || note.ends_with("transaction:false")) step.forbids_transaction = true;
-    } else if (std::ranges::any_of(kDownAnnotations, starts_note)) {
-      in_down = true;
-    } else if (note == "down" || note == "downmigration") {
-      if (!has_up && !in_down) {
-        return fail(Error::invalid_argument(
-            "line {}: if a down section starts here, put `-- Up` above the rest; otherwise reword the comment",
-            number));
-      }
+    } else if (is_annotation(note, kDownAnnotations)) {
+      has_annotation = in_down = true;
+    } else if (in_down && starts_like(note, kUpAnnotations)) {
+      return fail(Error::invalid_argument(
+          "line {}: if the down section ends here, write `-- migrate:up`; otherwise reword the comment", number));
+    } else if (!has_annotation && is_plain("up", "upmigration")) {
+      has_plain_up = true;
+      in_down = false;
+    } else if (!in_down && is_plain("down", "downmigration")) {
+      if (!has_plain_up || has_annotation) return fail(doubtful_section(number));
       in_down = true;
     } else if (note == "notransaction" || note == "+goosenotransaction") {
       step.forbids_transaction = true;
@@ -56,7 +119,7 @@ Result<> read_sections(std::string_view text, MigrationStep& step) {
     }
     step.script += '\n';
   }
-  return {};
+  return check_no_down_section(step.script, engine);
 }
 
 Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std::vector<MigrationStep>& steps) {
@@ -94,7 +157,7 @@ Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std
     }
     steps.push_back({version, file->name, {}, true});
     const Result<std::string> text = decode_saved_text(file->content);
-    Result<> read = text ? read_sections(*text, steps.back()) : fail(text.error());
+    Result<> read = text ? read_sections(*text, engine, steps.back()) : fail(text.error());
     if (!read) return fail(std::move(read).error().annotate(file->name));
   }
   return {};

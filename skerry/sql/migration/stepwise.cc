@@ -2,6 +2,7 @@
 #include "skerry/sql/migration/stepwise.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -25,6 +26,10 @@ BOOST_DESCRIBE_STRUCT(Progress, (), (statements, checksum))
 
 std::uint32_t extended_checksum(std::uint32_t before, const ScriptStatement& next) {
   return crc32c(fmt::format("{};{}", before, next.sql));
+}
+
+std::uint32_t statements_checksum(std::span<const ScriptStatement> statements) {
+  return std::accumulate(statements.begin(), statements.end(), std::uint32_t{0}, extended_checksum);
 }
 
 // It polls: CREATE INDEX CONCURRENTLY waits for all older statements, and would deadlock with one that waits for the
@@ -105,9 +110,7 @@ Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatem
 
 Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress) {
   const auto done = statements.first(std::min<std::size_t>(progress.statements, statements.size()));
-  std::uint32_t checksum = 0;
-  for (const ScriptStatement& statement : done) checksum = extended_checksum(checksum, statement);
-  if (checksum != progress.checksum) {
+  if (statements_checksum(done) != progress.checksum) {
     co_await Error::failed_precondition(
         "its statements up to number {} were changed after they had been applied; restore them, or finish it by hand "
         "and pass its version to --migration-baseline",
@@ -125,6 +128,20 @@ Task<std::vector<std::int64_t>> partial_migrations(Executor& db) {
   const bool exists = co_await has_own_table(db, kProgressTable);
   if (!exists) co_return std::vector<std::int64_t>();
   co_return co_await db.query<std::int64_t>(fmt::format("select version from {}", kProgressTable));
+}
+
+Task<> check_not_begun_as(Executor& db, std::int64_t key, const MigrationStep* step,
+                          std::span<const ScriptStatement> statements) {
+  const auto progress =
+      co_await db.one<Progress>(fmt::format("select * from {} where version = ?", kProgressTable), key);
+  if (!progress || progress->statements > statements.size()) co_return;
+  const auto done = statements.first(progress->statements);
+  if (statements_checksum(done) != progress->checksum || std::ranges::all_of(done, &ScriptStatement::is_setting))
+    co_return;
+  co_await Error::failed_precondition(
+      "{} has been applied under another version, up to the statement in line {}; restore its old name, or remove "
+      "those statements",
+      step->name, done.back().line);
 }
 
 Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::span<const ScriptStatement> statements,

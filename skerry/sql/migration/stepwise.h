@@ -17,6 +17,10 @@ namespace skerry::sql::internal {
 /// The keys of the migrations that have stopped halfway.
 Task<std::vector<std::int64_t>> partial_migrations(Executor& db);
 
+/// Fails if the step starts with the statements that the partial migration `key` has applied.
+Task<> check_not_begun_as(Executor& db, std::int64_t key, const MigrationStep* step,
+                          std::span<const ScriptStatement> statements);
+
 /// `session` comes from Backend::without_transaction. Returns false if another instance has applied the step.
 Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::span<const ScriptStatement> statements,
                           std::chrono::milliseconds lock_timeout);
