@@ -288,6 +288,29 @@ TEST_F(QueryTest, a_timeout_stops_the_statement_and_undoes_its_transaction) {
   });
 }
 
+TEST_F(QueryTest, a_timeout_of_zero_has_always_passed) {
+  with_pets([](Database& db) -> Task<> {
+    // SQLite has a shortcut for a read that it knows to be quick.
+    const auto at_once = db.stats().at_once;
+    while (db.engine() == Engine::kSqlite && db.stats().at_once == at_once) co_await db.query("select 1");
+    for (const char* sql : {"select 1", "delete from pets", "drop table pets"}) {
+      const Query late = Query(sql).timeout(0ms);
+      co_await expect_error_with("DEADLINE_EXCEEDED", db.query(late));
+      co_await expect_error_with("DEADLINE_EXCEEDED", db.execute(late));
+      Task<> swallow = db.transaction([&](Transaction& tx) -> Task<> {
+        co_await tx.execute("delete from pets");
+        co_await expect_error_with("DEADLINE_EXCEEDED", tx.query(late));
+      });
+      const Result<> swallowed = co_await swallow.result();
+      EXPECT_FALSE(swallowed);
+    }
+    co_await expect_error_with("DEADLINE_EXCEEDED", db.execute(Query("vacuum").timeout(-1ms)));
+    co_await expect_error_with("DEADLINE_EXCEEDED",
+                               db.stream<int>(Query("select 1").timeout(0ms), [](int) -> Task<> { co_return; }));
+    co_await expect_equal(db.exactly_one<int>("select count(*) from pets"), 3);
+  });
+}
+
 TEST_F(QueryOnSqlite, a_timeout_spares_the_transactions_that_share_the_commit) {
   with_pets([](Database& db) -> Task<> {
     const Query late = Query(endless("insert into pets select i + 100, 'x' from c limit 5000")).timeout(0ms);

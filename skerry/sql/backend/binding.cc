@@ -80,4 +80,10 @@ std::chrono::milliseconds bounded_timeout(std::chrono::milliseconds timeout) {
   return std::clamp<std::chrono::milliseconds>(timeout, {}, std::chrono::years(1));
 }
 
+Result<> check_time_left(CallTimeout timeout) {
+  if (!timeout || timeout->count() > 0) return {};
+  return fail(
+      Error::deadline_exceeded("the statement's timeout is zero or less; for no limit, pass milliseconds::max()"));
+}
+
 }  // namespace skerry::sql::internal

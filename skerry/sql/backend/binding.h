@@ -13,4 +13,7 @@ Result<> bind_call(Engine engine, Call& call);
 /// Keeps a timeout such as milliseconds::max() from overflowing the clock.
 std::chrono::milliseconds bounded_timeout(std::chrono::milliseconds timeout);
 
+/// Fails for a timeout of zero, which would otherwise race with the statement.
+Result<> check_time_left(CallTimeout timeout);
+
 }  // namespace skerry::sql::internal

@@ -8,6 +8,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
+#include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
@@ -142,6 +143,7 @@ void PostgresTurn::add_commit() {
 
 Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
   co_await prepare_session();
+  co_await check_time_left(call->timeout);
   CachedStatement* cached = co_await user_statement(call->sql);
   const StatementKind kind = cached->text.kind;
   const bool reads = kind == StatementKind::kRead && check != nullptr;
@@ -201,6 +203,7 @@ Task<> PostgresTurn::run_whole_batch(const std::vector<Statement>* statements, s
 Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) {
   const auto guard = co_await enter();
   CachedStatement* cached = co_await user_statement(sql);
+  if (const Result<> left = check_time_left(timeout); !left) co_await record_failure(left.error());
   Answer answer;
   add_begin();
   session_.add(*cached, arguments, &answer);

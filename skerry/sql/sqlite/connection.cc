@@ -13,6 +13,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
@@ -164,6 +165,9 @@ bool Connection::must_stop() const {
 
 Result<Answer> Connection::within(CallTimeout timeout, bool shares_commit, const std::function<Result<Answer>()>& use) {
   if (!timeout) return use();
+  // A member of a transaction fails below, and takes its transaction with it.
+  if (Result<> left = check_time_left(timeout); !left && (options_.read_only || !in_transaction()))
+    return fail(std::move(left));
   timeout_at_ = steady_now() + *timeout;
   shares_commit_ = shares_commit;
   const Defer restore([this] { timeout_at_ = Deadline::max(); });

@@ -4,6 +4,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/backend/binding.h"
 
 namespace skerry::sql::internal {
 
@@ -51,6 +52,7 @@ Task<Answer> Pool::on_reader(std::unique_ptr<Connection>& reader, F use) {
 }
 
 Task<Answer> Pool::read(const Call* call) {
+  co_await check_time_left(call->timeout);
   co_await readers_.acquire();
   Defer release([this] { readers_.release(); });
   co_await skerry::internal::EndIfCancelled();
