@@ -1,11 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/executor.h"
 
+#include <algorithm>
+
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/sqlite/error.h"
 
 namespace skerry::sql {
+namespace {
+
+bool writes_without_rows(std::string_view sql, Engine engine) {
+  if (internal::starts_with_keyword(sql, engine, "SELECT")) return false;
+  std::vector<internal::Token> tokens = internal::tokenize(sql, engine);
+  std::erase_if(tokens, [](const internal::Token& token) { return token.depth > 0; });
+  const auto find = [&tokens](std::initializer_list<std::string_view> keywords) {
+    return std::ranges::find_if(tokens, [&](const internal::Token& token) { return token.is(keywords); });
+  };
+  if (tokens.empty() || find({"RETURNING"}) != tokens.end()) return false;
+  const auto verb = tokens[0].is({"WITH"}) ? find({"SELECT", "INSERT", "UPDATE", "DELETE"}) : tokens.begin();
+  return verb != tokens.end() &&
+         (verb->is_write() || verb->is({"REPLACE", "TRUNCATE", "CREATE", "ALTER", "DROP", "DO"}));
+}
+
+}  // namespace
 
 Task<std::int64_t> internal::changes_of(Task<Answer> answer) {
   const Answer whole = co_await std::move(answer);
@@ -24,9 +43,19 @@ Task<std::int64_t> Executor::execute(Query statement) {
   return internal::changes_of(write(std::move(statement.call_)));
 }
 
-Task<Row> Executor::only_row(Task<std::vector<Row>> rows) {
+Error Executor::no_row() { return Error::not_found("not found"); }
+
+Task<Row> Executor::fetch_only(internal::Call call, internal::RowCheck check) {
+  if (writes_without_rows(call.sql, engine_)) {
+    co_return Error::internal("exactly_one() needs a statement that returns rows; add RETURNING or use execute(): {}",
+                              call.sql)
+        .as_server_fault();
+  }
+  Result<std::vector<Row>> rows = co_await fetch(std::move(call), check).result();
+  // The check's error comes back marked as the database's, which a client would not get to see.
+  if (rows ? rows->empty() : rows.error().code() == Code::kNotFound && rows.error().message() == no_row().message())
+    co_return no_row();
   std::vector<Row> found = co_await std::move(rows);
-  if (found.empty()) co_return Error::not_found("not found");
   if (found.size() > 1) co_return too_many_rows(found.size());
   co_return std::move(found.front());
 }

@@ -98,14 +98,15 @@ class Executor {
   }
 
   /// Like one(), but fails with NOT_FOUND if there is no row. A handler can pass that error on: it names no table.
+  /// A write without RETURNING fails with INTERNAL and does not run.
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<T> exactly_one(std::string_view sql, Args... arguments) {
-    return map_only<T>(fetch(internal::make_call(engine_, sql, std::move(arguments)...), &check_one<T>));
+    return map_only<T>(fetch_only(internal::make_call(engine_, sql, std::move(arguments)...), &check_only<T>));
   }
   template <class T = Row>
   Task<T> exactly_one(Query statement) {
-    return map_only<T>(fetch(std::move(statement.call_), &check_one<T>));
+    return map_only<T>(fetch_only(std::move(statement.call_), &check_only<T>));
   }
 
   /// Passes each row of a SELECT to consume(T), which returns a Task<>. Only a small batch of rows is in memory at a
@@ -146,7 +147,8 @@ class Executor {
   virtual Task<> stream_rows(internal::Call call, internal::RowSink consume) = 0;
 
  private:
-  static Task<Row> only_row(Task<std::vector<Row>> rows);
+  Task<Row> fetch_only(internal::Call call, internal::RowCheck check);
+  static Error no_row();
   static Error too_many_rows(std::size_t count) {
     return Error::internal("expected at most one row, got {}; use query() to read several", count).as_server_fault();
   }
@@ -163,6 +165,11 @@ class Executor {
     return check_all<T>(rows);
   }
   template <class T>
+  static Result<> check_only(const std::vector<Row>& rows) {
+    if (rows.empty()) return fail(no_row());
+    return check_one<T>(rows);
+  }
+  template <class T>
   static Task<std::vector<T>> map_all(Task<std::vector<Row>> rows) {
     co_return co_await rows_as<T>(co_await std::move(rows));
   }
@@ -174,8 +181,8 @@ class Executor {
     co_return co_await found.front().as<T>();
   }
   template <class T>
-  static Task<T> map_only(Task<std::vector<Row>> rows) {
-    const Row row = co_await only_row(std::move(rows));
+  static Task<T> map_only(Task<Row> found) {
+    const Row row = co_await std::move(found);
     co_return co_await row.as<T>();
   }
 

@@ -155,6 +155,25 @@ TEST_F(QueryTest, exactly_one_gives_a_public_not_found_and_undoes_a_wider_write)
   });
 }
 
+TEST_F(QueryTest, exactly_one_commits_no_write_that_returns_no_row) {
+  with_pets([](Database& db) -> Task<> {
+    for (const char* sql :
+         {"delete from pets -- returning", "with c as (select 1) delete from pets", "drop table pets"}) {
+      co_await expect_error_with("add RETURNING", db.exactly_one(sql));
+      co_await db.transaction(
+          [sql](Transaction& tx) { return expect_error_with("add RETURNING", tx.exactly_one(sql)); });
+    }
+    const char* missing = db.engine() == Engine::kSqlite
+                              ? "delete from pets where id = 9 returning id"
+                              : "with d as (delete from pets returning id) select id from d where id = 9";
+    const Result<int> none = co_await db.exactly_one<int>(missing).result();
+    EXPECT_EQ(none.error(), Error::not_found("not found"));
+    EXPECT_EQ(mark_of(none.error()), "public");
+    co_await expect_equal(db.exactly_one<int>("delete from pets where id = 1 returning id"), 1);
+    co_await expect_equal(db.exactly_one<int>("with c as (select * from pets) select count(*) from c"), 2);
+  });
+}
+
 TEST_F(QueryTest, a_stream_passes_max_rows_and_its_consumer_can_use_the_database) {
   options_.max_rows = 100;
   options_.max_readers = 1;
