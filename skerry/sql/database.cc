@@ -140,6 +140,17 @@ TransactionOptions Database::schema_change() {
   return {.lock = kSchemaLock, .statement_timeout = kSchemaChangeTimeout};
 }
 
+// Without the lock, so that an instance can restart while a newer one runs a long migration.
+Task<bool> Database::unless_filled(std::string name, Task<bool> fill) {
+  const Result<bool> has_fills = co_await internal::has_own_table(*this, "skerry_fills").result();
+  if (has_fills.value_or(false)) {
+    const auto filled = co_await one("select 1 from skerry_fills where name = ?", std::move(name)).result();
+    if (filled && filled->has_value()) co_return false;
+  }
+  // The transaction waits longer for a busy database than these reads, and reports a fault that lasts.
+  co_return co_await std::move(fill);
+}
+
 Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
   co_await internal::create_own_table(tx, "skerry_fills", "name text primary key, filled_at text not null");
   const auto inserted = co_await tx.execute(

@@ -7,6 +7,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/encoding.h"
 #include "skerry/sql/migration/script.h"
 #include "skerry/sql/testing/engine_test.h"
@@ -292,6 +293,18 @@ TEST_F(MigrationSetTest, an_instance_with_nothing_to_apply_does_not_wait_for_the
     co_await db.fill_once("long", [this](Transaction&) -> Task<> {
       const auto old = co_await Database::open(options_);
       co_await old->migrate(MigrationSet::from_files({kTrail}).timeout(std::chrono::seconds(1)));
+    });
+  });
+}
+
+TEST_F(MigrationSetTest, a_fill_that_is_done_does_not_wait_for_the_lock) {
+  with_database([this](Database& db) -> Task<> {
+    const auto seed = [](Transaction& tx) { return tx.script("create table seeds (n int)"); };
+    co_await db.fill_once("seed", seed);
+    co_await db.fill_once("long", [&](Transaction&) -> Task<> {
+      const auto old = co_await Database::open(options_);
+      const bool ran = co_await with_timeout(std::chrono::seconds(30), old->fill_once("seed", seed));
+      EXPECT_FALSE(ran);
     });
   });
 }

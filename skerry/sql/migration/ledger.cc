@@ -29,7 +29,7 @@ constexpr std::array kOtherLedgers{
     "flyway_schema_history",   "goose_db_version",       "_sqlx_migrations",     "schema_migrations",
     "gorp_migrations",         "_prisma_migrations",     "__drizzle_migrations", "__diesel_schema_migrations",
     "refinery_schema_history", "atlas_schema_revisions", "pgmigrations",         "play_evolutions",
-    "databasechangelog",       "schema_version"};
+    "databasechangelog",       "schema_version",         "alembic_version",      "django_migrations"};
 
 // Only a warning, because a new service may share its database with an older program.
 Task<> warn_of_public_ledger(Transaction& tx) {
