@@ -67,7 +67,7 @@ TEST_F(HazardsTest, an_unknown_name_in_double_quotes) {
 TEST_F(HazardsTest, a_default_time_that_equals_no_timestamp_is_only_logged) {
   for (const std::string time : {"CURRENT_TIMESTAMP", "( datetime('now'))", "(strftime('%Y-%m-%d %H:%M:%f000Z'))"}) {
     const bool is_comparable = time.contains("strftime");
-    const std::string logged = outcome(true, [&](Database& db) -> Task<> {
+    const std::string logged = outcome(time != "CURRENT_TIMESTAMP", [&](Database& db) -> Task<> {
       co_await db.migrate({{2, "notes", fmt::format("create table notes (at datetime default {})", time)}});
       const auto at = co_await db.exactly_one<Timestamp>("insert into notes default values returning at");
       const bool is_equal = co_await db.exactly_one<bool>("select at = ? from notes", at);
@@ -75,6 +75,19 @@ TEST_F(HazardsTest, a_default_time_that_equals_no_timestamp_is_only_logged) {
     });
     EXPECT_TRUE(is_comparable ? logged.empty() : logged.contains("never equals a Timestamp")) << logged;
   }
+}
+
+TEST_F(HazardsTest, with_strict_a_cursor_finds_every_row_whose_time_is_a_default) {
+  const std::string logged = outcome(true, [](Database& db) -> Task<> {
+    co_await db.migrate({{2, "notes", "create table notes (id int, at timestamptz default current_timestamp)"}});
+    co_await db.execute("insert into notes (id) values (1), (2), (3)");
+    const auto at = co_await db.exactly_one<Timestamp>("select distinct at from notes");
+    const auto rest = co_await db.query<int>("select id from notes where (at, id) > (?, 1) order by id", at);
+    EXPECT_EQ(rest, (std::vector{2, 3}));
+    const auto next = co_await db.exactly_one<Timestamp>("insert into notes (id) values (4) returning at");
+    EXPECT_NE(next, at);
+  });
+  EXPECT_EQ(logged, "");
 }
 
 TEST_F(HazardsTest, a_migration_that_comes_after_a_higher_one) {

@@ -66,6 +66,7 @@ struct DatabaseOptions {
   std::string schema = {};
   PostgresOptions postgres = {};
   /// Refuses SQL that is valid but seldom meant, where the default is a warning; see "Hazards" in the SQL guide.
+  /// On SQLite, it also gives current_timestamp the text of a Timestamp, so that the two can be compared.
   bool strict = false;
   /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values.
   std::chrono::milliseconds slow_query_threshold{0};

@@ -133,7 +133,19 @@ Result<> Connection::open_file() {
   if (code != SQLITE_OK) return fail(sqlite_error(handle_, code, fmt::format("open {}", options_.path)));
   install_handlers();
   add_decimal_collation(handle_);
+  if (options_.strict) replace_current_timestamp();
   return {};
+}
+
+// SQLite's own text has no fraction and no zone, so it would sort before an equal Timestamp.
+void Connection::replace_current_timestamp() {
+  const auto now = [](sqlite3_context* call, int, sqlite3_value**) {
+    std::string& time = static_cast<Connection*>(sqlite3_user_data(call))->statement_time_;
+    if (time.empty())
+      time = std::get<std::string>(Codec<Timestamp>::encode(std::chrono::floor<Timestamp::duration>(system_now())));
+    sqlite3_result_text(call, time.data(), static_cast<int>(time.size()), SQLITE_TRANSIENT);
+  };
+  sqlite3_create_function(handle_, "current_timestamp", 0, SQLITE_UTF8 | SQLITE_INNOCUOUS, this, now, nullptr, nullptr);
 }
 
 void Connection::install_handlers() {
@@ -398,6 +410,7 @@ Row Connection::read_row(sqlite3_stmt* statement, const Columns& columns) const 
 Result<Answer> Connection::step_to_end(sqlite3_stmt* statement) {
   Answer answer;
   Columns columns;
+  statement_time_.clear();
   const std::int64_t changes_before = sqlite3_total_changes64(handle_);
   for (;;) {
     const int code = sqlite3_step(statement);
@@ -550,6 +563,7 @@ Result<> Connection::open_cursor(Cursor& cursor, const Call& call) {
 
 Result<Answer> Connection::read_batch(Cursor& cursor, const Call& call, Deadline deadline) {
   set_deadline(deadline);
+  if (!cursor.handle) statement_time_.clear();
   if (Result<> opened = cursor.handle ? Result<>() : open_cursor(cursor, call); !opened) return fail(std::move(opened));
   Answer batch;
   for (std::size_t bytes = 0; bytes < kStreamBatchBytes && batch.rows.size() < kMaxStreamBatchRows;) {

@@ -172,6 +172,7 @@ class Connection {
   std::vector<std::string> violated_key(std::string_view message);
   void set_deadline(Deadline deadline);
   void install_handlers();
+  void replace_current_timestamp();
 
   ConnectionOptions options_;
   sqlite3* handle_ = nullptr;
@@ -188,6 +189,8 @@ class Connection {
   bool must_roll_back_ = false;
   bool declared_rollback_ = false;
   bool defers_foreign_keys_ = false;
+  // What current_timestamp has returned in the running statement, if anything.
+  std::string statement_time_;
   std::vector<std::string> hazards_;
   std::size_t logged_hazards_ = 0;
   Compiled compiled_;

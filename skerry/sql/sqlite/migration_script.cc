@@ -44,13 +44,12 @@ bool has_word(std::span<const Token> tokens, std::string_view word) {
 }
 
 /// Not a hazard that `strict` refuses, since such a column is harmless until it is compared with a Timestamp.
-void warn_of_time_default(std::span<const Token> tokens) {
+void warn_of_time_default(std::span<const Token> tokens, bool strict) {
   bool follows_default = false;
   for (const Token& token : tokens) {
-    if (follows_default &&
-        (equals_ignoring_case(token.text, "current_timestamp") || equals_ignoring_case(token.text, "datetime"))) {
+    if (follows_default && (token.is({"DATETIME"}) || (!strict && token.is({"CURRENT_TIMESTAMP"})))) {
       log::warning("a column's default time never equals a Timestamp on SQLite, so cursors skip or repeat rows",
-                   {{"advice", "write default (strftime('%Y-%m-%d %H:%M:%f000Z')), or pass the time as a parameter"}});
+                   {{"advice", "use current_timestamp with DatabaseOptions::strict, or pass the time as a parameter"}});
       return;
     }
     if (token.text != "(") follows_default = equals_ignoring_case(token.text, "default");
@@ -61,7 +60,7 @@ void warn_of_time_default(std::span<const Token> tokens) {
 
 Task<> run_sqlite_migration(Transaction& tx, std::string script, Task<> run, bool strict) {
   const std::vector<Token> tokens = tokenize(script, Engine::kSqlite);
-  warn_of_time_default(tokens);
+  warn_of_time_default(tokens, strict);
   if (!has_word(tokens, "drop")) co_return co_await std::move(run);
   const auto guards = co_await tx.one<std::string>(kGuardSnapshot);
   std::optional<std::string> counters;
