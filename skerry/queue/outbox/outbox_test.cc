@@ -148,6 +148,32 @@ TEST_F(QueueOutbox, damaged_hanging_and_refused_rows_are_kept_and_block_no_other
   });
 }
 
+TEST_F(QueueOutbox, a_row_that_gets_the_position_of_a_sent_one_after_a_failover_stays) {
+  run([&](Queue<int> numbers) -> Task<> {
+    for (int i = 0; i < 3; ++i) co_await commit(numbers, i);
+    TaskOutbox outbox("numbers", options);
+    const auto claimed = co_await outbox.claim(3, 1h);
+    co_await db->execute("update skerry_task_outbox set id = body where position = 1");
+    co_await db->execute("update skerry_task_outbox set created_at = 1 where position = 2");
+    const std::vector sent{&claimed.at(0), &claimed.at(1), &claimed.at(2)};
+    co_await outbox.remove(sent);
+    const auto left = co_await db->query<int>("select position from skerry_task_outbox order by position");
+    EXPECT_EQ(left, (std::vector{1, 2}));
+  });
+}
+
+TEST_F(QueueOutbox, a_worker_with_another_database_reports_the_key_that_it_cannot_release) {
+  run([&](Queue<int> numbers) -> Task<> {
+    const std::string id = co_await numbers.push(1, keyed);
+    const auto other_database = co_await databases.open("other");
+    TaskOutbox own("numbers", options), other("numbers", {.database = other_database.get()});
+    co_await other.release_key("key", id);
+    EXPECT_TRUE(logged.take().contains("unique key"));
+    co_await own.release_key("key", id);
+    EXPECT_FALSE(logged.take().contains("unique key"));
+  });
+}
+
 TEST_F(QueueOutbox, a_relay_sends_what_is_left_when_it_stops) {
   run([&](Queue<int> numbers) -> Task<> {
     co_await race(numbers.relay(),

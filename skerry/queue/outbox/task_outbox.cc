@@ -7,6 +7,7 @@
 #include "skerry/base/json.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::queue::internal {
@@ -25,11 +26,11 @@ create index skerry_task_keys_by_time on skerry_task_keys (queue, expires_at);
 using StoredHeaders = std::map<std::string, std::string>;
 
 struct TaskRow {
-  std::int64_t position = 0, claims = 0;
+  std::int64_t position = 0, created_at = 0, claims = 0;
   sql::Blob id, body;
   std::string content_type, headers;
 };
-BOOST_DESCRIBE_STRUCT(TaskRow, (), (position, claims, id, body, content_type, headers))
+BOOST_DESCRIBE_STRUCT(TaskRow, (), (position, created_at, claims, id, body, content_type, headers))
 
 struct TaskCount {
   std::int64_t tasks = 0;
@@ -42,8 +43,7 @@ std::int64_t now_ms() { return current_time().time_since_epoch().count(); }
 Result<Envelope> task_of_row(TaskRow& row) {
   const Result<StoredHeaders> headers = parse_json<StoredHeaders>(row.headers);
   if (!headers) return fail(Error::data_loss("its headers are damaged: {}", headers.error().message()));
-  Envelope task{
-      .id = std::move(row.id.bytes), .body = std::move(row.body.bytes), .content_type = std::move(row.content_type)};
+  Envelope task{.id = row.id.bytes, .body = std::move(row.body.bytes), .content_type = std::move(row.content_type)};
   for (const auto& [name, value] : *headers) read_header(task, name, value);
   return task;
 }
@@ -117,9 +117,14 @@ Task<std::string> TaskOutbox::add_alone(Envelope task, std::chrono::milliseconds
 
 Task<> TaskOutbox::release_key(std::string key, std::string id) {
   co_await open();
-  std::vector<sql::Value> row = sql::values(queue_, sql::Blob{std::move(key)}, sql::Blob{std::move(id)});
-  co_await run_read_committed(database_, "delete from skerry_task_keys where queue = ? and name = ? and task = ?",
-                              std::move(row));
+  std::vector<sql::Value> row = sql::values(queue_, sql::Blob{std::move(key)}, sql::Blob{id});
+  const std::vector<sql::Row> released = co_await run_read_committed(
+      database_, "delete from skerry_task_keys where queue = ? and name = ? and task = ? returning 1", std::move(row));
+  if (!released.empty()) co_return;
+  log::warning(
+      "a task's unique key is not in this database; unless it has expired or the task ran twice, it stays "
+      "taken in the pusher's. Give the worker's queue the pusher's database and schema",
+      {{"queue", queue_}, {"task", id}});
 }
 
 Task<> TaskOutbox::remove_expired_keys() {
@@ -138,12 +143,13 @@ Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono:
   const std::vector<sql::Row> rows = co_await run_read_committed(
       database_,
       "update skerry_task_outbox set hidden_until = ?, claims = claims + 1 where position " + chosen +
-          " returning position, claims, id, body, content_type, headers",
+          " returning position, created_at, claims, id, body, content_type, headers",
       sql::values(now_ms() + duration.count(), queue_, now_ms(), limit));
   std::vector<Claimed> claimed;
   for (const sql::Row& found : rows) {
     TaskRow row = co_await found.as<TaskRow>();
-    claimed.push_back({row.position, static_cast<std::uint32_t>(row.claims), task_of_row(row)});
+    claimed.push_back(
+        {row.position, row.created_at, row.id.bytes, static_cast<std::uint32_t>(row.claims), task_of_row(row)});
   }
   std::ranges::sort(claimed, {}, &Claimed::position);
   co_return claimed;
@@ -155,10 +161,18 @@ Task<> TaskOutbox::hide(std::vector<std::int64_t> positions, std::chrono::millis
                               sql::values(now_ms() + duration.count(), std::move(positions)));
 }
 
-Task<> TaskOutbox::remove(std::vector<std::int64_t> positions) {
-  if (positions.empty()) co_return;
-  co_await run_read_committed(database_, "delete from skerry_task_outbox where position in (?)",
-                              sql::values(std::move(positions)));
+Task<> TaskOutbox::remove(std::vector<const Claimed*> rows) {
+  if (rows.empty()) co_return;
+  std::vector<std::int64_t> positions, times;
+  std::vector<sql::Blob> ids;
+  for (const Claimed* row : rows) {
+    positions.push_back(row->position);
+    times.push_back(row->created_at);
+    ids.push_back({row->id});
+  }
+  co_await run_read_committed(
+      database_, "delete from skerry_task_outbox where position in (?) and created_at in (?) and id in (?)",
+      sql::values(std::move(positions), std::move(times), std::move(ids)));
 }
 
 Task<TaskOutbox::Backlog> TaskOutbox::measure() {

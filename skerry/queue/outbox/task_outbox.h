@@ -18,8 +18,11 @@ namespace skerry::queue::internal {
 /// Thread-safe.
 class TaskOutbox {
  public:
+  /// A failover that loses commits gives their positions to new rows, so a position alone does not identify a row.
   struct Claimed {
     std::int64_t position = 0;
+    std::int64_t created_at = 0;
+    std::string id;
     /// Includes this one.
     std::uint32_t claims = 0;
     /// An error if the row is damaged.
@@ -37,14 +40,15 @@ class TaskOutbox {
   /// Returns the id of the task, or of the one that holds its key.
   Task<std::string> add(sql::Transaction& tx, Envelope task, std::chrono::milliseconds unique_timeout);
   Task<std::string> add_alone(Envelope task, std::chrono::milliseconds unique_timeout);
-  /// Does nothing if the key has passed to another task.
+  /// Only logs a warning if the task does not hold the key.
   Task<> release_key(std::string key, std::string id);
   Task<> remove_expired_keys();
 
   /// Hides up to `limit` rows from other claims for `duration`, and returns them. New rows come first.
   Task<std::vector<Claimed>> claim(int limit, std::chrono::milliseconds duration);
   Task<> hide(std::vector<std::int64_t> positions, std::chrono::milliseconds duration);
-  Task<> remove(std::vector<std::int64_t> positions);
+  /// The rows must be from one claim.
+  Task<> remove(std::vector<const Claimed*> rows);
   /// Also decides whether the outbox is full, until the next call.
   Task<Backlog> measure();
 

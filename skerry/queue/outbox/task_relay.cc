@@ -113,11 +113,16 @@ Task<> TaskRelay::keep_claimed(Batch& batch) {
 }
 
 Task<> TaskRelay::settle(Batch& batch) {
-  std::vector<std::int64_t> sent, failed;
+  std::vector<const TaskOutbox::Claimed*> sent;
+  std::vector<std::int64_t> failed;
   const TaskOutbox::Claimed* last_failed = nullptr;
   for (const TaskOutbox::Claimed& row : batch) {
-    (row.task ? sent : failed).push_back(row.position);
-    if (!row.task) last_failed = &row;
+    if (row.task) {
+      sent.push_back(&row);
+    } else {
+      failed.push_back(row.position);
+      last_failed = &row;
+    }
   }
   co_await outbox_.remove(std::move(sent));
   if (last_failed == nullptr) co_return;
