@@ -139,8 +139,8 @@ Task<> OutboxRelay::read_on(Scope& scope) {
   if (!unread_) may_retry_ = true;
   std::map<std::string, std::deque<OutboxRow>> batch;
   for (OutboxRow& row : rows) {
-    cursor_ = row.position;
-    if (in_flight_.contains(row.position)) continue;
+    cursor_ = row.id.position;
+    if (in_flight_.contains(row.id)) continue;
     const auto known = lanes_.find(row.lane);
     if (known != lanes_.end()) {
       known->second.passed_over = true;
@@ -158,15 +158,15 @@ void OutboxRelay::start_lane(Scope& scope, std::string lane, std::deque<OutboxRo
   state.hash = rows.front().lane_hash;
   state.busy = true;
   state.passed_over = false;
-  for (const OutboxRow& row : rows) in_flight_.insert(row.position);
+  for (const OutboxRow& row : rows) in_flight_.insert(row.id);
   scope.go(
       [this](std::string name, std::deque<OutboxRow> taken) { return send_lane(std::move(name), std::move(taken)); },
       std::move(lane), std::move(rows));
 }
 
 Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
-  LaneEnd end{.lane = std::move(lane), .positions = {}, .acknowledged = 0, .error = {}};
-  for (const OutboxRow& row : rows) end.positions.push_back(row.position);
+  LaneEnd end{.lane = std::move(lane), .ids = {}, .acknowledged = 0, .error = {}};
+  for (const OutboxRow& row : rows) end.ids.push_back(row.id);
   for (OutboxRow& row : rows) {
     if (steady_now() >= lease_end_) {
       // This process stalled long enough for another to have taken over.
@@ -193,10 +193,10 @@ Task<> OutboxRelay::settle() {
   const Moment now = steady_now();
   const bool prolong = lease_end_ - now < options_.lease / 2;
   if (ended_.empty() && !prolong) co_return;
-  std::vector<std::int64_t> acknowledged;
+  std::vector<OutboxRowId> acknowledged;
   for (const LaneEnd& end : ended_) {
-    acknowledged.insert(acknowledged.end(), end.positions.begin(),
-                        end.positions.begin() + static_cast<std::ptrdiff_t>(end.acknowledged));
+    acknowledged.insert(acknowledged.end(), end.ids.begin(),
+                        end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged));
   }
   const auto relayed = static_cast<double>(acknowledged.size());
   leased_ = co_await store_.finish(shard_, std::move(acknowledged), owner_, options_.lease);
@@ -207,7 +207,7 @@ Task<> OutboxRelay::settle() {
 }
 
 void OutboxRelay::end_lane(LaneEnd end) {
-  for (const std::int64_t position : end.positions) in_flight_.erase(position);
+  for (const OutboxRowId& id : end.ids) in_flight_.erase(id);
   const auto lane = lanes_.find(end.lane);
   LaneState& state = lane->second;
   state.busy = false;
@@ -218,7 +218,7 @@ void OutboxRelay::end_lane(LaneEnd end) {
     const auto pause = backoff_delay({.first = options_.first_retry, .max = options_.max_retry}, state.failures);
     state.retry_at = steady_now() + pause;
     log::warning("cannot send an outbox event; retrying until it is sent or removed with `skerry ctl outbox discard`",
-                 {{"id", end.positions.at(end.acknowledged)},
+                 {{"id", end.ids.at(end.acknowledged).position},
                   {"lane", end.lane},
                   {"failures", state.failures},
                   {"error", end.error->to_string()}});

@@ -17,9 +17,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
-#include <unordered_set>
 #include <vector>
 
 #include "skerry/async/channel.h"
@@ -55,7 +55,7 @@ class OutboxRelay {
   /// The result of sending one lane's rows of a batch: Kafka has stored the first `acknowledged` rows.
   struct LaneEnd {
     std::string lane;
-    std::vector<std::int64_t> positions;
+    std::vector<OutboxRowId> ids;
     std::size_t acknowledged = 0;
     std::optional<Error> error;
   };
@@ -105,7 +105,7 @@ class OutboxRelay {
   bool may_retry_ = true;
   std::int64_t cursor_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
-  std::unordered_set<std::int64_t> in_flight_;
+  std::set<OutboxRowId> in_flight_;
   Moment next_sweep_ = {};
   Moment next_round_ = {};
 };

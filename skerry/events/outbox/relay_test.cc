@@ -136,6 +136,27 @@ TEST_F(OutboxRelayTest, takes_over_when_the_holder_of_the_lease_is_gone) {
   });
 }
 
+TEST_F(OutboxRelayTest, sends_the_rows_that_follow_lost_ones_even_at_their_positions) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    RecordingKafka kafka;
+    kafka.silent = true;
+    co_await user.publish("lost", "k");
+    co_await user.database->execute("update skerry_outbox set created_at = created_at - 60000");
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&] { return kafka.under_way.size() == 1; });
+      // As after a failover to a standby that lacks the row.
+      const bool has_sequence = user.database->engine() == sql::Engine::kPostgres;
+      co_await user.database->execute(has_sequence ? "truncate skerry_outbox restart identity"
+                                                   : "delete from skerry_outbox");
+      co_await user.publish("new", "k");
+      kafka.silent = false;
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.texts("k"), (Texts{"lost", "new"}));
+  });
+}
+
 TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
   run([this]() -> Task<> {
     OutboxOptions options = quick_options();

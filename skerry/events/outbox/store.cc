@@ -29,10 +29,11 @@ create table skerry_outbox_lease (shard integer primary key, owner text, expires
 
 struct StoredRow {
   std::int64_t position = 0;
+  std::int64_t created_at = 0;
   std::int64_t lane = 0;
   sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, lane, record))
+BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, created_at, lane, record))
 
 struct BacklogRow {
   std::int64_t events = 0;
@@ -42,6 +43,24 @@ BOOST_DESCRIBE_STRUCT(BacklogRow, (), (events, oldest))
 
 std::string lane_of(std::int64_t position, const kafka::Record& record) {
   return record.key ? record.topic + "=" + *record.key : record.topic + "@" + std::to_string(position);
+}
+
+sql::Statement removal_of(const std::vector<OutboxRowId>& rows, bool on_sqlite) {
+  std::vector<std::int64_t> positions, times;
+  for (const OutboxRowId& row : rows) {
+    positions.push_back(row.position);
+    times.push_back(row.created_at);
+  }
+  if (on_sqlite) {
+    return {"delete from skerry_outbox where position in (select value from json_each(?))",
+            sql::values(fmt::format("[{}]", fmt::join(positions, ",")))};
+  }
+  // Not a join, whose plan would depend on the statistics of a table that is usually empty. If a position is listed
+  // twice, one of its rows may be sent again.
+  return {
+      "delete from skerry_outbox where position = any(cast(?1 as bigint[])) "
+      "and created_at = (cast(?2 as bigint[]))[array_position(cast(?1 as bigint[]), position)]",
+      sql::values(std::move(positions), std::move(times))};
 }
 
 }  // namespace
@@ -97,11 +116,12 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
   std::vector<StoredRow> stored;
   if (on_sqlite()) {
     stored = co_await database_.query<StoredRow>(
-        "select position, 0 as lane, record from skerry_outbox where position > ? order by position limit ?",
+        "select position, created_at, 0 as lane, record from skerry_outbox where position > ? order by position limit "
+        "?",
         cursor.after, static_cast<std::int64_t>(limit));
   } else {
     sql::StatementResult found =
-        co_await run_batch({{"select position, lane, record from skerry_outbox where shard = ? "
+        co_await run_batch({{"select position, created_at, lane, record from skerry_outbox where shard = ? "
                              "and lane not in (select unnest(cast(? as bigint[]))) order by position limit ?",
                              sql::values(static_cast<std::int64_t>(shard), std::move(cursor.blocked_lanes),
                                          static_cast<std::int64_t>(limit))}});
@@ -112,21 +132,19 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
   for (const StoredRow& row : stored) {
     Result<kafka::Record> record = load_record(row.record.bytes);
     std::string lane = record ? lane_of(row.position, *record) : "@" + std::to_string(row.position);
-    rows.push_back(
-        {.position = row.position, .lane = std::move(lane), .lane_hash = row.lane, .record = std::move(record)});
+    rows.push_back({.id = {row.position, row.created_at},
+                    .lane = std::move(lane),
+                    .lane_hash = row.lane,
+                    .record = std::move(record)});
   }
   co_return rows;
 }
 
-Task<bool> OutboxStore::finish(std::size_t shard, std::vector<std::int64_t> positions, std::string owner,
+Task<bool> OutboxStore::finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
                                std::chrono::milliseconds lease) {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  const char* const remove = on_sqlite()
-                                 ? "delete from skerry_outbox where position in (select value from json_each(?))"
-                                 : "delete from skerry_outbox where position = any(?)";
-  const std::string list = fmt::format(fmt::runtime(on_sqlite() ? "[{}]" : "{{{}}}"), fmt::join(positions, ","));
   const sql::StatementResult renewed =
-      co_await run_batch({{remove, sql::values(list)},
+      co_await run_batch({removal_of(sent, on_sqlite()),
                           {"update skerry_outbox_lease set expires_at = ? where owner = ? and " + lease_of(shard),
                            sql::values(now + lease.count(), owner)}});
   co_return renewed.changes == 1;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <chrono>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -20,8 +21,16 @@
 
 namespace skerry::events::internal {
 
-struct OutboxRow {
+/// A failover that loses commits gives their positions to new rows, so a position alone does not identify a row.
+struct OutboxRowId {
   std::int64_t position = 0;
+  std::int64_t created_at = 0;
+
+  auto operator<=>(const OutboxRowId&) const = default;
+};
+
+struct OutboxRow {
+  OutboxRowId id;
   /// Topic and key. Rows in a lane are sent sequentially. Each keyless row has its own lane.
   std::string lane;
   /// PostgreSQL: identifies the lane in queries. Lanes with the same hash wait for each other.
@@ -56,7 +65,7 @@ class OutboxStore {
   /// Returns up to `limit` rows in order.
   Task<std::vector<OutboxRow>> rows(std::size_t shard, OutboxCursor cursor, std::size_t limit);
   /// Deletes the rows and renews the owner's lease. Returns false if the lease has another owner now.
-  Task<bool> finish(std::size_t shard, std::vector<std::int64_t> positions, std::string owner,
+  Task<bool> finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
                     std::chrono::milliseconds lease);
   Task<OutboxBacklog> backlog();
 
