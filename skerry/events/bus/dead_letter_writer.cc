@@ -164,7 +164,9 @@ Task<> DeadLetterWriter::send_unsent_of(std::string queue) {
       co_await database_->execute("update skerry_unsent_dead_letters set leased_until = 0 where id = ?", row->id);
       co_await sent.error();
     }
-    co_await database_->execute("delete from skerry_unsent_dead_letters where id = ?", row->id);
+    // After a failover that lost this row, another letter may have its id.
+    co_await database_->execute("delete from skerry_unsent_dead_letters where id = ? and record = ?", row->id,
+                                row->record);
   }
 }
 
