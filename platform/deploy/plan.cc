@@ -11,6 +11,7 @@
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/storage.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/supervisor/program_jobs.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::deploy {
@@ -63,6 +64,24 @@ Result<> check_deployable(const Plan& plan) {
   return {};
 }
 
+// Neither KEDA nor Knative wakes a service for a job.
+void keep_jobs_awake(Plan& plan) {
+  for (ServiceEntry& service : plan.project.services) {
+    if (!service.scale || service.scale->min > 0 || !service.command.empty()) continue;
+    if (!plan.options.knative && !service.scale->lag) continue;
+    const Result<std::string> path = find_program(service.program, plan.options.project_file);
+    const Result<bool> has_jobs = path ? program_has_jobs(*path) : Result<bool>(fail(Error(path.error())));
+    if (!has_jobs) {
+      plan.warnings.insert(
+          service.name +
+          " can scale to zero, and its program cannot be read here; if it has recurring jobs, set scale.min to 1");
+    } else if (*has_jobs) {
+      service.scale->min = 1;
+      plan.warnings.insert(service.name + " keeps one pod, because it has recurring jobs");
+    }
+  }
+}
+
 }  // namespace
 
 Result<Plan> Plan::read(const DeployOptions& options) {
@@ -85,6 +104,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   if (checked) checked = adapt_local_urls(plan);
   if (checked) checked = check_pods_can_start(plan);
   if (!checked) return fail(std::move(checked));
+  keep_jobs_awake(plan);
   return plan;
 }
 

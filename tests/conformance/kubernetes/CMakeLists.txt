@@ -5,7 +5,7 @@ function(skerry_kubernetes_test name script)
   add_test(NAME conformance.kubernetes.${name}
     COMMAND ${SKERRY_SYSTEM_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${ARGN})
   set_tests_properties(conformance.kubernetes.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77
-    SKERRY_NEEDS "skerry;e2e-lazy;todo")
+    SKERRY_NEEDS "skerry;e2e-jobs;e2e-lazy;todo")
 endfunction()
 
 skerry_kubernetes_test(manifests manifests_test.py Manifests)

@@ -103,6 +103,16 @@ services: [{name: a, program: x, env: {SKERRY_KAFKA_PROPERTIES: "sasl.username=a
         self.assertIn("echo keeps one pod", deployed.done.stderr)
         self.assertIn("risk is woken only by its lag", deployed.done.stderr)
 
+    def test_a_program_with_jobs_is_not_scaled_to_zero(self) -> None:
+        project = """
+services: [{name: a, program: e2e-jobs, scale: {lag: {topic: t}}},
+           {name: b, program: /bin/true, scale: {lag: {topic: t}}},
+           {name: c, program: absent, scale: {lag: {topic: t}}}]"""
+        keda, knative = self.deploy(project), self.deploy(project, "--knative")
+        self.assertEqual([keda.find("ScaledObject", name)["spec"]["minReplicaCount"] for name in "abc"], [1, 0, 0])
+        self.assertEqual(re.findall(r'min-scale: "(.)"', knative.done.stdout), ["1", "0", "0"])
+        self.assertEqual(re.findall(r"warning: (.) .*recurring jobs", keda.done.stderr), ["a", "c"])
+
     def test_knative_gets_the_services_that_scale_and_their_events(self) -> None:
         deployed = Deployed(PROJECT, "--knative", "--namespace", "shop", MTLS="false")
         self.assertEqual(deployed.find("Service", "echo")["spec"]["template"]["spec"]["containerConcurrency"], 50)
