@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/operations/jobs/job_routes.h"
 
+#include <algorithm>
+
 #include "platform/operations/listing.h"
 #include "platform/operations/printable_text.h"
+#include "skerry/base/clock.h"
 
 namespace skerry::platform {
 namespace {
@@ -57,8 +60,10 @@ Task<Problems> JobRoutes::problems() {
   Problems found;
   for (const ListedJob& job : listed.jobs) {
     if (job.overdue) {
+      // The next time of a job that is held up lies in the future.
+      const std::int64_t now = std::chrono::floor<std::chrono::milliseconds>(system_now().time_since_epoch()).count();
       found.push_back(job_problem(job, "overdue", "is overdue", "no instance has started it; see the service's log",
-                                  job.next_ms.value_or(0)));
+                                  std::min(now, job.next_ms.value_or(now))));
     }
     if (!job.last || job.paused) continue;
     const std::string& state = job.last->state;

@@ -28,11 +28,13 @@ bool Decisions::is_too_late(std::int64_t time) const {
   return options().missed == Missed::kSkip && now_ - time > options().start_timeout.count();
 }
 
-// A new schedule does not reach into the past, but a run that the old one owes is not forgotten.
+// A new schedule does not reach into the past, but the runs that the old one owes are not forgotten.
 void Decisions::adopt_schedule_from(std::int64_t time) {
   if (has_own_schedule()) return;
   if (const auto owed = state_.next_ms; owed && *owed <= now_) {
-    open_runs(*owed, is_too_late(*owed) ? std::vector<std::int64_t>() : std::vector{*owed});
+    const Result<Calendar> old =
+        Calendar::load(state_.schedule, {.zone = state_.zone, .daylight_saving = options().daylight_saving});
+    open_runs(*owed, old ? times_to_run(*old, *owed) : std::vector<std::int64_t>());
     time = now_;
   }
   state_.schedule = job_->definition.when.text();
@@ -53,17 +55,21 @@ void Decisions::plan() {
   // Not the stored time, because the rules of the zone may have changed.
   state_.next_ms = job_->calendar.next_after(state_.planned_ms);
   if (!state_.next_ms || *state_.next_ms > now_) return;
+  open_runs(*state_.next_ms, times_to_run(job_->calendar, *state_.next_ms));
+  state_.planned_ms = now_;
+  state_.next_ms = job_->calendar.next_after(now_);
+}
+
+std::vector<std::int64_t> Decisions::times_to_run(const Calendar& calendar, std::int64_t first) const {
   const std::ptrdiff_t room = std::max<std::ptrdiff_t>(options().max_open_runs - std::ssize(state_.runs), 1);
   std::vector<std::int64_t> times;
   while (std::ssize(times) < (options().missed == Missed::kRunAll ? room : 1)) {
-    const auto time = job_->calendar.latest(*state_.next_ms - 1, times.empty() ? now_ : times.back() - 1);
+    const auto time = calendar.latest(first - 1, times.empty() ? now_ : times.back() - 1);
     if (!time || is_too_late(*time)) break;
     times.push_back(*time);
   }
   std::ranges::reverse(times);
-  open_runs(*state_.next_ms, times);
-  state_.planned_ms = now_;
-  state_.next_ms = job_->calendar.next_after(now_);
+  return times;
 }
 
 void Decisions::open_runs(std::int64_t first, const std::vector<std::int64_t>& times) {
@@ -209,13 +215,29 @@ std::optional<std::int64_t> Decisions::next_due() const {
   return due;
 }
 
+bool Decisions::is_long(std::int64_t delay) const { return delay > (options().lease_timeout + kOverdueMargin).count(); }
+
+std::string Decisions::obstacle() const {
+  if (!state_.paused && is_long(state_.planned_ms - now_) && job_->calendar.latest(now_, state_.planned_ms)) {
+    return fmt::format("the clock was set back from {}; pause and resume the job to count from the new time",
+                       moment_text(state_.planned_ms));
+  }
+  for (const OpenRun& run : state_.runs) {
+    if (!run.is_running() || run.until_ms <= now_) continue;
+    if (!is_long(now_ - run.view.started_ms.value_or(now_) - options().attempt_timeout.count())) continue;
+    return fmt::format("the run {} continues long after its attempt_timeout; restart the instance {}", run.view.id,
+                       run.view.instance);
+  }
+  return {};
+}
+
 JobView Decisions::view() const {
   const auto running = static_cast<int>(std::ranges::count_if(state_.runs, &OpenRun::is_running));
   return {.name = job_->definition.name,
           .schedule = state_.schedule,
           .zone = state_.zone,
           .paused = state_.paused,
-          .overdue = now_ - state_.next_ms.value_or(now_) > (options().lease_timeout + kOverdueMargin).count(),
+          .overdue = is_long(now_ - state_.next_ms.value_or(now_)) || !obstacle().empty(),
           .running = running,
           .waiting = static_cast<int>(state_.runs.size()) - running,
           .next_ms = state_.next_ms,

@@ -2,7 +2,8 @@
 //
 // What one instance does to a job's state at one moment. Pure: the state, the time and the ends of attempts go in; the
 // new state and entries for the history come out. The instance then runs exactly the attempts that the stored state
-// gives to it, so a write whose outcome is unknown needs no repair.
+// gives to it, so a write whose outcome is unknown needs no repair. The one other input is the time zone of a
+// schedule that is being replaced, which is read from the system.
 #pragma once
 
 #include <cstdint>
@@ -53,6 +54,8 @@ class Decisions {
 
   /// When start_due_runs() next has work, unless an attempt ends first.
   std::optional<std::int64_t> next_due() const;
+  /// What holds the job up until an operator acts. Empty if nothing does.
+  std::string obstacle() const;
   JobView view() const;
   const JobState& state() const { return state_; }
   /// The new entries of the history.
@@ -63,9 +66,13 @@ class Decisions {
   const Options& options() const { return job_->definition.options; }
   bool has_own_schedule() const;
   bool is_full() const;
+  /// Whether a takeover cannot explain the delay.
+  bool is_long(std::int64_t delay) const;
   bool is_too_late(std::int64_t time) const;
   void adopt_schedule_from(std::int64_t time);
   void plan();
+  /// Those of the moments from `first` until now that Options::missed lets start, oldest first.
+  std::vector<std::int64_t> times_to_run(const Calendar& calendar, std::int64_t first) const;
   /// Opens runs at `times`, and records those from `first` that are not among them as missed.
   void open_runs(std::int64_t first, const std::vector<std::int64_t>& times);
   void replace_runs();

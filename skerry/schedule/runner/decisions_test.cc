@@ -181,5 +181,41 @@ TEST_F(DecisionsTest, a_new_schedule_keeps_the_run_that_the_old_one_owes) {
   EXPECT_EQ(start('b', 105, 1h), "100 starts");
 }
 
+TEST_F(DecisionsTest, a_new_schedule_runs_the_latest_missed_time_of_the_old_one_in_its_zone) {
+  start('a', 1, 1h, {.zone = "+00:30"});
+  EXPECT_EQ(start('b', 10'000, 24h), "1800 missed, 9000 starts");
+}
+
+TEST_F(DecisionsTest, a_new_schedule_can_run_all_missed_times_of_the_old_one) {
+  start('a', 1, 100s);
+  EXPECT_EQ(start('b', 205, 1h, {.missed = Missed::kRunAll}), "100 starts");
+  EXPECT_EQ(end('b', 206, kSucceeded), "100 succeeded, 200 starts");
+}
+
+TEST_F(DecisionsTest, the_runs_of_an_old_schedule_that_cannot_be_read_count_as_missed) {
+  start('a', 1, 100s);
+  state_.zone = "No/Such";
+  EXPECT_EQ(start('b', 205, 1h), "100 missed");
+}
+
+TEST_F(DecisionsTest, a_job_that_waits_for_a_clock_that_was_set_back_is_overdue) {
+  start('a', 9'001, 100s);
+  EXPECT_FALSE(Decisions(jobs_.at('a'), state_, 8'990'000).view().overdue);
+  EXPECT_TRUE(Decisions(jobs_.at('a'), state_, 50'000).view().overdue);
+  pause(50, true);
+  pause(50, false);
+  EXPECT_FALSE(Decisions(jobs_.at('a'), state_, 50'000).view().overdue);
+  EXPECT_EQ(turn('a', 100), "100 starts");
+}
+
+TEST_F(DecisionsTest, a_run_that_ignores_its_timeout_is_an_obstacle) {
+  start('a', 1, 100s, {.attempt_timeout = 100s});
+  turn('a', 100);
+  turn('a', 200);
+  EXPECT_EQ(Decisions(jobs_.at('a'), state_, 201'000).obstacle(), "");
+  turn('a', 300);
+  EXPECT_TRUE(Decisions(jobs_.at('a'), state_, 301'000).obstacle().ends_with("restart the instance a"));
+}
+
 }  // namespace
 }  // namespace skerry::schedule::internal

@@ -96,6 +96,10 @@ Task<JobRunner::Moment> JobRunner::take_turn(Scope& scope) {
   });
   stored_at_ = decided;
   reporter_.report(stored);
+  const std::string known = std::exchange(obstacle_, stored.obstacle());
+  if (!obstacle_.empty() && obstacle_ != known) {
+    log::error("job is held up", {{"name", job_.definition.name}, {"reason", obstacle_}});
+  }
   match_attempts(scope, stored, asked);
   const std::optional<std::int64_t> due = stored.next_due();
   if (!due || stopping_.is_set()) co_return Moment::max();

@@ -66,6 +66,8 @@ class JobRunner {
   Moment stored_at_;
   /// Until then, this process takes no run from another.
   Moment patient_until_ = Moment::min();
+  /// That of the last turn, so that each is logged once.
+  std::string obstacle_;
   Event wake_;
   Event stopping_;
 };
