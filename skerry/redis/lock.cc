@@ -36,6 +36,8 @@ end
 if action == 'release' then
   redis.call('HDEL', key, 'owner', 'expires')
 else
+  -- A server at maxmemory refuses HSET only as a script's first write. A renewal needs no more memory.
+  if action == 'renew' then redis.call('PEXPIRE', key, lease + 600000) end
   redis.call('HSET', key, 'owner', caller, 'token', string.format('%.0f', token),
              'expires', string.format('%.0f', now + lease * 1000))
   redis.call('PEXPIRE', key, lease + 600000)

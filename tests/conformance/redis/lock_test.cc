@@ -54,6 +54,18 @@ TEST_F(RedisLock, is_renewed_beyond_its_first_lease) {
   });
 }
 
+TEST_F(RedisLock, is_renewed_while_redis_is_out_of_memory) {
+  run([&]() -> Task<> {
+    const Client client = client_for(server.url());
+    co_await with_lock(client, "report",
+                       [&](std::int64_t) -> Task<> {
+                         co_await client.call("CONFIG", "SET", "maxmemory", 1);
+                         EXPECT_CONTAINS(co_await try_lock(client, 4s), "is busy");
+                       },
+                       {.lease_timeout = 3s});
+  });
+}
+
 TEST_F(RedisLock, is_renewed_for_work_that_outlasts_its_cancellation) {
   run([&]() -> Task<> {
     const Client client = client_for(server.url());
