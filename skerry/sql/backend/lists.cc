@@ -62,12 +62,12 @@ class Surroundings {
     return token(next).text == "[";
   }
 
-  // Inside the parentheses after IN, but not in a subquery.
+  // Inside the parentheses after IN, also after VALUES, but not in a SELECT.
   bool is_part_of_in() const {
     int depth = token(0).depth;
     for (std::ptrdiff_t i = -1; depth > 0 && at_ + i >= 0; --i) {
       if (token(i).depth >= depth) continue;
-      if (token(i + 1).is({"SELECT", "WITH", "VALUES"})) return false;
+      if (token(i + 1).is({"SELECT", "WITH"})) return false;
       if (token(i - 1).is({"IN"})) return true;
       --depth;
     }
