@@ -112,12 +112,13 @@ class Database final : public Executor {
   /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.
   template <class F>
   Task<bool> fill_once(std::string name, F body) {
-    auto fill = [name, body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
-      const bool first = co_await claim_fill(tx, name);
-      if (first) co_await body(tx);
-      co_return first;
-    };
-    return unless_filled(std::move(name), transaction(schema_change(), std::move(fill)));
+    Task<bool> fill =
+        transaction(schema_change(), [name, body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
+          const bool first = co_await claim_fill(tx, name);
+          if (first) co_await body(tx);
+          co_return first;
+        });
+    return unless_filled(std::move(name), std::move(fill));
   }
 
   /// Returns a read-only view that uses PostgresOptions::replica_url and may lag behind. Without replicas, returns this
