@@ -175,6 +175,21 @@ Task<std::string> patched(sql::Database& db, std::string json, Uuid id = {}) {
   co_return article->title + " " + article->image.value_or("null");
 }
 
+TEST_F(SqlModels, a_patch_cannot_overrule_its_statement) {
+  run([](sql::Database& db) -> Task<> {
+    const ArticleChange change = co_await parse_json<ArticleChange>(R"({"title":"b"})");
+    const auto update = [&](const char* rest) {
+      return sql::patch(db, fmt::format("update articles set {}", rest), change);
+    };
+    for (const char* twice :
+         {"Title = 'x', {changes}", R"({changes}, "title" = 'x')", "(id, title) = (id, 'x'), {changes}"})
+      co_await expect_fault(update(twice), "multiple assignments");
+    co_await expect_equal(update("id = case when coalesce(image, title) <> title then id end, {changes} where title = "
+                                 "'a' returning id, title"),
+                          1);
+  });
+}
+
 TEST_F(SqlModels, patch_sets_only_what_was_sent) {
   run([](sql::Database& db) -> Task<> {
     co_await expect_equal(patched(db, "{}"), "a a.png");

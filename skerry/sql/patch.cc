@@ -8,6 +8,25 @@
 #include "skerry/sql/backend/tokens.h"
 
 namespace skerry::sql::internal {
+namespace {
+
+// Whether the SET clause that has the marker also assigns to this column.
+bool assigns_beside(std::span<const Token> tokens, const Token& marker, std::string_view column) {
+  const auto at = static_cast<std::size_t>(&marker - tokens.data());
+  std::size_t start = at;
+  while (start > 0 && !tokens[start].is({"SET"})) --start;
+  bool in_target = true;
+  for (std::size_t i = start + 1; i < tokens.size() && tokens[i].depth >= marker.depth; ++i) {
+    const Token& token = tokens[i];
+    if (in_target && equals_ignoring_case(token.name(), column)) return true;
+    if (token.depth > marker.depth) continue;
+    if (token.is({"WHERE", "RETURNING", "SET"}) || (token.is({"FROM"}) && !tokens[i - 1].is({"DISTINCT"}))) break;
+    if (i == at || token.is({",", "="})) in_target = token.text == ",";
+  }
+  return false;
+}
+
+}  // namespace
 
 Result<Statement> patch_statement(Engine engine, std::string_view sql, std::vector<ColumnChange> changes,
                                   std::vector<Value> arguments) {
@@ -27,6 +46,13 @@ Result<Statement> patch_statement(Engine engine, std::string_view sql, std::vect
   auto position = std::ranges::count(tokens.begin(), marker, std::string_view("?"), &Token::text);
   std::string assignments;
   for (ColumnChange& change : changes) {
+    // PostgreSQL refuses this itself. SQLite keeps the last assignment, so a client could overrule the statement.
+    if (engine == Engine::kSqlite && assigns_beside(tokens, *marker, change.column)) {
+      return fail(Error::internal("multiple assignments to the column {} in sql::patch; remove it from the struct or "
+                                  "from the statement: {}",
+                                  change.column, sql)
+                      .as_server_fault());
+    }
     if (!change.value) continue;
     assignments +=
         fmt::format("{}{} = ?", assignments.empty() ? "" : ", ", quote_identifier(lower_case(change.column)));
