@@ -428,5 +428,18 @@ TEST_F(QueryOnPostgres, a_shared_schema_provides_extensions) {
   });
 }
 
+TEST_F(QueryTest, a_list_is_not_taken_for_one_row_after_in) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table kept as select 'a' as name");
+    const std::vector<std::string> names{"a", "b"};
+    for (const char* rows : {"values (?)", "values ('c'), (?)", "select ?", "select * from (values (?)) as v"})
+      co_await expect_error_with("must stand alone",
+                                 db.execute(fmt::format("delete from kept where name not in ({})", rows), names));
+    co_await expect_equal(db.execute("delete from kept where name not in (values (?))", "a"), 0);
+    co_await expect_equal(db.execute("delete from kept where name in (select name from kept where name <> ?)", names),
+                          1);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql

@@ -62,12 +62,13 @@ class Surroundings {
     return token(next).text == "[";
   }
 
-  // Inside the parentheses after IN, also after VALUES, but not in a SELECT.
+  // Inside the parentheses after IN, also after VALUES, but in a SELECT only as the start of a row.
   bool is_part_of_in() const {
+    const bool starts_row = token(-1).is({"SELECT"}) || (token(-1).text == "(" && token(-2).is({"VALUES"}));
     int depth = token(0).depth;
     for (std::ptrdiff_t i = -1; depth > 0 && at_ + i >= 0; --i) {
       if (token(i).depth >= depth) continue;
-      if (token(i + 1).is({"SELECT", "WITH"})) return false;
+      if (!starts_row && token(i + 1).is({"SELECT", "WITH"})) return false;
       if (token(i - 1).is({"IN"})) return true;
       --depth;
     }
