@@ -99,6 +99,8 @@ TEST_F(MigrationSetTest, a_doubtful_file_is_refused_before_any_runs) {
         {{"2_x.sql", "-- Migrate: down payments\nselect 1"}, "line 1: if a down section"},
         {{"2_x.sql", "-- +goose Up\n-- down\nselect 1"}, "line 2: if a down section"},
         {{"2_x.sql", "-- migrate:down\n-- Migrate: update it\ndrop table trail"}, "line 2: if the down section ends"},
+        {{"2_x.sql", "select 1;\n-- tool:down\ndrop table trail"}, "line 2: if a down section"},
+        {{"V2__x.sql", "-- ${a}\nselect $${1}$$,\n'${password}'"}, "line 3: Skerry substitutes no variables"},
         {{"2_x.sql", "-- +goose ENVSUB ON"}, "no variables"},
         {{"2_x.sql", "\nselect 'caf\xe9'"}, "line 2: the text is not valid UTF-8"},
         {{"2_x.sql", "create table x (id\u00a0int)"}, "plain space"},
@@ -236,6 +238,19 @@ TEST_F(MigrationSetTest, a_renumbered_file_does_not_run_again) {
     co_await expect_error_with("3_x.sql has already been applied as 2_x.sql", migrate_files(db, {kTrail, third}));
     co_await migrate_files(db, {kTrail, second, third});
     co_await expect_equal(trail(db), "aa");
+  });
+}
+
+TEST_F(MigrationSetTest, a_file_that_replaces_the_applied_ones_needs_a_baseline) {
+  options_.strict = true;
+  with_database([](Database& db) -> Task<> {
+    co_await migrate_files(db, {kTrail, {"2_x.sql", leave("a")}});
+    const auto set = MigrationSet::from_files(
+        {{"3_all.sql", "drop table if exists trail;" + kTrail.content}, {"4_x.sql", leave("b")}});
+    co_await expect_error_with("if 3_all.sql replaces them", db.migrate(set));
+    co_await db.baseline(set, "3");
+    co_await db.migrate(set);
+    co_await expect_equal(trail(db), "ab");
   });
 }
 
@@ -465,6 +480,18 @@ TEST_F(MigrationSetOnPostgres, a_fresh_start_beside_another_tools_schema_is_logg
       co_await migrate_files(db, {kTrail});
       EXPECT_EQ(log_.take().contains("flyway_schema_history"), is_fresh);
     }
+  });
+}
+
+TEST_F(MigrationSetOnPostgres, files_that_another_tool_applied_to_public_do_not_run_again) {
+  options_ = {.url = PostgresServer::shared().create_database(), .schema = "shop"};
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table public.goose_db_version ()");
+    co_await db.execute("create table public.t (id int primary key)");
+    for (const char* script :
+         {"drop table if exists public.t; create table public.T ()", R"(create table if not exists "public"."t" ())"})
+      co_await expect_error_with("has already created public.", migrate_files(db, {kTrail, {"2_x.sql", script}}));
+    co_await migrate_files(db, {{"1_x.sql", "create table public.u (id int references public.t (id))"}});
   });
 }
 

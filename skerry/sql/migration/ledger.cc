@@ -5,6 +5,7 @@
 #include <array>
 
 #include "skerry/sql/backend/hazard.h"
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
@@ -31,12 +32,34 @@ constexpr std::array kOtherLedgers{
     "refinery_schema_history", "atlas_schema_revisions", "pgmigrations",         "play_evolutions",
     "databasechangelog",       "schema_version",         "alembic_version",      "django_migrations"};
 
-// Only a warning, because a new service may share its database with an older program.
-Task<> warn_of_public_ledger(Transaction& tx) {
+// The tables of `create table [if not exists] public.name (`.
+std::vector<std::string> created_public_tables(std::span<const MigrationStep> steps) {
+  std::vector<std::string> names;
+  for (const MigrationStep& step : steps) {
+    const std::vector<Token> tokens = tokenize(step.script, Engine::kPostgres);
+    for (std::size_t i = 3; i + 1 < tokens.size(); ++i) {
+      if (tokens[i - 3].is({"TABLE", "EXISTS"}) && tokens[i - 2].is({"PUBLIC", "\"PUBLIC\""}) &&
+          tokens[i - 1].text == "." && tokens[i].is_name() && tokens[i + 1].text == "(")
+        names.push_back(fmt::format("public.{}", tokens[i].text));
+    }
+  }
+  return names;
+}
+
+// A new service may share its database with an older program, so this only warns unless the files create its tables.
+Task<> check_public_ledger(Transaction& tx, std::span<const MigrationStep> steps) {
   const auto table = co_await tx.one<std::string>(
       "select tablename from pg_tables where schemaname = 'public' and tablename in (?) limit 1",
       std::vector<std::string>(kOtherLedgers.begin(), kOtherLedgers.end()));
   if (!table) co_return;
+  const auto existing = co_await tx.one<std::string>(
+      "select t from unnest(?::text[]) as t where to_regclass(t) is not null limit 1", created_public_tables(steps));
+  if (existing) {
+    co_await Error::failed_precondition(
+        "another tool has already created {}, and its migrations would run again; set DatabaseOptions::schema to "
+        "public, and pass the last version in its table {} to --migration-baseline or Database::baseline",
+        *existing, *table);
+  }
   log::warning(
       "the migrations start with empty tables, but another tool has migrated the schema public; to use its tables, set "
       "DatabaseOptions::schema to public and record a baseline",
@@ -107,7 +130,8 @@ Task<> record_step(Transaction& tx, const MigrationStep* step, std::string ledge
                       step->version.key(), step->name, step->checksum());
 }
 
-Task<> check_fresh_start(Transaction& tx, const MigrationStep* first, bool strict) {
+Task<> check_fresh_start(Transaction& tx, std::span<const MigrationStep> steps, bool strict) {
+  const MigrationStep* first = &steps.front();
   for (const char* table : kOtherLedgers) {
     if (!first->is_file) break;
     const bool exists = co_await has_own_table(tx, table);
@@ -118,7 +142,7 @@ Task<> check_fresh_start(Transaction& tx, const MigrationStep* first, bool stric
         table);
   }
   if (tx.engine() != Engine::kPostgres) co_return;
-  if (first->is_file) co_await warn_of_public_ledger(tx);
+  if (first->is_file) co_await check_public_ledger(tx, steps);
   // If the default search path has lost the service's schema, a fresh start would put empty tables in place of its
   // data.
   const std::vector<std::string> schemas = co_await tx.query<std::string>(kFindHiddenRecords);

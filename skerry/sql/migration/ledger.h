@@ -37,7 +37,7 @@ Result<> check_unchanged(const MigrationStep& step, const LedgerEntry& entry);
 Task<bool> is_applied(Transaction& tx, const MigrationStep* step);
 Task<> record_step(Transaction& tx, const MigrationStep* step, std::string ledger = "skerry_migrations");
 
-/// For an empty ledger: looks for signs that the first step has run anyway.
-Task<> check_fresh_start(Transaction& tx, const MigrationStep* first, bool strict);
+/// For an empty ledger: looks for signs that the steps have run anyway. Precondition: there is a step.
+Task<> check_fresh_start(Transaction& tx, std::span<const MigrationStep> steps, bool strict);
 
 }  // namespace skerry::sql::internal

@@ -50,6 +50,23 @@ Result<> check_not_renumbered(const MigrationStep& pending, std::span<const Migr
   return {};
 }
 
+// A file that replaces all the applied ones would repeat their work on the existing data.
+Result<> check_not_squashed(std::span<const MigrationStep> steps, const Ledger& ledger, bool strict) {
+  const std::span<const MigrationStep> files(std::ranges::find_if(steps, &MigrationStep::is_file), steps.end());
+  const auto is_recorded = [&ledger](const MigrationStep& step) { return ledger.contains(step.version.key()); };
+  if (files.empty() || std::ranges::any_of(files, is_recorded)) return {};
+  for (const auto& [key, entry] : ledger) {
+    if (!entry.name.ends_with(".sql") || has_step(steps, key)) continue;
+    return report_hazard(
+        strict,
+        fmt::format(
+            "the migrations have none of the applied files, such as {}; restore them, or if {} replaces them, pass its "
+            "version to --migration-baseline or Database::baseline",
+            entry.name, files.front().name));
+  }
+  return {};
+}
+
 Task<> run_file_statements(Transaction& tx, std::span<const ScriptStatement> statements) {
   for (const ScriptStatement& statement : statements) {
     if (runs_after_commit(statement, tx.engine())) continue;
@@ -95,7 +112,8 @@ Result<> Migrator::check_history(const Ledger& ledger) const {
 Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
   co_await prepare_ledger(tx, steps_);
   const Ledger ledger = co_await read_ledger(tx);
-  if (ledger.empty() && !steps_.empty()) co_await check_fresh_start(tx, steps_.data(), strict_);
+  if (ledger.empty() && !steps_.empty()) co_await check_fresh_start(tx, steps_, strict_);
+  co_await check_not_squashed(steps_, ledger, strict_);
   co_await check_history(ledger);
   const std::vector<std::int64_t> partial = co_await partial_migrations(tx);
   std::vector<Pending> all;

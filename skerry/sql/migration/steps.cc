@@ -50,7 +50,7 @@ bool reads_like_down_heading(std::string_view line) {
   if (!trim(line).starts_with("--") && !trim(line).starts_with("/*")) return false;
   const std::string note = annotation_of(line);
   if (note.starts_with("down:") || note.starts_with("down(") || note.starts_with("downmigration")) return true;
-  if (note.starts_with('+') && note.ends_with("down")) return true;
+  if ((note.starts_with('+') && note.ends_with("down")) || note.ends_with(":down")) return true;
   std::string letters = lower_case(line);
   std::ranges::replace_if(letters, [](char c) { return c < 'a' || c > 'z'; }, ' ');
   bool undoes = false;
@@ -80,6 +80,21 @@ Result<> check_no_down_section(std::string_view script, Engine engine) {
       if (starts_like(annotation_of(line), kDownAnnotations) || (follows_statement && reads_like_down_heading(line)))
         return fail(doubtful_section(1 + std::count(script.data(), line.data(), '\n')));
     }
+  }
+  return {};
+}
+
+// Flyway fills in ${name}, also in strings. Left alone, '${password}' would become the password.
+Result<> check_no_flyway_variable(std::string_view script, Engine engine) {
+  for (const Token& token : tokenize(script, engine)) {
+    // The text of $${1,2}$$ starts after the second dollar sign.
+    const std::size_t start = token.text.starts_with('$') ? token.text.find('$', 1) + 1 : 0;
+    const std::size_t at = token.text.find("${", start);
+    if (at == std::string_view::npos) continue;
+    return fail(Error::invalid_argument(
+        "line {}: Skerry substitutes no variables; write the value out, or if this is plain text, name the file "
+        "without Flyway's V, as in 1.2_users.sql",
+        1 + std::count(script.data(), token.text.data() + at, '\n')));
   }
   return {};
 }
@@ -158,6 +173,7 @@ Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std
     steps.push_back({version, file->name, {}, true});
     const Result<std::string> text = decode_saved_text(file->content);
     Result<> read = text ? read_sections(*text, engine, steps.back()) : fail(text.error());
+    if (read && file->name.starts_with('V')) read = check_no_flyway_variable(steps.back().script, engine);
     if (!read) return fail(std::move(read).error().annotate(file->name));
   }
   return {};
