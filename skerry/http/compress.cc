@@ -11,6 +11,7 @@
 #include "skerry/http/http1/framing.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/counted_body.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/media_type.h"
 
@@ -197,6 +198,8 @@ Middleware decompress(std::uint64_t max_bytes) {
     request.headers.remove("content-encoding");
     request.headers.remove("content-length");
     request.body = internal::decoded(std::move(request.body), *coding, max_bytes);
+    // The count starts again, because even an empty body has bytes when it is compressed.
+    if (request.attached<internal::ReceivedBody>() != nullptr) internal::count_received_body(request);
     return next(std::move(request));
   };
 }

@@ -7,6 +7,7 @@
 #include "skerry/base/check.h"
 #include "skerry/http/error_format.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/transport/error_fields.h"
@@ -19,6 +20,11 @@ namespace {
 constexpr std::string_view kOptions = "OPTIONS";
 
 Task<Response> answer(Result<Response> response) { co_return co_await std::move(response); }
+
+Task<Response> with_body_counted(Request&& request, Next next) {
+  internal::count_received_body(request);
+  return next(std::move(request));
+}
 
 Handler wrap_all(const std::vector<Middleware>& chain, Handler handler) {
   for (const Middleware& middleware : chain | std::views::reverse) handler = wrap(middleware, std::move(handler));
@@ -140,6 +146,7 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   }
   if (!signature.refusals.empty()) return fail(broken_route(method, pattern, signature.refusals.front()));
 
+  if (signature.replays_responses) chain.emplace(chain.begin(), with_body_counted);
   Route route{.handler = wrap_all(chain, std::move(described.handler)), .options = nullptr};
   if (!chain.empty()) {
     route.options = wrap_all(chain, [this](const Request& request) { return answer(answer_unrouted(request)); });

@@ -12,11 +12,13 @@
 #include "skerry/async/timeout.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/auth/internal/guarded_request.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/limit.h"
 #include "skerry/idempotency/storage/key_table.h"
@@ -56,6 +58,16 @@ std::string digest_of(std::initializer_list<std::string_view> parts) {
   std::string digests;
   for (const std::string_view part : parts) digests += auth::internal::sha256(part);
   return hex_encode(auth::internal::sha256(digests));
+}
+
+bool had_body(const Request& request) {
+  const auto* received = request.attached<internal::ReceivedBody>();
+  return (received != nullptr && *received->bytes > 0) ||
+         request.headers.get("content-length").value_or("").find_first_of("123456789") != std::string_view::npos;
+}
+
+std::string identity_digest(const auth::Identity& identity) {
+  return digest_of({identity.claim("iss"), identity.subject});
 }
 
 /// A line for each header, an empty line, and the body.
@@ -144,11 +156,10 @@ class IdempotentRequests {
     attempt.caller = co_await scope_of(request);
     attempt.key = co_await idempotency_key(request.headers);
     std::string body = co_await request.body.read_all(options_.max_request_bytes);
-    if (body.empty() &&
-        request.headers.get("content-length").value_or("").find_first_of("123456789") != std::string_view::npos) {
+    if (body.empty() && had_body(request)) {
       co_return Error::internal("{}: {}", request.route, kBodyWasRead).as_server_fault();
     }
-    attempt.fingerprint = digest_of({request.method, request.target, body});
+    attempt.fingerprint = fingerprint_of(request, body, attempt.caller);
     attempt.id = random_id();
     request.body = Body(std::move(body), request.body.take_trailers());
 
@@ -191,13 +202,26 @@ class IdempotentRequests {
  private:
   Task<std::string> scope_of(Request& request) const {
     if (options_.scope) co_return digest_of({options_.scope(request)});
-    const std::optional<auth::Caller> caller = co_await auth::Caller::take_optional(request);
-    if (!caller) co_return "anonymous";
-    const auth::Identity& identity = **caller;
+    co_await auth::Caller::take_optional(request);
+    const std::vector<auth::IdentityPtr> admitted = auth::internal::GuardedRequest::admitted(request);
+    if (admitted.empty()) co_return "anonymous";
+    const auth::Identity& identity = *admitted.front();
     if (identity.subject.empty()) {
       co_return Error::internal("the caller has no subject; set IdempotencyOptions::scope").as_server_fault();
     }
-    co_return digest_of({identity.claim("iss"), identity.subject});
+    co_return identity_digest(identity);
+  }
+
+  /// Covers whom the outer guards admitted, since the response may be theirs. As a part of the scope, they would let a
+  /// retry through another proxy run twice.
+  std::string fingerprint_of(const Request& request, std::string_view body, std::string_view caller) const {
+    std::string fingerprint = digest_of({request.method, request.target, body});
+    if (options_.scope) return fingerprint;
+    for (const auth::IdentityPtr& identity : auth::internal::GuardedRequest::admitted(request)) {
+      if (const std::string other = identity_digest(*identity); other != caller)
+        fingerprint = digest_of({fingerprint, other});
+    }
+    return fingerprint;
   }
 
   Task<> check_room(std::string caller) {

@@ -8,6 +8,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/identity_headers.h"
+#include "skerry/http/compress.h"
 #include "skerry/http/provide.h"
 #include "skerry/idempotency/storage/key_table.h"
 #include "skerry/resilience/retry_after.h"
@@ -251,6 +252,52 @@ TEST_F(Idempotent, body_that_was_read_earlier_is_not_taken_for_an_empty_one) {
     EXPECT_EQ(response.status, 500);
   });
   EXPECT_EQ(runs, 0);
+}
+
+TEST_F(Idempotent, body_without_a_length_that_middleware_has_read_is_not_taken_for_an_empty_one) {
+  instances[0].use(decompress(100));
+  instances[0].use(provide([](Request& request) { return request.body.read_all(100); }));
+  run({}, [this]() -> Task<> {
+    using namespace std::string_literals;
+    // The Brotli streams hold "10" and nothing, and are read in chunks.
+    for (const auto& [coding, body, status] :
+         std::vector<std::tuple<std::string, std::string, int>>{{"identity", "10", 500},
+                                                                {"br", "\x8b\x00\x80\x31\x30\x03"s, 500},
+                                                                {"identity", "", 201},
+                                                                {"br", "\x06", 201}}) {
+      Request request =
+          testing::make_request("POST", "/payments", {{"idempotency-key", "k"}, {"content-encoding", coding}}, body);
+      request.headers.remove("content-length");
+      const Response response = co_await testing::call_handler(instances[0].handler(), std::move(request));
+      EXPECT_EQ(response.status, status) << coding << ", bytes: " << body.size();
+    }
+  });
+  EXPECT_EQ(runs, 1);
+}
+
+struct UserHeader final : auth::Authenticator {
+  Task<auth::IdentityPtr> authenticate(auth::Credentials credentials) override {
+    co_return std::make_shared<const auth::Identity>(
+        auth::Identity{.subject = std::string(*credentials.header("x-user"))});
+  }
+  std::string expected() const override { return "x-user"; }
+};
+
+TEST_F(Idempotent, callers_of_an_outer_guard_do_not_get_each_others_responses) {
+  instances[0].use(auth::Guard(std::make_shared<UserHeader>()).middleware());
+  const auto post = [](const Routes* routes, std::string outer, std::string inner) -> Task<std::string> {
+    Request request = testing::make_request("POST", "/payments", {{"idempotency-key", "k"}, {"x-user", outer}});
+    auth::add_identity_headers(request.headers, {.subject = inner});
+    const Response response = co_await testing::call_handler(routes->handler(), std::move(request));
+    co_return response.status == 201 ? testing::header(response, "location") : std::to_string(response.status);
+  };
+  std::vector<std::string> seen;
+  run({}, [&]() -> Task<> {
+    for (const char* inner : {"app", ""}) {
+      for (const char* outer : {"u1", "u2", "u1"}) seen.push_back(co_await post(instances.data(), outer, inner));
+    }
+  });
+  EXPECT_EQ(seen, (std::vector<std::string>{"run:1", "422", "run:1", "run:2", "run:3", "run:2"}));
 }
 
 struct Member {

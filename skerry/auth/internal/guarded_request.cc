@@ -28,6 +28,14 @@ Task<IdentityPtr> GuardedRequest::caller_of(const http::Request* request, bool i
   co_return std::move(caller);
 }
 
+std::vector<IdentityPtr> GuardedRequest::admitted(const http::Request& request) {
+  std::vector<IdentityPtr> identities;
+  for (const auto* one = request.attached<GuardedRequest>(); one != nullptr; one = one->outer_) {
+    if (one->verified_ && one->has_admitted_) identities.push_back(**one->verified_);
+  }
+  return identities;
+}
+
 Task<IdentityPtr> GuardedRequest::check(const http::Request* request, bool is_required) const {
   const Guard& guard = *guard_;
   if (!verified_) verified_ = co_await guard.authenticate(Credentials::of(*request)).result();

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "skerry/auth/guard.h"
 
@@ -21,6 +22,8 @@ class GuardedRequest {
 
   /// Returns the caller according to the request's innermost guard, if the outer guards with a policy admit it too.
   static Task<IdentityPtr> caller_of(const http::Request* request, bool is_required);
+  /// Returns the identities that the request's guards have admitted so far, the innermost first.
+  static std::vector<IdentityPtr> admitted(const http::Request& request);
 
   /// Asks this guard alone, which verifies the credentials at the first call. Null for an anonymous request, unless
   /// `is_required`. An UNAUTHENTICATED error carries its challenge.

@@ -36,6 +36,8 @@ class CountingReader final : public BodyReader {
     co_return std::move(chunk);
   }
   Headers& trailers() override { return trailers_; }
+  void lift_limits() override { body_.lift_limits(); }
+  void set_kept_bytes(std::size_t bytes) override { body_.set_kept_bytes(bytes); }
 
  private:
   Body body_;
@@ -64,6 +66,12 @@ void count_body(Response& response, std::shared_ptr<std::uint64_t> bytes) {
     return;
   }
   count_body(response, [bytes = std::move(bytes)](std::size_t size) { *bytes += size; });
+}
+
+void count_received_body(Request& request) {
+  const auto bytes = std::make_shared<std::uint64_t>(0);
+  count_body(request.body, [bytes](std::size_t size) { *bytes += size; });
+  request.attach(ReceivedBody{bytes});
 }
 
 }  // namespace skerry::http::internal

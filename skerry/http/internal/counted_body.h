@@ -20,4 +20,12 @@ void count_body(Response& response, CountBytes count);
 /// Adds the body's size to `*bytes`.
 void count_body(Response& response, std::shared_ptr<std::uint64_t> bytes);
 
+/// How much of a request's body has reached the route so far, whoever has read it. Routes that replay responses have
+/// it.
+struct ReceivedBody {
+  std::shared_ptr<const std::uint64_t> bytes;
+};
+/// Attaches a ReceivedBody for the request's current body.
+void count_received_body(Request& request);
+
 }  // namespace skerry::http::internal
