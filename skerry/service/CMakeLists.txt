@@ -5,7 +5,7 @@ skerry_library(service
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_subscription skerry::schedule
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc
-  TEST_DEPS skerry::disk skerry_grpc_testing skerry::testing)
+  TEST_DEPS skerry::auth skerry::disk skerry_grpc_testing skerry::testing)
 skerry_header_samples(service SRC header_samples.cc)
 
 # For services that call Service::queue.

@@ -13,6 +13,7 @@
 #include <cstdlib>
 
 #include "skerry/async/sleep.h"
+#include "skerry/auth/guard.h"
 #include "skerry/base/unique_fd.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
@@ -183,6 +184,28 @@ TEST(Service, a_background_task_that_fails_stops_the_service) {
   Service app("test", arguments.count(), arguments.values());
   app.background("work", []() -> Task<> { co_await Error::data_loss("the log is damaged"); });
   EXPECT_EQ(app.run(), 1);
+}
+
+TEST(Service, warns_if_native_grpc_bypasses_the_guard_of_its_routes) {
+  const auth::Guard guard(std::make_shared<auth::CertificateAuthenticator>());
+  for (const std::string_view missing : {"nothing", "interceptor", "methods", "guard"}) {
+    ::testing::internal::CaptureStdout();
+    ::testing::internal::CaptureStderr();
+    {
+      Arguments arguments;
+      Service app("test", arguments.count(), arguments.values());
+      if (missing != "guard") app.routes().use(guard.middleware());
+      if (missing != "methods") app.serve<EchoService>(std::make_shared<EchoImplementation>());
+      if (missing == "nothing") app.add_interceptor(guard.interceptor());
+      app.background("stop", []() -> Task<> {
+        ask_to_stop();
+        co_await sleep(1h);
+      });
+      EXPECT_EQ(app.run(), 0);
+    }
+    const std::string output = ::testing::internal::GetCapturedStdout() + ::testing::internal::GetCapturedStderr();
+    EXPECT_EQ(output.contains("does not protect native gRPC"), missing == "interceptor") << missing << output;
+  }
 }
 
 TEST(Service, run_reports_setup_errors) {

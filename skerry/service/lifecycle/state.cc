@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/service/lifecycle/state.h"
 
+#include <algorithm>
 #include <csignal>
 #include <cstring>
 #include <ranges>
@@ -77,6 +78,19 @@ Task<http::Response> identified(Task<http::Response> handled, std::string servic
   http::Response response = co_await std::move(handled);
   co_await response.headers.set(discovery::kServiceHeader, http::percent_encode(service));
   co_return std::move(response);
+}
+
+/// Whether the routes from `first` on require a caller for a method of the service that native gRPC reaches without
+/// one.
+bool has_unguarded_grpc(const grpc::Dispatcher& dispatcher, const http::Routes& routes, std::size_t first) {
+  if (dispatcher.has_interceptors()) return false;
+  for (std::size_t i = first; i < routes.names().size(); ++i) {
+    if (routes.names()[i].pattern.starts_with("/grpc.")) continue;  // health checks and reflection
+    if (std::ranges::any_of(routes.signatures()[i].authentications,
+                            [](const auto& guard) { return guard.is_required; }))
+      return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -396,6 +410,11 @@ discovery::Instance ServiceState::instance() const {
 void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
   grpc_.add_routes(routes_);
+  if (has_unguarded_grpc(*grpc_.dispatcher(), routes_, own)) {
+    telemetry_->logger().write(
+        telemetry::LogLevel::kWarning,
+        "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor())", {});
+  }
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
     // Skip the gRPC methods' own paths.
     if (grpc_.dispatcher()->find(route.pattern).definition != nullptr) continue;
