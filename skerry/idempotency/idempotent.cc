@@ -187,11 +187,10 @@ class IdempotentRequests {
       signature.refusals.emplace_back("it has http::idempotent twice; keep one");
     }
     if (signature.body != nullptr) signature.refusals.emplace_back(kBodyWasRead);
-    if (!options_.scope) {
-      if (signature.authentications.empty()) {
-        signature.refusals.emplace_back("http::idempotent must know the caller; add a guard before it, or set `scope`");
-      }
+    if (!signature.authentications.empty()) {
       auth::Caller::describe_route(signature, /*is_required=*/false);
+    } else if (!options_.scope) {
+      signature.refusals.emplace_back("http::idempotent must know the caller; add a guard before it, or set `scope`");
     }
     signature.parameters.push_back({kKeyHeader, "header", "A unique value, such as a UUID. Repeat it in a retry.",
                                     fmt::format(R"({{"type":"string","pattern":"^[ -~]{{1,{}}}$"}})", kMaxKeyBytes),
@@ -201,9 +200,12 @@ class IdempotentRequests {
 
  private:
   Task<std::string> scope_of(Request& request) const {
-    if (options_.scope) co_return digest_of({options_.scope(request)});
-    co_await auth::Caller::take_optional(request);
+    if (!options_.scope || request.attached<auth::internal::GuardedRequest>() != nullptr)
+      co_await auth::Caller::take_optional(request);
     const std::vector<auth::IdentityPtr> admitted = auth::internal::GuardedRequest::admitted(request);
+    // A replay skips the handler, which may be all that asks for a caller.
+    if (options_.scope)
+      co_return digest_of({options_.scope(request), admitted.empty() ? "anonymous" : "verified", "scope"});
     if (admitted.empty()) co_return "anonymous";
     const auth::Identity& identity = *admitted.front();
     if (identity.subject.empty()) {

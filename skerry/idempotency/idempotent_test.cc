@@ -136,6 +136,7 @@ TEST_F(Idempotent, own_scope_replaces_the_caller) {
     co_await expect({}, 201, "run:1");
     co_await expect({.caller = "u2"}, 201, "run:1");
     co_await expect({.target = "/refunds"}, 201, "run:2");
+    co_await expect({.caller = ""}, 201, "run:3");
   });
 }
 
