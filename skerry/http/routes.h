@@ -138,6 +138,7 @@ class Routes : public RouteGroup {
   /// Makes check() fail for the routes that are otherwise only logged when serving starts: one whose FromPath has a
   /// member without a variable, one that reads the body twice, and one in another framework's syntax, such as "/:id".
   void reject_broken_routes(bool reject = true) { rejects_broken_routes_ = reject; }
+  bool rejects_broken_routes() const { return rejects_broken_routes_; }
 
   /// Returns the error of the first route that `route`, `get` and so on rejected. Service::run reports it.
   Result<> check() const;

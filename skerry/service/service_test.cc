@@ -208,6 +208,16 @@ TEST(Service, warns_if_native_grpc_bypasses_the_guard_of_its_routes) {
   }
 }
 
+TEST(Service, with_broken_routes_rejected_native_grpc_cannot_bypass_the_guard) {
+  Arguments arguments;
+  Service app("test", arguments.count(), arguments.values());
+  app.routes().reject_broken_routes();
+  app.routes().use(auth::Guard(std::make_shared<auth::CertificateAuthenticator>()).middleware());
+  app.serve<EchoService>(std::make_shared<EchoImplementation>());
+  app.on_start([]() -> Task<> { co_await Error::internal("it has started"); });
+  EXPECT_EQ(app.run(), 2);
+}
+
 TEST(Service, run_reports_setup_errors) {
   Arguments good;
   Service with_wrong_route("test", good.count(), good.values());

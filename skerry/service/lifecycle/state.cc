@@ -411,9 +411,13 @@ void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
   grpc_.add_routes(routes_);
   if (has_unguarded_grpc(*grpc_.dispatcher(), routes_, own)) {
-    telemetry_->logger().write(
-        telemetry::LogLevel::kWarning,
-        "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor())", {});
+    constexpr std::string_view kProblem =
+        "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor())";
+    if (routes_.rejects_broken_routes()) {
+      refuse(Error::invalid_argument("{}", kProblem));
+    } else {
+      telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
+    }
   }
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
     // Skip the gRPC methods' own paths.
