@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "skerry/async/race.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/queue/internal/memory_broker.h"
 #include "skerry/queue/outbox/task_relay.h"
 #include "skerry/queue/queue.h"
@@ -223,6 +225,34 @@ TEST_F(QueueOutbox, an_expired_key_passes_on_and_its_former_task_cannot_release_
     co_await race(numbers.relay(), until_rows("keys", 1));
     const std::string still = co_await numbers.push(3, keyed);
     EXPECT_EQ(still, holder);
+  });
+}
+
+using QueueOutboxOnPostgres = QueueOutbox;
+
+TEST_F(QueueOutboxOnPostgres, claims_and_keys_hold_between_instances_whose_clocks_differ) {
+  databases.use(sql::Engine::kPostgres);
+  run([&](Queue<int>) -> Task<> {
+    TaskOutbox behind("numbers", options), ahead("numbers", options);
+    const Envelope first{.id = "first", .unique_key = "key"}, second{.id = "second", .unique_key = "key"};
+    skerry::internal::SimulatedClock clock{steady_now(), system_now() - 48h};
+    const Defer restore(
+        [real = skerry::internal::set_thread_clock(&clock)] { skerry::internal::set_thread_clock(real); });
+    co_await behind.add_alone(first, 1h);
+    const auto claimed = co_await behind.claim(10, 1h);
+    clock.system += 96h;
+    co_await ahead.remove_expired_keys();
+    const std::string holder = co_await ahead.add_alone(second, 1h);
+    EXPECT_EQ(holder, "first");
+    const auto stolen = co_await ahead.claim(10, 1h);
+    EXPECT_TRUE(stolen.empty());
+    const TaskOutbox::Backlog backlog = co_await ahead.measure();
+    EXPECT_LT(backlog.oldest_age, 1h);
+    const std::vector positions{claimed.at(0).position};
+    co_await ahead.hide(positions, -1h);
+    clock.system -= 96h;
+    const auto expired = co_await behind.claim(10, 1h);
+    EXPECT_EQ(expired.size(), 1U);
   });
 }
 

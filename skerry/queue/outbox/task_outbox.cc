@@ -38,8 +38,6 @@ struct TaskCount {
 };
 BOOST_DESCRIBE_STRUCT(TaskCount, (), (tasks, oldest))
 
-std::int64_t now_ms() { return current_time().time_since_epoch().count(); }
-
 Result<Envelope> task_of_row(TaskRow& row) {
   const Result<StoredHeaders> headers = parse_json<StoredHeaders>(row.headers);
   if (!headers) return fail(Error::data_loss("its headers are damaged: {}", headers.error().message()));
@@ -81,14 +79,15 @@ Task<std::string> TaskOutbox::add(sql::Transaction& tx, Envelope task, std::chro
         max_tasks_);
   }
   const sql::Blob id{task.id};
+  const std::int64_t now = co_await clock_.synchronize(tx);
   if (!task.unique_key.empty()) {
     const sql::Blob key{task.unique_key};
-    const Time expiry = std::max(task.due, current_time()) + unique_timeout;
+    const auto lifetime = std::max(task.due - current_time(), std::chrono::milliseconds(0)) + unique_timeout;
     // This locks the row even if it changes nothing, so the holder is still there for the next statement.
     const std::int64_t taken = co_await tx.execute(
         "insert into skerry_task_keys values (?, ?, ?, ?) on conflict (queue, name) do update "
         "set task = excluded.task, expires_at = excluded.expires_at where skerry_task_keys.expires_at <= ?",
-        queue_, key, id, expiry.time_since_epoch().count(), now_ms());
+        queue_, key, id, now + lifetime.count(), now);
     if (taken == 0) {
       const auto holder =
           co_await tx.one<sql::Blob>("select task from skerry_task_keys where queue = ? and name = ?", queue_, key);
@@ -103,7 +102,7 @@ Task<std::string> TaskOutbox::add(sql::Transaction& tx, Envelope task, std::chro
   sql::Blob body{std::move(task.body)};
   co_await tx.execute(
       "insert into skerry_task_outbox (queue, created_at, id, content_type, headers, body) values (?, ?, ?, ?, ?, ?)",
-      queue_, now_ms(), id, task.content_type, to_json(headers), std::move(body));
+      queue_, now, id, task.content_type, to_json(headers), std::move(body));
   tx.on_commit([event = added_] { event->set(); });
   co_return std::move(task.id);
 }
@@ -128,11 +127,13 @@ Task<> TaskOutbox::release_key(std::string key, std::string id) {
 }
 
 Task<> TaskOutbox::remove_expired_keys() {
+  const std::int64_t now = co_await clock_.synchronize(database_);
   co_await run_read_committed(database_, "delete from skerry_task_keys where queue = ? and expires_at <= ?",
-                              sql::values(queue_, now_ms()));
+                              sql::values(queue_, now));
 }
 
 Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono::milliseconds duration) {
+  const std::int64_t now = co_await clock_.synchronize(database_);
   const std::string visible =
       "select position from skerry_task_outbox where queue = ? and hidden_until <= ? "
       "order by hidden_until, position limit ?";
@@ -144,7 +145,7 @@ Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono:
       database_,
       "update skerry_task_outbox set hidden_until = ?, claims = claims + 1 where position " + chosen +
           " returning position, created_at, claims, id, body, content_type, headers",
-      sql::values(now_ms() + duration.count(), queue_, now_ms(), limit));
+      sql::values(now + duration.count(), queue_, now, limit));
   std::vector<Claimed> claimed;
   for (const sql::Row& found : rows) {
     TaskRow row = co_await found.as<TaskRow>();
@@ -157,8 +158,9 @@ Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono:
 
 Task<> TaskOutbox::hide(std::vector<std::int64_t> positions, std::chrono::milliseconds duration) {
   if (positions.empty()) co_return;
+  const std::int64_t now = co_await clock_.synchronize(database_);
   co_await run_read_committed(database_, "update skerry_task_outbox set hidden_until = ? where position in (?)",
-                              sql::values(now_ms() + duration.count(), std::move(positions)));
+                              sql::values(now + duration.count(), std::move(positions)));
 }
 
 Task<> TaskOutbox::remove(std::vector<const Claimed*> rows) {
@@ -179,7 +181,7 @@ Task<TaskOutbox::Backlog> TaskOutbox::measure() {
   const auto count = co_await database_.one<TaskCount>(
       "select count(*) as tasks, min(created_at) as oldest from skerry_task_outbox where queue = ?", queue_);
   is_full_ = count->tasks >= max_tasks_;
-  const std::int64_t now = now_ms();
+  const std::int64_t now = co_await clock_.synchronize(database_);
   co_return Backlog{count->tasks, std::chrono::milliseconds(now - std::min(now, count->oldest.value_or(now)))};
 }
 

@@ -12,6 +12,7 @@
 #include "skerry/async/once.h"
 #include "skerry/async/sync.h"
 #include "skerry/queue/storage/envelope.h"
+#include "skerry/sql/internal/database_clock.h"
 
 namespace skerry::queue::internal {
 
@@ -59,6 +60,7 @@ class TaskOutbox {
   const std::string queue_;
   sql::Database& database_;
   const std::int64_t max_tasks_;
+  sql::internal::DatabaseClock clock_;
   Once opened_;
   std::atomic<bool> is_full_ = false;
   /// Shared with transactions, which may commit after the queue's handle is gone.
