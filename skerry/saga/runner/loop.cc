@@ -34,6 +34,7 @@ Task<> RunnerLoop::run() {
     scope.go([this]() { return look_for_due(); });
     scope.go([this]() { return renew(); });
     scope.go([this]() { return keep_house(); });
+    scope.go([this]() { return watch_leases(); });
     co_return;
   });
 }
@@ -136,7 +137,7 @@ milliseconds RunnerLoop::defer(const std::string& id) {
 // lease, the saga recovers as it does after a crash.
 Task<> RunnerLoop::disown(std::string id) {
   for (int failures = 0;;) {
-    const Result<> released = co_await release_lease(state_.database(), state_.owner(), id).result();
+    const Result<bool> released = co_await release_lease(state_.database(), state_.owner(), id).result();
     if (released) break;
     log::warning("cannot release a saga's lease; retrying", {{"id", id}, {"error", released.error().to_string()}});
     co_await sleep(pause_after(++failures));
@@ -220,6 +221,29 @@ Task<> RunnerLoop::renew() {
     const std::int64_t until_ms = state_.now_ms() + state_.options().lease.count();
     const Result<> renewed = co_await renew_leases(state_.database(), state_.owner(), until_ms).result();
     if (!renewed) log::warning("cannot renew saga leases", {{"error", renewed.error().to_string()}});
+  }
+}
+
+// Apart from renew(), which must not wait for a locked row.
+Task<> RunnerLoop::watch_leases() {
+  for (;;) {
+    co_await sleep(state_.options().lease);
+    const Result<> released = co_await release_idle_leases().result();
+    if (!released) log::warning("cannot check saga leases", {{"error", released.error().to_string()}});
+  }
+}
+
+// A failover that loses commits can bring back a row that waits for a call which this runner has finished. Nobody
+// would take it over: a runner renews all its leases, and does not look for its own expired ones.
+Task<> RunnerLoop::release_idle_leases() {
+  const std::vector<std::string> ids = co_await leased_ids(state_.database(), state_.owner());
+  for (const std::string& id : ids) {
+    if (calling_.contains(id) || !in_turn_.insert(id).second) continue;
+    const Result<bool> released = co_await release_lease(state_.database(), state_.owner(), id).result();
+    in_turn_.erase(id);
+    state_.wake();
+    if (!released) co_await released.error();
+    if (*released) log::warning("the database has lost the outcome of a saga step; repeating it", {{"id", id}});
   }
 }
 

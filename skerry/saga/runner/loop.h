@@ -36,6 +36,7 @@ class RunnerLoop {
   Task<> look_for_due();
   Task<> renew();
   Task<> keep_house();
+  Task<> watch_leases();
 
   /// Starts the turns that are due and returns the next due time.
   Task<std::int64_t> begin_turns();
@@ -45,6 +46,7 @@ class RunnerLoop {
   Task<std::optional<std::vector<PendingCall>>> turn_transaction(std::string id);
   std::chrono::milliseconds defer(const std::string& id);
   Task<> disown(std::string id);
+  Task<> release_idle_leases();
 
   void begin(std::vector<PendingCall> calls);
   Task<> make_call(PendingCall call);

@@ -34,6 +34,12 @@ class RunnerRecovery : public RunnerTest {
   static Task<> until_called(Shop& shop, std::string key, std::ptrdiff_t times = 1) {
     co_await skerry::testing::eventually([&] { return shop.count(key) >= times; });
   }
+  /// Puts back the rows that the test has copied to the table `standby`.
+  static Task<> fail_over(sql::Database& db) {
+    return db.transaction([](sql::Transaction& tx) {
+      return tx.script("delete from skerry_saga; insert into skerry_saga select * from standby");
+    });
+  }
   static Task<std::int64_t> lease_end(sql::Database& db) {
     const auto lease = co_await db.one<std::int64_t>("select lease_until_ms from skerry_saga where owner is not null");
     co_return lease.value_or(0);
@@ -89,6 +95,42 @@ TEST_F(RunnerRecovery, a_call_whose_process_keeps_dying_leaves_its_saga_stuck) {
              gate.set();
              co_await retry_saga(runner, "o1");
              co_await until(db, runner, "o1", State::kCompleted);
+           },
+           {.sweep = milliseconds(5)});
+}
+
+TEST_F(RunnerRecovery, repeats_a_call_whose_outcome_a_failover_has_lost) {
+  Shop shop;
+  skerry::Event gate;
+  run_with(waiting_definition(shop, gate),
+           [&](sql::Database& db, Runner& runner) -> Task<> {
+             co_await start(db, runner, "o1");
+             co_await until_called(shop, "o1/wait");
+             co_await db.execute("create table standby as select * from skerry_saga");
+             gate.set();
+             co_await until(db, runner, "o1", State::kCompleted);
+             co_await fail_over(db);
+             co_await until(db, runner, "o1", State::kCompleted);
+           },
+           {.lease = milliseconds(300)});
+  EXPECT_EQ(shop.calls(), (Strings{"o1/wait", "o1/after", "o1/wait", "o1/after"}));
+}
+
+TEST_F(RunnerRecovery, a_claim_that_a_failover_has_lost_does_not_pass_for_the_next) {
+  Shop shop;
+  skerry::Event gate;
+  run_with(waiting_definition(shop, gate),
+           [&](sql::Database& db, Runner& runner) -> Task<> {
+             co_await db.transaction([&](sql::Transaction& tx) -> Task<> {
+               co_await runner.start(tx, "order", "o1", Order());
+               co_await tx.execute("create table standby as select * from skerry_saga");
+             });
+             co_await until_called(shop, "o1/wait");
+             const auto lost = co_await db.one<std::int64_t>("select fence from skerry_saga");
+             co_await fail_over(db);
+             co_await until_called(shop, "o1/wait", 2);
+             const auto next = co_await db.one<std::int64_t>("select fence from skerry_saga");
+             EXPECT_NE(lost, next);
            },
            {.sweep = milliseconds(5)});
 }

@@ -160,14 +160,20 @@ Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t unt
   co_await execute_read_committed(database, {renew, sql::values(until_ms, owner)});
 }
 
+Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string owner) {
+  return executor.query<std::string>("select id from skerry_saga where owner = ?", std::move(owner));
+}
+
 Task<> release_leases(sql::Database& database, std::string owner) {
   co_await execute_read_committed(database, {kReleaseLeases, sql::values(owner)});
 }
 
-Task<> release_lease(sql::Database& database, std::string owner, std::string id) {
-  co_await database.transaction({.isolation = sql::Isolation::kReadCommitted}, [&](sql::Transaction& tx) -> Task<> {
+Task<bool> release_lease(sql::Database& database, std::string owner, std::string id) {
+  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
+  co_return co_await database.transaction(options, [&](sql::Transaction& tx) -> Task<bool> {
     co_await lock_row(tx, id);
-    co_await tx.execute(std::string(kReleaseLeases) + " and id = ?", owner, id);
+    const std::int64_t released = co_await tx.execute(std::string(kReleaseLeases) + " and id = ?", owner, id);
+    co_return released == 1;
   });
 }
 

@@ -88,10 +88,11 @@ Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query);
 /// Returns the next future time at which a row will match due_ids().
 Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery query);
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms);
+Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string owner);
 /// Releases all the owner's rows so that they can be claimed immediately.
 Task<> release_leases(sql::Database& database, std::string owner);
-/// The same for one row, after any transaction that is still working on it.
-Task<> release_lease(sql::Database& database, std::string owner, std::string id);
+/// The same for one row, after any transaction that is still working on it. Returns whether the owner had it.
+Task<bool> release_lease(sql::Database& database, std::string owner, std::string id);
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms);
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor);
 /// Returns up to `limit` of the sagas that `open` counts, oldest first.

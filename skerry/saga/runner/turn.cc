@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "skerry/async/panic.h"
+#include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/outcome.h"
@@ -115,7 +116,8 @@ Task<bool> Turn::claim() {
   if (!row_.owner && row_.due_ms.value_or(kNever) > now) co_return false;
   const EventKind kind = row_.owner ? EventKind::kTakeOver : EventKind::kClaim;
   row_.owner = state_->owner();
-  ++row_.fence;
+  // A failover that loses commits would make a counter repeat. Older versions add 1, so this leaves room.
+  row_.fence = static_cast<std::int64_t>(random_u64() >> 2);
   may_call_ = true;
   co_await feed({kind});
   co_return true;
