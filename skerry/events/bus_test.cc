@@ -11,8 +11,10 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/events/bus/dead_letter_writer.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/state.h"
+#include "skerry/events/storage/record_storage.h"
 #include "skerry/kafka/testing/cluster.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
@@ -348,6 +350,39 @@ TEST_F(BusTest, sends_an_event_alone_after_its_batch_was_refused) {
     const Result<> refused = co_await bus->publish(text("too large"), "k", {.topic = topic}).result();
     EXPECT_TRUE(!refused && refused.error().code() == Code::kResourceExhausted);
     co_await bus->publish(text("the limit has been raised"), "k", {.topic = topic});
+  });
+}
+
+using BusOnPostgres = BusTest;
+
+TEST_F(BusOnPostgres, sends_the_dead_letter_that_gets_the_id_of_a_sent_one_after_a_failover) {
+  databases_.use(sql::Engine::kPostgres);
+  run([this]() -> Task<> {
+    const kafka::TopicPartition queue{cluster_.new_topic("dead", 1), 0};
+    const auto producer = co_await kafka::Producer::create({.connection = cluster_.connection()});
+    const auto admin = co_await kafka::Admin::create({.connection = cluster_.connection()});
+    internal::DeadLetterWriter writer(*producer, *admin, database_.get(), {});
+    co_await writer.create_tables();
+    const Texts letters{"lost", "new"};
+    for (const std::string& letter : letters) {
+      const sql::Blob stored{internal::store_record({.topic = queue.topic, .value = letter})};
+      co_await database_->execute("insert into skerry_unsent_dead_letters (topic, record) values (?, ?)", queue.topic,
+                                  stored);
+    }
+    // As soon as the first letter is leased, the second takes its place.
+    co_await sql::create_test_tables(*database_, R"(
+      create function fail_over() returns trigger language plpgsql as $$ begin
+        with second as (delete from skerry_unsent_dead_letters where id = 2 returning record)
+        update skerry_unsent_dead_letters set record = second.record, leased_until = 0 from second where id = 1;
+        return null;
+      end $$;
+      create trigger leased after update on skerry_unsent_dead_letters for each row execute function fail_over())");
+    const std::int64_t left = co_await writer.send_unsent();
+    EXPECT_EQ(left, 0);
+    const std::vector<kafka::Record> records = co_await admin->read_range(queue, 0, 10);
+    Texts sent;
+    for (const kafka::Record& record : records) sent.push_back(record.value.value_or(""));
+    EXPECT_EQ(sent, letters);
   });
 }
 
