@@ -55,6 +55,14 @@ rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t*, void* opa
   return rd_kafka_interceptor_add_on_broker_state_change(client, kInterceptorName, on_broker_state, creation->watch);
 }
 
+// If its threads take too long to start, rd_kafka_new fails but leaves them running, and they report to the watch.
+void keep_for_ever(std::shared_ptr<ConnectionWatch> watch) {
+  static std::mutex mutex;
+  static auto& kept = *new std::set<std::shared_ptr<ConnectionWatch>>();
+  const std::lock_guard lock(mutex);
+  kept.insert(std::move(watch));
+}
+
 struct ConfDelete {
   void operator()(rd_kafka_conf_t* conf) const { rd_kafka_conf_destroy(conf); }
 };
@@ -176,6 +184,7 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
   if (creation.intercepted) {
     [[maybe_unused]] auto* owned_by_client = conf.release();
   }
+  if (client_ == nullptr && rd_kafka_last_error() == RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE) keep_for_ever(watch_);
   if (client_ == nullptr) return fail(Error::invalid_argument("Kafka client: {}", reason.data()));
 
   queue_.reset(rd_kafka_queue_new(client_));
