@@ -219,7 +219,7 @@ TEST(Model, a_value_that_is_not_json_names_its_field) {
 
 TEST(Model, an_error_does_not_repeat_a_huge_key) {
   const std::string member = to_json(std::string(100'000, 'k')) + ":1";
-  for (const std::string& json : {"{" + member + "}", "{" + member + "," + member + "}"}) {
+  for (const std::string& json : {fmt::format("{{{}}}", member), fmt::format("{{{0},{0}}}", member)}) {
     const Error error = parse_json<Box<int>>(json, {.unknown_fields = UnknownFields::kReject}).error();
     EXPECT_LT(error.message().size() + error.detail("field").size(), 2000U);
   }

@@ -312,7 +312,7 @@ TEST_F(Idempotent, scope_separates_the_tenants_of_one_caller) {
   options.scope = [](const http::Request& request) { return to_json(*request.attached<Member>()); };
   for (Routes& routes : instances) {
     routes.use(guard.identify());
-    routes.use(provide([](Request& request, auth::Caller user) -> Result<Member> {
+    routes.use(provide([](Request& request, const auth::Caller& user) -> Result<Member> {
       return Member{request.param("path"), user.subject()};
     }));
   }

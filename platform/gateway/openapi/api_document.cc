@@ -30,7 +30,7 @@ object& make_object_at(object& parent, std::string_view key) {
 }
 
 /// The component that `value` refers to, or else `value`.
-const boost::json::value& resolved(const boost::json::value& value, const object& components) {
+boost::json::value resolved(const boost::json::value& value, const object& components) {
   const boost::json::value* reference = value.is_object() ? value.as_object().if_contains("$ref") : nullptr;
   if (reference == nullptr || !reference->is_string()) return value;
   std::string_view name = reference->as_string();

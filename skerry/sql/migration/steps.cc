@@ -75,10 +75,10 @@ Result<> check_no_down_section(std::string_view script, Engine engine) {
   for (std::size_t i = 0; i < tokens.size(); ++i) {
     const char* const start = i == 0 ? script.data() : tokens[i - 1].text.data() + tokens[i - 1].text.size();
     const bool follows_statement = i > 0 && tokens[i - 1].text == ";";
-    for (std::string_view comments(start, tokens[i].text.data()); !comments.empty();) {
+    for (std::string_view comments(start, tokens[i].text.begin()); !comments.empty();) {
       const std::string_view line = take_until(comments, '\n');
       if (starts_like(annotation_of(line), kDownAnnotations) || (follows_statement && reads_like_down_heading(line)))
-        return fail(doubtful_section(1 + std::count(script.data(), line.data(), '\n')));
+        return fail(doubtful_section(1 + std::count(script.begin(), line.begin(), '\n')));
     }
   }
   return {};
@@ -94,7 +94,7 @@ Result<> check_no_flyway_variable(std::string_view script, Engine engine) {
     return fail(Error::invalid_argument(
         "line {}: Skerry substitutes no variables; write the value out, or if this is plain text, name the file "
         "without Flyway's V, as in 1.2_users.sql",
-        1 + std::count(script.data(), token.text.data() + at, '\n')));
+        1 + std::count(script.begin(), token.text.begin() + at, '\n')));
   }
   return {};
 }
