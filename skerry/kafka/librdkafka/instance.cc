@@ -58,7 +58,7 @@ rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t*, void* opa
 // If its threads take too long to start, rd_kafka_new fails but leaves them running, and they report to the watch.
 void keep_for_ever(std::shared_ptr<ConnectionWatch> watch) {
   static std::mutex mutex;
-  static auto& kept = *new std::set<std::shared_ptr<ConnectionWatch>>();
+  static auto& kept = *new std::set<std::shared_ptr<ConnectionWatch>>();  // tidy: allow(new) outlives all threads
   const std::lock_guard lock(mutex);
   kept.insert(std::move(watch));
 }
