@@ -30,8 +30,11 @@ constexpr auto kHousekeepingInterval = 500ms;
 
 }  // namespace
 
-DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal)
-    : settings_(std::move(settings)), terminal_(std::move(terminal)), supervisor_(settings_, terminal_) {}
+DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry)
+    : settings_(std::move(settings)),
+      terminal_(std::move(terminal)),
+      own_telemetry_(own_telemetry),
+      supervisor_(settings_, terminal_) {}
 
 Task<> DevSession::run() {
   co_await lock_data_directory();
@@ -66,6 +69,7 @@ PlatformOptions DevSession::platform_options() {
                            .project_file = settings_.project_file,
                            .gateway = settings_.project.gateway,
                            .terminal = terminal_};
+  platform.own_telemetry = &own_telemetry_;
   if (settings_.free_ports) platform.ports = PlatformPorts::free();
   platform.etcd = settings_.project.platform.etcd;
   platform.otlp = settings_.project.platform.otlp.value_or("");

@@ -24,7 +24,7 @@ namespace skerry::platform {
 /// Use only on the worker that created it.
 class DevSession {
  public:
-  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal);
+  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry);
   DevSession(const DevSession&) = delete;
   DevSession& operator=(const DevSession&) = delete;
 
@@ -52,6 +52,7 @@ class DevSession {
 
   const DevSettings settings_;
   const std::shared_ptr<Terminal> terminal_;
+  PlatformTelemetry& own_telemetry_;
   /// Declared before everything that uses the data directory, so that it is released last.
   std::optional<disk::DirectoryLock> lock_;
   std::optional<IdentityIssuer> issuer_;  // with mutual TLS

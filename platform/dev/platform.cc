@@ -147,15 +147,15 @@ Task<> Platform::open_broker() {
   }
   telemetry::TelemetryOptions own{.service = "broker", .tracing = false};
   own.log.sink = terminal_sink(options_.terminal, "broker");
-  broker_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(own));
-  const telemetry::AttachTelemetry attached(*broker_telemetry_);
+  options_.own_telemetry->broker = std::make_unique<telemetry::Telemetry>(std::move(own));
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->broker);
   platform::kafka::ServerOptions options{.data_directory = options_.data / "kafka",
                                          .listen = loopback(options_.ports.kafka)};
   options.set_limits(options_.broker.limits);
   // In development, do not wait for more consumer group members.
   options.groups.initial_rebalance_delay = 0ms;
   options.groups.max_pending_member_wait = 250ms;
-  options.metrics = &gateway_telemetry_->metrics();
+  options.metrics = &options_.own_telemetry->gateway->metrics();
   kafka_ = co_await platform::kafka::Server::open(std::move(options));
   endpoints_.kafka = kafka_->url();
 }
@@ -163,8 +163,8 @@ Task<> Platform::open_broker() {
 Task<> Platform::open_collector() {
   telemetry::TelemetryOptions own{.service = "collector", .tracing = false};
   own.log.sink = terminal_sink(options_.terminal, "collector");
-  collector_telemetry_ = std::make_unique<telemetry::Telemetry>(std::move(own));
-  const telemetry::AttachTelemetry attached(*collector_telemetry_);
+  options_.own_telemetry->collector = std::make_unique<telemetry::Telemetry>(std::move(own));
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->collector);
   // An external collector on this machine probably has the standard ports.
   const PlatformPorts ports = options_.otlp.empty() ? options_.ports : PlatformPorts::free();
   collector::CollectorOptions options{.data = options_.data / "traces",
@@ -190,12 +190,14 @@ Task<> Platform::open_gateway() {
   telemetry::TelemetryOptions options{.service = "gateway", .instance = gateway_instance_.id};
   options.log.sink = terminal_sink(options_.terminal, "gateway", gateway_instance_.id);
   const otlp::Settings inherited = co_await otlp::read_settings("none", process_variable);
-  gateway_telemetry_ = std::make_unique<telemetry::Telemetry>(inherited.limits.applied_to(std::move(options)));
-  telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  options_.own_telemetry->gateway =
+      std::make_unique<telemetry::Telemetry>(inherited.limits.applied_to(std::move(options)));
+  telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   const otlp::Settings exported = co_await export_settings(options_.otlp, endpoints_.otlp_grpc);
   output_exporter_ =
       std::make_unique<OutputExporter>(options_.terminal->output(), otlp::make_transport(*exported.logs));
-  exporter_ = std::make_unique<otlp::Exporter>(*gateway_telemetry_, otlp::make_transport(*exported.traces));
+  exporter_ =
+      std::make_unique<otlp::Exporter>(*options_.own_telemetry->gateway, otlp::make_transport(*exported.traces));
   exporter_->start();
   gateway::GatewayOptions base;
   base.registry = registry_;
@@ -238,8 +240,8 @@ Task<> Platform::open_dashboard() {
 
 Task<> Platform::open_admin() {
   readiness_.add("started").set(true);
-  metrics_ = telemetry::add_runtime_metrics(gateway_telemetry_->metrics(), Runtime::current());
-  add_health_routes(admin_routes_, *gateway_telemetry_, readiness_);
+  metrics_ = telemetry::add_runtime_metrics(options_.own_telemetry->gateway->metrics(), Runtime::current());
+  add_health_routes(admin_routes_, *options_.own_telemetry->gateway, readiness_);
   add_debug_routes(admin_routes_);
   gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
   admin_server_ = std::make_unique<http::Server>(
@@ -255,7 +257,7 @@ Task<> Platform::register_gateway() {
 }
 
 Task<> Platform::follow_registry() {
-  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   // In an external registry, they may belong to another `skerry dev`.
   if (etcd_ != nullptr) (void)co_await remove_entries_of_killed_instances(registry_).result();
   co_await with_scope([this](Scope& scope) -> Task<> {
@@ -267,17 +269,17 @@ Task<> Platform::follow_registry() {
 }
 
 Task<> Platform::follow_gateway_configuration() {
-  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   co_await gateway_->run();
 }
 
 Task<> Platform::run_broker() {
-  const telemetry::AttachTelemetry attached(*broker_telemetry_);
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->broker);
   co_await kafka_->run();
 }
 
 Task<> Platform::deliver_events() {
-  const telemetry::AttachTelemetry attached(*gateway_telemetry_);
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   const Mutex::Guard running = co_await triggers_running_.lock();
   events::internal::TriggerOptions options = gateway_triggers(options_.gateway_settings, directory_);
   options.triggers = options_.triggers;

@@ -40,6 +40,12 @@
 
 namespace skerry::platform {
 
+/// Must outlive Runtime::run(): the background task of a client that was dropped can log after the platform is gone.
+struct PlatformTelemetry {
+  // The gateway is the only part of the platform on the request path, so it has separate telemetry.
+  std::unique_ptr<telemetry::Telemetry> gateway, collector, broker;
+};
+
 struct PlatformOptions {
   /// Each server gets its own subdirectory.
   std::filesystem::path data;
@@ -77,6 +83,8 @@ struct PlatformOptions {
   /// Consumer groups for which the dashboard expects no member.
   std::set<std::string> groups_scaled_to_zero = {};
   BrokerEntry broker = {};
+  /// Required. The platform fills it.
+  PlatformTelemetry* own_telemetry = nullptr;
 };
 
 /// Belongs to the worker that started it.
@@ -124,10 +132,6 @@ class Platform {
   const PlatformOptions options_;
   Endpoints endpoints_;
   discovery::Instance gateway_instance_;
-  // The gateway is the only part of the platform on the request path, so it has separate telemetry.
-  std::unique_ptr<telemetry::Telemetry> gateway_telemetry_;
-  std::unique_ptr<telemetry::Telemetry> collector_telemetry_;
-  std::unique_ptr<telemetry::Telemetry> broker_telemetry_;
   Readiness readiness_;
   http::Routes admin_routes_;
   std::shared_ptr<skerry::etcd::Client> registry_;

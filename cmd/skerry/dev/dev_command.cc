@@ -12,6 +12,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {
 
@@ -27,15 +28,17 @@ int run_dev(const platform::DevOptions& options) {
     print_to(stderr, "skerry dev: {}\n", settings.error().message());
     return 2;
   }
+  platform::PlatformTelemetry own_telemetry;
   Runtime runtime({.stall_threshold = kStallThreshold});
   Result<> outcome = runtime.run([&]() -> Task<> {
-    platform::DevSession session(*std::move(settings), terminal);
+    platform::DevSession session(*std::move(settings), terminal, own_telemetry);
     const auto stop = [&](int signal) {
       terminal->say(fmt::format("stopping ({}); press Ctrl-C to exit immediately", ::sigdescr_np(signal)));
       session.request_stop();
     };
     co_await race(stop_by_signal(signals, stop), session.run());
   });
+  own_telemetry = {};  // its loggers hold the terminal
   if (outcome) {
     terminal->say("stopped");
     return 0;
