@@ -88,6 +88,13 @@ TEST(JsonParse, rejects_duplicate_key) {
   EXPECT_NE(json_test_problem(R"([{"x":{"a":[],"a":[]}}])"), "no error");
 }
 
+TEST(JsonParse, tells_similar_keys_from_equal_ones) {
+  using Numbers = std::map<std::string, int>;
+  EXPECT_EQ(parse_json<Numbers>(R"({"ab":1,"":2,"ac":3,"ad":4})").value().size(), 4U);
+  EXPECT_FALSE(parse_json<Numbers>(R"({"ab":1,"ac":2,"ad":3,"ac":4})"));
+  EXPECT_FALSE(parse_json<Numbers>(R"({"":1,"":2})"));
+}
+
 TEST(JsonParse, rejects_oversized_input_before_parsing) {
   EXPECT_EQ(json_test_problem("[1,2,3]", {.bytes_max = 6}),
             "RESOURCE_EXHAUSTED: JSON document of 7 bytes exceeds the limit of 6 bytes");

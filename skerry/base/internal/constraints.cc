@@ -93,6 +93,11 @@ std::optional<std::string> text_problem(const Constraints& limits, const TextPat
 }
 
 std::optional<std::string> number_problem(const Constraints& limits, long double number) {
+  // Most numbers lie within a plain range, which rounding cannot change.
+  if (!limits.exclusive_minimum && !limits.exclusive_maximum && (!limits.minimum || number >= *limits.minimum) &&
+      (!limits.maximum || number <= *limits.maximum)) {
+    return std::nullopt;
+  }
   const auto excess = [&](long double bound) { return as_stored(limits, number) - as_stored(limits, bound); };
   if (limits.minimum && excess(*limits.minimum) < 0) return "expected at least " + bound_text(*limits.minimum);
   if (limits.maximum && excess(*limits.maximum) > 0) return "expected at most " + bound_text(*limits.maximum);

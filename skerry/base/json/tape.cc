@@ -42,32 +42,39 @@ class BorrowedParser {
 };
 
 bool has_key_twice(const dom::object& object) {
-  std::array<std::string_view, kFewKeys> few;
-  if (object.size() <= few.size()) {
-    auto* end = few.begin();
-    for (const auto& member : object) {
-      if (std::find(few.begin(), end, member.key) != end) return true;
-      *end++ = member.key;
-    }
-    return false;
-  }
   std::vector<std::string_view> keys;
   for (const auto& member : object) keys.push_back(member.key);
   std::ranges::sort(keys);
   return std::ranges::adjacent_find(keys) != keys.end();
 }
 
+bool has_key_before(const dom::object& object, std::string_view key) {
+  for (auto member = object.begin(); member.key().data() != key.data(); ++member) {
+    if (member.key() == key) return true;
+  }
+  return false;
+}
+
 // Checks what simdjson does not: the depth limit and duplicate keys.
 bool is_acceptable(const dom::element& value, std::size_t depth_left) {
+  const auto accepts = [depth_left](const dom::element& inner) {
+    return (!inner.is_array() && !inner.is_object()) || is_acceptable(inner, depth_left - 1);
+  };
   if (dom::array array; !value.get(array)) {
     if (depth_left == 0) return false;
     for (const dom::element element : array) {
-      if (!is_acceptable(element, depth_left - 1)) return false;
+      if (!accepts(element)) return false;
     }
   } else if (dom::object object; !value.get(object)) {
-    if (depth_left == 0 || has_key_twice(object)) return false;
-    for (const dom::key_value_pair member : object) {
-      if (!is_acceptable(member.value, depth_left - 1)) return false;
+    const bool has_few_keys = object.size() <= kFewKeys;
+    if (depth_left == 0 || (!has_few_keys && has_key_twice(object))) return false;
+    // Each key sets one bit, so that most keys need no comparison.
+    std::uint64_t seen = 0;
+    for (const auto [key, inner] : object) {
+      const std::size_t hash = key.empty() ? 0 : (key.size() * 7) + static_cast<unsigned char>(key.front());
+      const std::uint64_t bit = std::uint64_t{1} << (hash % 64);
+      if ((has_few_keys && (seen & bit) != 0 && has_key_before(object, key)) || !accepts(inner)) return false;
+      seen |= bit;
     }
   }
   return true;
