@@ -218,39 +218,40 @@ TEST(Wal, entries_replayed_from_page_cache_survive_power_failure) {
   EXPECT_GT(replayed_unsynced, 0);
 }
 
+class WalWithSeed : public testing::TestWithParam<std::uint32_t> {};
+INSTANTIATE_TEST_SUITE_P(Seeds, WalWithSeed, testing::Range(0U, 12U));
+
 // A power failure at any point must leave every acknowledged entry, in order, followed by at most those of the
 // in-flight append. Appends are atomic.
-TEST(Wal, a_crash_at_any_change_loses_no_acknowledged_entry) {
-  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
-  std::mt19937 random(7);
+TEST_P(WalWithSeed, a_crash_at_any_change_loses_no_acknowledged_entry) {
+  const std::uint32_t seed = GetParam();
+  std::mt19937 random(seed);
   for (int crash_at = 0; crash_at < 120; ++crash_at) {
-    for (std::uint32_t seed = 0; seed < 12; ++seed) {
-      SCOPED_TRACE(testing::Message() << "crash at " << crash_at << ", seed " << seed);
-      MemoryDisk disk;
-      disk.crash_after(crash_at);
-      Entries acknowledged;
-      Entries attempted;
-      auto wal = open_wal(disk, 1, 2000);
-      while (wal.wal && !disk.crashed()) {
-        Entries batch;
-        for (std::uint32_t i = 0; i <= random() % 3; ++i)
-          batch.push_back(std::string(random() % 900, "abcdefghij"[random() % 10]));
-        attempted.insert(attempted.end(), batch.begin(), batch.end());
-        if (!wal->append(batch)) break;
-        acknowledged = attempted;
-      }
-      disk.restart(seed);
-      auto recovered = open_wal(disk, 1, 2000);
-      ASSERT_TRUE(recovered.wal) << recovered.wal.error().to_string();
-      ASSERT_TRUE(recovered.entries == acknowledged || recovered.entries == attempted);
-      // Second round: replayed entries persist, and the log remains writable.
-      ASSERT_TRUE(recovered->append(Entries{"after"}));
-      Entries expected = recovered.entries;
-      expected.push_back("after");
-      disk.crash_after(0);
-      disk.restart(seed + 1);
-      EXPECT_EQ(open_wal(disk, 1, 2000).entries, expected);
+    SCOPED_TRACE(testing::Message() << "crash at " << crash_at << ", seed " << seed);
+    MemoryDisk disk;
+    disk.crash_after(crash_at);
+    Entries acknowledged;
+    Entries attempted;
+    auto wal = open_wal(disk, 1, 2000);
+    while (wal.wal && !disk.crashed()) {
+      Entries batch;
+      for (std::uint32_t i = 0; i <= random() % 3; ++i)
+        batch.push_back(std::string(random() % 900, "abcdefghij"[random() % 10]));
+      attempted.insert(attempted.end(), batch.begin(), batch.end());
+      if (!wal->append(batch)) break;
+      acknowledged = attempted;
     }
+    disk.restart(seed);
+    auto recovered = open_wal(disk, 1, 2000);
+    ASSERT_TRUE(recovered.wal) << recovered.wal.error().to_string();
+    ASSERT_TRUE(recovered.entries == acknowledged || recovered.entries == attempted);
+    // Second round: replayed entries persist, and the log remains writable.
+    ASSERT_TRUE(recovered->append(Entries{"after"}));
+    Entries expected = recovered.entries;
+    expected.push_back("after");
+    disk.crash_after(0);
+    disk.restart(seed + 1);
+    EXPECT_EQ(open_wal(disk, 1, 2000).entries, expected);
   }
 }
 
