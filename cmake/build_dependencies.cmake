@@ -17,11 +17,6 @@ if(SKERRY_BUILD_TESTS)
   include(GoogleTest)
 endif()
 if(skerry_missing)
-  list(JOIN skerry_missing " " skerry_missing)
-  message(FATAL_ERROR " Skerry needs packages that are missing: apt-get install ${skerry_missing}")
+  skerry_name_missing()
+  message(FATAL_ERROR "${skerry_problem}")
 endif()
-
-# libbacktrace's header is among GCC's own, which are not for clang, so that folder is searched last.
-cmake_path(GET SKERRY_backtrace_LIBRARY PARENT_PATH backtrace_folder)
-find_path(SKERRY_BACKTRACE_HEADERS backtrace.h PATHS ${backtrace_folder}/include REQUIRED)
-set_target_properties(skerry_backtrace PROPERTIES INTERFACE_COMPILE_OPTIONS -idirafter${SKERRY_BACKTRACE_HEADERS})

@@ -35,9 +35,21 @@ function(skerry_sum_pch target)
   list(JOIN ARGN "\n" source)
   set(folder ${PROJECT_BINARY_DIR}/CMakeFiles/${target}.dir)
   file(WRITE ${folder}/headers.cc "${source}\n")
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -M headers.cc WORKING_DIRECTORY ${folder}
-    OUTPUT_VARIABLE headers COMMAND_ERROR_IS_FATAL ANY)
-  string(REGEX MATCHALL "/[^ \n]+" headers "${headers}")
+  # A package manager keeps its headers where the compiler does not look by itself.
+  find_path(SKERRY_FMT_HEADERS fmt/core.h)
+  find_path(SKERRY_GTEST_HEADERS gtest/gtest.h)
+  set(folders ${SKERRY_FMT_HEADERS} ${SKERRY_GTEST_HEADERS})
+  list(REMOVE_ITEM folders ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
+  list(TRANSFORM folders PREPEND -isystem)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 ${folders} -M headers.cc WORKING_DIRECTORY ${folder}
+    OUTPUT_VARIABLE headers RESULT_VARIABLE failed ERROR_QUIET)
+  if(failed)
+    # ccache then reads the precompiled header itself.
+    file(REMOVE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum)
+    return()
+  endif()
+  string(REGEX MATCHALL "/(\\\\ |[^ \n])+" headers "${headers}")
+  string(REPLACE "\\ " " " headers "${headers}")
   set(sums)
   foreach(header IN LISTS headers)
     file(SHA256 ${header} sum)
@@ -140,6 +152,27 @@ function(skerry_test name)
   endif()
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST ${filter}
     PROPERTIES TIMEOUT ${arg_TIMEOUT})
+endfunction()
+
+# Runs the cases of NAME_test that match the filter again, without the system calls that Linux 4.18 lacks.
+function(skerry_test_on_old_kernel name filter)
+  if(NOT SKERRY_BUILD_TESTS)
+    return()
+  endif()
+  add_dependencies(${name}_test old_kernel)
+  foreach(error ENOSYS EPERM EINVAL)
+    add_test(NAME ${name}_test.old_kernel.${error}
+      COMMAND old_kernel ${error} $<TARGET_FILE:${name}_test> --gtest_filter=${filter})
+    set_tests_properties(${name}_test.old_kernel.${error} PROPERTIES TIMEOUT 120 SKERRY_NEEDS ${name}_test
+      FAIL_REGULAR_EXPRESSION "Running 0 tests")
+  endforeach()
+endfunction()
+
+# For tests that expect a file and line of the target in a report, which a build without a type leaves out.
+function(skerry_keep_lines_for_tests target)
+  if(SKERRY_BUILD_TESTS AND NOT CMAKE_BUILD_TYPE)
+    target_compile_options(${target} PRIVATE -g1)
+  endif()
 endfunction()
 
 function(skerry_library name)

@@ -26,6 +26,14 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-fcoroutines -Wno-non-virtual-dtor -Wno-subobject-linkage -Wno-maybe-uninitialized)
 endif()
 
+# Before glibc 2.34, libraries pass this option on to their users, and the precompiled headers must agree with them.
+if(NOT CMAKE_HAVE_LIBC_PTHREAD)
+  add_compile_options(-pthread)
+  add_link_options(-pthread)
+endif()
+
+# Also for the precompiled headers; see skerry/base/CMakeLists.txt.
+add_compile_definitions($<$<VERSION_GREATER_EQUAL:${fmt_VERSION},12.2>:FMT_DEPRECATED_HEAVY_CORE>)
 add_compile_definitions($<$<CONFIG:Debug>:SKERRY_DEBUG=1>)
 
 if(SKERRY_SANITIZE)
@@ -56,7 +64,8 @@ if(SKERRY_CCACHE)
   endif()
 endif()
 
-find_program(SKERRY_LLD NAMES ld.lld-19 ld.lld)
+string(REGEX MATCH "^[0-9]+" compiler_major ${CMAKE_CXX_COMPILER_VERSION})
+find_program(SKERRY_LLD NAMES ld.lld-${compiler_major} ld.lld)
 if(SKERRY_LLD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_link_options(--ld-path=${SKERRY_LLD})
   if(CMAKE_INTERPROCEDURAL_OPTIMIZATION)

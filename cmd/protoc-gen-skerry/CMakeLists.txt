@@ -21,5 +21,5 @@ if(SKERRY_BUILD_TESTS)
     DEPS skerry_protoc_gen generator_testdata_proto)
   target_compile_definitions(protoc_gen_skerry_test PRIVATE
     SKERRY_GENERATOR_TESTDATA="${CMAKE_CURRENT_SOURCE_DIR}/testdata"
-    SKERRY_PROTOBUF_INCLUDE="${Protobuf_INCLUDE_DIRS}")
+    SKERRY_PROTOBUF_INCLUDE="${SKERRY_PROTOBUF_HEADERS}")
 endif()

@@ -2,6 +2,7 @@
 #include "cmd/protoc-gen-skerry/generator.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/zero_copy_stream.h>
 

@@ -40,7 +40,7 @@ std::string qualified(const FileDescriptor& file, const std::string& name) {
 std::vector<std::string> namespaces(const FileDescriptor& file) {
   std::vector<std::string> parts;
   if (file.package().empty()) return parts;
-  const std::string type = generated_type(file.package(), "M");
+  const std::string type = generated_type(std::string(file.package()), "M");
   for (std::size_t begin = 2, end = 0; (end = type.find("::", begin)) != std::string::npos; begin = end + 2) {
     parts.push_back(type.substr(begin, end - begin));
   }
@@ -54,11 +54,11 @@ std::string message_type(const google::protobuf::Descriptor& message, const Serv
   return hidden ? cpp::QualifiedClassName(&message) : name;
 }
 
-std::string interface_name(const ServiceDescriptor& service) { return identifier(service.name()); }
+std::string interface_name(const ServiceDescriptor& service) { return identifier(std::string(service.name())); }
 
-std::string client_name(const ServiceDescriptor& service) { return service.name() + "Client"; }
+std::string client_name(const ServiceDescriptor& service) { return std::string(service.name()) + "Client"; }
 
-std::string fake_name(const ServiceDescriptor& service) { return service.name() + "Fake"; }
+std::string fake_name(const ServiceDescriptor& service) { return std::string(service.name()) + "Fake"; }
 
 std::string qualified_interface_name(const ServiceDescriptor& service) {
   return qualified(*service.file(), interface_name(service));
@@ -70,7 +70,7 @@ std::string qualified_client_name(const ServiceDescriptor& service) {
 
 std::string method_name(const MethodDescriptor& method) {
   // A member named like its class would be a constructor, and the client has one member of its own.
-  const std::string name = identifier(method.name());
+  const std::string name = identifier(std::string(method.name()));
   const ServiceDescriptor& service = *method.service();
   const bool taken = name == interface_name(service) || name == client_name(service) || name == fake_name(service) ||
                      name == "channel_";

@@ -94,12 +94,12 @@ Values service_values(const ServiceDescriptor& service) {
           {"fake", fake_name(service)},
           {"qualified", qualified_interface_name(service)},
           {"qualified_client", qualified_client_name(service)},
-          {"full_name", service.full_name()}};
+          {"full_name", std::string(service.full_name())}};
 }
 
 std::string service_classes(const ServiceDescriptor& service) {
   Values values = service_values(service);
-  values.emplace_back("comment", comments_of(service, "", service.full_name() + "."));
+  values.emplace_back("comment", comments_of(service, "", std::string(service.full_name()) + "."));
   values.emplace_back("interface_methods", interface_methods(service));
   values.emplace_back("client_methods", client_methods(service));
   values.emplace_back("fake_methods", fake_methods(service));
@@ -275,6 +275,7 @@ std::string write_source(const FileDescriptor& file) {
   out += fmt::format("#include \"{}.skerry.h\"\n\n", stem(file));
   if (file.service_count() == 0) return out;
   out += "#include <utility>\n\n#include \"skerry/grpc/definition.h\"\n#include \"skerry/grpc/stub.h\"\n\n";
+#include <fmt/ranges.h>
   out += "// The table and the definition name deprecated methods too.\n";
   out += "#pragma GCC diagnostic ignored \"-Wdeprecated-declarations\"\n\n";
   out += open_namespaces(file);

@@ -85,7 +85,7 @@ Result<std::string> cluster_url(const Plan& plan, const LocalUrl& url, BareHosts
 }
 
 json::value* written_at(json::value& value, std::string_view pointer) {
-  json::error_code ignored;
+  boost::system::error_code ignored;
   json::value* found = value.find_pointer(pointer, ignored);
   return found != nullptr && !found->is_null() ? found : nullptr;
 }

@@ -110,7 +110,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
 
 const json::value& Plan::at(std::string_view pointer) const {
   static const json::value absent;
-  json::error_code ignored;
+  boost::system::error_code ignored;
   const json::value* found = written.find_pointer(pointer, ignored);
   return found != nullptr ? *found : absent;
 }

@@ -9,4 +9,5 @@ skerry_library(platform_supervisor
   TESTS direct_calls_test.cc process_test.cc service_problems_test.cc supervised_instance_test.cc
         reconciliation_test.cc reconciliation_simulation_test.cc program_jobs_test.cc
   TEST_DEPS skerry::sim)
+skerry_test_on_old_kernel(platform_supervisor Process.*)
 skerry_header_samples(platform_supervisor SRC header_samples.cc)

@@ -22,6 +22,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/old_glibc.h"
 
 extern char** environ;
 
@@ -30,6 +31,9 @@ namespace {
 
 // The kernel has no notification for a process group that becomes empty.
 constexpr std::chrono::milliseconds kGroupPollInterval{10};
+// pidfd_open(2) came with Linux 5.3, so older headers lack its number. Where the call fails, wait() polls.
+constexpr long kPidfdOpenCall = 434;
+constexpr std::chrono::milliseconds kExitPollInterval{25};
 // The largest pipe that an unprivileged process can ask for by default.
 constexpr std::size_t kMaxFinalOutputBytes = std::size_t{1} << 20;
 
@@ -62,7 +66,7 @@ void close_private_descriptors(int kept) {
   const UniqueFd folder(::open("/proc/self/fd", O_RDONLY | O_CLOEXEC));
   alignas(dirent64) std::array<char, 4096> entries{};
   for (;;) {
-    const ssize_t size = ::getdents64(folder.get(), entries.data(), entries.size());
+    const ssize_t size = ::syscall(SYS_getdents64, folder.get(), entries.data(), entries.size());
     if (size <= 0) return;
     for (const char* at = entries.data(); at < entries.data() + size;
          at += reinterpret_cast<const dirent64*>(at)->d_reclen) {
@@ -160,11 +164,8 @@ void reap_orphans(const std::function<bool(pid_t)>& is_owned) {
 }
 
 std::string ProcessExit::to_string() const {
-  if (signal != 0) {
-    const char* description = ::sigdescr_np(signal);
-    return fmt::format("was terminated by signal {} ({})", signal,
-                       description != nullptr ? description : "unknown signal");
-  }
+  if (signal != 0)
+    return fmt::format("was terminated by signal {} ({})", signal, skerry::internal::signal_description(signal));
   return fmt::format("exited with code {}", code);
 }
 
@@ -202,13 +203,7 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
   do {
     size = ::read(failure->read_end.get(), &prepared, 1);
   } while (size < 0 && errno == EINTR);
-  UniqueFd pidfd(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));
-  if (!pidfd) {
-    const int open_error = errno;
-    ::kill(pid, SIGKILL);
-    ::waitpid(pid, nullptr, 0);
-    return fail(system_error(open_error, "pidfd_open"));
-  }
+  UniqueFd pidfd(static_cast<int>(::syscall(kPidfdOpenCall, pid, 0)));
   ::fcntl(output->read_end.get(), F_SETFL, O_NONBLOCK);
   ::fcntl(failure->read_end.get(), F_SETFL, O_NONBLOCK);
   return std::unique_ptr<Process>(new Process(options, pid, std::move(pidfd), std::move(failure->read_end),
@@ -243,7 +238,8 @@ Task<> Process::started() {
 
 Task<ProcessExit> Process::wait() {
   if (exit_) co_return *exit_;
-  internal::ScopedWatch watch(pidfd_.get());
+  std::optional<internal::ScopedWatch> watch;
+  if (pidfd_) watch.emplace(pidfd_.get());
   for (;;) {
     siginfo_t info{};
     if (::waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG) != 0)
@@ -252,7 +248,11 @@ Task<ProcessExit> Process::wait() {
       exit_ = exit_of(info);
       co_return *exit_;
     }
-    co_await watch.readable();
+    if (watch) {
+      co_await watch->readable();
+    } else {
+      co_await sleep(kExitPollInterval);
+    }
   }
 }
 

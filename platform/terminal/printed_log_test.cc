@@ -6,6 +6,7 @@
 #include <opentelemetry/proto/logs/v1/logs.pb.h>
 
 #include "skerry/base/encoding.h"
+#include "skerry/grpc/testing/message_text.h"
 
 namespace skerry::platform {
 namespace {
@@ -17,7 +18,7 @@ std::string printed_as(std::string_view text) {
   std::string summary = fmt::format("{}|{}|{}|{}|", record.time_unix_nano(), static_cast<int>(record.severity_number()),
                                     record.body().string_value(), hex_encode(record.trace_id()).substr(0, 4));
   for (const auto& attribute : record.attributes()) {
-    summary += attribute.key() + "=" + attribute.value().ShortDebugString() + ";";
+    summary += attribute.key() + "=" + skerry::grpc::testing::message_text(attribute.value()) + ";";
   }
   return summary;
 }

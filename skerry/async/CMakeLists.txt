@@ -14,7 +14,7 @@ skerry_library(async
     internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc diagnostics/symbol_name.cc sync.cc
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc ${debug_sources}
   DEPS skerry::base Threads::Threads
-  PRIVATE_DEPS skerry_backtrace
+  PRIVATE_DEPS ${CMAKE_DL_LIBS}
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
         condition_test.cc context_test.cc crash_report_test.cc finally_test.cc leak_check_test.cc live_test.cc
         once_test.cc parallel_map_test.cc race_test.cc recover_test.cc runtime_test.cc rw_lock_test.cc scope_all_test.cc
@@ -24,6 +24,13 @@ skerry_library(async
         internal/cancel_test.cc internal/recycled_test.cc internal/timer_wheel_test.cc testing/channel_history_test.cc
         testing/channel_model_test.cc testing/channel_programs_test.cc testing/channel_stress_test.cc
         catching_test.cc)
+if(skerry_backtrace_library)
+  target_link_libraries(skerry_async PRIVATE skerry_${skerry_backtrace_library})
+  string(REPLACE stdc++exp __glibcxx_backtrace prefix ${skerry_backtrace_library})
+  target_compile_definitions(skerry_async PRIVATE SKERRY_BACKTRACE_PREFIX="${prefix}_")
+else()
+  message(WARNING " Crash reports will show addresses instead of names; for names, install libbacktrace")
+endif()
 # Code that includes the headers must use the same frame allocator as the library.
 if(SKERRY_SANITIZE)
   target_compile_definitions(skerry_async PUBLIC SKERRY_SANITIZED=1)
@@ -47,3 +54,4 @@ if(before)
   file(GENERATE OUTPUT lifetimes_end.h CONTENT "${after}\n")
   skerry_misuse_test(async SRC lifetime_misuse.cc OPTIONS -I${CMAKE_CURRENT_BINARY_DIR} -include lifetimes_begin.h)
 endif()
+skerry_keep_lines_for_tests(async_test)

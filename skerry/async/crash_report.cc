@@ -17,6 +17,7 @@
 #include "skerry/async/diagnostics/signal_writer.h"
 #include "skerry/async/internal/live_view.h"
 #include "skerry/async/runtime.h"
+#include "skerry/base/internal/old_glibc.h"
 
 namespace skerry {
 
@@ -24,12 +25,15 @@ namespace internal {
 namespace {
 
 constexpr std::array kCrashSignals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
+constexpr std::array kCrashSignalNames{"SEGV", "BUS", "FPE", "ILL", "ABRT"};
 // The process is killed after this timeout even if the report hangs.
 constexpr unsigned kReportSeconds = 10;
 
 const char* signal_name(int signal) {
-  const char* name = ::sigabbrev_np(signal);
-  return name != nullptr ? name : "?";
+  for (std::size_t i = 0; i < kCrashSignals.size(); ++i) {
+    if (kCrashSignals[i] == signal) return kCrashSignalNames[i];
+  }
+  return "?";
 }
 
 void write_stack(SignalWriter& out, const void* context) {
@@ -65,11 +69,11 @@ void write_report(int signal, const siginfo_t* info, const void* context) {
 void on_crash(int signal, siginfo_t* info, void* context) {
   static std::atomic<pid_t> reporter{0};
   pid_t before = 0;
-  if (reporter.compare_exchange_strong(before, ::gettid())) {
+  if (reporter.compare_exchange_strong(before, kernel_thread_id())) {
     std::signal(SIGALRM, SIG_DFL);
     ::alarm(kReportSeconds);
     write_report(signal, info, context);
-  } else if (before != ::gettid()) {
+  } else if (before != kernel_thread_id()) {
     // Another thread is already reporting and will terminate the process.
     for (;;) ::pause();
   }

@@ -8,6 +8,10 @@ skerry_library(base
         utf8_test.cc internal/lru_map_test.cc internal/quantity_test.cc internal/rfc3339_test.cc
         internal/saved_text_test.cc internal/text_test.cc internal/url_parts_test.cc internal/varint_test.cc
         model_test.cc rules_test.cc)
+# From this version on, <fmt/core.h> declares fmt::format only on request.
+if(fmt_VERSION VERSION_GREATER_EQUAL 12.2)
+  target_compile_definitions(skerry_base PUBLIC FMT_DEPRECATED_HEAVY_CORE)
+endif()
 skerry_misuse_test(base SRC rules_misuse.cc)
 skerry_header_samples(base SRC header_samples.cc)
 

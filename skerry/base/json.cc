@@ -32,40 +32,40 @@ class DocumentBuilder {
   static constexpr std::size_t max_key_size = json::string::max_size();
   static constexpr std::size_t max_string_size = json::string::max_size();
 
-  bool on_document_begin(json::error_code&) { return true; }
-  bool on_document_end(json::error_code&) { return true; }
-  bool on_object_begin(json::error_code&) { return open(json::object()); }
-  bool on_object_end(std::size_t, json::error_code& ec) { return close(ec); }
-  bool on_array_begin(json::error_code&) { return open(json::array()); }
-  bool on_array_end(std::size_t, json::error_code& ec) { return close(ec); }
-  bool on_key_part(json::string_view part, std::size_t, json::error_code&) { return extend(part); }
-  bool on_key(json::string_view part, std::size_t, json::error_code&) {
+  bool on_document_begin(boost::system::error_code&) { return true; }
+  bool on_document_end(boost::system::error_code&) { return true; }
+  bool on_object_begin(boost::system::error_code&) { return open(json::object()); }
+  bool on_object_end(std::size_t, boost::system::error_code& ec) { return close(ec); }
+  bool on_array_begin(boost::system::error_code&) { return open(json::array()); }
+  bool on_array_end(std::size_t, boost::system::error_code& ec) { return close(ec); }
+  bool on_key_part(json::string_view part, std::size_t, boost::system::error_code&) { return extend(part); }
+  bool on_key(json::string_view part, std::size_t, boost::system::error_code&) {
     extend(part);
     open_.back().key = std::move(text_);
     open_.back().awaits_value = true;
     text_.clear();
     return true;
   }
-  bool on_string_part(json::string_view part, std::size_t, json::error_code&) { return extend(part); }
-  bool on_string(json::string_view part, std::size_t, json::error_code& ec) {
+  bool on_string_part(json::string_view part, std::size_t, boost::system::error_code&) { return extend(part); }
+  bool on_string(json::string_view part, std::size_t, boost::system::error_code& ec) {
     extend(part);
     json::string text(text_);
     text_.clear();
     return add(std::move(text), ec);
   }
-  bool on_number_part(json::string_view, json::error_code&) { return true; }
-  bool on_int64(std::int64_t number, json::string_view, json::error_code& ec) { return add(number, ec); }
-  bool on_uint64(std::uint64_t number, json::string_view, json::error_code& ec) { return add(number, ec); }
-  bool on_double(double number, json::string_view token, json::error_code& ec) {
+  bool on_number_part(json::string_view, boost::system::error_code&) { return true; }
+  bool on_int64(std::int64_t number, json::string_view, boost::system::error_code& ec) { return add(number, ec); }
+  bool on_uint64(std::uint64_t number, json::string_view, boost::system::error_code& ec) { return add(number, ec); }
+  bool on_double(double number, json::string_view token, boost::system::error_code& ec) {
     // The text was given to the parser as one piece, so the token is the whole number.
     std::from_chars(token.data(), token.data() + token.size(), number);
     if (!std::isfinite(number)) return refuse("number out of range for a double", ec);
     return add(number, ec);
   }
-  bool on_bool(bool value, json::error_code& ec) { return add(value, ec); }
-  bool on_null(json::error_code& ec) { return add(nullptr, ec); }
-  bool on_comment_part(json::string_view, json::error_code&) { return true; }
-  bool on_comment(json::string_view, json::error_code&) { return true; }
+  bool on_bool(bool value, boost::system::error_code& ec) { return add(value, ec); }
+  bool on_null(boost::system::error_code& ec) { return add(nullptr, ec); }
+  bool on_comment_part(json::string_view, boost::system::error_code&) { return true; }
+  bool on_comment(json::string_view, boost::system::error_code&) { return true; }
 
   json::value& document() { return document_; }
   /// Why this builder aborted the parse; empty if the parser itself found the error.
@@ -101,13 +101,13 @@ class DocumentBuilder {
     return true;
   }
 
-  bool close(json::error_code& ec) {
+  bool close(boost::system::error_code& ec) {
     json::value done = std::move(open_.back().container);
     open_.pop_back();
     return add(std::move(done), ec);
   }
 
-  bool add(json::value value, json::error_code& ec) {
+  bool add(json::value value, boost::system::error_code& ec) {
     if (open_.empty()) {
       document_ = std::move(value);
       return true;
@@ -125,7 +125,7 @@ class DocumentBuilder {
         fmt::format("duplicate key {}", json::serialize(json::string(utf8_prefix(top.key, kMaxShownKeyBytes)))), ec);
   }
 
-  bool refuse(std::string problem, json::error_code& ec) {
+  bool refuse(std::string problem, boost::system::error_code& ec) {
     problem_ = std::move(problem);
     ec = json::error::syntax;
     return false;
@@ -175,7 +175,7 @@ Result<json::value> parse_json_value(std::string_view text, const JsonOptions& o
   json::parse_options parse_options;
   parse_options.max_depth = options.depth_max;
   json::basic_parser<DocumentBuilder> parser(parse_options);
-  json::error_code ec;
+  boost::system::error_code ec;
   const std::size_t used = parser.write_some(false, text.data(), text.size(), ec);
   if (ec) {
     std::string problem = parser.handler().problem().empty() ? ec.message() : parser.handler().problem();

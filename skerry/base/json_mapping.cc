@@ -84,7 +84,7 @@ template <class T>
 std::optional<T> whole_number(const JsonPlace& place) {
   T number{};
   if (!element_of(place.value).get(number)) return number;
-  json::error_code ec;
+  boost::system::error_code ec;
   const json::value value = document_of(element_of(place.value));
   number = value.to_number<T>(ec);
   if (ec || (value.is_double() && may_be_rounded(value.get_double()))) return std::nullopt;

@@ -2,6 +2,7 @@
 #include "skerry/config/store.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

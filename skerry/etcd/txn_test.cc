@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/etcd/client/wire.h"
+#include "skerry/grpc/testing/message_text.h"
 
 namespace skerry {
 namespace {
@@ -22,7 +23,7 @@ TEST(Txn, converts_to_wire_request) {
       .then(Operation::remove(etcd::KeyRange::prefix("b/")))
       .otherwise(Operation::range("a"))
       .otherwise(Operation::txn(Txn().then(Operation::remove("z"))));
-  EXPECT_EQ(etcd::wire::txn_request(txn).ShortDebugString(),
+  EXPECT_EQ(skerry::grpc::testing::message_text(etcd::wire::txn_request(txn)),
             R"(compare { key: "a" version: 0 } )"
             R"(compare { result: NOT_EQUAL target: VALUE key: "b" value: "x" } )"
             R"(compare { result: LESS target: MOD key: "c" mod_revision: 7 } )"
@@ -61,18 +62,18 @@ TEST(Txn, results_come_in_the_order_of_the_operations) {
 }
 
 TEST(Txn, range_options_convert_to_wire_fields) {
-  EXPECT_EQ(etcd::wire::range_request(etcd::KeyRange::from("k"), {.limit = 1,
-                                                                  .revision = 2,
-                                                                  .sort_order = etcd::SortOrder::kDescend,
-                                                                  .sort_target = etcd::SortTarget::kModRevision,
-                                                                  .serializable = true,
-                                                                  .keys_only = true,
-                                                                  .count_only = true,
-                                                                  .min_mod_revision = 3,
-                                                                  .max_mod_revision = 4,
-                                                                  .min_create_revision = 5,
-                                                                  .max_create_revision = 6})
-                .ShortDebugString(),
+  EXPECT_EQ(skerry::grpc::testing::message_text(
+                etcd::wire::range_request(etcd::KeyRange::from("k"), {.limit = 1,
+                                                                      .revision = 2,
+                                                                      .sort_order = etcd::SortOrder::kDescend,
+                                                                      .sort_target = etcd::SortTarget::kModRevision,
+                                                                      .serializable = true,
+                                                                      .keys_only = true,
+                                                                      .count_only = true,
+                                                                      .min_mod_revision = 3,
+                                                                      .max_mod_revision = 4,
+                                                                      .min_create_revision = 5,
+                                                                      .max_create_revision = 6})),
             R"(key: "k" range_end: "\000" limit: 1 revision: 2 sort_order: DESCEND sort_target: MOD )"
             "serializable: true keys_only: true count_only: true min_mod_revision: 3 max_mod_revision: 4 "
             "min_create_revision: 5 max_create_revision: 6");

@@ -212,6 +212,7 @@ TEST_F(BusTest, writes_lists_and_redrives_a_dead_letter) {
     const std::string topic = cluster_.new_topic("orders", 1);
     const std::string group = Cluster::unique("payment");
     (void)cluster_.new_topic("unused", 1);
+    cluster_.expect_topic(retry_topic(topic, group), 1);
     auto bus = co_await make_bus("order");
     std::atomic<bool> healed = false;
     std::atomic<int> handled = 0;

@@ -126,6 +126,7 @@ TEST(Guide, samples_take_orders_from_accepted_to_paid_despite_failure) {
   kafka::testing::Cluster cluster;
   disk::TemporaryDirectory folder;
   const Topics topics{.orders = cluster.new_topic("orders", 2), .payments = cluster.new_topic("payments", 2)};
+  cluster.expect_topic(events::retry_topic(topics.orders, "payment"), 2);
   telemetry::Telemetry telemetry({.log = {.target = telemetry::LogTarget::kNone}});
   Runtime runtime({.workers = 1});
   const Result<> ended = runtime.run([&]() -> Task<> {

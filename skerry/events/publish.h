@@ -28,7 +28,7 @@ template <class T>
 concept ProtobufMessage = std::default_initializable<T> && requires(T message, std::string bytes) {
   { message.SerializeToString(&bytes) } -> std::same_as<bool>;
   { message.ParseFromString(bytes) } -> std::same_as<bool>;
-  { message.GetTypeName() } -> std::convertible_to<std::string>;
+  std::string(message.GetTypeName());
 };
 
 /// A protobuf message, or a struct with a BOOST_DESCRIBE_STRUCT line (skerry/base/json.h), which travels as JSON.
@@ -48,7 +48,7 @@ inline constexpr DataFormat kFormatOf = ProtobufMessage<T> ? DataFormat::kProtob
 template <EventMessage T>
 std::string event_type() {
   if constexpr (ProtobufMessage<T>) {
-    return T().GetTypeName();
+    return std::string(T().GetTypeName());
   } else if constexpr (requires { T::kEventType; }) {
     return std::string(T::kEventType);
   } else {

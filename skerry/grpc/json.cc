@@ -11,12 +11,14 @@
 
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/grpc/internal/message_stream.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 
 namespace skerry::grpc {
 namespace {
 
 using google::protobuf::Descriptor;
 
+#if GOOGLE_PROTOBUF_VERSION < 4022000
 // The path in front of protobuf's reports, which read "(items[2].quantity): invalid value ...", and for an unknown
 // field "color: Cannot find field." or "(items[2]) color: Cannot find field.". Empty where the report begins otherwise.
 std::string field_path(std::string_view report) {
@@ -32,8 +34,30 @@ std::string field_path(std::string_view report) {
   if (!path.empty() && !name.empty()) path += '.';
   return path.append(name);
 }
+#else
+// The path in protobuf's reports, which read "invalid JSON in Order @ items[2].quantity: int32, near 1:9 (offset 8):
+// REASON". For an unknown field, the reason is "no such field: 'color'".
+std::string field_path(std::string_view report) {
+  const auto between = [](std::string_view text, std::string_view start, char end) {
+    const std::size_t at = text.find(start);
+    text.remove_prefix(at == std::string_view::npos ? text.size() : at + start.size());
+    return text.substr(0, text.find(end));
+  };
+  if (report.ends_with("unexpected EOF")) return "";
+  std::string path(between(report.substr(0, report.find("(offset")), " @ ", ':'));
+  const std::string_view unknown = between(report, "): no such field: '", '\'');
+  if (!path.empty() && !unknown.empty()) path += '.';
+  return path.append(unknown);
+}
+#endif
 
 Error json_error(std::string_view report) {
+#if GOOGLE_PROTOBUF_VERSION >= 4022000
+  // These versions add spaces at random.
+  std::string even(report);
+  even.erase(std::ranges::unique(even, [](char a, char b) { return a == ' ' && b == ' '; }).begin(), even.end());
+  report = even;
+#endif
   const std::string path = field_path(report);
   // The first line is followed by an excerpt of the input with a marker.
   const Error error = Error::invalid_argument("malformed JSON: {}", report.substr(0, report.find('\n')));
@@ -97,8 +121,6 @@ bool may_hold_mask(const Descriptor& type, std::set<const Descriptor*>& seen) {
   return false;
 }
 
-google::protobuf::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
-
 }  // namespace
 
 Result<> message_from_json(std::string_view json, google::protobuf::Message& message) {
@@ -106,14 +128,19 @@ Result<> message_from_json(std::string_view json, google::protobuf::Message& mes
   if (has_growing_mask(json) && may_hold_mask(*message.GetDescriptor(), seen)) {
     return fail(Error::invalid_argument("malformed JSON: a field mask has too many parentheses"));
   }
-  const auto status = google::protobuf::util::JsonStringToMessage(piece(without_bom(json)), &message);
+  const auto status =
+      google::protobuf::util::JsonStringToMessage(grpc::internal::protobuf_text(without_bom(json)), &message);
   if (status.ok()) return {};
   return fail(json_error({status.message().data(), status.message().size()}));
 }
 
 Result<std::string> message_to_json(const google::protobuf::Message& message) {
   google::protobuf::util::JsonPrintOptions options;
+#if GOOGLE_PROTOBUF_VERSION < 5026000
   options.always_print_primitive_fields = true;
+#else
+  options.always_print_fields_with_no_presence = true;
+#endif
   std::string json;
   const auto status = google::protobuf::util::MessageToJsonString(message, &json, options);
   if (status.ok()) return json;

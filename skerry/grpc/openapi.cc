@@ -131,7 +131,7 @@ class Document {
     }
     for (std::size_t i = 0; i < rules.size(); ++i) {
       // Each binding is a separate operation and needs a unique id.
-      add_rule(method, rules[i], method.full_name() + (i == 0 ? "" : fmt::format("_{}", i + 1)));
+      add_rule(method, rules[i], std::string(method.full_name()) + (i == 0 ? "" : fmt::format("_{}", i + 1)));
     }
   }
 

@@ -77,7 +77,7 @@ class Reflector {
   }
 
   void add_with_imports(const FileDescriptor& file, bool asked_for, Response& response) {
-    const bool first_time = sent_.insert(file.name()).second;
+    const bool first_time = sent_.emplace(file.name()).second;
     if (!first_time && !asked_for) return;
     google::protobuf::FileDescriptorProto proto;
     file.CopyTo(&proto);

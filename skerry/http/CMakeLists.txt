@@ -12,6 +12,7 @@ skerry_library(http
        websocket/frame.cc websocket/handshake.cc websocket/reader.cc websocket/session.cc internal/client_error.cc
        error_format.cc operation.cc pagination.cc with_status.cc internal/error_responses.cc
        internal/route_signature.cc internal/security_scheme.cc internal/error_schema.cc
+       files/open_beneath.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc
@@ -28,6 +29,7 @@ skerry_library(http
         websocket/attack_test.cc websocket/reader_test.cc internal/client_error_test.cc
         error_format_test.cc handler_types_test.cc
   TEST_DEPS skerry::disk skerry::testing skerry::sim PkgConfig::nghttp2)
+skerry_test_on_old_kernel(http *Files.*)
 skerry_header_samples(http SRC header_samples.cc)
 skerry_misuse_test(http SRC routes_misuse.cc)
 

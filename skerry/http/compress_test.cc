@@ -3,11 +3,11 @@
 
 #include <dlfcn.h>
 #include <gtest/gtest.h>
-#include <malloc.h>
 
 #include "skerry/async/channel.h"
 #include "skerry/async/sync.h"
 #include "skerry/http/compression/content_coding.h"
+#include "skerry/http/testing/heap.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/testing/http.h"
 
@@ -164,8 +164,7 @@ std::size_t heap_bytes_in_use() {
   using Counter = std::size_t (*)();
   if (void* counter = ::dlsym(RTLD_DEFAULT, "__sanitizer_get_current_allocated_bytes"))
     return reinterpret_cast<Counter>(counter)();
-  const struct mallinfo2 info = ::mallinfo2();
-  return info.uordblks + info.hblkhd;
+  return testing::allocated_bytes();
 }
 
 /// Has another chunk whenever it is read.

@@ -79,6 +79,22 @@ TEST_F(Files, blocks_path_traversal) {
   EXPECT_EQ(send_request(routes_, "GET", "/f/.well-known/security.txt").status, 200);
 }
 
+TEST_F(Files, resolves_chains_of_links_as_the_kernel_does) {
+  fs::create_symlink("../pictures/./one.png", root_ / "site/docs/up.png");
+  fs::create_directory_symlink("docs//", root_ / "site/current");
+  fs::create_directory_symlink("..", root_ / "site/docs/parent");
+  fs::create_symlink("docs/parent/../outside.txt", root_ / "site/detour.txt");
+  fs::create_symlink("../site/index.html", root_ / "site/out_and_in.html");
+  fs::create_symlink("index.html/", root_ / "site/slash.html");
+  fs::create_symlink("loop", root_ / "site/loop");
+  serve();
+  EXPECT_EQ(send_request(routes_, "GET", "/f/current/up.png").body.bytes(), "png");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/current/parent/current/").body.bytes(), "docs");
+  for (const char* target : {"/f/detour.txt", "/f/out_and_in.html", "/f/slash.html", "/f/loop", "/f/loop/x"}) {
+    EXPECT_EQ(send_request(routes_, "GET", target).status, 404) << target;
+  }
+}
+
 TEST_F(Files, follows_only_permitted_symlinks) {
   fs::create_symlink("../outside.txt", root_ / "site/out.txt");
   fs::create_symlink("index.html", root_ / "site/in.html");

@@ -10,7 +10,7 @@ skerry_library(kafka
        producer/wire.cc internal/json_fit.cc internal/record_sender.cc internal/topic_limit.cc
        librdkafka/credential_watch.cc internal/partitioner.cc internal/property_names.cc
   DEPS skerry::async skerry::kafka_properties skerry::resilience skerry::telemetry
-  PRIVATE_DEPS PkgConfig::rdkafka
+  PRIVATE_DEPS skerry::net PkgConfig::rdkafka
   TESTS admin_test.cc consumer_test.cc producer_test.cc properties_test.cc consumer/commit_queue_test.cc
         consumer/fault_test.cc consumer/pause_test.cc consumer/rebalance_test.cc librdkafka/errors_test.cc
         librdkafka/instance_test.cc producer/fault_test.cc librdkafka/credential_watch_test.cc

@@ -4,3 +4,4 @@ skerry_library(process
   DEPS skerry::grpc skerry::http skerry::net skerry::telemetry
   TESTS admin_routes_test.cc readiness_test.cc internal/caller_rules_test.cc)
 skerry_header_samples(process SRC header_samples.cc)
+skerry_keep_lines_for_tests(skerry_process)

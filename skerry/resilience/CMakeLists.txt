@@ -6,3 +6,4 @@ skerry_library(resilience
         internal/token_bucket_test.cc internal/fair_breaker_test.cc)
 
 skerry_header_samples(resilience SRC header_samples.cc)
+skerry_keep_lines_for_tests(resilience_test)

@@ -144,9 +144,12 @@ void ChildProcess::wait_until(const std::function<bool()>& is_ready) {
 }
 
 bool ChildProcess::ends_within(int milliseconds) {
-  const UniqueFd process(static_cast<int>(syscall(SYS_pidfd_open, pid_, 0)));
-  pollfd end{.fd = process.get(), .events = POLLIN, .revents = 0};
-  if (TEMP_FAILURE_RETRY(poll(&end, 1, milliseconds)) <= 0) return false;
+  const auto limit = std::chrono::steady_clock::now() + std::chrono::milliseconds(milliseconds);
+  siginfo_t info{};
+  while (waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0) {
+    if (std::chrono::steady_clock::now() >= limit) return false;
+    poll(nullptr, 0, 2);
+  }
   reap();
   return true;
 }

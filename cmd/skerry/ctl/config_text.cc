@@ -2,6 +2,7 @@
 #include "cmd/skerry/ctl/config_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 

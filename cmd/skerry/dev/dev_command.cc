@@ -11,6 +11,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
+#include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -33,7 +34,8 @@ int run_dev(const platform::DevOptions& options) {
   Result<> outcome = runtime.run([&]() -> Task<> {
     platform::DevSession session(*std::move(settings), terminal, own_telemetry);
     const auto stop = [&](int signal) {
-      terminal->say(fmt::format("stopping ({}); press Ctrl-C to exit immediately", ::sigdescr_np(signal)));
+      terminal->say(
+          fmt::format("stopping ({}); press Ctrl-C to exit immediately", skerry::internal::signal_description(signal)));
       session.request_stop();
     };
     co_await race(stop_by_signal(signals, stop), session.run());

@@ -69,7 +69,7 @@ class Participants {
   }
   template <class Command, class Done>
   skerry::Task<> handle(Command command, std::string answers) {
-    const std::string name = command.GetDescriptor()->name();
+    const std::string name(command.GetDescriptor()->name());
     bool silent = false;
     std::string reason;
     {

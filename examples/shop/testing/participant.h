@@ -13,6 +13,8 @@
 #include "examples/shop/participant.h"
 #include "examples/shop/testing/events.h"
 
+#include "skerry/grpc/testing/message_text.h"
+
 namespace shop {
 
 /// Sends commands and records the replies as text.
@@ -26,7 +28,7 @@ class Asker {
   template <class Answer>
   void hear() {
     listener_.hear<Answer>(topics_.answers, [](const Answer& answer, const skerry::events::EventContext&) {
-      return fmt::format("{} {}", answer.GetDescriptor()->name(), answer.ShortDebugString());
+      return fmt::format("{} {}", answer.GetDescriptor()->name(), skerry::grpc::testing::message_text(answer));
     });
   }
   skerry::Task<> run() { return listener_.run(); }

@@ -2,6 +2,7 @@
 #include "platform/collector/analysis/endpoints.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

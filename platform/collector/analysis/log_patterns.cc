@@ -2,6 +2,7 @@
 #include "platform/collector/analysis/log_patterns.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

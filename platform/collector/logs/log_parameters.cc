@@ -2,6 +2,7 @@
 #include "platform/collector/logs/log_parameters.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

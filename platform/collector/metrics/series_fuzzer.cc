@@ -2,7 +2,6 @@
 //
 // Fuzzes the parsers around the series store. The first byte selects remote write (without snappy), OTLP in protobuf's
 // text or binary format, a log record, or chunks. Whatever the store accepts must come back after a restart.
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/text_format.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 #include <snappy.h>
@@ -17,6 +16,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/disk/memory_disk.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 
 namespace skerry::platform::collector::series_fuzzer {
 
@@ -40,7 +40,7 @@ void write_request(char kind, const std::string& body) {
     snappy::Compress(body.data(), body.size(), &compressed);
     (void)store_remote_write(*store, compressed);
   } else {
-    const google::protobuf::LogSilencer silencer;
+    const skerry::grpc::internal::ProtobufLogSilencer silencer;
     opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest request;
     google::protobuf::TextFormat::Parser parser;
     parser.SetRecursionLimit(50);

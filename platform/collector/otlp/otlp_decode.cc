@@ -3,7 +3,6 @@
 
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/util/json_util.h>
 #include <google/protobuf/util/type_resolver_util.h>
 #include <opentelemetry/proto/collector/logs/v1/logs_service.pb.h>
@@ -17,6 +16,7 @@
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/json_writer.h"
 #include "skerry/base/utf8.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -85,9 +85,8 @@ Result<std::string> json_to_protobuf(std::string_view json, const google::protob
   google::protobuf::util::JsonParseOptions options;
   options.ignore_unknown_fields = true;
   std::string bytes;
-  const auto status = google::protobuf::util::JsonToBinaryString(
-      kResolver.get(), "/" + type.full_name(), google::protobuf::StringPiece(json.data(), json.size()), &bytes,
-      options);
+  const auto status = google::protobuf::util::JsonToBinaryString(kResolver.get(), "/" + std::string(type.full_name()),
+                                                                 grpc::internal::protobuf_text(json), &bytes, options);
   if (status.ok()) return bytes;
   std::string problem;
   append_valid_utf8(problem,
@@ -133,7 +132,7 @@ template <class Request>
 Result<Request> decode_export_request(std::string_view body, OtlpEncoding encoding, AppendOutcome* skipped,
                                       std::size_t max_bytes) {
   // Keep protobuf from logging malformed client input to stderr.
-  const google::protobuf::LogSilencer silencer;
+  const grpc::internal::ProtobufLogSilencer silencer;
   if (body.size() > max_bytes) {
     return fail(Error::invalid_argument("the request exceeds {} bytes; {}", max_bytes, kExportSizeAdvice));
   }

@@ -11,6 +11,7 @@
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/grpc/framing.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/http_error.h"
 
@@ -93,8 +94,6 @@ std::unique_ptr<Message> new_message(const google::protobuf::Descriptor* type) {
   return std::unique_ptr<Message>(google::protobuf::MessageFactory::generated_factory()->GetPrototype(type)->New());
 }
 
-google::protobuf::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
-
 // ---- requests
 
 // Splits off the first of a stream's concatenated messages. Non-object input is left to the parser.
@@ -123,9 +122,9 @@ Result<std::string> frames_of(std::string_view text, const MethodDescriptor& met
     const std::string_view object = method.client_streaming() ? take_object(text) : std::exchange(text, {});
     const std::unique_ptr<Message> message = new_message(method.input_type());
     // Empty input is an empty message, as in etcd.
-    const auto parsed =
-        google::protobuf::util::JsonStringToMessage(piece(object.empty() ? "{}" : object), message.get(), options);
-    if (!parsed.ok()) return fail(Error::invalid_argument("{}", parsed.message().ToString()));
+    const auto parsed = google::protobuf::util::JsonStringToMessage(
+        grpc::internal::protobuf_text(object.empty() ? "{}" : object), message.get(), options);
+    if (!parsed.ok()) return fail(Error::invalid_argument("{}", std::string(parsed.message())));
     grpc::append_frame(frames, false, message->SerializeAsString());
   } while (!text.empty());
   return frames;
@@ -134,7 +133,7 @@ Result<std::string> frames_of(std::string_view text, const MethodDescriptor& met
 http::Request grpc_request(http::Request& request, const MethodDescriptor& method, std::string frames) {
   http::Request call;
   call.method = "POST";
-  call.target = "/" + method.service()->full_name() + "/" + method.name();
+  call.target = fmt::format("/{}/{}", method.service()->full_name(), method.name());
   call.version = http::Version::kHttp2;
   call.authority = request.authority;
   call.connection = request.connection;

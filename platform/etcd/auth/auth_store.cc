@@ -16,12 +16,12 @@ using storage::AuthRole;
 using storage::AuthUser;
 
 template <class Item, class Predicate>
-void erase_if(google::protobuf::RepeatedPtrField<Item>& items, Predicate predicate) {
+void erase_matching(google::protobuf::RepeatedPtrField<Item>& items, Predicate predicate) {
   items.erase(std::remove_if(items.begin(), items.end(), predicate), items.end());
 }
 
 void erase_role(AuthUser& user, const std::string& role) {
-  erase_if(*user.mutable_roles(), [&](const std::string& name) { return name == role; });
+  erase_matching(*user.mutable_roles(), [&](const std::string& name) { return name == role; });
 }
 
 bool is_same_range(const Permission& permission, const std::string& key, const std::string& range_end) {
@@ -260,8 +260,8 @@ Result<> AuthStore::revoke_permission(const etcdserverpb::AuthRoleRevokePermissi
   if (role == roles_.end()) return fail(errors::role_not_found());
   const int before = role->second.permissions_size();
   edit(role->second, [&](AuthRole& record) {
-    erase_if(*record.mutable_permissions(),
-             [&](const Permission& has) { return is_same_range(has, request.key(), request.range_end()); });
+    erase_matching(*record.mutable_permissions(),
+                   [&](const Permission& has) { return is_same_range(has, request.key(), request.range_end()); });
   });
   if (role->second.permissions_size() == before) return fail(errors::permission_not_granted());
   merge_permissions_of(request.role());

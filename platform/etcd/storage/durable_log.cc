@@ -7,6 +7,7 @@
 
 #include "platform/etcd/storage/snapshot_source.h"
 #include "skerry/base/ids.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 
 namespace skerry::platform::etcd {
 namespace {
@@ -36,7 +37,7 @@ Result<std::unique_ptr<DurableLog>> DurableLog::open(disk::Disk& disk, std::stri
   const auto replay = [&](std::uint64_t index, std::string_view bytes) -> Result<> {
     // An entry may have thousands of parts, and there may be millions of them.
     google::protobuf::Arena arena;
-    auto& entry = *google::protobuf::Arena::CreateMessage<storage::Entry>(&arena);
+    auto& entry = grpc::internal::message_in<storage::Entry>(arena);
     if (auto parsed = parse_entry(index, bytes, entry); !parsed) return parsed;
     // An entry that failed when it was first applied fails again, and its client was told then.
     std::ignore = machine.apply(entry, now);

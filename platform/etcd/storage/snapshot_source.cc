@@ -3,6 +3,8 @@
 
 #include <google/protobuf/arena.h>
 
+#include "skerry/grpc/internal/protobuf_versions.h"
+
 namespace skerry::platform::etcd {
 namespace {
 
@@ -100,7 +102,7 @@ std::vector<std::string> SnapshotStep::encode() const {
 
 Result<> SnapshotSink::add(std::string_view bytes) {
   google::protobuf::Arena arena;
-  auto& chunk = *google::protobuf::Arena::CreateMessage<storage::SnapshotChunk>(&arena);
+  auto& chunk = grpc::internal::message_in<storage::SnapshotChunk>(arena);
   if (!chunk.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return fail(Error::data_loss("a snapshot chunk cannot be parsed"));
   if (chunk.has_head()) {

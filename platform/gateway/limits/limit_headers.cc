@@ -2,6 +2,7 @@
 #include "platform/gateway/limits/limit_headers.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

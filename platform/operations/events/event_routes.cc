@@ -4,6 +4,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "platform/operations/events/message_browser.h"
 #include "platform/operations/events/survey_view.h"

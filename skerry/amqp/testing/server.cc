@@ -2,6 +2,7 @@
 #include "skerry/amqp/testing/server.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <fstream>
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/diagnostics/code_place.h"
 
-#include <backtrace.h>
 #include <fmt/format.h>
 #include <ucontext.h>
 #include <unwind.h>
@@ -13,6 +12,7 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "skerry/async/diagnostics/libbacktrace.h"
 #include "skerry/async/diagnostics/signal_writer.h"
 #include "skerry/async/diagnostics/symbol_name.h"
 
@@ -33,8 +33,8 @@ struct Found {
 
 void ignore_error(void*, const char*, int) {}
 
-backtrace_state* symbols() {
-  static backtrace_state* const state = backtrace_create_state(nullptr, 1, ignore_error, nullptr);
+libbacktrace::State* symbols() {
+  static libbacktrace::State* const state = libbacktrace::create_state(nullptr, 1, ignore_error, nullptr);
   return state;
 }
 
@@ -59,8 +59,8 @@ int take_line(void* data, std::uintptr_t, const char* file, int line, const char
 
 void find(const void* code, Found& found) {
   const auto address = reinterpret_cast<std::uintptr_t>(code);
-  backtrace_syminfo(symbols(), address, take_symbol, ignore_error, &found);
-  backtrace_pcinfo(symbols(), address, take_line, ignore_error, &found);
+  libbacktrace::syminfo(symbols(), address, take_symbol, ignore_error, &found);
+  libbacktrace::pcinfo(symbols(), address, take_line, ignore_error, &found);
 }
 
 // Returns null if unknown, in which case the stack trace includes the handler's own frames.

@@ -19,6 +19,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::internal {
@@ -128,7 +129,7 @@ void Watchdog::join() {
 void Watchdog::attach_thread(const Worker& worker) {
   WorkerThread& thread = threads_[worker.index()];
   ::pthread_getcpuclockid(::pthread_self(), &thread.cpu_clock);
-  thread.id = ::gettid();
+  thread.id = kernel_thread_id();
 }
 
 void Watchdog::answer_signal(const Worker& worker, const void* context) {

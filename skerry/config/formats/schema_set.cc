@@ -2,6 +2,7 @@
 #include "skerry/config/formats/schema_set.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -2,6 +2,7 @@
 #include "skerry/discovery/registries/registry_url.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -25,7 +25,7 @@ object type_schema(std::string_view type, std::string_view format = {}) {
 }
 
 /// The types whose JSON form is not an object of their fields.
-const object* well_known(const std::string& name) {
+const object* well_known(std::string_view name) {
   static const std::unordered_map<std::string_view, object> kTypes{
       {"google.protobuf.Timestamp", type_schema("string", "date-time")},
       {"google.protobuf.Duration", type_schema("string", "duration")},
@@ -71,7 +71,7 @@ void JsonSchemas::describe(std::string_view name, object& target) const {
 
 boost::json::value JsonSchemas::of_message(const Descriptor& message) {
   if (const object* known = well_known(message.full_name())) return *known;
-  const std::string& name = message.full_name();
+  const std::string name(message.full_name());
   if (!schemas_.contains(name)) {
     // Register the type before its fields, which may be recursive.
     schemas_[name] = nullptr;
@@ -161,11 +161,11 @@ void JsonSchemas::add_query(const Descriptor& message, const std::string& prefix
     for (int i = 0; i < message.field_count(); ++i) {
       const FieldDescriptor& field = *message.field(i);
       const bool covered = (prefix.empty() && field.name() == query.body) ||
-                           std::ranges::find(query.in_path, prefix + field.name()) != query.in_path.end();
+                           std::ranges::find(query.in_path, prefix + std::string(field.name())) != query.in_path.end();
       const bool is_message =
           field.message_type() != nullptr && well_known(field.message_type()->full_name()) == nullptr;
       if (covered || (is_message && field.is_repeated())) continue;
-      const std::string name = prefix + field.name();
+      const std::string name = prefix + std::string(field.name());
       if (is_message) {
         add_query(*field.message_type(), name + ".", query);
       } else {

@@ -64,8 +64,12 @@ std::string json_of(std::string_view name, std::string_view pages, std::string_v
   std::string text = fmt::format(R"({{"name":"{}","pages":"{}")", name, pages);
   if (!author.empty()) text.append(R"(,"author":)").append(author);
   text.append(R"(,"tags":)").append(tags);
-  // Protobuf writes the fields that have no value before this one.
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+  // This protobuf writes the fields that have no value before this one.
   if (!printed.empty()) return text.append(R"(,"shelf":"","printed":)").append(printed).append("}");
+#else
+  if (!printed.empty()) text.append(R"(,"printed":)").append(printed);
+#endif
   return text.append(R"(,"shelf":")").append(shelf).append("\"}");
 }
 

@@ -133,7 +133,8 @@ Result<> RemoteSchema::define(const std::vector<std::string>& services) {
 }
 
 const MethodDefinition& RemoteSchema::define(const google::protobuf::MethodDescriptor& method) {
-  auto& [path, definition] = *methods_.try_emplace("/" + method.service()->full_name() + "/" + method.name()).first;
+  auto& [path, definition] =
+      *methods_.try_emplace(fmt::format("/{}/{}", method.service()->full_name(), method.name())).first;
   definition = {.method = {.path = path, .kind = kind_of(method)},
                 .request = messages_.GetPrototype(method.input_type()),
                 .response = messages_.GetPrototype(method.output_type())};

@@ -2,6 +2,7 @@
 #include "skerry/grpc/validation/message_rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>
@@ -135,7 +136,7 @@ Result<> plan_oneofs(const Descriptor& type, std::vector<OneofPlan>& oneofs) {
     const Rule rules = rules_of(oneof);
     if (Result<> fits = expect_only(rules, ""); !fits) return fits;
     if (rules.number("required") == 0) continue;
-    oneofs.push_back({oneof.name(), true});
+    oneofs.push_back({std::string(oneof.name()), true});
     for (int j = 0; j < oneof.field_count(); ++j) oneofs.back().fields.push_back(oneof.field(j));
   }
   return {};

@@ -2,6 +2,7 @@
 #include "skerry/grpc/validation/rule.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <google/protobuf/descriptor.pb.h>
 #include <google/protobuf/dynamic_message.h>
 #include <google/protobuf/util/time_util.h>
@@ -22,7 +23,7 @@ Rule read_group(std::string name, const Message& message) {
   std::vector<const FieldDescriptor*> fields;
   reflection.ListFields(message, &fields);
   for (const FieldDescriptor* field : fields) {
-    Rule rule{field->is_extension() ? "(" + field->full_name() + ")" : field->name()};
+    Rule rule{field->is_extension() ? "(" + std::string(field->full_name()) + ")" : std::string(field->name())};
     const int count = field->is_repeated() ? reflection.FieldSize(message, field) : 1;
     for (int i = 0; i < count; ++i) {
       if (kind_of(*field).empty()) {
@@ -80,7 +81,8 @@ std::string integer_text(Integer number, const FieldDescriptor& field) {
   const std::string_view kind = kind_of(field);
   if (kind == "bool") return number != 0 ? "true" : "false";
   if (kind == "enum") {
-    if (const auto* known = field.enum_type()->FindValueByNumber(static_cast<int>(number))) return known->name();
+    if (const auto* known = field.enum_type()->FindValueByNumber(static_cast<int>(number)))
+      return std::string(known->name());
   }
   if (kind != "duration" && kind != "timestamp") return fmt::format("{}", number);
   google::protobuf::Duration time;
@@ -127,7 +129,7 @@ Integer ignore_mode(const FieldDescriptor& field, const Rule& rules) {
   if (rules.find("ignore") != nullptr) return rules.number("ignore");
   const Rule of_message = rules_of(*field.containing_type());
   for (const Rule& oneof : of_message.children) {
-    if (std::ranges::count(oneof.group("fields").values, Value(field.name())) > 0) return kIgnoreIfZero;
+    if (std::ranges::count(oneof.group("fields").values, Value(std::string(field.name()))) > 0) return kIgnoreIfZero;
   }
   return 0;
 }
@@ -140,7 +142,7 @@ std::string_view kind_of(const FieldDescriptor& field) {
     return index < type->field_count() && type->field(index)->type() == expected &&
            type->field(index)->is_repeated() == repeated;
   };
-  const std::string& name = type->full_name();
+  const std::string_view name = type->full_name();
   const bool is_time = has(0, FieldDescriptor::TYPE_INT64) && has(1, FieldDescriptor::TYPE_INT32);
   if (name == "google.protobuf.Duration" && is_time) return "duration";
   if (name == "google.protobuf.Timestamp" && is_time) return "timestamp";

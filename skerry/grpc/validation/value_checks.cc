@@ -104,9 +104,10 @@ Result<Check> flag_check(const Rule& rule, const Rule& group, const FieldDescrip
   if (name == "timestamp.lt_now") return check_as<Integer>("a past time", [](Integer at) { return age_of(at) >= 0; });
   if (name == "timestamp.gt_now") return check_as<Integer>("a future time", [](Integer at) { return age_of(at) <= 0; });
   if (name == "enum.defined_only") {
-    return check_as<Integer>("a value of " + field.enum_type()->name(), [type = field.enum_type()](Integer number) {
-      return type->FindValueByNumber(static_cast<int>(number)) != nullptr;
-    });
+    return check_as<Integer>("a value of " + std::string(field.enum_type()->name()),
+                             [type = field.enum_type()](Integer number) {
+                               return type->FindValueByNumber(static_cast<int>(number)) != nullptr;
+                             });
   }
   if (rule.name == "well_known_regex") {
     const bool is_loose = group.find("strict") != nullptr && group.number("strict") == 0;

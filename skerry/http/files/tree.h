@@ -12,6 +12,7 @@
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 #include "skerry/http/files.h"
+#include "skerry/http/files/open_beneath.h"
 
 namespace skerry::http::internal {
 
@@ -34,8 +35,7 @@ class FileTree {
   Task<OpenFile> open(std::string path) const;
 
  private:
-  enum class Wait : std::uint8_t { kNo, kYes };
-  Result<OpenFile> open_now(const std::string& path, Wait wait) const;
+  Result<OpenFile> open_now(const std::string& path, WaitForDisk wait) const;
 
   std::filesystem::path root_;
   SymbolicLinks links_;

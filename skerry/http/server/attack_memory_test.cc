@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Clients that make the server buffer data: total memory across all of them is bounded.
-#include <malloc.h>
 
 #include <vector>
 
 #include "skerry/http/testing/attack.h"
+#include "skerry/http/testing/heap.h"
 
 namespace skerry::http {
 namespace {
@@ -102,11 +102,7 @@ TEST_P(AttackMemory, many_connections_that_stall_get_no_more_than_the_budget) {
   run_attacked(&answer_much, attack, {.max_buffered_bytes = kBudget}, GetParam());
 }
 
-/// What is allocated in this process, by the C library's allocator.
-std::size_t allocated_bytes() {
-  const struct mallinfo2 info = ::mallinfo2();
-  return info.uordblks + info.hblkhd;
-}
+using http::testing::allocated_bytes;
 
 std::vector<std::pair<std::string, std::string>> large_requests() {
   const std::string post = "POST / HTTP/1.1\r\nHost: h\r\n";

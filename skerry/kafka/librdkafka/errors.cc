@@ -201,7 +201,25 @@ constexpr Meaning kMeanings[] = {
 // Unlisted codes are librdkafka states that this wrapper never triggers.
 constexpr Meaning kOther{Code::kInternal, false, "report this as a bug", {}};
 
+// Codes that the header of librdkafka 2.0 lacks, each with an older one that means the same to a caller.
+constexpr std::pair<std::string_view, rd_kafka_resp_err_t> kNewerCodes[] = {
+    {"_DESTROY_BROKER", RD_KAFKA_RESP_ERR__TRANSPORT},
+    {"_INVALID_DIFFERENT_RECORD", RD_KAFKA_RESP_ERR_OPERATION_NOT_ATTEMPTED},
+    {"_LOG_TRUNCATION", RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE},
+    {"FENCED_MEMBER_EPOCH", RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION},
+    {"REBOOTSTRAP_REQUIRED", RD_KAFKA_RESP_ERR__TRANSPORT},
+    {"STALE_MEMBER_EPOCH", RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION},
+    {"TELEMETRY_TOO_LARGE", RD_KAFKA_RESP_ERR_INVALID_REQUEST},
+    {"UNKNOWN_SUBSCRIPTION_ID", RD_KAFKA_RESP_ERR__STATE},
+    {"UNKNOWN_TOPIC_ID", RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART},
+    {"UNRELEASED_INSTANCE_ID", RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID},
+    {"UNSUPPORTED_ASSIGNOR", RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE},
+};
+
 const Meaning& meaning_of(rd_kafka_resp_err_t error) {
+  for (const auto& [name, older] : kNewerCodes) {
+    if (name == rd_kafka_err2name(error)) error = older;
+  }
   const auto found = std::ranges::find_if(kMeanings, [&](const Meaning& meaning) {
     return std::ranges::find(meaning.errors, error) != meaning.errors.end();
   });

@@ -16,6 +16,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/kafka/internal/properties_file.h"
 #include "skerry/kafka/librdkafka/errors.h"
+#include "skerry/net/internal/system_trust.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::kafka::internal {
@@ -173,6 +174,11 @@ Result<> Instance::open(Kind kind, const std::map<std::string, std::string>& set
     if (rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), reason.data(), reason.size()) != RD_KAFKA_CONF_OK) {
       return fail(Error::invalid_argument("Kafka client property {}: {}", name, reason.data()));
     }
+  }
+  if (!settings.contains("ssl.ca.location") && !settings.contains("ssl.ca.pem")) {
+    const std::string file = net::internal::fallback_ca_file();
+    if (!file.empty())
+      (void)rd_kafka_conf_set(conf.get(), "ssl.ca.location", file.c_str(), reason.data(), reason.size());
   }
   if (Result<> checked = check_security(settings); !checked) return checked;
   Creation creation{.watch = watch_.get()};

@@ -136,6 +136,10 @@ std::string Cluster::new_topic(std::string_view name, int partitions) {
   return topic;
 }
 
+void Cluster::expect_topic(const std::string& topic, int partitions) {
+  if (mock_) rd_kafka_mock_topic_create(mock_->get(), topic.c_str(), partitions, 1);
+}
+
 void Cluster::fail_next(Api api, const std::vector<Fault>& faults) {
   std::vector<rd_kafka_resp_err_t> errors;
   for (const Fault fault : faults) errors.push_back(static_cast<rd_kafka_resp_err_t>(fault));

@@ -71,6 +71,8 @@ class Cluster {
 
   /// Creates a topic and returns its name, which starts with `name`.
   std::string new_topic(std::string_view name, int partitions);
+  /// Gives the mock brokers a topic that a client would ask a real broker to create.
+  void expect_topic(const std::string& topic, int partitions);
   /// Returns an unused name.
   static std::string unique(std::string_view name);
 

@@ -16,6 +16,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/net/internal/system_trust.h"
 #include "skerry/net/tls/error.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -338,6 +339,9 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
   SSL_CTX* context = made->get();
   if (options.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
+    // As with the default paths, a file that cannot be read shows when a peer is not trusted.
+    const std::string file = net::internal::fallback_ca_file();
+    if (!file.empty() && SSL_CTX_load_verify_file(context, file.c_str()) != 1) ERR_clear_error();
   } else if (auto trusted = trust(context, options.ca); !trusted) {
     return fail(std::move(trusted));
   }

@@ -2,6 +2,7 @@
 #include "skerry/otlp/internal/settings.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>

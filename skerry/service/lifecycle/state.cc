@@ -13,6 +13,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
@@ -525,7 +526,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   if (signals_ != nullptr) {
     scope.go([this] {
       return stop_by_signal(*signals_, [this](int signal) {
-        log::info("stopping", {{"signal", ::sigdescr_np(signal)}});
+        log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}});
         stop_.set();
       });
     });

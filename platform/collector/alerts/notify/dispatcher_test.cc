@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/notify/dispatcher.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/receivers/message_formats.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

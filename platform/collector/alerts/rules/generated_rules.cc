@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/rules/generated_rules.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

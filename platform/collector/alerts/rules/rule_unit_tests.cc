@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/rules/rule_unit_tests.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 
 #include <algorithm>

@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/templates/template_value.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -2,7 +2,6 @@
 #include "platform/collector/traces/store/segment_format.h"
 
 #include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/stubs/logging.h>
 #include <google/protobuf/wire_format_lite.h>
 
 #include <algorithm>
@@ -11,6 +10,7 @@
 #include <limits>
 
 #include "skerry/base/encoding.h"
+#include "skerry/grpc/internal/protobuf_versions.h"
 #include "skerry/telemetry/attribute.h"
 
 namespace skerry::platform::collector {
@@ -146,7 +146,7 @@ std::string encode_origin(const OtlpResource& resource, const OtlpScope& scope) 
 
 std::shared_ptr<const SpanOrigin> decode_origin(std::string_view payload, std::string_view service) {
   opentelemetry::proto::trace::v1::ResourceSpans message;
-  const google::protobuf::LogSilencer silencer;
+  const grpc::internal::ProtobufLogSilencer silencer;
   if (!is_type(payload, RecordType::kOrigin)) return nullptr;
   if (!message.ParseFromArray(payload.data() + 1, static_cast<int>(payload.size() - 1))) return nullptr;
   auto origin = std::make_shared<SpanOrigin>();
@@ -217,7 +217,7 @@ std::optional<OtlpSpan> decode_span(std::string_view payload) {
   const std::optional<SpanKey> key = decode_span_key(payload);
   if (!key) return std::nullopt;
   const std::string_view message = payload.substr(kSpanFixedBytes + key->name.size());
-  const google::protobuf::LogSilencer silencer;
+  const grpc::internal::ProtobufLogSilencer silencer;
   OtlpSpan span;
   if (!span.ParseFromArray(message.data(), static_cast<int>(message.size()))) return std::nullopt;
   span.set_trace_id(std::string(key->trace_id.bytes()));
