@@ -19,9 +19,13 @@ from pathlib import Path
 import components
 from commands import ROOT, archive, commit_time, run
 from image import write_image
+from service_kit import stage_kit
 
 MAINTAINER = os.environ.get("DEBEMAIL", "Skerry maintainers <maintainers@skerry.invalid>")
 ARCHITECTURE = run("dpkg", "--print-architecture").strip()
+OLDEST_GLIBC = 28
+SUMMARY = "microservices platform in one program"
+DESCRIPTION = " API gateway, registry and configuration centre, event broker,\n telemetry store and dashboard."
 # Of the packages that building Skerry needs, a service does not need these.
 NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git", "libclang-rt-19-dev",
                     "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libtomlplusplus-dev", "lld-19", "llvm-19"}
@@ -43,6 +47,26 @@ def write_deb(root: Path, name: str, version: str, fields: dict[str, str], outpu
     (root / "DEBIAN/control").write_text("".join(f"{key}: {value}\n" for key, value in control.items()), "utf-8")
     run("dpkg-deb", "--root-owner-group", "-Zzstd", "--build", root, output / f"{name}_{version}_{ARCHITECTURE}.deb",
         env={**os.environ, "SOURCE_DATE_EPOCH": str(commit_time())})
+
+
+def write_rpm(root: Path, version: str, output: Path) -> None:
+    """rpmbuild derives the dependency on glibc from the program's symbols."""
+    spec = root.with_name("skerry.spec")
+    spec.write_text(f"Name: skerry\nVersion: {version}\nRelease: 1\nLicense: Apache-2.0\nSummary: {SUMMARY}\n"
+                    f"Packager: {MAINTAINER}\nRecommends: ca-certificates\n%description\n{DESCRIPTION}\n"
+                    f"%install\ncp -a '{root}/usr' '%{{buildroot}}'\n"
+                    "%files\n/usr/bin/skerry\n/usr/share/doc/skerry\n", encoding="utf-8")
+    macros = (f"_topdir {root}-rpm", f"_dbpath {root}-rpm/db", f"_rpmdir {output}", "_buildhost localhost",
+              "_rpmfilename %{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}.rpm", "__os_install_post %{nil}",
+              "_build_id_links none", "use_source_date_epoch_as_buildtime 1", "clamp_mtime_to_source_date_epoch 1")
+    run("rpmbuild", "-bb", *(f"--define={macro}" for macro in macros), spec,
+        env={**os.environ, "SOURCE_DATE_EPOCH": str(commit_time())})
+
+
+def needed_glibc(program: Path) -> int:
+    """The minor version."""
+    listing = run("readelf", "--version-info", "--wide", program)
+    return max(OLDEST_GLIBC, *map(int, re.findall(r"GLIBC_2\.(\d+)", listing)))
 
 
 def stage_program(prefix: Path, build: Path, documents: dict[str, str]) -> None:
@@ -80,13 +104,15 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
         name = f"skerry-{version}-linux-{ARCHITECTURE}"
         for part in ("program", "libraries"):
             shutil.copytree(stage / part / "usr", stage / name, dirs_exist_ok=True)
+        if needed_glibc(libraries / "bin/kit-protoc") == OLDEST_GLIBC:
+            stage_kit(stage / name, libraries, service_packages())
+        write_rpm(stage / "program", version, output)
         archive(stage, name, output / f"{name}.tar.gz")
         shutil.copytree(stage / "program", stage / "image")
         write_image(stage / "image", "usr/bin/skerry", version, ARCHITECTURE, output / f"{name}.oci.tar")
         write_deb(stage / "program", "skerry", version, {
-            "Section": "net", "Depends": "libc6 (>= 2.36)", "Recommends": "ca-certificates",
-            "Description": "microservices platform in one program\n API gateway, registry and configuration centre, "
-                           "event broker,\n telemetry store and dashboard."}, output)
+            "Section": "net", "Depends": f"libc6 (>= 2.{needed_glibc(programs / 'bin/skerry')})",
+            "Recommends": "ca-certificates", "Description": f"{SUMMARY}\n{DESCRIPTION}"}, output)
         write_deb(stage / "libraries", "libskerry-dev", version, {
             "Section": "libdevel", "Depends": ", ".join([f"skerry (= {version})", *service_packages()]),
             "Description": "C++ library for microservices\n Headers, static libraries and the CMake package."}, output)

@@ -2,6 +2,7 @@
 """Installs, upgrades and removes what `./dev package` has made, in bare installations."""
 
 import json
+import re
 import shutil
 import tempfile
 import unittest
@@ -61,6 +62,18 @@ class Packages(unittest.TestCase):
             with platform(root, "/tmp/own/bin/skerry", empty_project(root), user="1000:1000") as endpoints:
                 self.assertIn(b"/assets/", request(endpoints["dashboard"], "GET", "/").body)
 
+    def test_the_rpm_needs_only_an_old_glibc_and_leaves_nothing_behind(self) -> None:
+        with roots.bare("bookworm") as root:
+            rpm = ("rpm", "--root", root.path)
+            needs = run(*rpm, "--query", "--requires", "--package", package("*.rpm"))
+            self.assertEqual(max(map(int, re.findall(r"GLIBC_2\.(\d+)", needs))), 28)
+            before = files_of(root)
+            # rpm does not know that Debian has a glibc.
+            run(*rpm, "--install", "--nodeps", package("*.rpm"))
+            self.assertIn("skerry", root.run("skerry", "--help"))
+            run(*rpm, "--erase", "skerry")
+            self.assertEqual(files_of(root), before)
+
     def test_other_tools_read_the_image_and_its_program_runs(self) -> None:
         with tempfile.TemporaryDirectory() as folder:
             run("skopeo", "--insecure-policy", "copy", f"oci-archive:{package('*.oci.tar')}", f"oci:{folder}/image:x")
@@ -80,6 +93,6 @@ class Packages(unittest.TestCase):
                      "ninja -C build greeter_proto_contract; ninja -C build")
             self.assertIn("--listen", root.run("/tmp/consumer/build/greeter", "--help"))
             for program in ("greeter", "consumer"):
-                self.assertEqual(beyond_glibc(root.path / "tmp/consumer/build" / program), [])
+                self.assertEqual(beyond_glibc(root.path / "tmp/consumer/build" / program, (2, 36)), [])
             root.run("dpkg", "--remove", "libskerry-dev", "skerry")
             self.assertEqual([path for path in files_of(root) if "skerry" in path.name], [])

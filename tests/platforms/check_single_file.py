@@ -6,7 +6,7 @@ import re
 import unittest
 
 import roots
-from programs import beyond_glibc, platform, request
+from programs import DEV_OPTIONS, beyond_glibc, endpoints_of, platform, request, serving
 from roots import ROOT, run
 
 PROGRAMS = ROOT / "build/lto/bin"
@@ -40,3 +40,18 @@ class SingleFile(unittest.TestCase):
                     script = re.findall(r'src="/(assets/.+?\.js)"', page)[0]
                     self.assertEqual(request(endpoints["dashboard"], "GET", f"/{script}").body,
                                      (ROOT / "web/dist" / script).read_bytes())
+
+    def test_the_shop_runs_on_glibc_2_28_without_the_system_calls_after_linux_4_18(self) -> None:
+        with roots.old_glibc() as root:
+            run("cp", PROGRAMS / "skerry", *PROGRAMS.glob("shop-*"), ROOT / "examples/shop/skerry.yaml",
+                root.path / "opt")
+            run("clang++-19", "-std=c++23", "-static", ROOT / "tests/support/old_kernel.cc", "-o", root.path / "old")
+            with serving(root, "/old", "ENOSYS", "/opt/skerry", "dev", "/opt/skerry.yaml", *DEV_OPTIONS):
+                order = {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]}
+                answer = request(endpoints_of(root)["gateway"], "POST", "/api/orders", order)
+                self.assertEqual(answer.status, 201, answer.body)
+            # The YAML parser throws, so this needs a working unwinder.
+            (root.path / "tmp/bad.yaml").write_text("gateway: [")
+            with self.assertRaisesRegex(AssertionError, "end of sequence") as failure:
+                root.run("/opt/skerry", "gateway", "check", "/tmp/bad.yaml")
+            self.assertNotIn("terminate called", str(failure.exception))

@@ -16,18 +16,19 @@ sys.path.append(str(ROOT / "tests/e2e"))
 from running import LIMIT_SECONDS, Process, request  # noqa: E402, F401
 
 CONSUMER = ROOT / "tests/install/consumer"
-GLIBC_LIBRARIES = re.compile(r"lib[cm]\.so\.6|ld-linux-[\w-]+\.so\.\d")
-OLDEST_GLIBC = (2, 36)
+DEV_OPTIONS = ("--ports=auto", "--data=/tmp/data")
+GLIBC_LIBRARIES = re.compile(r"lib(c|m|dl|pthread|rt)\.so\.\d|ld-linux-[\w-]+\.so\.\d")
+OLDEST_GLIBC = (2, 28)
 
 
-def beyond_glibc(program: Path) -> list[str]:
+def beyond_glibc(program: Path, oldest: tuple[int, int] = OLDEST_GLIBC) -> list[str]:
     """The shared libraries and symbol versions that the program needs and that the oldest supported glibc lacks."""
     listing = run("readelf", "--dynamic", "--version-info", "--wide", program)
     needed = re.findall(r"\(NEEDED\).*\[(.+)\]", listing)
     assert "libc.so.6" in needed, listing
     versions = {(int(major), int(minor)) for major, minor in re.findall(r"GLIBC_(\d+)\.(\d+)", listing)}
     return ([name for name in needed if not GLIBC_LIBRARIES.fullmatch(name)]
-            + [f"GLIBC_{major}.{minor}" for major, minor in versions if (major, minor) > OLDEST_GLIBC])
+            + [f"GLIBC_{major}.{minor}" for major, minor in versions if (major, minor) > oldest])
 
 
 @contextlib.contextmanager
@@ -47,8 +48,12 @@ def serving(root: Root, *words: str, user: str = "0:0", limit: float = LIMIT_SEC
 @contextlib.contextmanager
 def platform(root: Root, skerry: str, project: str, user: str = "0:0") -> Iterator[dict[str, str]]:
     """Runs `skerry dev` with its data in /tmp/data, yields its endpoints, and kills it."""
-    with serving(root, skerry, "dev", project, "--ports=auto", "--data=/tmp/data", user=user):
-        yield json.loads((root.path / "tmp/data/endpoints.json").read_text())
+    with serving(root, skerry, "dev", project, *DEV_OPTIONS, user=user):
+        yield endpoints_of(root)
+
+
+def endpoints_of(root: Root) -> dict[str, str]:
+    return json.loads((root.path / "tmp/data/endpoints.json").read_text())
 
 
 def empty_project(root: Root) -> str:

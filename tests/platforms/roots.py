@@ -69,3 +69,24 @@ def bare(suite: str) -> Iterator[Root]:
     with tempfile.TemporaryDirectory(dir=template.parent) as folder:
         run("cp", "--archive", template, f"{folder}/root")
         yield Root(Path(folder, "root"))
+
+
+@contextlib.contextmanager
+def with_micromamba(suite: str) -> Iterator[Root]:
+    """A bare installation with micromamba, the machine's CA certificates, and the home of the user 1000."""
+    micromamba = shutil.which("micromamba")
+    assert micromamba, "this check needs micromamba on PATH"
+    with bare(suite) as root:
+        shutil.copy(micromamba, root.path / "usr/bin")
+        run("cp", "--parents", "/etc/ssl/certs/ca-certificates.crt", root.path)
+        root.run("useradd", "--create-home", "--uid", "1000", "user")
+        yield root
+
+
+@contextlib.contextmanager
+def old_glibc() -> Iterator[Root]:
+    """Nothing but the libraries of glibc 2.28, which `./dev build --lto` has fetched."""
+    with tempfile.TemporaryDirectory() as folder:
+        run("cp", "--archive", ROOT / "build/glibc/x86_64-conda-linux-gnu/sysroot/lib64", folder)
+        run("mkdir", "tmp", "opt", cwd=Path(folder))
+        yield Root(Path(folder))

@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# SPDX-License-Identifier: Apache-2.0
+#
+# The program skerry-toolchain of the archive.
+set -euo pipefail
+prefix=$(realpath "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/..")
+
+if [[ $# -gt 0 ]]; then
+  echo "usage: skerry-toolchain"
+  echo "Installs a compiler, CMake and Ninja for services from conda-forge into $prefix/toolchain. It needs no root."
+  [[ $1 == --help || $1 == -h ]] && exit 0
+  exit 2
+fi
+
+SKERRY_TOOLCHAIN_GB=2 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
+quoted=$(printf %q "$prefix")
+cat >"$prefix/activate" <<END
+# Source this file to build services with the kit in this folder.
+. $quoted/toolchain/activate
+export PATH=$quoted/bin:$quoted/kit/bin:"\$PATH"
+export CMAKE_PREFIX_PATH=$quoted:$quoted/kit:"\$CMAKE_PREFIX_PATH"
+export CMAKE_GENERATOR="\${CMAKE_GENERATOR:-Ninja}"
+END
+echo "The kit is ready. In each terminal that builds services, run: source $quoted/activate"

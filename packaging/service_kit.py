@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Adds to the archive what builds a service without Debian's packages: the other libraries, protoc, and the program
+that installs a compiler."""
+
+import shutil
+from pathlib import Path
+
+from commands import ROOT, run
+
+# The archives of these need shared libraries, or no service links them.
+LEFT_OUT = {"librdkafka.a", "librdkafka++.a", "libprotobuf-lite.a"}
+
+
+def copy(source: Path, target: Path) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    shutil.copy(source, target)
+
+
+def stage_kit(prefix: Path, build: Path, packages: list[str]) -> None:
+    kit = prefix / "kit"
+    triplet = run("dpkg-architecture", "--query", "DEB_HOST_MULTIARCH").strip()
+    for package in [*(name for name in packages if name.endswith("-dev")), "libboost-container1.81-dev"]:
+        copy(Path("/usr/share/doc", package, "copyright"), kit / "licenses" / f"{package}.txt")
+        for path in filter(Path.is_file, map(Path, run("dpkg-query", "--listfiles", package).splitlines())):
+            if path.is_relative_to("/usr/include"):
+                copy(path, kit.joinpath(*(part for part in path.parts[2:] if part != triplet)))
+            elif path.suffix == ".a" and path.name not in LEFT_OUT:
+                copy(path, kit / "lib" / path.name)
+    shutil.copy(run("clang++-19", "-print-file-name=libbacktrace.a").strip(), kit / "lib")
+    shutil.copy(build / "libskerry_old_glibc.a", kit / "lib")
+    (kit / "bin").mkdir()
+    run("objcopy", "--strip-all", build / "bin/kit-protoc", kit / "bin/protoc")
+    for name in ("kit/dependencies.cmake", "kit/toolchain.txt", "toolchain/install.sh"):
+        shutil.copy(ROOT / "packaging" / name, kit)
+    shutil.copy(ROOT / "packaging/kit/setup.sh", prefix / "bin/skerry-toolchain")

@@ -1,0 +1,134 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+#
+# The part of ./dev that provides compilers and libraries: the system's (cmake/packages.txt), or conda-forge's
+# (packaging/toolchain/build.txt).
+
+readonly TOOLCHAIN_CHOICE=build/toolchain.choice
+# "system" or "conda", once it is known.
+toolchain=${SKERRY_TOOLCHAIN:-}
+
+# "debian 12", for example.
+distribution() (
+  # shellcheck source=/dev/null
+  . "${SKERRY_OS_RELEASE:-/etc/os-release}" 2>/dev/null || true
+  echo "${ID:-linux} ${VERSION_ID:-}"
+)
+
+# Ubuntu 22.04 has neither the compiler nor the libraries.
+has_suitable_packages() { [[ $(distribution) =~ ^(debian\ 1[23]|ubuntu\ 2[4-9]\..*)$ ]]; }
+
+packages_of() {
+  local group renames=
+  if [[ $(distribution) != "debian 12" ]]; then
+    renames='s/1\.81//; s/^postgresql-15/postgresql/; s/^openjdk-17/default/'
+  fi
+  # Ubuntu has Chromium only as a snap, and no clang-tidy 22.
+  [[ $(distribution) != ubuntu* ]] || renames+='; /^chromium/d; /^clang-tidy-22/d'
+  for group in "$@"; do
+    sed -n "/^\[$group\]/,/^\[/{/^[a-z]/p}" cmake/packages.txt | sed "$renames"
+  done
+}
+
+packages_command() {
+  local group
+  [[ $# -gt 0 ]] || wrong_use "packages takes at least one GROUP"
+  for group in "$@"; do
+    grep -qxF "[$group]" cmake/packages.txt || wrong_use "packages: unknown group $group"
+  done
+  packages_of "$@"
+}
+
+is_installed() { [[ $(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null) == installed ]]; }
+
+# The packages of the groups that are not installed. Go may come from elsewhere, and nodejs too, with its own npm.
+missing_packages() {
+  local package
+  for package in $(packages_of "$@"); do
+    is_installed "$package" && continue
+    case "$package" in
+      golang-go) command -v go >/dev/null && continue ;;
+      npm | nodejs) command -v npm >/dev/null && continue ;;
+    esac
+    printf '%s\n' "$package"
+  done
+}
+
+may_install() {
+  [[ $(id -u) -eq 0 ]] && return
+  command -v sudo >/dev/null && { [[ " $(id -Gn) " =~ \ (sudo|admin|wheel)\  ]] || sudo -n true 2>/dev/null; }
+}
+
+default_toolchain() {
+  if [[ -s $TOOLCHAIN_CHOICE ]]; then
+    cat "$TOOLCHAIN_CHOICE"
+  elif has_suitable_packages; then
+    if [[ -z $(missing_packages build) ]] || may_install; then echo system; else echo conda; fi
+  elif type -P clang++-19 cmake ninja protoc >/dev/null; then
+    echo system
+  else
+    echo conda
+  fi
+}
+
+install_with_apt() {
+  local missing=() as_root=()
+  mapfile -t missing < <(missing_packages "$@")
+  [[ ${#missing[@]} -eq 0 ]] && return
+  if [[ $(id -u) -ne 0 ]]; then
+    command -v sudo >/dev/null ||
+      fail "without root or sudo, use ./dev --toolchain conda, or ask for: apt-get install ${missing[*]}"
+    as_root=(sudo)
+  fi
+  say "installing on this system (--toolchain conda would stay inside the clone): ${missing[*]}"
+  local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300)
+  "${apt[@]}" update -q || fail "apt-get update failed; check the network and apt's sources"
+  "${apt[@]}" install -y -q --no-install-recommends "${missing[@]}" ||
+    fail "apt-get install failed; if it cannot locate a package, add Debian's security repository to its sources," \
+      "or Ubuntu's universe"
+}
+
+install_with_conda() {
+  local group
+  for group in "$@"; do
+    [[ $group =~ ^(build|page|test)$ ]] ||
+      fail "this command needs Debian's packages ($group); on Debian, run it with --toolchain system"
+  done
+  packaging/toolchain/install.sh build/toolchain packaging/toolchain/build.txt
+  # shellcheck source=/dev/null
+  . build/toolchain/activate
+}
+
+# Makes sure that the packages of the groups are there. The toolchain that worked stays the choice of this clone.
+need_packages() {
+  toolchain=${toolchain:-$(default_toolchain)}
+  case $toolchain in
+    conda) install_with_conda "$@" ;;
+    system) if has_suitable_packages; then install_with_apt "$@"; fi ;;
+    *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
+  esac
+  mkdir -p build
+  echo "$toolchain" >"$TOOLCHAIN_CHOICE"
+}
+
+# The path of the C++ compiler.
+compiler() {
+  local name names=(clang++-19 clang++ g++)
+  [[ $toolchain != conda ]] || names=(clang++)
+  [[ -z ${SKERRY_CXX:-} ]] || names=("$SKERRY_CXX")
+  for name in "${names[@]}"; do
+    type -P "$name" && return
+  done
+  fail "found none of: ${names[*]}; install clang 19 or later, or use ./dev --toolchain conda"
+}
+
+# The folder of the glibc that single-file programs are linked against, or nothing for the system's own.
+old_glibc() {
+  if [[ "$(distribution) $(uname -m)" != "debian 12 x86_64" ]]; then
+    say "warning: the programs will need this system's glibc; for glibc 2.28 and the kit, build on Debian 12 for x86-64"
+  elif SKERRY_TOOLCHAIN_GB=1 packaging/toolchain/install.sh build/glibc packaging/toolchain/glibc.txt; then
+    realpath build/glibc/x86_64-conda-linux-gnu/sysroot
+  else
+    say "warning: without that, the programs will need glibc 2.36 instead of 2.28, and the archive will have no kit"
+  fi
+}

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Which toolchain ./dev takes, and what it says when it cannot install one. The package managers are stand-ins."""
+
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+ROOT = Path(sys.argv.pop(1)).resolve()
+BASIC_PROGRAMS = ("bash", "cat", "dirname", "env", "grep", "ln", "mkdir", "realpath", "rm", "sed", "tail", "uname")
+CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/clang++"'
+
+
+class ToolchainTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.clone = self.folder / "clone"
+        for name in ("cmake", "packaging"):
+            shutil.copytree(ROOT / name, self.clone / name)
+        shutil.copy(ROOT / "dev", self.clone)
+        for name in BASIC_PROGRAMS:
+            (self.folder / name).symlink_to(shutil.which(name))
+        for name in ("apt-get", "cmake", "clang++-19", "dpkg-query"):
+            self.program(name)
+        self.program("nproc", "echo 2")
+        self.program("id", "echo 0")
+        self.program("df", "echo disk 0 0 99000000 1% /")
+        self.program("micromamba", CREATE)
+
+    def program(self, name, script=""):
+        (self.folder / name).write_text(f'#!/bin/sh\necho {name} "$@" >>{self.folder}/calls\n{script}\n')
+        (self.folder / name).chmod(0o755)
+
+    def build(self, system, *options, fails=False):
+        """Returns the programs that were called, or the last line of the error."""
+        (self.folder / "calls").write_text("")
+        (self.folder / "release").write_text('ID={}\nVERSION_ID="{}"\n'.format(*system.split()))
+        done = subprocess.run([self.clone / "dev", "build", "--quick", *options], capture_output=True, text=True,
+                              env={"PATH": self.folder, "SKERRY_OS_RELEASE": self.folder / "release"}, timeout=60)
+        self.assertEqual(done.returncode, int(fails), done.stderr)
+        return done.stderr.splitlines()[-1] if fails else (self.folder / "calls").read_text()
+
+    def test_debian_and_ubuntu_get_packages_by_their_own_names(self):
+        for system, boost in (("debian 12", "json1.81"), ("debian 13", "json"), ("ubuntu 24.04", "json")):
+            calls = self.build(system)
+            self.assertRegex(calls, f"apt-get .* install .* libboost-{boost}-dev ")
+            self.assertNotIn("micromamba", calls)
+
+    def test_other_systems_and_users_without_root_get_conda(self):
+        for system, user in (("rocky 9.4", 0), ("ubuntu 22.04", 0), ("debian 12", 1000)):
+            self.program("id", f"echo {user}")
+            calls = self.build(system)
+            self.assertIn(f"COMPILER={self.clone}/build/toolchain/bin/clang++", calls)
+            self.assertNotIn("apt-get", calls)
+            shutil.rmtree(self.clone / "build")
+
+    def test_the_choice_stays_until_another_one_configures_afresh(self):
+        self.assertNotIn("--fresh", self.build("debian 12"))
+        self.assertIn("--fresh", self.build("debian 12", "--toolchain", "conda"))
+        self.assertNotRegex(self.build("debian 12"), "apt-get|micromamba|--fresh")
+        self.assertRegex(self.build("debian 12", "--toolchain=system"), r"clang\+\+-19 --fresh")
+
+    def test_a_moved_clone_installs_again(self):
+        self.build("fedora 43")
+        self.clone = self.clone.rename(self.folder / "moved")
+        self.assertIn("micromamba create", self.build("fedora 43"))
+
+    def test_any_of_the_installers_will_do(self):
+        (self.folder / "micromamba").unlink()
+        self.assertIn("put micromamba, mamba, conda or pixi on PATH", self.build("fedora 43", fails=True))
+        for name in ("pixi", "conda", "mamba"):
+            self.program(name, CREATE)
+            self.assertRegex(self.build("fedora 43"), f"(?m)^{name} .*create")
+            shutil.rmtree(self.clone / "build")
+
+    def test_a_failed_installation_says_what_to_do_and_is_repeated(self):
+        for output, advice in (("Could not resolve host", "check the network"), ("No space left", "free 4 GB"),
+                               ("nothing provides", "toolchain.log says why")):
+            self.program("micromamba", f"{CREATE}; echo {output}; exit 1")
+            self.assertIn(advice, self.build("fedora 43", fails=True))
+
+    def test_a_full_disk_is_named(self):
+        self.program("df", "echo disk 0 0 3 99% /")
+        self.assertIn("free some space", self.build("fedora 43", fails=True))
+        self.program("cmake", '[ "$1" != --build ]')
+        self.assertIn("free some space", self.build("debian 12", fails=True))
+
+
+if __name__ == "__main__":
+    unittest.main()
