@@ -37,6 +37,10 @@ class PackageVersionTest(unittest.TestCase):
                    f"-DCMAKE_CXX_COMPILER={COMPILER}", f"-Dskerry_DIR={self.package}",
                    "-DFETCHCONTENT_FULLY_DISCONNECTED=ON")
 
+    def test_the_recipes_name_this_version(self) -> None:
+        self.assertIn(f"  version: {VERSION}\n", (ROOT / "packaging/conda/recipe.yaml").read_text())
+        self.assertIn(f'"version": "{VERSION}"', (ROOT / "packaging/vcpkg/skerry/vcpkg.json").read_text())
+
     def test_a_project_of_the_released_skerry_new_finds_it_without_fetching(self) -> None:
         listing = (ROOT / "tests/compat/13b4c32/new/my-http/CMakeLists.txt").read_text()
         (self.folder / "src").mkdir()

@@ -9,7 +9,7 @@ import unittest
 from pathlib import Path
 
 import roots
-from programs import CONSUMER, beyond_glibc, empty_project, platform, request
+from programs import CONSUMER, assert_greets, beyond_glibc, empty_project, platform, request
 from roots import ROOT, Root, run
 
 PACKAGES = ROOT / "build/package"
@@ -92,6 +92,7 @@ class Packages(unittest.TestCase):
             root.run("sh", "-ec", "cd /tmp/consumer; cmake -B build -G Ninja -DCMAKE_CXX_COMPILER=clang++-19;"
                      "ninja -C build greeter_proto_contract; ninja -C build")
             self.assertIn("--listen", root.run("/tmp/consumer/build/greeter", "--help"))
+            assert_greets(root.path / "usr/bin/skerry", root.path / "tmp/consumer/build/greeter")
             for program in ("greeter", "consumer"):
                 self.assertEqual(beyond_glibc(root.path / "tmp/consumer/build" / program, (2, 36)), [])
             root.run("dpkg", "--remove", "libskerry-dev", "skerry")

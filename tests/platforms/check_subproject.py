@@ -7,12 +7,12 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from programs import request
+from check_single_file import PROGRAMS
+from programs import assert_greets
 from roots import ROOT, run
 
 sys.path.append(str(ROOT / "tests/install"))
 import outside_project  # noqa: E402
-from running import Process, free_address  # noqa: E402
 
 
 class Subproject(unittest.TestCase):
@@ -30,15 +30,6 @@ class Subproject(unittest.TestCase):
                 run("cmake", "-S", source, "-B", build, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-19")
                 run("ninja", "-C", build, "-j2", "greeter_proto_contract")
                 run("ninja", "-C", build, "-j2")
-                self.assert_greets(build / "greeter")
+                assert_greets(PROGRAMS / "skerry", build / "greeter")
                 shutil.rmtree(source)
                 shutil.rmtree(build)
-
-    def assert_greets(self, program: Path) -> None:
-        address = free_address()
-        command = [program, "--listen", address, "--etcd", "none", "--otlp", "none"]
-        with Process(command, stderr=None, cwd=program.parent) as process:
-            process.wait_for("serving")
-            answer = request(f"http://{address}", "POST", "/consumer.GreeterService/Greet", {"name": "world"})
-            self.assertIn(b"world", answer.body)
-            self.assertEqual(answer.status, 200)

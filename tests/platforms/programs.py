@@ -7,6 +7,7 @@ import os
 import re
 import signal
 import sys
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -59,3 +60,16 @@ def endpoints_of(root: Root) -> dict[str, str]:
 def empty_project(root: Root) -> str:
     (root.path / "tmp/skerry.yaml").write_text("gateway: {routes: []}\nservices: []\n")
     return "/tmp/skerry.yaml"
+
+
+def assert_greets(skerry: Path, greeter: Path) -> None:
+    """Calls the service of tests/install/consumer through the gateway."""
+    with tempfile.TemporaryDirectory() as folder:
+        project = Path(folder, "skerry.yaml")
+        project.write_text("gateway: {routes: [{path_prefix: /consumer.GreeterService, service: greeter}]}\n"
+                           f"services: [{{name: greeter, program: '{greeter}'}}]\n")
+        with Process([skerry, "dev", project, "--ports=auto", f"--data={folder}/data"]) as process:
+            process.wait_for("ready in ")
+            gateway = json.loads(Path(folder, "data/endpoints.json").read_text())["gateway"]
+            answer = request(gateway, "POST", "/consumer.GreeterService/Greet", {"name": "world"})
+            assert (answer.status, answer.json) == (200, {"text": "hello world"}), answer.body
