@@ -13,7 +13,7 @@ import needs
 import suites
 from record import CODE, PATH, Part, Pass, Record, changed_files, clean_commit
 
-# Time estimates, which err on the long side. A compilation is of up to eight files, with a sanitizer.
+# Time estimates, which err on the long side. A compilation is of a unity group, with a sanitizer.
 CPU_SECONDS_PER_COMPILATION = 15
 TEST_TIME_MARGIN = 1.5
 UNKNOWN_TEST_SECONDS = 400
@@ -28,7 +28,7 @@ def summarize(passed: list[Part], failed: list[Part], left_out: dict[Part, str])
     for part, lack in left_out.items():
         print(f"left out for lack of {lack}: {part}")
     for part in failed:
-        print(f"FAILED: {part}")
+        print(f"FAILED: {part}", *suites.failed_tests(part), sep="\n  ")
     print(f"check: {len(passed)} parts passed, {len(failed)} failed, {len(left_out)} left out")
     return not failed
 

@@ -23,7 +23,7 @@ PRESET = "debug"
 GENERATED_PRESET = "release"
 # A changed header is analysed through this many of the sources that include it.
 SOURCES_PER_HEADER = 2
-# The size of a unity group (cmake/skerry.cmake). The files of such a group are known to compile as one.
+# Divides the sizes of the unity groups (cmake/build_time.cmake), so these files are known to compile as one.
 GROUP_SIZE = 8
 
 # An entry of compile_commands.json.

@@ -76,6 +76,7 @@ def pending_steps(part: Part) -> tuple[int, int]:
 
 
 def build(part: Part) -> bool:
+    (configured(part.suite) / part.folder / "tests.xml").unlink(missing_ok=True)
     return subprocess.run(ninja(part.suite, "-k0", target(part)), check=False).returncode == 0
 
 
@@ -92,6 +93,13 @@ def passes_without_reports(command: list[str], starts_programs: bool) -> bool:
     findings = [text for text in texts if re.search(r"^SUMMARY: \w+Sanitizer", text, re.MULTILINE)]
     print(*findings, sep="\n", end="")
     return passed and not findings
+
+
+def failed_tests(part: Part) -> list[str]:
+    """From the last run of the part's tests, for a summary at the end of a long log."""
+    report = Path("build", part.suite, part.folder, "tests.xml")
+    cases = ElementTree.parse(report).iter("testcase") if report.exists() else ()
+    return [f"{case.get('name')} (after {case.get('time')} s)" for case in cases if case.get("status") == "fail"]
 
 
 def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:

@@ -95,6 +95,7 @@ class CheckTest(unittest.TestCase):
             self.assertEqual(self.recorded(), {SIM: commit})
             self.check("within", "3600", status=1)
             self.assertIn(f"FAILED: {BASE}", self.output)
+            self.assertEqual("base_test (after " in self.output, test == "false")
 
     def test_a_skipped_test_fails_the_full_check_but_not_ci(self) -> None:
         self.commit({"skerry/sim/test.sh": "echo the server is missing; exit 77"})
