@@ -19,7 +19,7 @@ option(SKERRY_WARNINGS_AS_ERRORS "Compile Skerry with -Werror" ${is_reference_bu
 option(SKERRY_BUILD_BENCHMARKS "Build the benchmarks (their peers need nginx and grpc++)" OFF)
 option(SKERRY_BUILD_FUZZERS "Build the fuzzers for libFuzzer instead of their short run over the seed corpus" OFF)
 string(COMPARE NOTEQUAL ${CMAKE_SOURCE_DIR} ${PROJECT_SOURCE_DIR} is_subproject)
-option(SKERRY_UNITY_BUILD "Compile eight files at once: a whole build is faster, one after a change slower"
+option(SKERRY_UNITY_BUILD "Compile many files at once: a whole build is faster, one after a change slower"
   ${is_subproject})
 set(SKERRY_SANITIZE "" CACHE STRING "Sanitizers to build with: 'address,undefined', 'thread', or empty")
 set(SKERRY_STATIC_LIBRARIES "" CACHE PATH "For programs that need only glibc: the folder that ./dev build --lto fills")

@@ -22,89 +22,10 @@
 # mutations of it, as a test; with SKERRY_BUILD_FUZZERS it becomes a libFuzzer program (./dev fuzz NAME SECONDS).
 
 include(GNUInstallDirs)
+include(${CMAKE_CURRENT_LIST_DIR}/build_time.cmake)
 
-# The headers that nearly every file includes, compiled once and shared by all targets.
-set(SKERRY_COMMON_HEADERS
-  <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
-  <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
-  <vector> <fmt/core.h>)
-
-# Writes the sum by which ccache knows the precompiled header of `target`: that of all headers which it holds.
-function(skerry_sum_pch target)
-  list(TRANSFORM ARGN PREPEND "#include ")
-  list(JOIN ARGN "\n" source)
-  set(folder ${PROJECT_BINARY_DIR}/CMakeFiles/${target}.dir)
-  file(WRITE ${folder}/headers.cc "${source}\n")
-  # A package manager keeps its headers where the compiler does not look by itself.
-  find_path(SKERRY_FMT_HEADERS fmt/core.h)
-  find_path(SKERRY_GTEST_HEADERS gtest/gtest.h)
-  set(folders ${SKERRY_FMT_HEADERS} ${SKERRY_GTEST_HEADERS})
-  list(REMOVE_ITEM folders ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
-  list(TRANSFORM folders PREPEND -isystem)
-  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 ${folders} -M headers.cc WORKING_DIRECTORY ${folder}
-    OUTPUT_VARIABLE headers RESULT_VARIABLE failed ERROR_QUIET)
-  if(failed)
-    # ccache then reads the precompiled header itself.
-    file(REMOVE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum)
-    return()
-  endif()
-  string(REGEX MATCHALL "/(\\\\ |[^ \n])+" headers "${headers}")
-  string(REPLACE "\\ " " " headers "${headers}")
-  set(sums)
-  foreach(header IN LISTS headers)
-    file(SHA256 ${header} sum)
-    string(APPEND sums "${sum}\n")
-  endforeach()
-  file(WRITE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum "${sums}")
-endfunction()
-
-add_library(skerry_pch OBJECT ${CMAKE_CURRENT_LIST_DIR}/pch.cc)
-skerry_sum_pch(skerry_pch ${SKERRY_COMMON_HEADERS})
-target_precompile_headers(skerry_pch PRIVATE ${SKERRY_COMMON_HEADERS})
-target_link_libraries(skerry_pch PRIVATE fmt::fmt)
-
-function(skerry_use_pch target)
-  skerry_join_sources(${target})
-  target_precompile_headers(${target} REUSE_FROM skerry_pch)
-endfunction()
-
-# With SKERRY_UNITY_BUILD, compiles eight files of a target as one; generated ones, which have absolute paths, alone.
-# CMAKE_UNITY_BUILD would do it by absolute paths, so that ccache finds nothing in another clone.
-function(skerry_join_sources target)
-  get_target_property(sources ${target} SOURCES)
-  list(LENGTH sources count)
-  if(NOT SKERRY_UNITY_BUILD OR count EQUAL 1)
-    return()
-  endif()
-  set(joined ${sources})
-  list(FILTER joined INCLUDE REGEX "^/")
-  list(FILTER sources EXCLUDE REGEX "^/")
-  set(index 0)
-  foreach(source IN LISTS sources)
-    cmake_path(ABSOLUTE_PATH source NORMALIZE)
-    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
-    math(EXPR number "${index} / 8")
-    math(EXPR index "${index} + 1")
-    string(APPEND text_${number} "#include \"${source}\"\n")
-  endforeach()
-  foreach(index RANGE ${number})
-    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_${index}.cc)
-    file(GENERATE OUTPUT ${file} CONTENT "${text_${index}}")
-    list(APPEND joined ${file})
-  endforeach()
-  set_target_properties(${target} PROPERTIES SOURCES "${joined}")
-endfunction()
-
-# The same for test programs. The tests themselves are not optimised: what they test is, and optimising them would be
-# much of what a build does.
-set(SKERRY_TEST_OPTIONS -O0)
 if(SKERRY_BUILD_TESTS)
   file(WRITE ${CMAKE_BINARY_DIR}/test_programs.txt "")
-  add_library(skerry_test_pch OBJECT ${CMAKE_CURRENT_LIST_DIR}/pch.cc)
-  target_precompile_headers(skerry_test_pch PRIVATE ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
-  skerry_sum_pch(skerry_test_pch ${SKERRY_COMMON_HEADERS} <gtest/gtest.h>)
-  target_link_libraries(skerry_test_pch PRIVATE fmt::fmt GTest::gtest)
-  target_compile_options(skerry_test_pch PRIVATE ${SKERRY_TEST_OPTIONS})
   add_library(skerry_fuzz_driver OBJECT ${CMAKE_CURRENT_LIST_DIR}/../tests/fuzz/driver.cc)
 endif()
 
@@ -130,8 +51,8 @@ function(skerry_test name)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PRIVATE ${arg_DEPS} GTest::gtest GTest::gtest_main)
   target_compile_options(${name} PRIVATE ${SKERRY_TEST_OPTIONS})
-  skerry_join_sources(${name})
-  target_precompile_headers(${name} REUSE_FROM skerry_test_pch)
+  skerry_join_sources(${name} 8)
+  skerry_share_headers(${name} TEST)
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 120)
   endif()
@@ -238,7 +159,7 @@ function(skerry_fuzzer name)
   else()
     target_link_libraries(${name}_fuzzer PRIVATE skerry_fuzz_driver fmt::fmt GTest::gtest)
     target_compile_options(${name}_fuzzer PRIVATE ${SKERRY_TEST_OPTIONS})
-    target_precompile_headers(${name}_fuzzer REUSE_FROM skerry_test_pch)
+    skerry_share_headers(${name}_fuzzer TEST)
     add_test(NAME fuzz.${name} COMMAND ${name}_fuzzer ${arg_CORPUS})
     set_tests_properties(fuzz.${name} PROPERTIES TIMEOUT 120)
   endif()

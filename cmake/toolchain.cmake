@@ -45,7 +45,8 @@ endif()
 find_program(SKERRY_CCACHE ccache)
 if(SKERRY_CCACHE)
   # Paths below the sources count as relative ones, so that another clone finds what this one has compiled. A
-  # precompiled header holds absolute paths: it counts by the sum that skerry_sum_pch() writes beside it.
+  # precompiled header holds absolute paths: it counts by the sum that skerry_sum_pch() writes beside it. The
+  # depend mode spares a run of the preprocessor, which would read all precompiled headers again.
   cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH repository)
   # The compiler needs an eighth less time with jemalloc and huge pages.
   find_library(SKERRY_COMPILER_ALLOCATOR libjemalloc.so.2)
@@ -55,7 +56,7 @@ if(SKERRY_CCACHE)
   endif()
   set(CMAKE_CXX_COMPILER_LAUNCHER
     ${CMAKE_COMMAND} -E env ${allocator} CCACHE_BASEDIR=${repository} CCACHE_NOHASHDIR=1 CCACHE_PCH_EXTSUM=1
-    CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${SKERRY_CCACHE})
+    CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime ${SKERRY_CCACHE})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     # Without time stamps, so that a precompiled header from the cache is as good as a new one.
     add_compile_options("SHELL:-Xclang -fno-pch-timestamp")

@@ -2,6 +2,7 @@
 skerry_proto_library(shop_proto ROOT proto GRPC
   PROTOS proto/events.proto proto/inventory.proto proto/logistics.proto proto/order.proto proto/payment.proto
     proto/points.proto proto/user.proto)
+skerry_share_headers(shop_proto)
 
 # What the databases are filled from stands beside the programs, where they look for it.
 set(data_files)

@@ -3,6 +3,7 @@ skerry_proto_library(skerry_platform_etcd_storage
   ROOT ${PROJECT_SOURCE_DIR}
   PROTOS storage.proto
   DEPS skerry_proto_etcd)
+skerry_share_headers(skerry_platform_etcd_storage)
 
 skerry_library(platform_etcd
   SRCS

@@ -16,3 +16,4 @@ skerry_library(auth
 skerry_header_samples(auth SRC header_samples.cc)
 
 skerry_fuzzer(jwt SRC jwt_fuzzer.cc DEPS skerry::auth CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/jwt)
+target_include_directories(skerry_auth SYSTEM PRIVATE ${SKERRY_CRYPT_HEADERS})

@@ -2,6 +2,7 @@
 skerry_proto_library(skerry_events_storage
   ROOT ${PROJECT_SOURCE_DIR}
   PROTOS stored_record.proto)
+skerry_share_headers(skerry_events_storage)
 set_target_properties(skerry_events_storage PROPERTIES EXPORT_NAME events_storage)
 
 if(SKERRY_BUILD_TESTS)

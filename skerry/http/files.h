@@ -5,8 +5,8 @@
 //
 //   routes.files("/assets", "web/dist", {.cache_control = "max-age=3600"});       // GET /assets/{path...}
 //
-// Path traversal is impossible: the kernel refuses to open anything outside the directory (openat2), whatever the path
-// contains and even if the directory changes concurrently.
+// Path traversal is impossible: nothing outside the directory is opened, whatever the path contains and even if the
+// directory changes concurrently.
 #pragma once
 
 #include <cstdint>

@@ -38,7 +38,7 @@ struct TrafficSeries {
 
 std::string kind_name_of(std::string_view label) {
   OtlpSpan::SpanKind kind = OtlpSpan::SPAN_KIND_UNSPECIFIED;
-  OtlpSpan::SpanKind_Parse(std::string(label), &kind);
+  (void)OtlpSpan::SpanKind_Parse(std::string(label), &kind);
   return std::string(span_kind_name(kind));
 }
 

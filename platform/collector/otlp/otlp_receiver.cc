@@ -120,7 +120,7 @@ class OtlpReceiver::GrpcSignal final : public Service {
       co_return Error::unavailable("the collector is busy; retry later, or raise telemetry.max_concurrent_exports");
     const AppendOutcome outcome = co_await blocking([&] { return store_(bytes, OtlpEncoding::kProtobuf); });
     Response response;
-    response.ParseFromString(encode_export_response(outcome, OtlpEncoding::kProtobuf, {}));
+    (void)response.ParseFromString(encode_export_response(outcome, OtlpEncoding::kProtobuf, {}));
     co_return std::move(response);
   }
 

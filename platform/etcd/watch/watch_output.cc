@@ -42,7 +42,7 @@ const EncodedEvents::Encoding& EncodedEvents::encoding(const std::vector<Event>&
     for (const Event& event : events) {
       one.clear_events();
       fill_event(event, with_previous, *one.add_events());
-      one.AppendToString(&encoding.bytes);
+      (void)one.AppendToString(&encoding.bytes);
       encoding.ends.push_back(encoding.bytes.size());
     }
   });

@@ -2,6 +2,7 @@
 skerry_proto_library(skerry_platform_kafka_log_storage
   ROOT ${PROJECT_SOURCE_DIR}
   PROTOS storage.proto)
+skerry_share_headers(skerry_platform_kafka_log_storage)
 
 skerry_library(platform_kafka_log
   SRCS

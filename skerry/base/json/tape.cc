@@ -106,7 +106,7 @@ boost::json::value document_of(const dom::element& element) {
       return boost::json::value(element.get_string().value_unsafe());
     case dom::element_type::BOOL:
       return element.get_bool().value_unsafe();
-    case dom::element_type::NULL_VALUE:
+    default:  // null; newer versions have types that appear only on request
       break;
   }
   return nullptr;

@@ -66,7 +66,7 @@ Task<> Subscriber::run(Channel<bool> stop) {
   stop_ = std::move(stop);
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return feed(); });
-    co_await with_scope([this](Scope& handlers) -> Task<> {
+    (void)co_await with_scope([this](Scope& handlers) -> Task<> {
       co_await work(handlers);
       const Result<> drained = co_await with_timeout(options_.stop_limit, drain()).result();
       if (!drained) handlers.cancel();
@@ -148,7 +148,7 @@ Task<> Subscriber::drain() {
 Task<> Subscriber::leave() {
   co_await commit_now(kCommitLimit);
   if (revoked_) source_->confirm(*revoked_);
-  co_await with_scope([this](Scope& scope) -> Task<> {
+  (void)co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return source_->close(); });
     for (;;) {
       std::optional<Result<Received>> next = co_await incoming_.receive();

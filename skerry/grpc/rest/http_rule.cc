@@ -45,12 +45,12 @@ void read_custom_pattern(const std::string& message, HttpRule& rule) {
 void read_rule(const std::string& message, std::vector<HttpRule>& rules, int depth = 0) {
   constexpr int kMaxDepth = 8;
   constexpr int kFirstMethod = 2;
-  constexpr std::array<std::string_view, 5> kMethods{"GET", "PUT", "POST", "DELETE", "PATCH"};
+  constexpr std::array<std::string_view, 5> kPatternMethods{"GET", "PUT", "POST", "DELETE", "PATCH"};
   const std::size_t own = rules.size();
   rules.emplace_back();
   for (const auto& [number, value] : fields_of(message)) {
-    if (number >= kFirstMethod && number < kFirstMethod + static_cast<int>(kMethods.size())) {
-      rules[own].method = kMethods[static_cast<std::size_t>(number - kFirstMethod)];
+    if (number >= kFirstMethod && number < kFirstMethod + static_cast<int>(kPatternMethods.size())) {
+      rules[own].method = kPatternMethods[static_cast<std::size_t>(number - kFirstMethod)];
       rules[own].path = value;
     }
     if (number == 7) rules[own].body = value;

@@ -43,7 +43,7 @@ Rule read_group(std::string name, const Message& message) {
 Rule read_option(const Message& options, const google::protobuf::FileDescriptor& file, const char* name) {
   // The option is an extension or an unknown field, depending on the pool. Its encoding is the same.
   google::protobuf::UnknownFieldSet fields;
-  fields.ParseFromString(options.SerializeAsString());
+  (void)fields.ParseFromString(options.SerializeAsString());
   std::string bytes;
   for (int i = 0; i < fields.field_count(); ++i) {
     const auto& field = fields.field(i);

@@ -18,7 +18,7 @@ file(GLOB samples ${released}/skerry/*/header_samples.cc)
 add_library(header_samples OBJECT ${samples})
 target_link_libraries(header_samples PRIVATE support grpc_guide_proto events_guide_proto)
 target_compile_options(header_samples PRIVATE -Wno-extra -Wno-shadow -Wno-unused)
-target_precompile_headers(header_samples REUSE_FROM skerry_pch)
+skerry_share_headers(header_samples)
 
 # These samples are whole services, which only compile and link.
 foreach(source IN ITEMS amqp/mailer.cc config/probe_main.cc)

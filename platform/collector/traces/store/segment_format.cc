@@ -140,7 +140,7 @@ std::string encode_origin(const OtlpResource& resource, const OtlpScope& scope) 
   *message.mutable_resource() = resource;
   *message.add_scope_spans()->mutable_scope() = scope;
   std::string payload(1, static_cast<char>(RecordType::kOrigin));
-  message.AppendToString(&payload);
+  (void)message.AppendToString(&payload);
   return payload;
 }
 
@@ -191,7 +191,7 @@ std::string encode_span(const SpanKey& key, const OtlpSpan& span) {
   append_number(payload, static_cast<std::uint16_t>(key.name.size()));
   payload += key.name;
   const std::size_t message = payload.size();
-  span.AppendToString(&payload);
+  (void)span.AppendToString(&payload);
   remove_key_fields(payload, message);
   return payload;
 }

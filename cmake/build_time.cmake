@@ -1,0 +1,149 @@
+# What keeps a whole build short: precompiled headers and unity builds. Without them, the compiler spends most of its
+# time on the same headers and the templates that they instantiate.
+#
+# skerry_use_pch(TARGET) gives a target both. skerry_share_headers(TARGET) gives it only the headers.
+
+# Each set of headers contains the one before it. A change to a header rebuilds every target that has it.
+set(SKERRY_HEADERS_standard
+  <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
+  <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
+  <vector> <fmt/core.h>)
+set(SKERRY_HEADERS_network ${SKERRY_HEADERS_standard}
+  <fstream> <random> <ranges> <unordered_set> <boost/json/value.hpp> <fmt/format.h> <fmt/ranges.h>
+  <google/protobuf/extension_set.h> <google/protobuf/message.h> <google/protobuf/wire_format.h>
+  <skerry/async/race.h> <skerry/async/runtime.h> <skerry/async/scope.h> <skerry/grpc/server.h> <skerry/grpc/stub.h>
+  <skerry/http/client.h> <skerry/http/routes.h> <skerry/http/server.h> <skerry/telemetry/telemetry.h>
+  <cmake/common_templates.h>)
+set(SKERRY_HEADERS_service ${SKERRY_HEADERS_network}
+  <skerry/events/service_bus.h> <skerry/service/service.h> <skerry/sql/database.h>)
+
+# The set for the current folder.
+function(skerry_choose_headers result)
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE folder)
+  if(NOT TARGET skerry_network_pch
+    OR folder MATCHES "^(skerry/(base|disk|async)|cmd/protoc|bench|tests/conformance/grpc)")
+    set(${result} standard PARENT_SCOPE)
+  elseif(folder MATCHES "^(skerry/(events|saga|queue|schedule|service|testing)|platform/operations|examples|tests/e2e)")
+    set(${result} service PARENT_SCOPE)
+  else()
+    set(${result} network PARENT_SCOPE)
+  endif()
+endfunction()
+
+# Writes the sum by which ccache knows the precompiled header of `target`: that of all headers which it holds.
+function(skerry_sum_pch target)
+  list(TRANSFORM ARGN PREPEND "#include ")
+  list(JOIN ARGN "\n" source)
+  set(folder ${PROJECT_BINARY_DIR}/CMakeFiles/${target}.dir)
+  file(WRITE ${folder}/headers.cc "${source}\n")
+  # A package manager keeps its headers where the compiler does not look by itself.
+  find_path(SKERRY_FMT_HEADERS fmt/core.h)
+  find_path(SKERRY_GTEST_HEADERS gtest/gtest.h)
+  set(folders ${SKERRY_FMT_HEADERS} ${SKERRY_GTEST_HEADERS} ${SKERRY_PROTOBUF_HEADERS} ${Boost_INCLUDE_DIRS})
+  list(REMOVE_ITEM folders ${CMAKE_CXX_IMPLICIT_INCLUDE_DIRECTORIES})
+  list(TRANSFORM folders PREPEND -isystem)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -std=c++23 -I${PROJECT_SOURCE_DIR} ${folders} -M headers.cc
+    WORKING_DIRECTORY ${folder} OUTPUT_VARIABLE headers RESULT_VARIABLE failed ERROR_QUIET)
+  # Without a sum, ccache reads the precompiled header itself.
+  file(REMOVE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum)
+  if(failed)
+    return()
+  endif()
+  string(REGEX MATCHALL "/(\\\\ |[^ \n])+" headers "${headers}")
+  string(REPLACE "\\ " " " headers "${headers}")
+  set(sums)
+  foreach(header IN LISTS headers)
+    if(NOT EXISTS ${header})
+      return()
+    endif()
+    file(SHA256 ${header} sum)
+    string(APPEND sums "${sum}\n")
+    cmake_path(IS_PREFIX PROJECT_SOURCE_DIR ${header} NORMALIZE is_own)
+    if(is_own)
+      cmake_path(NORMAL_PATH header)
+      set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${header})
+    endif()
+  endforeach()
+  file(WRITE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum "${sums}")
+endfunction()
+
+# Makes skerry_SET_pch, and skerry_SET_test_pch for test programs. The other arguments are the headers' libraries.
+function(skerry_precompile set)
+  set(targets skerry_${set}_pch)
+  if(SKERRY_BUILD_TESTS)
+    list(APPEND targets skerry_${set}_test_pch)
+  endif()
+  foreach(target IN LISTS targets)
+    set(headers ${SKERRY_HEADERS_${set}})
+    add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/pch.cc)
+    target_link_libraries(${target} PRIVATE fmt::fmt ${ARGN})
+    if(target MATCHES "_test_")
+      list(APPEND headers <gtest/gtest.h>)
+      target_link_libraries(${target} PRIVATE GTest::gtest)
+      target_compile_options(${target} PRIVATE ${SKERRY_TEST_OPTIONS})
+    endif()
+    if(NOT set STREQUAL "standard")
+      target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
+      # The file holds the absolute paths of Skerry's headers, so ccache must not hand it to another clone.
+      string(MD5 place "${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}")
+      target_compile_definitions(${target} PRIVATE SKERRY_PCH_${place})
+    endif()
+    target_precompile_headers(${target} PRIVATE ${headers})
+    if(SKERRY_CCACHE)
+      skerry_sum_pch(${target} ${headers})
+    endif()
+  endforeach()
+endfunction()
+
+function(skerry_share_headers target)
+  cmake_parse_arguments(arg "TEST" "" "" ${ARGN})
+  skerry_choose_headers(set)
+  if(arg_TEST)
+    string(APPEND set _test)
+  endif()
+  target_precompile_headers(${target} REUSE_FROM skerry_${set}_pch)
+endfunction()
+
+# With SKERRY_UNITY_BUILD, compiles `size` files of a target as one; generated ones, which have absolute paths, alone.
+# CMAKE_UNITY_BUILD would do it by absolute paths, so that ccache finds nothing in another clone.
+function(skerry_join_sources target size)
+  get_target_property(sources ${target} SOURCES)
+  list(LENGTH sources count)
+  if(NOT SKERRY_UNITY_BUILD OR count EQUAL 1)
+    return()
+  endif()
+  set(joined ${sources})
+  list(FILTER joined INCLUDE REGEX "^/")
+  list(FILTER sources EXCLUDE REGEX "^/")
+  set(index 0)
+  foreach(source IN LISTS sources)
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    cmake_path(RELATIVE_PATH source BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+    math(EXPR number "${index} / ${size}")
+    math(EXPR index "${index} + 1")
+    string(APPEND text_${number} "#include \"${source}\"\n")
+  endforeach()
+  foreach(index RANGE ${number})
+    set(file ${CMAKE_CURRENT_BINARY_DIR}/${target}_${index}.cc)
+    file(GENERATE OUTPUT ${file} CONTENT "${text_${index}}")
+    list(APPEND joined ${file})
+  endforeach()
+  set_target_properties(${target} PROPERTIES SOURCES "${joined}")
+endfunction()
+
+function(skerry_use_pch target)
+  skerry_join_sources(${target} 24)
+  skerry_share_headers(${target})
+endfunction()
+
+# The tests themselves are not optimised: what they test is, and optimising them would be much of what a build does.
+set(SKERRY_TEST_OPTIONS -O0)
+# CMake would mark the headers as the system's, and so hide the warnings in Skerry's own.
+set(CMAKE_PCH_PROLOGUE "")
+
+skerry_precompile(standard)
+# With these sets, GCC takes over ten seconds even for an empty source.
+if(PROJECT_NAME STREQUAL "skerry" AND SKERRY_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  skerry_precompile(network Boost::json protobuf::libprotobuf)
+  skerry_precompile(service Boost::json protobuf::libprotobuf)
+endif()
