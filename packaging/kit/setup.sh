@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # The program skerry-toolchain of the archive.
+[ -n "${BASH_VERSION:-}" ] || exec bash "$0" "$@"
 set -euo pipefail
 prefix=$(realpath "$(dirname "$(realpath "${BASH_SOURCE[0]}")")/..")
 
@@ -12,13 +13,17 @@ if [[ $# -gt 0 ]]; then
   exit 2
 fi
 
+if ! "$prefix/bin/skerry" --version >/dev/null 2>&1; then
+  echo "toolchain: $prefix/bin/skerry does not run; unpack the whole kit on x86-64 Linux with glibc 2.28 or later" >&2
+  exit 1
+fi
 SKERRY_TOOLCHAIN_GB=2 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
-quoted=$(printf %q "$prefix")
+quoted="'$prefix'"
 cat >"$prefix/activate" <<END
 # Source this file to build services with the kit in this folder.
 . $quoted/toolchain/activate
 export PATH=$quoted/bin:$quoted/kit/bin:"\$PATH"
 export CMAKE_PREFIX_PATH=$quoted:$quoted/kit:"\$CMAKE_PREFIX_PATH"
-export CMAKE_GENERATOR="\${CMAKE_GENERATOR:-Ninja}"
+printenv CMAKE_GENERATOR >/dev/null || export CMAKE_GENERATOR=Ninja
 END
-echo "The kit is ready. In each terminal that builds services, run: source $quoted/activate"
+echo "The kit is ready. In each terminal that builds services, run: source '$prefix/activate'"

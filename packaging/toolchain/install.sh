@@ -25,15 +25,14 @@ case $(uname -m) in
   x86_64) platform=linux-64 ;;
   *) platform=linux-$(uname -m) ;;
 esac
-packages=$(sed -e 's/#.*//' -e 's/[[:space:]]//g' -e '/^$/d' -e "s/linux-64/$platform/" "$@")
+packages=$(LC_ALL=C sed -e 's/#.*//' -e 's/[^[:graph:]]//g' -e '/^$/d' -e "s/linux-64/$platform/" "$@")
 # The packages have the folder's path written into them, so a folder that was moved is installed again.
 wanted=$folder$'\n'$packages
 is_complete() { [[ -f $folder/installed.txt && $(<"$folder/installed.txt") == "$wanted" ]]; }
 is_complete && exit 0
 
-[[ $folder != *[[:space:]:,]* ]] ||
-  fail "conda-forge's compilers do not work in a path with a space, colon or comma; move $folder to one without"
-[[ ! -e $folder || -d $folder/conda-meta || -d $downloads ]] || fail "$folder is not a toolchain; move it away"
+[[ $folder != *[[:space:]:,\;\'\"\$\\]* ]] ||
+  fail "the tools do not work in a path with a space, a quote or one of :,;\$\\; move $folder to one without"
 # conda is often a shell function, which leaves only these variables.
 installer=()
 for name in micromamba mamba conda "${MAMBA_EXE:-}" "${CONDA_EXE:-}" pixi; do
@@ -43,36 +42,62 @@ done
   "no root: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html"
 [[ ${installer[0]} != pixi ]] || installer=(pixi exec --channel "$CHANNEL" -- micromamba)
 
-mkdir -p "$downloads" 2>/dev/null || fail "cannot write to ${folder%/*}; use a folder of your own with free space"
+{ mkdir -p "${folder%/*}/" && : >>"$log"; } 2>/dev/null ||
+  fail "cannot write to ${folder%/*}; use a folder of your own with free space"
 exec 9>>"$log"
-if command -v flock >/dev/null; then flock 9; fi
+if command -v flock >/dev/null && ! flock -n 9; then
+  echo "toolchain: waiting for another installation into $folder" >&2
+  flock 9
+fi
+
+# Puts back what was there before an installation that did not finish. Programs load their libraries from it.
+roll_back() {
+  [[ -d $downloads/unfinished ]] || return 0
+  if [[ ! -s $folder/installed.txt ]]; then
+    rm -rf "$folder"
+    [[ ! -d $downloads/unfinished/previous ]] || mv "$downloads/unfinished/previous" "$folder"
+  fi
+  rm -rf "$downloads/unfinished"
+}
+roll_back
 is_complete && exit 0
-read -r _ _ _ free_kb _ < <(df -Pk "${folder%/*}" | tail -n 1)
-((free_kb >= NEEDED_GB << 20)) ||
-  fail "it needs $NEEDED_GB GB, and ${folder%/*} has $((free_kb >> 10)) MB; free some space"
+[[ ! -e $folder || -s $folder/installed.txt ]] || rmdir "$folder" 2>/dev/null ||
+  fail "$folder is not a toolchain that Skerry installed; move it away"
+free_mb() { df -Pk "${folder%/*}" | tail -n 1 | { read -r _ _ _ kb _ && echo $((kb >> 10)); }; }
+(($(free_mb) >= NEEDED_GB << 10)) || fail "it needs $NEEDED_GB GB, and ${folder%/*} has $(free_mb) MB; free some space"
 
 echo "toolchain: installing from conda-forge into $folder with ${installer[0]}; the progress is in $log" >&2
-rm -rf "$folder"
+trap roll_back EXIT
+# With a trap, the shell lets the installer end first.
+trap 'fail "interrupted; run the command again"' HUP INT TERM
+mkdir -p "$downloads/unfinished"
+[[ ! -e $folder ]] || mv "$folder" "$downloads/unfinished/previous"
 mapfile -t specs <<<"$packages"
 export CONDA_PKGS_DIRS=$downloads/pkgs MAMBA_ROOT_PREFIX=$downloads XDG_CACHE_HOME=$downloads/cache
 export PIXI_CACHE_DIR=$downloads/pixi CONDA_REGISTER_ENVS=false MAMBA_REGISTER_ENVS=false
 if ! "${installer[@]}" create --yes --override-channels --channel "$CHANNEL" --prefix "$folder" "${specs[@]}" \
   >"$log" 2>&1 </dev/null; then
-  grep -qiE 'no space left|quota exceeded' "$log" && fail "the disk is full; free $NEEDED_GB GB and try again"
+  # A full disk may have no room for the installer's message.
+  if grep -qiE 'no space left|quota exceeded|failed writing' "$log" || (($(free_mb) < 10)); then
+    fail "the disk is full; free $NEEDED_GB GB and try again"
+  fi
+  grep -qiE 'peer certificate|certificate.verify' "$log" &&
+    fail "the server's certificate is not trusted; set SSL_CERT_FILE and CONDA_SSL_VERIFY to the CA file of your" \
+      "proxy or mirror (details: $log)"
   grep -qiE 'download error|resolve host|connect|timed? ?out|HTTP ?Error|not loaded' "$log" &&
     fail "cannot reach conda-forge; check the network, or set HTTPS_PROXY or SKERRY_CONDA_CHANNEL (details: $log)"
   fail "${installer[0]} could not install the packages; $log says why"
 fi
 
-{
-  echo "# Source this file to build with the toolchain in this folder."
-  printf 'export SKERRY_TOOLCHAIN_DIR=%q\n' "$folder"
-  cat <<'END'
-export PATH="$SKERRY_TOOLCHAIN_DIR/bin:$PATH"
-export CC="$SKERRY_TOOLCHAIN_DIR/bin/clang" CXX="$SKERRY_TOOLCHAIN_DIR/bin/clang++"
-export CMAKE_PREFIX_PATH="$SKERRY_TOOLCHAIN_DIR${CMAKE_PREFIX_PATH:+:$CMAKE_PREFIX_PATH}"
-[ -d /usr/share/zoneinfo ] || export TZDIR="${TZDIR:-$SKERRY_TOOLCHAIN_DIR/share/zoneinfo}"
+# Only syntax that sh and fish share.
+cat >"$folder/activate" <<END
+# Source this file to build with the toolchain in this folder.
+export SKERRY_TOOLCHAIN_DIR='$folder'
+export PATH='$folder/bin':"\$PATH"
+export CC='$folder/bin/clang' CXX='$folder/bin/clang++'
+printenv CMAKE_PREFIX_PATH >/dev/null && export CMAKE_PREFIX_PATH='$folder':"\$CMAKE_PREFIX_PATH"
+printenv CMAKE_PREFIX_PATH >/dev/null || export CMAKE_PREFIX_PATH='$folder'
+[ -d /usr/share/zoneinfo ] || printenv TZDIR >/dev/null || export TZDIR='$folder/share/zoneinfo'
 END
-} >"$folder/activate"
 printf '%s\n' "$wanted" >"$folder/installed.txt"
 rm -rf "$downloads"

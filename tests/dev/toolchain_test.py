@@ -9,7 +9,8 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(sys.argv.pop(1)).resolve()
-BASIC_PROGRAMS = ("bash", "cat", "dirname", "env", "grep", "ln", "mkdir", "realpath", "rm", "sed", "tail", "uname")
+BASIC_PROGRAMS = ("bash", "cat", "dirname", "env", "grep", "ln", "mkdir", "mv", "printenv", "realpath", "rm", "rmdir",
+                  "sed", "tail", "uname")
 CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/clang++"'
 
 
@@ -77,9 +78,50 @@ class ToolchainTest(unittest.TestCase):
 
     def test_a_failed_installation_says_what_to_do_and_is_repeated(self):
         for output, advice in (("Could not resolve host", "check the network"), ("No space left", "free 4 GB"),
+                               ("Connect: invalid peer certificate", "set SSL_CERT_FILE"),
+                               ("Download error: Failed writing received data", "free 4 GB"),
                                ("nothing provides", "toolchain.log says why")):
             self.program("micromamba", f"{CREATE}; echo {output}; exit 1")
             self.assertIn(advice, self.build("fedora 43", fails=True))
+
+    def test_a_failed_or_interrupted_update_keeps_the_toolchain(self):
+        self.build("fedora 43")
+        library = self.clone / "build/toolchain/library"
+        library.touch()
+        (self.clone / "packaging/toolchain/build.txt").write_bytes(b"\xef\xbb\xbf# From Notepad\r\nnewer=2\r\n")
+        for ending in ("exit 1", "kill $PPID"):
+            self.program("micromamba", f"{CREATE}; {ending}")
+            self.build("fedora 43", fails=True)
+            self.assertTrue(library.exists())
+        self.program("micromamba", CREATE)
+        self.assertIn("/toolchain newer=2\n", self.build("fedora 43"))
+        self.assertEqual(list(self.clone.rglob("library")), [])
+
+    def test_a_linked_folder_is_used_only_if_it_is_empty(self):
+        own = self.folder / "own/conda-meta"
+        own.mkdir(parents=True)
+        (self.clone / "build").mkdir()
+        (self.clone / "build/toolchain").symlink_to(own.parent)
+        for _ in range(2):
+            self.assertIn("move it away", self.build("fedora 43", fails=True))
+        own.rmdir()
+        self.build("fedora 43")
+
+    def test_the_kit_checks_its_program_and_activates_in_any_shell(self):
+        kit = (self.clone / "packaging").rename(self.folder / "bjørn")
+        (kit / "toolchain").rename(kit / "bin")
+        shutil.copy(kit / "bin/install.sh", kit / "kit")
+
+        def shell(name, *words):
+            return subprocess.run([shutil.which(name), *words], cwd=kit, env={"PATH": self.folder, "HOME": kit},
+                                  capture_output=True, encoding="utf-8", timeout=60)
+
+        self.assertIn("x86-64 Linux", shell("sh", "kit/setup.sh").stderr)
+        self.program("bjørn/bin/skerry")
+        self.assertIn("ready", shell("sh", "kit/setup.sh").stdout)
+        for name in filter(shutil.which, ("sh", "bash", "zsh", "fish")):
+            self.assertEqual(shell(name, "-c", ". ./activate; printenv CMAKE_PREFIX_PATH").stdout,
+                             f"{kit}:{kit}/kit:{kit}/toolchain\n")
 
     def test_a_full_disk_is_named(self):
         self.program("df", "echo disk 0 0 3 99% /")
