@@ -2,6 +2,7 @@
 """Adds to the archive what builds a service without Debian's packages: the other libraries, protoc, and the program
 that installs a compiler."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -9,6 +10,8 @@ from commands import ROOT, run
 
 # The archives of these need shared libraries, or no service links them.
 LEFT_OUT = {"librdkafka.a", "librdkafka++.a", "libprotobuf-lite.a"}
+# The packages that find_package() finds only by their package files.
+VERSION_FILE = re.compile(r"(boost|cli11|fmt|gtest|simdjson|spdlog|yaml-cpp)-?config-?version\.cmake")
 
 
 def copy(source: Path, target: Path) -> None:
@@ -26,6 +29,10 @@ def stage_kit(prefix: Path, build: Path, packages: list[str]) -> None:
                 copy(path, kit.joinpath(*(part for part in path.parts[2:] if part != triplet)))
             elif path.suffix == ".a" and path.name not in LEFT_OUT:
                 copy(path, kit / "lib" / path.name)
+            elif match := VERSION_FILE.fullmatch(path.name.lower()):
+                copy(path, kit / f"packages/{match[1]}-config-version.cmake")
+                (kit / f"packages/{match[1]}-config.cmake").write_text("# See ../dependencies.cmake.\n", "utf-8")
+    shutil.copy(ROOT / "packaging/kit/gtest-config.cmake", kit / "packages")
     shutil.copy(run("clang++-19", "-print-file-name=libbacktrace.a").strip(), kit / "lib")
     shutil.copy(build / "libskerry_old_glibc.a", kit / "lib")
     (kit / "bin").mkdir()

@@ -12,9 +12,33 @@ from roots import ROOT
 USER = "1000:1000"
 AT_HOME = "export HOME=/home/user; cd; "
 WITH_KIT = AT_HOME + "source kit/activate; "
+FINDS_LIBRARIES = """cmake_minimum_required(VERSION 3.25)
+project(finds CXX)
+if(TOO_EARLY)
+  add_library(fmt::fmt INTERFACE IMPORTED)
+  target_include_directories(fmt::fmt INTERFACE /tmp)
+endif()
+find_package(skerry CONFIG REQUIRED)
+find_package(fmt 9 REQUIRED)
+foreach(name Boost CLI11 GTest OpenSSL Protobuf simdjson spdlog yaml-cpp)
+  find_package(${name} REQUIRED)
+endforeach()
+"""
 
 
 class Kit(unittest.TestCase):
+    def check_that_projects_find_the_libraries_of_the_kit(self, root: roots.Root) -> None:
+        """As in an editor: without `activate`, through a link, and with another GoogleTest on PATH."""
+        project = root.path / "tmp/finds"
+        project.mkdir()
+        (project / "CMakeLists.txt").write_text(FINDS_LIBRARIES, encoding="utf-8")
+        (project / "GTestConfig.cmake").write_text("message(FATAL_ERROR foreign)", encoding="utf-8")
+        script = AT_HOME + ("ln -sfn kit link; PATH=/tmp/finds:~/link/bin:~/link/toolchain/bin:$PATH CXX=clang++ "
+                            "cmake -G Ninja -S /tmp/finds -B finds")
+        root.run("bash", "-ec", script, user=USER)
+        with self.assertRaisesRegex(AssertionError, r"call find_package\(skerry\) first"):
+            root.run("bash", "-ec", script + " -DTOO_EARLY=ON", user=USER)
+
     def test_a_new_service_answers_through_the_gateway_and_runs_on_glibc_2_28(self) -> None:
         with roots.with_micromamba("trixie") as root:
             (archive,) = ROOT.glob("build/package/*.tar.gz")
@@ -28,6 +52,7 @@ class Kit(unittest.TestCase):
                 self.assertEqual(answer.json, {"text": "Hello, world!"})
             print(f"from the archive to the first answer: {time.monotonic() - start:.0f} s", flush=True)
             root.run("bash", "-ec", WITH_KIT + "cd demo; ninja -C build/debug -j2; build/debug/demo_test", user=USER)
+            self.check_that_projects_find_the_libraries_of_the_kit(root)
 
             # This project has a .proto file and a database, and uses the default linker.
             shutil.copytree(CONSUMER, root.path / "tmp/consumer")
