@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """What another project sees when it configures with Skerry's sources, or without what Skerry needs."""
 
+import hashlib
 import json
+import re
 import shutil
 import subprocess
 import sys
@@ -63,6 +65,25 @@ class ConfigureTest(unittest.TestCase):
                               'message("${skerry_NOT_FOUND_MESSAGE}")')
             done = subprocess.run(["cmake", "-P", script], capture_output=True, text=True, check=False)
             self.assertIn("this is 3.22.1; pip install cmake", done.stderr, file)
+
+    def test_a_static_package_refuses_the_headers_of_another_version(self) -> None:
+        shutil.copytree(ROOT / "cmake", self.folder / "package")
+        text = Path(BUILD, "package/skerryConfig.cmake").read_text().replace("if(FALSE", "if(TRUE")
+        (self.folder / "package/skerryConfig.cmake").write_text(re.sub(r'"fmt [\d.]+', '"fmt 1.0', text))
+        (self.folder / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.25)\nproject(user CXX)\nfind_package(skerry CONFIG REQUIRED)\n")
+        output = self.configure(self.folder, f"-Dskerry_DIR={self.folder}/package", succeeds=False)
+        self.assertRegex(output, "needs fmt 1.0, .* but CMake found fmt")
+
+    def test_a_change_to_a_precompiled_header_renews_the_sum_that_ccache_reads(self) -> None:
+        if "clang" not in COMPILER or not shutil.which("ccache"):
+            self.skipTest("needs clang and ccache")
+        self.configure(ROOT, "-DSKERRY_UNITY_BUILD=ON", "-DSKERRY_BUILD_TESTS=OFF")
+        header = ROOT / "skerry/base/error.h"
+        sums = (self.build / "CMakeFiles/skerry_network_pch.dir/cmake_pch.hxx.pch.sum").read_text()
+        self.assertIn(hashlib.sha256(header.read_bytes()).hexdigest(), sums)
+        inputs = subprocess.check_output(["ninja", "-t", "query", "build.ninja"], cwd=self.build, text=True)
+        self.assertIn(str(header), inputs)
 
     def test_an_optional_find_package_survives_a_missing_dependency(self) -> None:
         shutil.copytree(ROOT / "cmake", self.folder / "package")
