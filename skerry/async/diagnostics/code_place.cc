@@ -11,6 +11,7 @@
 #include <cstring>
 #include <mutex>
 #include <unordered_map>
+#include <utility>
 
 #include "skerry/async/diagnostics/libbacktrace.h"
 #include "skerry/async/diagnostics/signal_writer.h"

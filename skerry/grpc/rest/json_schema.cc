@@ -71,7 +71,7 @@ void JsonSchemas::describe(std::string_view name, object& target) const {
 
 boost::json::value JsonSchemas::of_message(const Descriptor& message) {
   if (const object* known = well_known(message.full_name())) return *known;
-  const std::string name(message.full_name());
+  const std::string name(std::string_view{message.full_name()});
   if (!schemas_.contains(name)) {
     // Register the type before its fields, which may be recursive.
     schemas_[name] = nullptr;
