@@ -43,7 +43,7 @@ class SingleFile(unittest.TestCase):
 
     def test_the_shop_runs_on_glibc_2_28_without_the_system_calls_after_linux_4_18(self) -> None:
         with roots.old_glibc() as root:
-            run("cp", PROGRAMS / "skerry", *PROGRAMS.glob("shop-*"), ROOT / "examples/shop/skerry.yaml",
+            run("cp", "-r", PROGRAMS / "skerry", *PROGRAMS.glob("shop-*"), ROOT / "examples/shop/skerry.yaml",
                 root.path / "opt")
             run("clang++-19", "-std=c++23", "-static", ROOT / "tests/support/old_kernel.cc", "-o", root.path / "old")
             with serving(root, "/old", "ENOSYS", "/opt/skerry", "dev", "/opt/skerry.yaml", *DEV_OPTIONS):
