@@ -13,6 +13,8 @@ source:
 build:
   skip: not linux
   script:
+    # The build does not inherit the variable that names the CA of a proxy.
+    - export NODE_EXTRA_CA_CERTS='${{ env.get("NODE_EXTRA_CA_CERTS", default="") }}'
     - (cd web && npm ci --no-audit --no-fund && npm run build)
     - >-
       cmake -B build/conda -G Ninja -DCMAKE_BUILD_TYPE=${{ build_type }} -DCMAKE_CXX_COMPILER=clang++
