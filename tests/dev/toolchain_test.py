@@ -23,7 +23,7 @@ class ToolchainTest(unittest.TestCase):
         shutil.copy(ROOT / "dev", self.clone)
         for name in BASIC_PROGRAMS:
             (self.folder / name).symlink_to(shutil.which(name))
-        for name in ("apt-get", "cmake", "clang++-19", "dpkg-query"):
+        for name in ("apt-get", "cmake", "clang++-19", "dpkg-query", "ninja"):
             self.program(name)
         self.program("nproc", "echo 2")
         self.program("id", "echo 0")
