@@ -126,7 +126,7 @@ class ToolchainTest(unittest.TestCase):
     def test_a_full_disk_is_named(self):
         self.program("df", "echo disk 0 0 3 99% /")
         self.assertIn("free some space", self.build("fedora 43", fails=True))
-        self.program("cmake", '[ "$1" != --build ]')
+        self.program("ninja", "exit 1")
         self.assertIn("free some space", self.build("debian 12", fails=True))
 
 
