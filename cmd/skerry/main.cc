@@ -273,10 +273,10 @@ CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
   add_server_options(*command, options, "127.0.0.1:8080", "");
   command->add_option("FILE", options.project_file,
                       "The project file with the routes; changes apply without a restart");
-  command->add_subcommand(kCheck, "Validate a project file without serving it")
-      ->fallthrough()
-      ->add_option("FILE", options.project_file, "The project file")
-      ->required();
+  CLI::App* check = command->add_subcommand(kCheck, "Validate a project file without serving it");
+  check->add_option("FILE", options.project_file, "The project file")->required();
+  // Only now: CLI11 2.7 refuses an argument whose name a command that it falls through to has too.
+  check->fallthrough();
   command->add_subcommand(kReference, "Print the configuration reference as Markdown");
   command
       ->add_option("--etcd", options.etcd,
