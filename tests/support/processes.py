@@ -13,6 +13,7 @@ import codecs
 import collections
 import concurrent.futures
 import contextlib
+import ctypes
 import fcntl
 import functools
 import os
@@ -125,7 +126,8 @@ class Process(subprocess.Popen[bytes]):
         self.command = [str(word) for word in command]
         self.limit = limit
         self._has_group = bool(options.get("start_new_session")) or options.get("process_group") == 0
-        self._file = open(log or os.memfd_create("output"), "a+b", buffering=0)
+        # conda-forge's Python has no os.memfd_create. The flag is MFD_CLOEXEC.
+        self._file = open(log or ctypes.CDLL(None).memfd_create(b"output", 1), "a+b", buffering=0)
         fcntl.fcntl(self._file, fcntl.F_SETFL, os.O_APPEND)
         self._offset = self._file.tell()
         self._decoder = codecs.getincrementaldecoder("utf-8")("replace")
