@@ -10,7 +10,7 @@ HEADER = "# Written by ./dev check. Columns: suite, folder, commit that passed, 
 # Everything that can change the result of a build or of a test, as git pathspecs.
 CODE = [".", f":!{PATH}", ":!*.md"]
 # What a folder tests besides its own files.
-OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".ci", "packaging"],
+OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".ci", "cmake", "packaging"],
                 "tests/install": ["cmake"],
                 "tests/conformance/compat": ["cmake", "skerry/*.h", "tests/compat", "tests/install"],
                 "tests/page": ["web"], "tests/tidy": ["."]}

@@ -30,13 +30,15 @@ class MemoryContext final : public google::protobuf::compiler::GeneratorContext 
 
 class RefusingErrors final : public google::protobuf::compiler::MultiFileErrorCollector {
 #if GOOGLE_PROTOBUF_VERSION < 4022000
-  void AddError(const std::string& file, int line, int column, const std::string& message) override{
+  void AddError(const std::string& file, int line, int column, const std::string& message) override {
+    ADD_FAILURE() << file << ":" << line + 1 << ":" << column + 1 << ": " << message;
+  }
 #else
   void RecordError(absl::string_view file, int line, int column, absl::string_view message) override {
+    ADD_FAILURE() << file << ":" << line + 1 << ":" << column + 1 << ": " << message;
+  }
 #endif
-      ADD_FAILURE() << file << ":" << line + 1 << ":" << column + 1 << ": " << message;
-}
-};  // namespace
+};
 
 struct Outcome {
   std::map<std::string, std::string> files;
@@ -131,5 +133,5 @@ service A {
   EXPECT_NE(header.find("/// ends in a backslash"), std::string::npos);
 }
 
-}  // namespace skerry::protoc_gen
+}  // namespace
 }  // namespace skerry::protoc_gen

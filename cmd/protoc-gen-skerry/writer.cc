@@ -2,6 +2,7 @@
 #include "cmd/protoc-gen-skerry/writer.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <google/protobuf/descriptor.pb.h>
 
 #include <set>
@@ -275,7 +276,6 @@ std::string write_source(const FileDescriptor& file) {
   out += fmt::format("#include \"{}.skerry.h\"\n\n", stem(file));
   if (file.service_count() == 0) return out;
   out += "#include <utility>\n\n#include \"skerry/grpc/definition.h\"\n#include \"skerry/grpc/stub.h\"\n\n";
-#include <fmt/ranges.h>
   out += "// The table and the definition name deprecated methods too.\n";
   out += "#pragma GCC diagnostic ignored \"-Wdeprecated-declarations\"\n\n";
   out += open_namespaces(file);
