@@ -87,6 +87,14 @@ TEST_F(NacosClient, a_conditional_publication_needs_the_current_sum) {
   });
 }
 
+TEST_F(NacosClient, a_publication_that_never_shows_fails) {
+  options_.hides_publications = true;
+  follow("nacos://nacos", [&]() -> Task<> {
+    const Result<> lost = co_await publish("1").result();
+    EXPECT_TRUE(!lost && lost.error().message().contains("does not show it"));
+  });
+}
+
 TEST_F(NacosClient, gets_the_gray_release_for_its_address_or_tag) {
   follow("nacos://nacos?gray_tag=canary", [&]() -> Task<> {
     co_await publish("formal");

@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 
 namespace skerry::nacos {
@@ -24,10 +25,17 @@ boost::json::object request_for(const Session& session, const DocumentName& name
   return {{"dataId", name.data_id}, {"group", name.group}, {"tenant", session.settings().tenant()}};
 }
 
-Task<> until_shown(Session& session, DocumentName name, std::string md5) {
+// A third version means that someone else has published in the meantime.
+Task<> change_visibly(Session& session, DocumentName name, std::string md5, Task<Envelope> change) {
+  const Document before = co_await get_document(session, name);
+  (void)co_await std::move(change);
+  const auto deadline = steady_now() + session.settings().timeout;
   for (Backoff backoff;; co_await sleep(backoff.next())) {
     const Document shown = co_await get_document(session, name);
-    if (shown.md5 == md5 || shown.is_gray) co_return;
+    if (shown.md5 == md5 || shown.md5 != before.md5 || shown.is_gray) co_return;
+    if (steady_now() < deadline) continue;
+    co_await Error::unavailable("the server has accepted the change of {} but does not show it; check its log",
+                                name.data_id);
   }
 }
 
@@ -114,15 +122,16 @@ Task<> publish_document(Session& session, DocumentName name, Publication publica
   additions["type"] = publication.type;
   if (!publication.gray_ips.empty()) additions["betaIps"] = publication.gray_ips;
   if (!publication.gray_tag.empty()) additions["tag"] = publication.gray_tag;
-  (void)co_await session.call("ConfigPublishRequest", std::move(request));
-  if (!publication.gray_ips.empty() || !publication.gray_tag.empty()) co_return;
-  (void)co_await with_timeout(session.settings().timeout, until_shown(session, name, md5_hex(publication.content)))
-      .result();
+  Task<Envelope> change = session.call("ConfigPublishRequest", std::move(request));
+  if (publication.gray_ips.empty() && publication.gray_tag.empty()) {
+    co_await change_visibly(session, name, md5_hex(publication.content), std::move(change));
+  } else {
+    (void)co_await std::move(change);
+  }
 }
 
 Task<> remove_document(Session& session, DocumentName name) {
-  (void)co_await session.call("ConfigRemoveRequest", request_for(session, name));
-  (void)co_await with_timeout(session.settings().timeout, until_shown(session, name, std::string())).result();
+  co_await change_visibly(session, name, "", session.call("ConfigRemoveRequest", request_for(session, name)));
 }
 
 Task<> follow_documents(Client& client, DocumentWatch watch) {

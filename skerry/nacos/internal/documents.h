@@ -50,8 +50,8 @@ struct Publication {
 };
 
 Task<Document> get_document(Session& session, DocumentName name);
-/// Nacos shows a change a moment after it has accepted it. Except for a gray release, these two wait for that, though
-/// for no longer than Settings::timeout.
+/// Nacos shows a change a moment after it has accepted it. Except for a gray release, these two wait for that, and
+/// fail with UNAVAILABLE after Settings::timeout.
 Task<> publish_document(Session& session, DocumentName name, Publication publication);
 Task<> remove_document(Session& session, DocumentName name);
 

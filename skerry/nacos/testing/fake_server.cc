@@ -355,7 +355,7 @@ Envelope FakeServer::handle_config(Peer& peer, const Envelope& request) {
   } else {
     return refusal(302, "no handler");
   }
-  changed_documents_.emplace(key, steady_now() + kDocumentDelay);
+  if (!options_.hides_publications) changed_documents_.emplace(key, steady_now() + kDocumentDelay);
   return success(type);
 }
 

@@ -28,6 +28,7 @@ struct FakeOptions {
   /// Requests of these types get error 403.
   std::set<std::string> denied = {};
   bool drops_pushes = false;
+  bool hides_publications = false;
   std::shared_ptr<net::TlsServer> tls = nullptr;
 };
 
