@@ -25,11 +25,6 @@ constexpr std::chrono::milliseconds kHeartbeatLookInterval{250};
 
 std::int64_t heartbeat_clock() { return system_now().time_since_epoch() / std::chrono::milliseconds(1); }
 
-// A probe sends nothing secret, and calls verify the certificate themselves.
-std::shared_ptr<net::TlsClient> tls_for_probes() {
-  return net::TlsClient::make({.accept_any_server = true}).value_or(nullptr);
-}
-
 }  // namespace
 
 Result<std::string> heartbeat_setting(const Instance& instance, std::string_view problem) {
@@ -40,11 +35,7 @@ Result<std::string> heartbeat_setting(const Instance& instance, std::string_view
 }
 
 CheckedWatch::CheckedWatch(RegistryWatch watcher, std::optional<HealthCheck> default_check)
-    : watcher_(std::move(watcher)),
-      default_check_(std::move(default_check)),
-      slots_(kMaxOwnProbes),
-      http1_({.tls = tls_for_probes()}),
-      http2_({.protocol = http::Protocol::kHttp2, .tls = http1_.options().tls}) {}
+    : watcher_(std::move(watcher)), default_check_(std::move(default_check)), slots_(kMaxOwnProbes) {}
 
 Task<> CheckedWatch::run() {
   co_await with_scope([this](Scope& scope) -> Task<> {
@@ -184,10 +175,21 @@ HealthVerdict CheckedWatch::judge_heartbeat(const Check& check) const {
   return {beat.empty(), beat.empty() ? "TTL passed" : fmt::format("TTL failed, as the instance reports: {}", beat)};
 }
 
+http::Client& CheckedWatch::client_for(const HealthCheck& how) {
+  http::ClientOptions options{.protocol =
+                                  how.kind == CheckKind::kGrpc ? http::Protocol::kHttp2 : http::Protocol::kHttp1};
+  const std::pair key(options.protocol, how.tls);
+  // A probe sends nothing secret, and calls verify the certificate themselves.
+  if (how.tls && !clients_.contains(key))
+    options.tls = net::TlsClient::make({.accept_any_server = true}).value_or(nullptr);
+  return clients_.try_emplace(key, std::move(options)).first->second;
+}
+
 Task<> CheckedWatch::probe(HealthCheck how, net::HostPort address) {
   co_await slots_.acquire();
   const Defer release([this] { slots_.release(); });
-  const ProbeClients clients{&http1_, &http2_};
+  http::Client& client = client_for(how);
+  const ProbeClients clients{&client, &client};
   co_await with_probe_timeout(how, probe_instance(clients, how, std::move(address)));
 }
 

@@ -61,6 +61,7 @@ class CheckedWatch {
   static void append_entries(const Service& service, std::vector<etcd::KeyValue>& entries);
   Task<> complete();
   Task<> check_repeatedly(std::shared_ptr<Check> check);
+  http::Client& client_for(const HealthCheck& how);
   Task<> probe(HealthCheck how, net::HostPort address);
   HealthVerdict judge_heartbeat(const Check& check) const;
   void record(Check& check, HealthVerdict verdict);
@@ -74,7 +75,8 @@ class CheckedWatch {
   Event has_unstarted_, listed_;
   bool is_complete_ = false;
   Semaphore slots_;
-  http::Client http1_, http2_;
+  /// By protocol and use of TLS. Made on demand, because TLS reads the system's certificates.
+  std::map<std::pair<http::Protocol, bool>, http::Client> clients_;
 };
 
 }  // namespace skerry::discovery
