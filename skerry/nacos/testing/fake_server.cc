@@ -55,7 +55,9 @@ struct FakeServer::Peer {
   std::string connection;
   std::string ip;
   std::map<std::string, std::string> labels;
-  std::set<Key> services, documents;
+  std::set<Key> services;
+  /// With the namespace as the client has spelled it, which its pushes repeat.
+  std::map<Key, std::string> documents;
   TimePoint heard_at = steady_now();
   /// By the type and id of the expected response.
   std::map<std::string, TimePoint> unanswered;
@@ -120,11 +122,11 @@ void FakeServer::show_changes() {
   std::erase_if(changed_documents_, [this](const auto& change) {
     if (change.second > steady_now()) return false;
     shown_[change.first] = stored_[change.first];
-    const auto& [tenant, group, data_id] = change.first;
-    boost::json::object body{{"dataId", data_id}, {"group", group}};
-    if (!tenant.empty()) body["tenant"] = tenant;
     for (const auto& [connection, peer] : peers_) {
-      if (!options_.drops_pushes && peer->documents.contains(change.first)) peer->push("ConfigChangeNotify", body);
+      if (options_.drops_pushes || !peer->documents.contains(change.first)) continue;
+      boost::json::object body{{"dataId", std::get<2>(change.first)}, {"group", std::get<1>(change.first)}};
+      if (const std::string& tenant = peer->documents[change.first]; !tenant.empty()) body["tenant"] = tenant;
+      peer->push("ConfigChangeNotify", body);
     }
     return true;
   });
@@ -314,7 +316,7 @@ Envelope FakeServer::handle_listen(Peer& peer, const Envelope& request) {
     const Key key = document_key(LooseJson(item));
     peer.documents.erase(key);
     if (request["listen"].text() != "true") continue;
-    peer.documents.insert(key);
+    peer.documents[key] = LooseJson(item)["tenant"].text();
     const std::string content = release_for(peer, key).content;
     if (LooseJson(item)["md5"].text() != (content.empty() ? "" : md5_hex(content))) changed.push_back(item);
   }
