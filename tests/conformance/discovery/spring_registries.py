@@ -104,6 +104,8 @@ class Eureka(Registry):
                     "instance.registry.default-open-for-traffic-count": 10_000}
         return [*spring_peers.java("peer.EurekaServer", ["eureka-server"], self.folder), "--server.address=127.0.0.1",
                 f"--server.port={self.ports[member]}", "--spring.cloud.inetutils.ignored-interfaces=.*",
+                *(f"--server.tomcat.accesslog.{option}"
+                  for option in ("enabled=true", "buffered=false", "rotate=false", f"directory={self.folder}")),
                 *(f"--eureka.{name}={value}" for name, value in settings.items())]
 
     def send(self, method: str, path: str, body: Any = None, accept: str = "application/json") -> running.Answer:

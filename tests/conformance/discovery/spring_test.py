@@ -54,7 +54,7 @@ class AmongSpring(DiscoveryTest):
         self.assertEqual((seen["a"]["team"], seen["a"]["zone"]), ("蓝", "west"))
         self.wait_for_instance("order", "a", metadata=metadata)
         reaches(second, "/call/billing", "spring")
-        reaches(self.gateway("billing"), "/id", "spring")
+        reaches(self.gateway("billing", protocol="http1"), "/id", "spring")
         (name, listed), = self.listed("billing").items()
         self.assertEqual((listed["zone"], listed["weight"], listed["persistent"]), ("east", 3, False))
         self.ctl("instances", "drain", "billing", name)
@@ -73,7 +73,7 @@ class AmongSpring(DiscoveryTest):
         if KIND.startswith("fake"):
             self.registry.administer("ConfigPublishRequest", dataId="billing.properties", group="DEFAULT_GROUP",
                                      content="rate=7")
-            billing.wait_until("Java's client follows the document", lambda: billing.get("/property/rate") == "7")
+            running.wait_until("Java's client follows the document", lambda: billing.get("/property/rate") == "7")
 
     def test_the_sidecar_and_the_collector_need_only_the_url(self) -> None:
         (self.folder / "id").write_text("python")
@@ -120,6 +120,16 @@ class AmongSpring(DiscoveryTest):
         reaches(caller, "/call/kept", "a", "b")
 
     if IS_EUREKA:
+        def test_deltas_agree_with_their_checksum(self) -> None:
+            caller = self.instance("delta", "a")
+            reaches(caller, "/call/delta", "a")
+            self.instance("delta", "down", "--weight", "0")
+            self.instance("delta", "gone").stop()
+            log = self.registry.folder / "access_log.log"
+            before = len(log.read_text())
+            running.wait_until("five deltas need no full listing",
+                               lambda: log.read_text()[before:].split("GET /eureka/apps ")[-1].count("/delta ") >= 5)
+
         def test_checks_find_the_dead_instance_that_self_preservation_keeps(self) -> None:
             victim, _ = self.instance("preserved", "a", "--metadata", "a/b=<"), self.instance("preserved", "b")
             victim.close()
