@@ -57,6 +57,7 @@ Task<std::set<DocumentName>> set_listening(Session& session, Documents& document
 }
 
 Task<> listen_repeatedly(Session& session, DocumentWatch& watch, Documents& reported) {
+  watch.on_session();
   for (Backoff backoff;;) {
     Live<std::set<DocumentName>>::Watcher renamed = watch.names.watch();
     const Live<std::set<DocumentName>>::Snapshot names = watch.names.get();

@@ -63,6 +63,8 @@ struct DocumentWatch {
   std::function<void(const Documents&)> on_documents = [](const Documents&) {};
   /// Called with success whenever the documents are known to be current, and with the error after each failure.
   std::function<void(const Result<>&)> on_connection = [](const Result<>&) {};
+  /// Called at the start of each session, before which the server may have restarted without any failure being seen.
+  std::function<void()> on_session = [] {};
 };
 
 /// Runs until cancelled, in sessions of its own. Tries again after any failure, also after a refusal.
