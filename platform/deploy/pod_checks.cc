@@ -175,6 +175,9 @@ Result<> check_pods_can_start(Plan& plan) {
       return fail(std::move(checked).error().annotate("the registry"));
     }
   }
+  if (const std::string url = plan.text_at("/platform/config"); url.starts_with("file:") || url.contains("_file=")) {
+    plan.warnings.insert("platform.config names a folder or a file; mount it in the pod of every service");
+  }
   if (Result<> checked = check_reference_syntax(plan); !checked) return checked;
   const SettingsDocument rewritten(gateway_section(plan));
   gateway::check_section(rewritten.root("gateway", {.references = References::kDeferred}));

@@ -93,6 +93,10 @@ void PlatformEntry::declare(Fields& fields) {
   if (fields.add("registry", registry, "The URL of a registry of instances other than etcd.")) {
     registry = absolute_registry_url(*registry, fields.rules().folder);
   }
+  if (fields.add("config", config,
+                 "The URL of the services' configuration centre, with shared documents and profiles.")) {
+    config = absolute_registry_url(*config, fields.rules().folder);
+  }
   fields.custom<std::optional<MtlsSettings>>("mtls", "Mutual TLS between services.");
   fields.custom<BrokerEntry>("broker", "The limits of the embedded broker.");
 }
