@@ -2,6 +2,7 @@
 """Spring Cloud's programs as processes on loopback: Eureka, the config server, and a service with Spring's clients.
 
     spring_peers.py fetch       # once: Maven fills build/spring/jars, and javac compiles peer/*.java
+    spring_peers.py serve DIR   # for examples/spring: Eureka on port 8761, and a config server for DIR on 8888
 
     with eureka_server() as eureka, client("billing", ["eureka"], eureka_settings(eureka)) as billing:
         billing.get("/instances/order")
@@ -150,6 +151,10 @@ def client(name: str, parts: Sequence[str], settings: Settings) -> Spring:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) == 3 and sys.argv[1] == "serve":
+        with eureka_server(port=8761), config_server(Path(sys.argv[2]).resolve(), port=8888) as served:
+            print("ready", flush=True)
+            sys.exit(served.wait())
     if sys.argv[1:] != ["fetch"]:
         sys.exit(__doc__)
     sys.exit(fetch())
