@@ -9,38 +9,49 @@
 #include <vector>
 
 #include "skerry/net/dns_cache.h"
-#include "skerry/sql/postgres/session.h"
-#include "skerry/sql/postgres/timelines.h"
+#include "skerry/sql/options.h"
+#include "skerry/sql/pool/pooled_session.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 
 enum class Role : std::uint8_t { kPrimary, kReplica };
 
 class Connector {
  public:
-  /// Fails with INVALID_ARGUMENT for a malformed URL.
-  static Result<std::shared_ptr<Connector>> make(DatabaseOptions options, Role role);
+  virtual ~Connector() = default;
+
+  /// Returns a connector with other options, which shares what this one knows of failovers.
+  virtual Result<std::shared_ptr<Connector>> successor(DatabaseOptions options) const = 0;
+  /// For messages, such as "PostgreSQL".
+  virtual std::string_view product() const = 0;
+  /// A session that is older may lead to a server that was replaced.
+  virtual std::chrono::steady_clock::time_point last_failover() const {
+    return std::chrono::steady_clock::time_point::min();
+  }
 
   /// Tries each address of each host once. Replicas come first, and the primary stands in if none is reachable.
-  Task<std::unique_ptr<Session>> connect();
+  Task<std::unique_ptr<PooledSession>> connect();
   /// Repeats attempt() while the servers are down or full, up to the acquire timeout. Fails with UNAVAILABLE or
   /// RESOURCE_EXHAUSTED, because a code such as UNAUTHENTICATED would blame the client of a running service.
   Task<> keep_trying(std::function<Task<>()> attempt) const;
 
   /// Whether both connect to the same hosts, database and schema.
   bool has_same_target(const Connector& other) const;
-  /// Shares what `previous` knows of failovers. Call it before the first connect().
-  void succeed(const Connector& previous) { timelines_ = previous.timelines_; }
-  const Timelines& timelines() const { return *timelines_; }
 
   const DatabaseOptions& options() const { return options_; }
   Role role() const { return replicas_.empty() ? Role::kPrimary : Role::kReplica; }
   std::string_view role_name() const { return role() == Role::kPrimary ? "primary" : "replica"; }
 
- private:
+ protected:
   Connector(DatabaseOptions options, std::vector<Host> primaries, std::vector<Host> replicas);
-  Task<std::unique_ptr<Session>> connect_to(Host host);
-  Task<std::unique_ptr<Session>> open_session(Host host);
+  /// Connects and logs in. The caller sets the deadline.
+  virtual Task<std::unique_ptr<PooledSession>> log_in(Host host) = 0;
+  /// Where there are several hosts, fails with UNAVAILABLE unless this one should get the writes.
+  virtual Task<> check_primary(PooledSession& session) = 0;
+
+ private:
+  Task<std::unique_ptr<PooledSession>> connect_to(Host host);
+  Task<std::unique_ptr<PooledSession>> open_session(Host host);
 
   const DatabaseOptions options_;
   const std::vector<Host> primaries_;
@@ -48,7 +59,6 @@ class Connector {
   std::atomic<std::size_t> last_primary_{0};
   std::atomic<std::size_t> next_replica_;
   net::DnsCache names_;
-  std::shared_ptr<Timelines> timelines_ = std::make_shared<Timelines>();
 };
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

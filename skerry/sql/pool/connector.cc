@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/postgres/connector.h"
+#include "skerry/sql/pool/connector.h"
 
 #include <algorithm>
 #include <tuple>
 
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/number.h"
 #include "skerry/resilience/backoff.h"
-#include "skerry/sql/backend/text_format.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 namespace {
 
 constexpr BackoffPolicy kConnectBackoff{.first = std::chrono::milliseconds(20), .max = std::chrono::milliseconds(500)};
@@ -37,22 +36,6 @@ Connector::Connector(DatabaseOptions options, std::vector<Host> primaries, std::
       // A failover may move a name to another server while the old one still accepts connections.
       names_({.time_to_live = std::chrono::seconds(1)}) {}
 
-Result<std::shared_ptr<Connector>> Connector::make(DatabaseOptions options, Role role) {
-  auto primaries = parse_hosts(options.url);
-  if (!primaries) return fail(std::move(primaries));
-  auto replicas = role == Role::kReplica ? parse_hosts(options.postgres.replica_url) : std::vector<Host>();
-  if (!replicas) return fail(std::move(replicas).error().annotate("replica_url"));
-  if (role == Role::kPrimary && primaries->size() > 1) {
-    for (Host& host : *primaries) host.keywords.emplace("target_session_attrs", "read-write");
-  }
-  Keywords& keywords = primaries->front().keywords;
-  if (keywords["options"].contains("search_path")) options.schema.clear();
-  if (const int seconds = parse_number<int>(keywords["connect_timeout"]).value_or(0); seconds > 0) {
-    options.postgres.connect_timeout = std::chrono::seconds(seconds);
-  }
-  return std::shared_ptr<Connector>(new Connector(std::move(options), *std::move(primaries), *std::move(replicas)));
-}
-
 bool Connector::has_same_target(const Connector& other) const {
   const auto target_of = [](Host host) {
     const std::string& database = host.keywords["dbname"];
@@ -64,7 +47,7 @@ bool Connector::has_same_target(const Connector& other) const {
          std::ranges::equal(replicas_, other.replicas_, {}, target_of, target_of);
 }
 
-Task<std::unique_ptr<Session>> Connector::connect() {
+Task<std::unique_ptr<PooledSession>> Connector::connect() {
   std::optional<Error> failures;
   for (std::size_t i = 0, first = next_replica_++; i < replicas_.size(); ++i) {
     auto session = co_await connect_to(replicas_[(first + i) % replicas_.size()]).result();
@@ -84,12 +67,13 @@ Task<std::unique_ptr<Session>> Connector::connect() {
   co_return *std::move(failures);
 }
 
-Task<std::unique_ptr<Session>> Connector::connect_to(Host host) {
+Task<std::unique_ptr<PooledSession>> Connector::connect_to(Host host) {
   if (!host.needs_lookup) co_return co_await open_session(std::move(host));
   const auto addresses =
       co_await with_timeout(options_.postgres.connect_timeout, names_.resolve({host.name, host.port})).result();
   if (!addresses)
-    co_return Error::unavailable("cannot resolve the PostgreSQL host {}: {}", host.name, addresses.error().message());
+    co_return Error::unavailable("cannot resolve the {} host {}: {}", product(), host.name,
+                                 addresses.error().message());
   std::optional<Error> failures;
   for (const net::Address& address : *addresses) {
     host.keywords["hostaddr"] = address.ip();
@@ -100,14 +84,14 @@ Task<std::unique_ptr<Session>> Connector::connect_to(Host host) {
   co_return *std::move(failures);
 }
 
-Task<std::unique_ptr<Session>> Connector::open_session(Host host) {
+Task<std::unique_ptr<PooledSession>> Connector::open_session(Host host) {
   const auto timeout = options_.postgres.connect_timeout;
-  auto session = co_await with_timeout(timeout, Session::open(host, options_)).result();
+  auto session = co_await with_timeout(timeout, log_in(host)).result();
   if (!session && session.error().code() == Code::kDeadlineExceeded) {
-    co_return Error::unavailable("PostgreSQL at {}:{} did not accept a connection within {} ms", host.name, host.port,
-                                 timeout.count());
+    co_return Error::unavailable("{} at {}:{} did not accept a connection within {} ms", product(), host.name,
+                                 host.port, timeout.count());
   }
-  if (session && role() == Role::kPrimary && primaries_.size() > 1) co_await timelines_->check(**session, timeout);
+  if (session && role() == Role::kPrimary && primaries_.size() > 1) co_await check_primary(**session);
   co_return co_await std::move(session);
 }
 
@@ -126,9 +110,9 @@ Task<> Connector::keep_trying(std::function<Task<>()> attempt) const {
     if (!co_await with_deadline(deadline, sleep(backoff.next())).result()) break;
   }
   co_await last.value_or(Error::unavailable(
-      "no PostgreSQL connection became available within {} ms; check the server, shorten the transactions or raise "
+      "no {} connection became available within {} ms; check the server, shorten the transactions or raise "
       "PostgresOptions::max_connections ({})",
-      timeout.count(), options_.postgres.max_connections));
+      product(), timeout.count(), options_.postgres.max_connections));
 }
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/postgres/session_pool.h"
+#include "skerry/sql/pool/session_pool.h"
 
 #include <algorithm>
 
@@ -9,7 +9,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/telemetry/telemetry.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 namespace {
 
 constexpr std::chrono::milliseconds kSweepInterval{1'000};
@@ -22,7 +22,7 @@ SessionPool::Lease::~Lease() {
   if (!pool_) return;
   if (may_recover_ && session_ && !session_->lost() && (session_->busy() || session_->in_transaction())) {
     may_recover_ = false;
-    go_named("postgres recovery", &SessionPool::recover, std::move(*this));
+    go_named("sql recovery", &SessionPool::recover, std::move(*this));
   } else {
     pool_->give_back(std::move(session_));
   }
@@ -32,7 +32,7 @@ SessionPool::SessionPool(std::shared_ptr<Connector> connector)
     : connector_(std::move(connector)),
       permits_(options().max_connections),
       waiting_(telemetry::current().metrics().gauge("skerry_sql_waiting_calls",
-                                                    "Calls that wait for a PostgreSQL connection",
+                                                    "Calls that wait for a database connection",
                                                     {{"role", connector_->role_name()}})),
       metrics_(std::in_place, connector_->role_name(), options().max_connections) {
   SKERRY_CHECK(options().max_connections > 0, "PostgresOptions::max_connections must be at least 1");
@@ -70,14 +70,15 @@ Task<SessionPool::Lease> SessionPool::acquire() {
     };
     const auto pending = std::make_shared<Pending>();
     go_named(
-        "postgres connect",
+        "sql connect",
         [pending, pool = shared_from_this()](Lease unready) -> Task<> {
           const Defer wake([&] { pending->done.set(); });
           pending->lease.emplace(co_await pool->make_ready(std::move(unready)).result());
         },
         std::move(taken));
     co_await pending->done.wait();
-    if (!pending->lease) co_await Error::cancelled("cannot connect to PostgreSQL while the runtime is stopping");
+    if (!pending->lease)
+      co_await Error::cancelled("cannot connect to {} while the runtime is stopping", used->product());
     if (!*pending->lease) co_await retryable_if_rotating(pending->lease->error(), *used);
     lease.emplace(**std::move(pending->lease));
   });
@@ -124,7 +125,7 @@ SessionPool::Lease SessionPool::take(bool may_grow) {
   lease.connector_ = connector_;
   if (std::ranges::find(sweepers_, here) == sweepers_.end()) {
     sweepers_.push_back(here);
-    go_named("postgres pool", &SessionPool::sweep, lease.pool_);
+    go_named("sql pool", &SessionPool::sweep, lease.pool_);
   }
   const auto last_on = [&](const Worker* worker) {
     return std::find_if(idle_.rbegin(), idle_.rend(),
@@ -149,7 +150,7 @@ SessionPool::Lease SessionPool::take(bool may_grow) {
 Task<SessionPool::Lease> SessionPool::make_ready(Lease lease) {
   if (lease.session_ && lease.session_->attach()) {
     const std::chrono::milliseconds timeout = lease.connector().options().postgres.connect_timeout;
-    if (co_await lease.session_->exchange(timeout).result()) co_return std::move(lease);
+    if (co_await lease.session_->ping(timeout).result()) co_return std::move(lease);
     replace_sessions();
   }
   lease.session_.reset();
@@ -162,7 +163,7 @@ Task<> SessionPool::recover(Lease lease) {
   if (!recovered) lease.session_->retire();
 }
 
-void SessionPool::give_back(std::unique_ptr<Session> session) {
+void SessionPool::give_back(std::unique_ptr<PooledSession> session) {
   const Time now = steady_now();
   bool is_excess = false;
   {
@@ -182,8 +183,8 @@ void SessionPool::give_back(std::unique_ptr<Session> session) {
   if (!is_excess) permits_.release();
 }
 
-bool SessionPool::expired(const Session& session, Time now) const {
-  return session.opened_at() < std::max(close_opened_before_, connector_->timelines().last_failover()) ||
+bool SessionPool::expired(const PooledSession& session, Time now) const {
+  return session.opened_at() < std::max(close_opened_before_, connector_->last_failover()) ||
          now - session.opened_at() >= options().max_lifetime;
 }
 
@@ -191,7 +192,7 @@ void SessionPool::close_expired() {
   const Time now = steady_now();
   const std::lock_guard lock(mutex_);
   size_ -= std::erase_if(idle_, [&](const Idle& idle) {
-    Session& session = *idle.session;
+    PooledSession& session = *idle.session;
     return expired(session, now) || now - idle.since >= options().idle_timeout ||
            (session.watch().worker() == Worker::current() && !session.attach());
   });
@@ -233,4 +234,4 @@ DatabaseStats SessionPool::stats() const {
   return {.connections = size_, .idle_connections = idle_.size()};
 }
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SocketWatch waits for a socket that libpq owns. The socket stays registered with the worker that used it last, so a
+// SocketWatch waits for the socket of a session. The socket stays registered with the worker that used it last, so a
 // statement normally needs no epoll_ctl call. For one task at a time.
 #pragma once
 
@@ -9,7 +9,7 @@
 #include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/task.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 
 class SocketWatch {
  public:
@@ -41,4 +41,4 @@ class SocketWatch {
   Worker* worker_ = nullptr;
 };
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

@@ -16,10 +16,11 @@
 #include <vector>
 
 #include "skerry/async/sync.h"
-#include "skerry/sql/postgres/connector.h"
-#include "skerry/sql/postgres/pool_metrics.h"
+#include "skerry/sql/database.h"
+#include "skerry/sql/pool/connector.h"
+#include "skerry/sql/pool/pool_metrics.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 
 class SessionPool : public std::enable_shared_from_this<SessionPool> {
  public:
@@ -28,7 +29,7 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
    public:
     Lease(Lease&&) noexcept = default;
     ~Lease();
-    Session& operator*() const { return *session_; }
+    PooledSession& operator*() const { return *session_; }
     /// The pool's connector when the lease began.
     const Connector& connector() const { return *connector_; }
 
@@ -38,7 +39,7 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
 
     std::shared_ptr<SessionPool> pool_;
     std::shared_ptr<Connector> connector_;
-    std::unique_ptr<Session> session_;
+    std::unique_ptr<PooledSession> session_;
     bool needs_ping_ = false;
     bool may_recover_ = true;
   };
@@ -63,7 +64,7 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
  private:
   using Time = std::chrono::steady_clock::time_point;
   struct Idle {
-    std::unique_ptr<Session> session;
+    std::unique_ptr<PooledSession> session;
     Time since;
   };
 
@@ -71,8 +72,8 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   Lease take(bool may_grow);
   Task<Lease> make_ready(Lease lease);
   Error retryable_if_rotating(Error error, const Connector& used) const;
-  void give_back(std::unique_ptr<Session> session);
-  bool expired(const Session& session, Time now) const;
+  void give_back(std::unique_ptr<PooledSession> session);
+  bool expired(const PooledSession& session, Time now) const;
   void close_expired();
   // The caller holds the mutex.
   const PostgresOptions& options() const { return connector_->options().postgres; }
@@ -98,4 +99,4 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   Time close_opened_before_ = Time::min();
 };
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

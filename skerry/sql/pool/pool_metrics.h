@@ -5,7 +5,7 @@
 
 #include "skerry/telemetry/metrics.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 
 class PoolMetrics {
  public:
@@ -31,4 +31,4 @@ class PoolMetrics {
   Share idle_;
 };
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/postgres/pool_metrics.h"
+#include "skerry/sql/pool/pool_metrics.h"
 
 #include "skerry/telemetry/telemetry.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 
 PoolMetrics::PoolMetrics(std::string_view role, std::size_t max_connections) {
   telemetry::Metrics& metrics = telemetry::current().metrics();
-  max_.gauge = metrics.gauge("skerry_sql_max_connections", "The limit of the PostgreSQL pool", {{"role", role}});
-  connections_.gauge = metrics.gauge("skerry_sql_connections", "Connections in the PostgreSQL pool", {{"role", role}});
-  idle_.gauge = metrics.gauge("skerry_sql_idle_connections", "PostgreSQL connections not in use", {{"role", role}});
+  max_.gauge = metrics.gauge("skerry_sql_max_connections", "The limit of the database pool", {{"role", role}});
+  connections_.gauge = metrics.gauge("skerry_sql_connections", "Connections in the database pool", {{"role", role}});
+  idle_.gauge = metrics.gauge("skerry_sql_idle_connections", "Database connections not in use", {{"role", role}});
   max_.set(max_connections);
 }
 
@@ -28,4 +28,4 @@ void PoolMetrics::Share::set(std::size_t next) {
   count = next;
 }
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal

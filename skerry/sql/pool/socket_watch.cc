@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/postgres/socket_watch.h"
+#include "skerry/sql/pool/socket_watch.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -10,7 +10,7 @@
 #include "skerry/async/race.h"
 #include "skerry/base/unique_fd.h"
 
-namespace skerry::sql::internal::postgres {
+namespace skerry::sql::internal {
 namespace {
 
 using skerry::internal::IoWatch;
@@ -40,7 +40,7 @@ Result<> SocketWatch::attach(int socket) {
   detach();
   auto registration = std::make_unique<Registration>();
   registration->duplicate.reset(::fcntl(socket, F_DUPFD_CLOEXEC, 0));
-  if (!registration->duplicate) return fail(system_error(errno, "watch a PostgreSQL connection"));
+  if (!registration->duplicate) return fail(system_error(errno, "watch a database connection"));
   registration->watch.fd = registration->duplicate.get();
   if (Result<> added = here->reactor().add(registration->watch); !added) return added;
   registration->reactor = &here->reactor();
@@ -53,7 +53,7 @@ void SocketWatch::detach() {
   Worker* home = std::exchange(worker_, nullptr);
   if (home == nullptr || home == Worker::current()) return registration_.reset();
   // Only a reactor's own worker may change it. The task destroys its argument there.
-  go_on(*home, "postgres detach", [](std::unique_ptr<Registration>) -> Task<> { co_return; }, std::move(registration_));
+  go_on(*home, "sql detach", [](std::unique_ptr<Registration>) -> Task<> { co_return; }, std::move(registration_));
 }
 
 bool SocketWatch::take_input() { return std::exchange(registration_->watch.readable, registration_->watch.hung_up); }
@@ -80,4 +80,4 @@ Task<> SocketWatch::wait(short events) {
   }
 }
 
-}  // namespace skerry::sql::internal::postgres
+}  // namespace skerry::sql::internal
