@@ -88,7 +88,7 @@ constexpr OptionName kOptions[] = {
     {"--drain-delay", "SKERRY_DRAIN_DELAY", "How long to keep serving after SIGTERM while /ready fails, such as 5s",
      &OptionTexts::drain_delay},
     {"--kafka-config", "SKERRY_KAFKA_CONFIG", "File of Kafka client properties", &OptionTexts::kafka_config},
-    {"--database", "SKERRY_DATABASE", "SQLite file or postgres:// URL; default: a file in the data directory",
+    {"--database", "SKERRY_DATABASE", "SQLite file, postgres:// or mysql:// URL; default: a file in the data directory",
      &OptionTexts::database},
     {"--redis", "SKERRY_REDIS", "URL of Redis, or 'none'", &OptionTexts::redis},
     {"--amqp", "SKERRY_AMQP", "URL of RabbitMQ for work queues, or 'none'", &OptionTexts::amqp},
