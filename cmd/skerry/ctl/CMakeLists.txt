@@ -8,7 +8,7 @@ skerry_library(cmd_ctl
   DEPS skerry::platform_collector skerry::platform_dev skerry::platform_hosting skerry::platform_mcp
        skerry::platform_operations skerry::platform_settings skerry::platform_supervisor skerry::platform_terminal
        skerry::discovery skerry::etcd skerry::events skerry::http skerry::kafka skerry::saga CLI11::CLI11
-  PRIVATE_DEPS skerry::auth skerry::config_store
+  PRIVATE_DEPS skerry::auth skerry::config_store skerry::sql_mysql
   TESTS arguments_test.cc dead_letter_command_test.cc dead_letter_text_test.cc events_on_broker_test.cc
         saga_command_test.cc saga_text_test.cc targets_test.cc text_table_test.cc
   ON_POSTGRES EventsOnBroker.an_operator_discards*
