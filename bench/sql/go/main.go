@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// The workloads of bench_sql on pgx and its pool; see ../load.h.
+// The workloads of bench_sql on pgx or go-sql-driver/mysql, chosen by the URL; see ../load.h.
 package main
 
 import (
-	"context"
 	"fmt"
 	"log"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 const (
@@ -39,37 +36,7 @@ func check(err error) {
 	}
 }
 
-func operate(pool *pgxpool.Pool, workload string, caller, key int) error {
-	ctx := context.Background()
-	var p product
-	switch workload {
-	case "row":
-		return pool.QueryRow(ctx, selectOne, key).Scan(&p.id, &p.name, &p.stock)
-	case "rows", "range":
-		query := selectMany
-		if workload == "range" {
-			query = selectRange
-		}
-		products := make([]product, 0, 100)
-		rows, _ := pool.Query(ctx, query, key)
-		_, err := pgx.ForEachRow(rows, []any{&p.id, &p.name, &p.stock}, func() error {
-			products = append(products, p)
-			return nil
-		})
-		return err
-	case "transaction":
-		return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
-			check(tx.QueryRow(ctx, selectOne, caller).Scan(&p.id, &p.name, &p.stock))
-			_, err := tx.Exec(ctx, update, p.stock+1, caller)
-			return err
-		})
-	}
-	var batch pgx.Batch
-	for i := range 10 {
-		batch.Queue(update, key+i, caller)
-	}
-	return pool.SendBatch(ctx, &batch).Close()
-}
+type operation func(caller, key int) error
 
 func processorSeconds() float64 {
 	var usage syscall.Rusage
@@ -77,14 +44,14 @@ func processorSeconds() float64 {
 	return float64(usage.Utime.Nano()+usage.Stime.Nano()) / 1e9
 }
 
-func run(pool *pgxpool.Pool, workload string, duration time.Duration) string {
+func run(operate operation, duration time.Duration) string {
 	latencies := make([][]time.Duration, callers)
 	processorStarted, started := processorSeconds(), time.Now()
 	var group sync.WaitGroup
 	for caller := range callers {
 		group.Go(func() {
 			for key, begun := 1, time.Since(started); begun < duration; key++ {
-				check(operate(pool, workload, caller, key%keys))
+				check(operate(caller, key%keys))
 				now := time.Since(started)
 				latencies[caller] = append(latencies[caller], now-begun)
 				begun = now
@@ -101,11 +68,13 @@ func run(pool *pgxpool.Pool, workload string, duration time.Duration) string {
 }
 
 func main() {
-	pool, err := pgxpool.New(context.Background(), fmt.Sprintf("%s&pool_max_conns=%d", os.Args[1], callers))
-	check(err)
-	defer pool.Close()
+	open := openPgx
+	if strings.HasPrefix(os.Args[1], "mysql:") {
+		open = openMysql
+	}
+	operate := open(os.Args[1], os.Args[2])
 	duration, err := time.ParseDuration(os.Args[3] + "s")
 	check(err)
-	run(pool, os.Args[2], warmUp)
-	fmt.Println(run(pool, os.Args[2], duration))
+	run(operate, warmUp)
+	fmt.Println(run(operate, duration))
 }
