@@ -92,7 +92,9 @@ endfunction()
 # For tests that expect a file and line of the target in a report, which a build without a type leaves out.
 function(skerry_keep_lines_for_tests target)
   if(SKERRY_BUILD_TESTS AND NOT CMAKE_BUILD_TYPE)
+    # GCC then reads the headers themselves, since the precompiled ones have no debug information.
     target_compile_options(${target} PRIVATE -g1)
+    set_target_properties(${target} PROPERTIES PCH_WARN_INVALID OFF)
   endif()
 endfunction()
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The work and the report that the C++ clients share; pgx/main.go has the same. Usage: CLIENT URL WORKLOAD SECONDS
+// The work and the report that the C++ clients share; go/main.go has the same. Usage: CLIENT URL WORKLOAD SECONDS
 #pragma once
 
 #include <algorithm>

@@ -18,7 +18,7 @@ add_custom_target(skerry_commit BYPRODUCTS ${commit_source} COMMENT "Reading the
 
 add_executable(skerry main.cc ${commit_source})
 add_dependencies(skerry skerry_commit)
-target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_ctl skerry::cmd_new CLI11::CLI11)
+target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_ctl skerry::cmd_new skerry::config_kafka_bus CLI11::CLI11)
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.

@@ -19,7 +19,8 @@ add_custom_target(shop_data DEPENDS ${data_files})
 # What several services share.
 add_library(shop_common STATIC fields.cc seed.cc service_database.cc)
 target_include_directories(shop_common PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(shop_common PUBLIC skerry::async skerry::base skerry::events skerry::kafka skerry::sql)
+target_link_libraries(shop_common PUBLIC skerry::async skerry::base skerry::events skerry::kafka skerry::sql_mysql
+  PRIVATE skerry_re2)
 skerry_use_pch(shop_common)
 
 # What the services share that take part in the sagas of orders.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "examples/shop/accepted_requests.h"
 
+#include "skerry/sql/upsert.h"
+
 namespace shop {
 
 using skerry::Error;
@@ -34,9 +36,9 @@ Task<> check_same_request(Executor& executor, std::string order_id, std::string 
 
 Task<bool> store_request(Transaction& tx, std::string order_id, std::string command) {
   co_await check_same_request(tx, order_id, command);
-  const std::int64_t stored =
-      co_await tx.execute("insert into accepted_requests (order_id, command) values (?, ?) on conflict do nothing",
-                          order_id, Blob{std::move(command)});
+  const std::int64_t stored = co_await tx.execute(
+      skerry::sql::upsert(tx, "insert into accepted_requests (order_id, command) values (?, ?) on conflict do nothing"),
+      order_id, Blob{std::move(command)});
   co_return stored > 0;
 }
 

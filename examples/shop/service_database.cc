@@ -2,10 +2,28 @@
 #include "examples/shop/service_database.h"
 
 #include <fmt/ranges.h>
+#include <re2/re2.h>
 
 namespace shop {
 
 using skerry::sql::Migration;
+
+std::string for_mysql(std::string sqlite_script) {
+  // Applied migrations must not change, so neither may this list.
+  constexpr std::pair<const char*, const char*> kReplacements[] = {
+      {" integer ", " bigint "},
+      {" blob ", " longblob "},
+      {" strict, without rowid", ""},
+      // A text column cannot be a key, and its default must be an expression.
+      {R"(\b(\w+_id|\w+_key|sku|state|subject|mailed) +text )", R"(\1 varchar(255) )"},
+      {R"( text not null default ('\w*'))", R"( text not null default (\1))"},
+      // MySQL 8 ignores REFERENCES in the definition of a column.
+      {R"((\w+)( varchar[^,]*) references )", R"(\1\2, foreign key (\1) references )"},
+      // It has no partial indexes.
+      {R"(\((\w+)\)\s+where state [^;]*)", R"((state, \1))"}};
+  for (const auto& [from, to] : kReplacements) RE2::GlobalReplace(&sqlite_script, from, to);
+  return sqlite_script;
+}
 
 Migration migration(int version, std::string name, std::string sqlite_script) {
   // Applied migrations must not change, so neither may this list. The collation sorts keys by bytes, as SQLite does.
@@ -19,7 +37,7 @@ Migration migration(int version, std::string name, std::string sqlite_script) {
       script.replace(at, from.size(), to);
     }
   }
-  return {version, std::move(name), std::move(sqlite_script), std::move(script)};
+  return {version, std::move(name), sqlite_script, std::move(script), for_mysql(sqlite_script)};
 }
 
 namespace internal {

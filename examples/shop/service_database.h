@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The shop's migrations, which serve SQLite and PostgreSQL, and the seeding of a table from a data file.
+// The shop's migrations, which serve SQLite, PostgreSQL and MySQL, and the seeding of a table from a data file.
 //
 //   Database& database = app.database({migration(1, "accounts and payments", kSchema)});
 //   co_await fill_table<AccountRow>(database, "accounts", data_folder() / "accounts.jsonl");
@@ -21,8 +21,10 @@
 
 namespace shop {
 
-/// Makes a migration for both engines from a script that needs only other type names and table options on PostgreSQL.
+/// Makes a migration for all engines from a script that needs only other type names and table options on PostgreSQL.
 skerry::sql::Migration migration(int version, std::string name, std::string sqlite_script);
+/// The script with MySQL's types, foreign keys and indexes.
+std::string for_mysql(std::string sqlite_script);
 
 namespace internal {
 /// "insert into accounts (user_id, balance_cents) values (?, ?)"

@@ -2,6 +2,8 @@
 
 # Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
 # platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}
+# And this one to MySQL or MariaDB, with a database for each:
+# platform: {database: "mysql://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1?database-prefix=shop_"}
 gateway:
   trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults: {preserve_host: true}

@@ -22,6 +22,7 @@
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/internal/url_parts.h"
+#include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/connect.h"
@@ -84,6 +85,9 @@ void check_engine_addresses(ExaminedProject& examined, const PlatformEntry& plat
     check("etcd", skerry::etcd::parse_endpoints(url));
   if (const std::string url = platform.registry.value_or(""); is_address(url) && !registry_needs_local_files(url)) {
     check("registry", discovery::open_registry(url));
+  }
+  if (const std::string url = platform.config.value_or(""); !url.contains("_file=")) {
+    check("config", config::internal::choose_centre(url, "", config::internal::Reader().environment));
   }
   if (const std::string url = platform.otlp.value_or(""); is_address(url)) {
     check("otlp", otlp::read_settings(url, [](const std::string&) { return std::optional<std::string>(); }));

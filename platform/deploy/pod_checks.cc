@@ -26,6 +26,8 @@ struct Credential {
 constexpr Credential kCredentials[] = {{"SKERRY_ETCD_USER", "etcd"},          {"SKERRY_ETCD_CA", "etcd"},
                                        {"SKERRY_ETCD_CERT", "etcd"},          {"SKERRY_ETCD_KEY", "etcd"},
                                        {"CONSUL_HTTP_TOKEN", "registry"},     {"CONSUL_HTTP_TOKEN_FILE", "registry"},
+                                       {"NACOS_USERNAME", "registry"},        {"NACOS_PASSWORD", "registry"},
+                                       {"EUREKA_USERNAME", "registry"},       {"EUREKA_PASSWORD", "registry"},
                                        {"OTEL_EXPORTER_OTLP_HEADERS", "otlp"}};
 
 Result<> check_etcd_url(const std::string& url) {
@@ -47,7 +49,8 @@ Result<> check_registry_url(Plan& plan, const std::string& url) {
   }
   if (url.contains('@')) {
     return fail(Error::invalid_argument(
-        "a registry URL cannot hold credentials; pass --env CONSUL_HTTP_TOKEN or --env SKERRY_ETCD_USER instead"));
+        "a registry URL cannot hold credentials; pass --env CONSUL_HTTP_TOKEN or --env SKERRY_ETCD_USER instead, or "
+        "the USERNAME and PASSWORD variables that start with NACOS_ or EUREKA_"));
   }
   // Without a server, these two read the files of the machine that they run on.
   const bool is_local = url.starts_with("dns:///") || own_cluster_namespace(plan, url);
@@ -171,6 +174,9 @@ Result<> check_pods_can_start(Plan& plan) {
     if (Result<> checked = check_registry_url(plan, url); !checked) {
       return fail(std::move(checked).error().annotate("the registry"));
     }
+  }
+  if (const std::string url = plan.text_at("/platform/config"); url.starts_with("file:") || url.contains("_file=")) {
+    plan.warnings.insert("platform.config names a folder or a file; mount it in the pod of every service");
   }
   if (Result<> checked = check_reference_syntax(plan); !checked) return checked;
   const SettingsDocument rewritten(gateway_section(plan));

@@ -172,6 +172,7 @@ void add_service(Plan& plan, const ServiceEntry& service) {
   pod.set_platform("SKERRY_DATABASE", "database");
   pod.set_platform("SKERRY_REDIS", "redis");
   pod.set_platform("SKERRY_AMQP", "amqp");
+  pod.set("SKERRY_CONFIG", plan.text_at("/platform/config"));
   set_shell_variables(plan, service, pod);
   if (!plan.is_knative(service)) return add_deployment(plan, service, pod);
   if (keeps_files(plan, service)) {

@@ -18,8 +18,9 @@ std::string database_of(const Plan& plan, const ServiceEntry& service) {
   return plan.variable_of(service, "SKERRY_DATABASE", "database").value_or("");
 }
 
-bool is_postgres_url(std::string_view text) {
-  return text.starts_with("postgres://") || text.starts_with("postgresql://");
+bool is_database_server_url(std::string_view text) {
+  return text.starts_with("postgres://") || text.starts_with("postgresql://") || text.starts_with("mysql://") ||
+         text.starts_with("mariadb://");
 }
 
 // The reference that decides the engine, if there is one.
@@ -33,11 +34,11 @@ bool is_on_volume(const std::string& path) {
 }
 
 // The Secret is filled later, so its line must fail where the value would stand for SQLite.
-Result<> require_postgres(Plan& plan, const ServiceEntry& service, const SecretReference& reference) {
+Result<> require_database_server(Plan& plan, const ServiceEntry& service, const SecretReference& reference) {
   const std::string_view fallback = std::string_view(reference.fallback).substr(reference.fallback.empty() ? 0 : 2);
   if (!reference.fallback.starts_with(":-") || fallback.empty()) {
     if (!reference.variable.empty()) plan.database_keys.insert(reference.variable);
-  } else if (!is_postgres_url(fallback)) {
+  } else if (!is_database_server_url(fallback)) {
     return fail(Error::invalid_argument(
         "the database of {} is SQLite unless {} is set, and the two need different manifests; remove the default, or "
         "the reference",
@@ -71,20 +72,20 @@ Result<> check_sqlite_file(const Plan& plan, const ServiceEntry& service) {
 
 bool keeps_files(const Plan& plan, const ServiceEntry& service) {
   const std::string database = database_of(plan, service);
-  return service.command.empty() && !is_postgres_url(database) && !leading_reference(database) &&
+  return service.command.empty() && !is_database_server_url(database) && !leading_reference(database) &&
          database != kMemoryDatabase;
 }
 
 Result<> check_storage(Plan& plan) {
   const std::string shared = as_reference(plan.text_at("/platform/database"));
-  if (!shared.empty() && !is_postgres_url(shared) && !leading_reference(shared)) {
+  if (!shared.empty() && !is_database_server_url(shared) && !leading_reference(shared)) {
     return fail(invalid_field("platform.database", "expected a URL such as postgres://user:password@host"));
   }
   for (const ServiceEntry& service : plan.project.services) {
     if (!service.command.empty()) continue;
     Result<> checked;
     if (const std::optional<SecretReference> reference = leading_reference(database_of(plan, service))) {
-      checked = require_postgres(plan, service, *reference);
+      checked = require_database_server(plan, service, *reference);
     } else if (keeps_files(plan, service)) {
       checked = check_sqlite_file(plan, service);
     }

@@ -74,6 +74,7 @@ PlatformOptions DevSession::platform_options() {
   platform.etcd = settings_.project.platform.etcd;
   platform.otlp = settings_.project.platform.otlp.value_or("");
   platform.registry = settings_.project.platform.registry;
+  platform.config = settings_.project.platform.config;
   platform.etcd_tls = settings_.etcd_tls;
   platform.kafka = settings_.project.platform.kafka;
   platform.telemetry = settings_.project.telemetry;

@@ -131,6 +131,7 @@ Task<> Platform::open_registry() {
   const std::string user = process_variable("SKERRY_ETCD_USER").value_or("");
   skerry::etcd::ConnectOptions connection{.endpoints = {endpoints_.etcd}, .tls = tls, .user = user};
   registry_ = co_await skerry::etcd::connect(std::move(connection));
+  endpoints_.config = options_.config;
   endpoints_.registry = options_.registry;
   const std::shared_ptr<discovery::Registry> instances = co_await open_instance_registry(
       options_.registry.value_or(""), {.etcd = registry_, .etcd_tls = tls, .etcd_user = user});

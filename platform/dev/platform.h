@@ -67,6 +67,8 @@ struct PlatformOptions {
   std::string otlp = {};
   /// URL of the registry of instances. If unset, they register in etcd.
   std::optional<std::string> registry = {};
+  /// The URL of the services' configuration centre.
+  std::optional<std::string> config = {};
   /// For calls to services. Null without mutual TLS.
   std::shared_ptr<net::TlsClient> service_tls = nullptr;
   /// What the platform does not know itself, such as further API groups. It fills in the addresses and directories.

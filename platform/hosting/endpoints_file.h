@@ -24,9 +24,11 @@ struct Endpoints {
   std::string admin;
   /// The URL of the registry of instances, if that is not `etcd`.
   std::optional<std::string> registry = {};
+  /// The URL of the services' configuration centre.
+  std::optional<std::string> config = {};
 };
 BOOST_DESCRIBE_STRUCT(Endpoints, (),
-                      (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin, registry))
+                      (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin, registry, config))
 
 /// Appears when startup is complete: scripts take it to mean that the healthy services are ready.
 inline constexpr const char* kEndpointsFile = "endpoints.json";

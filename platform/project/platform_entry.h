@@ -37,6 +37,8 @@ struct PlatformEntry {
   std::optional<std::string> otlp = {};
   /// The URL of a registry of instances other than `etcd`.
   std::optional<std::string> registry = {};
+  /// The URL of the services' configuration centre.
+  std::optional<std::string> config = {};
 
   /// Leaves `mtls` to read_mtls_settings(), and `broker` to BrokerEntry.
   void declare(Fields& fields);

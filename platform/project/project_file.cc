@@ -139,7 +139,7 @@ void read_services(const SettingValue& root, const boost::json::value& typed, bo
 SettingValue without_engines(const SettingValue& platform) {
   if (!platform.is_mapping()) return platform;
   boost::json::value keys = platform.with(References::kVerbatim).json();
-  for (const char* key : {"kafka", "database", "redis", "amqp", "otlp"}) keys.get_object().erase(key);
+  for (const char* key : {"kafka", "database", "redis", "amqp", "otlp", "config"}) keys.get_object().erase(key);
   return platform.holding(keys);
 }
 

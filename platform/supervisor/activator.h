@@ -16,12 +16,13 @@
 #include "platform/scaling/scale_policy.h"
 #include "platform/supervisor/direct_calls.h"
 #include "platform/supervisor/listing.h"
+#include "skerry/discovery/internal/activator_metadata.h"
 #include "skerry/net/stream.h"
 
 namespace skerry::platform {
 
 /// An activator's registry entry has this key in its metadata.
-inline constexpr const char* kActivatorMetadata = "activator";
+using discovery::kActivatorMetadata;
 
 class Activator {
  public:

@@ -223,6 +223,7 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   set_default("SKERRY_ETCD_KEY", settings.etcd_tls.key);
   set_default("SKERRY_KAFKA", endpoints.kafka);
   set_default("SKERRY_DATABASE", settings.project.platform.database.value_or(""));
+  set_default("SKERRY_CONFIG", settings.project.platform.config.value_or(""));
   set_default("SKERRY_REDIS", settings.project.platform.redis.value_or(""));
   set_default("SKERRY_AMQP", settings.project.platform.amqp.value_or(""));
   if (service.config.is_object()) set_default("SKERRY_SERVICE_CONFIG", json_text(service.config));

@@ -149,18 +149,18 @@ class PromiseOutcome : public PromiseBase {
   std::exception_ptr panic() const { return has_panic() ? *outcome_.panic() : nullptr; }
 
   template <class U>
-  TaskAwaiter<U, Delivery::kPropagate> await_transform(Task<U>&& task) noexcept;
+  Awaited<TaskAwaiter<U, Delivery::kPropagate>> await_transform(Task<U>&& task) noexcept;
   template <class U>
-  TaskAwaiter<U, Delivery::kPropagate> await_transform(Task<U>& task) noexcept;
+  Awaited<TaskAwaiter<U, Delivery::kPropagate>> await_transform(Task<U>& task) noexcept;
   template <class U>
-  ResultAwaiter<U> await_transform(Result<U> result) noexcept {
-    return {std::move(result)};
+  Awaited<ResultAwaiter<U>> await_transform(Result<U> result) noexcept {
+    return Awaited<ResultAwaiter<U>>{std::move(result)};
   }
   ErrorAwaiter await_transform(Error error) noexcept { return {std::move(error)}; }
   template <class Awaiter>
     requires requires(Awaiter& awaiter) { awaiter.await_ready(); }
-  Awaiter&& await_transform(Awaiter&& awaiter) noexcept {
-    return std::forward<Awaiter>(awaiter);
+  Awaited<Awaiter&&> await_transform(Awaiter&& awaiter) noexcept {
+    return static_cast<Awaited<Awaiter&&>>(std::forward<Awaiter>(awaiter));
   }
 
  protected:
@@ -339,13 +339,13 @@ class [[nodiscard]] TaskAwaiter final : public OwnedTask<T> {
 
 template <class T>
 template <class U>
-TaskAwaiter<U, Delivery::kPropagate> PromiseOutcome<T>::await_transform(Task<U>&& task) noexcept {
-  return TaskAwaiter<U, Delivery::kPropagate>(task.release());
+Awaited<TaskAwaiter<U, Delivery::kPropagate>> PromiseOutcome<T>::await_transform(Task<U>&& task) noexcept {
+  return Awaited<TaskAwaiter<U, Delivery::kPropagate>>(task.release());
 }
 template <class T>
 template <class U>
-TaskAwaiter<U, Delivery::kPropagate> PromiseOutcome<T>::await_transform(Task<U>& task) noexcept {
-  return TaskAwaiter<U, Delivery::kPropagate>(task.release());
+Awaited<TaskAwaiter<U, Delivery::kPropagate>> PromiseOutcome<T>::await_transform(Task<U>& task) noexcept {
+  return Awaited<TaskAwaiter<U, Delivery::kPropagate>>(task.release());
 }
 
 template <class T>

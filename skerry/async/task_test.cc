@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
@@ -219,6 +220,42 @@ TEST(Task, awaiting_twice_is_a_bug_that_is_reported) {
                  (void)co_await task;
                }),
                "the task was already awaited or moved from");
+}
+
+using Texts = std::vector<std::string>;
+
+Task<Texts> texts_later(std::string text) {
+  co_await sleep(1ms);
+  if (text.empty()) co_return Error::not_found("no text");
+  co_return Texts(2, text);
+}
+
+TEST(Task, TheRangeOfALoopMayBeAwaited) {
+  std::string seen;
+  const Result<> ended = run_task([&]() -> Task<> {
+    for (const std::string& text : co_await texts_later("a")) seen += (co_await texts_later(text)).front();
+    for (const std::string& text : co_await Result<Texts>(Texts(1, "b"))) seen += text;
+    for (const std::string& text : co_await blocking([] { return Texts(1, "c"); })) seen += text;
+    for (const std::string& text : co_await texts_later("")) seen += text;
+  });
+  EXPECT_EQ(seen, "aabc");
+  ASSERT_FALSE(ended);
+  EXPECT_EQ(ended.error().message(), "no text");
+}
+
+TEST(Task, AnAwaitedRangeIsDestroyedOnceHoweverTheLoopEnds) {
+  for (const bool good : {true, false}) {
+    const auto token = std::make_shared<int>(1);
+    const auto copies = [](std::shared_ptr<int> of) -> Task<std::vector<std::shared_ptr<int>>> {
+      co_return std::vector(2, of);
+    };
+    const Result<> ended = run_task([&]() -> Task<> {
+      for (const auto& copy : co_await copies(token)) *copy += co_await parse(good);
+    });
+    EXPECT_EQ(ended.has_value(), good);
+    EXPECT_EQ(*token, good ? 15 : 1);
+    EXPECT_EQ(token.use_count(), 1);
+  }
 }
 
 }  // namespace

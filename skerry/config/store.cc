@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "skerry/base/utf8.h"
+#include "skerry/config/formats/compose.h"
 #include "skerry/config/formats/convert.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
@@ -106,12 +107,12 @@ Result<std::vector<boost::json::value>> parse_schemas(const std::map<std::string
   return schemas;
 }
 
-Result<> enforce(const internal::SchemaSet& schemas, const std::string& value, bool force) {
+Result<> enforce(const std::vector<boost::json::value>& schemas, const std::string& value, bool force) {
   if (schemas.empty()) return {};
   const Result<boost::json::value> parsed = parse_json_value(value);
   internal::SchemaSet::Problems problems;
   if (parsed) {
-    problems = schemas.check(*parsed);
+    problems = internal::check_served_form(*parsed, schemas);
   } else {
     problems.invalid.emplace_back("expected json, yaml, toml or properties, got plain text");
   }
@@ -196,7 +197,7 @@ Task<Edit> Store::prepare(ConfigKey key, Edit edit, bool force) {
   const std::vector<boost::json::value> parsed = co_await parse_schemas(co_await schemas(key), force);
   const internal::SchemaSet set(parsed);
   edit.value = co_await internal::served_form(*edit.document, set);
-  co_await enforce(set, edit.value, force);
+  co_await enforce(parsed, edit.value, force);
   co_return edit;
 }
 
@@ -210,7 +211,7 @@ Task<std::optional<Edit>> Store::adoption(ConfigKey key, DocumentState state) {
   const Result<Document> document = internal::normalize(document_of_value(value));
   const std::vector<boost::json::value> parsed = co_await parse_schemas(co_await schemas(key), true);
   // The history holds neither what it cannot restore nor a secret in plain text.
-  if (!document || !enforce(internal::SchemaSet(parsed), document->text, true)) co_return std::optional<Edit>();
+  if (!document || !enforce(parsed, document->text, true)) co_return std::optional<Edit>();
   co_return std::optional(
       Edit{.action = Action::kAdopt, .comment = "written directly to the key", .document = *document, .value = value});
 }

@@ -7,12 +7,11 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/utf8.h"
+#include "skerry/config/internal/apply_decrypted.h"
 #include "skerry/config/internal/local_copy.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/config/registry/keys.h"
 #include "skerry/config/registry/reports.h"
-#include "skerry/config/secrets.h"
 #include "skerry/etcd/errors.h"
 #include "skerry/etcd/internal/lasting_mirror.h"
 #include "skerry/resilience/backoff.h"
@@ -25,7 +24,6 @@ constexpr BackoffPolicy kOfferBackoff{.first = std::chrono::milliseconds(250), .
 constexpr std::chrono::seconds kGuardInterval{1};
 // The error rate covers this many intervals.
 constexpr std::size_t kGuardWindow = 60;
-constexpr std::size_t kMaxReasonBytes = 1'024;
 // How far a start goes back through rejected versions.
 constexpr int kMaxEarlierVersions = 10;
 
@@ -34,24 +32,6 @@ std::optional<etcd::KeyValue> latest_of(etcd::MirrorUpdate& update) {
   if (!update.key_values.empty()) return std::move(update.key_values.front());
   if (update.events.empty() || update.events.back().type == etcd::Event::Type::kDelete) return std::nullopt;
   return std::move(update.events.back().key_value);
-}
-
-Error without_secrets(const Error& error, const std::vector<std::string>& secrets) {
-  std::string message = error.message();
-  // The JSON mapping quotes what it got, escaped and possibly truncated. A detail that marked the place would
-  // reach gRPC clients with every such error, so a test ties this to the mapping's wording.
-  if (!secrets.empty()) message = message.substr(0, message.find(", got "));
-  for (const std::string& secret : secrets) {
-    constexpr std::string_view kMask = "***";
-    std::size_t at = 0;
-    while (!secret.empty() && (at = message.find(secret, at)) != std::string::npos) {
-      message.replace(at, secret.size(), kMask);
-      at += kMask.size();
-    }
-  }
-  std::string reason;
-  append_valid_utf8(reason, std::string_view(message).substr(0, kMaxReasonBytes));
-  return Error(error.code(), std::move(reason));
 }
 
 // Nobody else may have noticed, so every instance that runs the release judges it.
@@ -322,19 +302,11 @@ void Subscription::note_refusal(const std::optional<Error>& refusal, const Offer
 }
 
 Task<std::optional<Error>> Subscription::try_offer(Offer offer) {
-  if (!state_->has_applied || state_->applied != offer.value) {
-    std::optional<std::string> plain = offer.value;
-    std::vector<std::string> secrets;
-    if (plain && has_secret(*plain)) {
-      // Read each time, so that keys can be rotated without a restart.
-      const Result<KeyRing> keys = co_await blocking([] { return KeyRing::load(); }).result();
-      if (!keys) co_return std::optional(Error(Code::kFailedPrecondition, keys.error().message()));
-      Result<std::string> decrypted = keys->decrypt(*plain, &secrets);
-      if (!decrypted) co_return std::optional(decrypted.error());
-      plain = *std::move(decrypted);
-    }
-    const Result<> applied = co_await options_.apply(std::move(plain)).result();
-    if (!applied) co_return std::optional(without_secrets(applied.error(), secrets));
+  if (!state_->has_applied || state_->applied != offer.value || options_.is_layer) {
+    Task<> applying =
+        options_.is_layer ? options_.apply(offer.value) : internal::apply_decrypted(&options_.apply, offer.value, {});
+    const Result<> applied = co_await std::move(applying).result();
+    if (!applied) co_return std::optional(applied.error());
     state_->applied = std::move(offer.value);
     state_->has_applied = true;
     state_->accepted.set();

@@ -43,6 +43,9 @@ struct SubscriptionOptions {
   bool copies_absence = false;
   /// How long the registry has to answer before the copy takes its place.
   std::chrono::milliseconds registry_timeout{3'000};
+  /// For an `apply` that merges several documents. It then gets the secrets encrypted, and also gets the version that
+  /// is in effect already, as after the rollback of a rejected one.
+  bool is_layer = false;
 };
 
 class Subscription {

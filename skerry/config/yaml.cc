@@ -17,6 +17,7 @@
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/internal/small_file.h"
+#include "skerry/config/internal/yaml_dialect.h"
 
 namespace skerry::config {
 namespace {
@@ -143,7 +144,7 @@ void encode_latin1_escapes(YAML::Node node) {
 
 class Converter {
  public:
-  Converter(bool as_strings, bool is_from_utf8) : as_strings_(as_strings), is_from_utf8_(is_from_utf8) {}
+  Converter(internal::SpellScalar spell, bool is_from_utf8) : spell_(spell), is_from_utf8_(is_from_utf8) {}
 
   Result<json::value> convert(const YAML::Node& node, std::size_t depth) {
     if (depth > kMaxYamlDepth) return fail(too_deep());
@@ -154,7 +155,8 @@ class Converter {
     if (Result<> checked = check_node(node); !checked) return fail(std::move(checked));
     switch (node.Type()) {
       case YAML::NodeType::Scalar:
-        if (as_strings_ || is_string(node)) return json::value(json::string(node.Scalar()));
+        if (is_string(node)) return json::value(json::string(node.Scalar()));
+        if (spell_ != nullptr) return json::value(json::string(spell_(node.Scalar())));
         return plain_scalar(node);
       case YAML::NodeType::Sequence:
         return sequence(node, depth);
@@ -206,7 +208,7 @@ class Converter {
     return json::value(std::move(object));
   }
 
-  const bool as_strings_;
+  const internal::SpellScalar spell_;
   const bool is_from_utf8_;
   std::size_t nodes_ = 0;
 };
@@ -303,7 +305,9 @@ Error syntax_error(const std::string& text, const YAML::Exception& error) {
   return at_mark(error.mark, error.msg + hint);
 }
 
-Result<json::value> parse_document(std::string_view bytes, bool as_strings) {
+}  // namespace
+
+Result<json::value> internal::parse_yaml_dialect(std::string_view bytes, SpellScalar spell) {
   if (bytes.size() > kMaxYamlBytes) {
     return fail(Error::resource_exhausted("the document is longer than {} bytes", kMaxYamlBytes));
   }
@@ -322,17 +326,17 @@ Result<json::value> parse_document(std::string_view bytes, bool as_strings) {
     if (const std::optional<YAML::Mark>& alias = outline.cycle()) {
       return fail(at_mark(*alias, "this alias is inside the value that it refers to; move it out or remove it"));
     }
-    return Converter(as_strings, is_utf8(*text)).convert(YAML::Load(*text), 0);
+    return Converter(spell, is_utf8(*text)).convert(YAML::Load(*text), 0);
   } catch (const YAML::Exception& error) {
     return fail(outline.depth() > kMaxYamlDepth ? too_deep() : syntax_error(*text, error));
   }
 }
 
-}  // namespace
+Result<boost::json::value> parse_yaml(std::string_view text) { return internal::parse_yaml_dialect(text, nullptr); }
 
-Result<boost::json::value> parse_yaml(std::string_view text) { return parse_document(text, false); }
-
-Result<boost::json::value> parse_yaml_as_strings(std::string_view text) { return parse_document(text, true); }
+Result<boost::json::value> parse_yaml_as_strings(std::string_view text) {
+  return internal::parse_yaml_dialect(text, [](std::string_view plain) { return std::string(plain); });
+}
 
 Result<boost::json::value> read_yaml_file(const std::string& path) {
   const Result<std::string> text = internal::read_small_file(path, kMaxYamlBytes);

@@ -7,12 +7,16 @@ skerry_library(discovery
        registries/open_registry.cc registries/registry_url.cc registries/dns_message.cc registries/dns_registry.cc
        registries/endpoint_slices.cc registries/file_registry.cc registries/kubernetes_registry.cc
        registries/read_only_registry.cc instance_traits.cc internal/service_resolver.cc
+       registries/checked_watch.cc registries/flat_metadata.cc registries/eureka_client.cc registries/eureka_format.cc
+       registries/eureka_registry.cc registries/eureka_watch.cc registries/nacos_format.cc
+       registries/nacos_registrar.cc registries/nacos_registry.cc registries/nacos_watch.cc
   DEPS skerry::etcd skerry::http skerry::net
-  PRIVATE_DEPS skerry::disk skerry::grpc skerry_grpc_services_proto
+  PRIVATE_DEPS skerry::disk skerry::grpc skerry::nacos skerry_grpc_services_proto
   TESTS balancer_test.cc instance_test.cc outlier_test.cc registration_test.cc internal/directory_state_test.cc
         instance_traits_test.cc policy_balancer_test.cc directory/cache_file_test.cc registries/formats_test.cc
         directory/faults_test.cc registries/trouble_test.cc internal/directory_state_simulation_test.cc
-  TEST_DEPS skerry::disk skerry::sim skerry::testing_tls)
+        registries/eureka_registry_test.cc registries/nacos_registry_test.cc
+  TEST_DEPS skerry::disk skerry::nacos_testing skerry::sim skerry::testing_tls)
 
 skerry_header_samples(discovery SRC header_samples.cc)
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Registry is the interface to the place where instances are listed: etcd, Consul, Kubernetes, DNS or a file. A URL
-// chooses the implementation (docs/operate/discovery.md). Directory follows a registry; the other methods are for the
-// process that registers itself and for operators' tools.
+// Registry is the interface to the place where instances are listed: etcd, Consul, Nacos, Eureka, Kubernetes, DNS or a
+// file. A URL chooses the implementation (docs/operate/discovery.md). Directory follows a registry; the other methods
+// are for the process that registers itself and for operators' tools.
 //
 //   std::shared_ptr<discovery::Registry> registry = co_await discovery::open_registry("consul://127.0.0.1:8500");
 //   co_await registry->add({.id = "legacy-1", .service = "legacy", .address = "10.0.0.7:80"});
@@ -81,6 +81,7 @@ class Registry {
   /// Registers or replaces a persistent instance.
   virtual Task<> add(Instance instance) = 0;
   /// Deregisters an instance and forgets its drain and weight. Fails with NOT_FOUND if there is no such instance.
+  /// In Nacos, an ephemeral instance stays for as long as its process is connected.
   Task<> remove(InstanceName name);
   /// Reports to the instance's TTL check that the instance is healthy, or, with a `problem`, that it is not.
   virtual Task<> heartbeat(InstanceName name, std::string problem) = 0;
@@ -96,8 +97,8 @@ class Registry {
 
   /// True for Kubernetes, DNS and files, whose instances Skerry cannot change.
   virtual bool is_read_only() const { return false; }
-  /// The etcd that holds the results of health checks (health_checker.h). Null if there is none, and for Consul, whose
-  /// agents run the checks.
+  /// The etcd that holds the results of health checks (health_checker.h). Null if there is none, for Consul, whose
+  /// agents run the checks, and for Nacos and Eureka, where each watch runs them.
   virtual std::shared_ptr<etcd::Client> health_store() const { return nullptr; }
 
  protected:

@@ -5,6 +5,7 @@
 
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::events {
 
@@ -12,15 +13,16 @@ Task<> Inbox::create_tables() {
   co_await database_.fill_once("skerry_inbox_1", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
-        "create table skerry_inbox (consumer text not null, source text not null, id text not null, "
+        "create table skerry_inbox (consumer {short_key} not null, source {key} not null, id {key} not null, "
         "handled_at {int64} not null, primary key (consumer, source, id)) {clustered};"
         "create index skerry_inbox_by_age on skerry_inbox (handled_at);");
   });
 }
 
 Task<bool> Inbox::claim(sql::Transaction& tx, std::string group, std::string source, std::string id) {
-  const auto inserted = co_await tx.execute("insert into skerry_inbox values (?, ?, ?, ?) on conflict do nothing",
-                                            std::move(group), std::move(source), std::move(id), internal::now_ms());
+  const auto inserted = co_await tx.execute(
+      sql::upsert(tx, "insert into skerry_inbox values (?, ?, ?, ?) on conflict (consumer, source, id) do nothing"),
+      std::move(group), std::move(source), std::move(id), internal::now_ms());
   co_return inserted == 1;
 }
 
@@ -32,6 +34,9 @@ Task<bool> Inbox::was_handled(sql::Executor& executor, std::string group, std::s
 }
 
 Task<std::int64_t> Inbox::prune(Time horizon) {
+  if (database_.engine() == sql::Engine::kMysql)
+    return database_.execute("delete from skerry_inbox where handled_at < ? order by handled_at limit ?",
+                             internal::to_ms(horizon), kMaxPrunedIds);
   return database_.execute(
       "delete from skerry_inbox where (consumer, source, id) in "
       "(select consumer, source, id from skerry_inbox where handled_at < ? order by handled_at limit ?)",

@@ -68,5 +68,18 @@ TEST_F(InboxTest, prunes_only_entries_older_than_window) {
   });
 }
 
+TEST_F(InboxTest, ids_that_differ_only_in_case_a_trailing_space_or_their_last_byte_stay_different) {
+  run([](Bench& bench) -> Task<> {
+    const std::string start(kMaxAttributeBytes - 1, 'x');
+    const std::vector<std::string> ids{"abc", "ABC", "abc ", "ábc", start + "1", start + "2"};
+    for (const bool is_new : {true, false}) {
+      for (const std::string& id : ids) {
+        const bool claimed = co_await claim(bench, "payment", start, id);
+        EXPECT_EQ(claimed, is_new) << id;
+      }
+    }
+  });
+}
+
 }  // namespace
 }  // namespace skerry::events

@@ -13,8 +13,9 @@ skerry_library(http
        error_format.cc operation.cc pagination.cc with_status.cc internal/error_responses.cc
        internal/route_signature.cc internal/security_scheme.cc internal/error_schema.cc
        files/open_beneath.cc
+       internal/server_url.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
-  PRIVATE_DEPS OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
+  PRIVATE_DEPS skerry::disk OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc
         files_test.cc guide_test.cc headers_test.cc http1_serializer_test.cc http_telemetry_test.cc interim_test.cc
         json_client_test.cc media_type_test.cc message_test.cc multipart_test.cc proxy_test.cc range_test.cc

@@ -399,9 +399,8 @@ TEST_F(Idempotent, many_keys_are_counted_once_for_each_percent) {
   run({.max_keys_per_caller = 307}, [this]() -> Task<> {
     co_await expect({}, 201);
     co_await db->execute(
-        "with recursive n (i) as (select 1 union all select i + 1 from n where i < 299) "
-        "insert into skerry_idempotency select caller, 'old' || i, '', '', 0, expires_at, 200, response "
-        "from skerry_idempotency, n");
+        "insert into skerry_idempotency with recursive n (i) as (select 1 union all select i + 1 from n "
+        "where i < 299) select caller, 'old' || i, '', '', 0, expires_at, 200, response from skerry_idempotency, n");
     // Each instance counts once and admits three more keys, so together they exceed the limit by one.
     for (int i = 0; i < 10; ++i) co_await expect({.key = std::to_string(i)}, i < 8 ? 201 : 429);
     co_await db->execute("delete from skerry_idempotency where id in ('0', '1')");

@@ -7,6 +7,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::saga {
@@ -26,11 +27,17 @@ std::int64_t to_ms(std::chrono::system_clock::time_point time) {
 
 std::string run_of(const Key& key) { return Key{key.saga, key.step}.text(); }
 
-// Reads a run's row, and makes other transactions on the run wait. On PostgreSQL, an unknown run gets a row without a
+// Reads a run's row, and makes other transactions on the run wait. On a server, an unknown run gets a row without a
 // state, so that there is something to lock.
 Task<std::optional<Remembered>> lock_run(sql::Transaction& tx, std::string run) {
   if (tx.engine() == sql::Engine::kSqlite) {
     co_return co_await tx.one<Remembered>("select state, reason from skerry_saga_barrier where run = ?", run);
+  }
+  if (tx.engine() == sql::Engine::kMysql) {
+    co_await tx.execute("insert into skerry_saga_barrier values (?, '', '', ?) on duplicate key update run = run", run,
+                        to_ms(system_now()));
+    co_return co_await tx.one<Remembered>("select state, reason from skerry_saga_barrier where run = ? and state <> ''",
+                                          run);
   }
   auto known = co_await tx.one<Remembered>(
       "insert into skerry_saga_barrier as b values (?, '', '', ?) "
@@ -41,14 +48,16 @@ Task<std::optional<Remembered>> lock_run(sql::Transaction& tx, std::string run) 
 }
 
 Task<> write(sql::Transaction& tx, std::string run, std::string state, std::string reason) {
-  if (tx.engine() == sql::Engine::kPostgres) {
+  if (tx.engine() != sql::Engine::kSqlite) {
     // A text column takes only UTF-8 without NUL.
     append_valid_utf8(reason, std::exchange(reason, {}));
     std::erase(reason, '\0');
   }
   co_await tx.execute(
-      "insert into skerry_saga_barrier values (?, ?, ?, ?) on conflict (run) do update set state = excluded.state, "
-      "reason = excluded.reason, changed_ms = excluded.changed_ms",
+      sql::upsert(
+          tx,
+          "insert into skerry_saga_barrier values (?, ?, ?, ?) on conflict (run) do update set state = excluded.state, "
+          "reason = excluded.reason, changed_ms = excluded.changed_ms"),
       std::move(run), std::move(state), std::move(reason), to_ms(system_now()));
 }
 
@@ -58,7 +67,7 @@ Task<> Barrier::create_tables() {
   co_await database_.fill_once("skerry_saga_barrier_1", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
-        "create table skerry_saga_barrier (run text primary key, state text not null, reason text not null, "
+        "create table skerry_saga_barrier (run {key} primary key, state text not null, reason {text} not null, "
         "changed_ms {int64} not null) {clustered};"
         "create index skerry_saga_barrier_by_age on skerry_saga_barrier (changed_ms);");
   });
@@ -87,6 +96,9 @@ Task<> Barrier::remember(sql::Transaction& tx, Key key, Reply reply) {
 }
 
 Task<std::int64_t> Barrier::prune(std::chrono::system_clock::time_point horizon) {
+  if (database_.engine() == sql::Engine::kMysql)
+    return database_.execute("delete from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?",
+                             to_ms(horizon), kMaxPrunedKeys);
   return database_.execute(
       "delete from skerry_saga_barrier where changed_ms < ? and run in "
       "(select run from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?)",

@@ -224,12 +224,12 @@ TEST_F(RunnerCommands, are_resent_without_reply_then_compensated) {
   Definition<Order> definition = command_definition();
   definition.step("points")
       .run([](sql::Transaction& tx, Call<Order>& call) -> Task<> {
-        co_await tx.execute("insert into sent (key) values (?)", call.key);
+        co_await tx.execute("insert into sent (\"key\") values (?)", call.key);
       })
       .compensate([](sql::Transaction& tx, Call<Order>& call) -> Task<> {
         EXPECT_EQ(call.step_key, "o1/points");
         EXPECT_EQ(call.reason, "no answer within 5 ms");
-        co_await tx.execute("insert into sent (key) values (?)", call.key);
+        co_await tx.execute("insert into sent (\"key\") values (?)", call.key);
       })
       .timeout(milliseconds(5))
       .retry({.max_attempts = 2, .first_delay = milliseconds(1), .max_delay = milliseconds(1)});

@@ -129,7 +129,7 @@ TEST_F(SagaGuide, the_example_buys_until_the_money_is_gone_and_cancels_with_a_re
     auto db = co_await open();
     co_await db->transaction([](sql::Transaction& tx) -> Task<> {
       co_await tx.script(
-          "create table purchases (id text primary key, status text, reason text, tracking text);"
+          "create table purchases (id varchar(99) primary key, status text, reason text, tracking text);"
           "create table accounts (cents integer); insert into accounts values (200);");
     });
     saga::Barrier barrier(*db);

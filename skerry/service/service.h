@@ -151,7 +151,7 @@ class Service {
     }
   }
 
-  /// Returns the service's database: {name}.db in the data directory, or the schema {name} on the PostgreSQL server
+  /// Returns the service's database: {name}.db in the data directory, or the schema {name} on the database server
   /// that --database names. Include skerry/sql/database.h. Make the first call, and any call with migrations, before
   /// run(). The database is open and migrated from the first on_start hook until after the last on_stop hook.
   sql::Database& database();

@@ -10,6 +10,7 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
+#include "skerry/config/internal/centre_url.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/service/internal/flags.h"
@@ -53,6 +54,7 @@ struct OptionTexts {
   std::string check;
   std::vector<std::string> kafka_properties;
   std::string require_config;
+  std::string config_centre;
 };
 
 struct OptionName {
@@ -88,7 +90,7 @@ constexpr OptionName kOptions[] = {
     {"--drain-delay", "SKERRY_DRAIN_DELAY", "How long to keep serving after SIGTERM while /ready fails, such as 5s",
      &OptionTexts::drain_delay},
     {"--kafka-config", "SKERRY_KAFKA_CONFIG", "File of Kafka client properties", &OptionTexts::kafka_config},
-    {"--database", "SKERRY_DATABASE", "SQLite file or postgres:// URL; default: a file in the data directory",
+    {"--database", "SKERRY_DATABASE", "SQLite file, postgres:// or mysql:// URL; default: a file in the data directory",
      &OptionTexts::database},
     {"--redis", "SKERRY_REDIS", "URL of Redis, or 'none'", &OptionTexts::redis},
     {"--amqp", "SKERRY_AMQP", "URL of RabbitMQ for work queues, or 'none'", &OptionTexts::amqp},
@@ -125,7 +127,9 @@ Result<bool> require_config_option(const OptionTexts& texts) {
   if (text != "true" && text != "1") {
     return fail(Error::invalid_argument("--require-config: expected true or false, got '{}'", text));
   }
-  if (texts.etcd == kNone) return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
+  if (texts.etcd == kNone && !config::internal::is_other_centre(texts.config_centre)) {
+    return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
+  }
   return true;
 }
 
@@ -226,6 +230,7 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
       .add_option("--kafka-property", texts.kafka_properties,
                   "A Kafka client property as KEY=VALUE; repeatable [SKERRY_KAFKA_PROPERTIES]")
       ->allow_extra_args(false);
+  texts.config_centre = environment(config::internal::kCentreVariable).value_or("");
   texts.require_config = environment("SKERRY_REQUIRE_CONFIG").value_or("");
   parser.add_flag("--require-config{true}", texts.require_config,
                   "Wait at startup until the configuration from the registry is known [SKERRY_REQUIRE_CONFIG]");

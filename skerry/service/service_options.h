@@ -24,7 +24,7 @@
 //   --kafka ADDRS    SKERRY_KAFKA                   127.0.0.1:9092; "none": no event broker
 //   --kafka-config FILE   SKERRY_KAFKA_CONFIG       Kafka client properties; see skerry/kafka/properties.h
 //   --kafka-property K=V  SKERRY_KAFKA_PROPERTIES   repeatable; overrides the file
-//   --database URL   SKERRY_DATABASE                {data}/{service}.db; another SQLite file, or postgres://...
+//   --database URL   SKERRY_DATABASE                {data}/{service}.db; another SQLite file, or a server's URL
 //   --redis URL      SKERRY_REDIS                   none
 //   --amqp URL       SKERRY_AMQP                    none: work queues use the event broker
 //   --registry URL   SKERRY_REGISTRY                the etcd of --etcd; consul://, kubernetes://, dns://, file:, "none"
@@ -92,7 +92,7 @@ struct ServiceOptions {
   /// How long to keep serving at shutdown after /ready starts to fail. Default: 100 ms with a registry, otherwise 0.
   std::optional<std::chrono::milliseconds> drain_delay = {};
   LogFormat log_format = LogFormat::kJson;
-  /// An SQLite file or a PostgreSQL URL. Empty: a file in `data`. This and the next two URLs may contain passwords.
+  /// An SQLite file or a server's URL. Empty: a file in `data`. This and the next two URLs may contain passwords.
   std::string database = {};
   /// Empty: no Redis.
   std::string redis = {};

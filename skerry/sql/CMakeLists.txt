@@ -2,15 +2,16 @@ skerry_library(sql
   SRCS database.cc executor.cc options.cc row.cc transaction.cc types.cc backend/transaction_turn.cc
     internal/database_clock.cc
     sqlite/connection.cc sqlite/error.cc sqlite/pool.cc sqlite/sqlite_backend.cc sqlite/writer.cc
-    postgres/cancel.cc postgres/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
-    postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc postgres/session_pool.cc
-    postgres/pool_metrics.cc postgres/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
+    postgres/cancel.cc pool/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
+    postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc pool/session_pool.cc
+    pool/pool_metrics.cc pool/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
     postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
     backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
     query.cc backend/binding.cc backend/slow_query.cc migration_set.cc migration/file_name.cc migration/folder.cc
     migration/steps.cc migration/script.cc migration/ledger.cc migration/stepwise.cc migration/migrator.cc patch.cc
-    backend/unique_key.cc
+    backend/unique_key.cc pool/pooled_backend.cc pool/pooled_turn.cc postgres/postgres_connector.cc
+    internal/portable_script.cc upsert.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
@@ -35,6 +36,7 @@ skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOUR
 skerry_fuzzer(sql_migration SRC migration_fuzzer.cc DEPS skerry::sql
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_migration)
 
+add_subdirectory(mysql)
 if(SKERRY_BUILD_TESTS OR SKERRY_BUILD_BENCHMARKS)
   add_subdirectory(testing)
 endif()

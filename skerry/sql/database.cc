@@ -3,6 +3,7 @@
 
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/error_marks.h"
+#include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/slow_query.h"
 #include "skerry/sql/migration/ledger.h"
@@ -33,6 +34,23 @@ Task<> set_up(F work) {
   co_await internal::with_marks(work(), internal::marked_as_fault);
 }
 
+// Sets `replicas` unless it is null.
+Task<std::unique_ptr<internal::Backend>> open_backends(DatabaseOptions options,
+                                                       std::unique_ptr<internal::Backend>* replicas) {
+  const Engine engine = engine_of(options.url);
+  if (engine == Engine::kSqlite) co_return co_await internal::open_sqlite(std::move(options));
+  auto open_primary = internal::postgres::open_primary;
+  auto open_replicas = internal::postgres::open_replicas;
+  if (engine == Engine::kMysql) {
+    if (&internal::skerry_mysql_engine == nullptr)
+      co_return Error::invalid_argument("this program was built without MySQL; link it with skerry::sql_mysql");
+    open_primary = internal::skerry_mysql_engine()->open_primary;
+    open_replicas = internal::skerry_mysql_engine()->open_replicas;
+  }
+  if (replicas != nullptr) *replicas = co_await open_replicas(options);
+  co_return co_await open_primary(std::move(options));
+}
+
 }  // namespace
 
 Database::Database(DatabaseOptions options) : Executor(engine_of(options.url)), options_(std::move(options)) {}
@@ -41,7 +59,7 @@ Database::~Database() = default;
 std::unique_ptr<Database> Database::create(DatabaseOptions options) {
   if (options.url.empty()) options.url = options.path;
   std::unique_ptr<Database> database(new Database(options));
-  if (database->engine() == Engine::kPostgres && !options.postgres.replica_url.empty()) {
+  if (database->engine() != Engine::kSqlite && !options.postgres.replica_url.empty()) {
     database->replica_ = std::unique_ptr<Database>(new Database(std::move(options)));
   }
   return database;
@@ -50,24 +68,21 @@ std::unique_ptr<Database> Database::create(DatabaseOptions options) {
 Task<> Database::connect() {
   return set_up([this]() -> Task<> {
     if (backend_) co_return;
-    if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options_);
-    const auto open_backend = engine() == Engine::kPostgres ? internal::postgres::open_primary : internal::open_sqlite;
-    backend_ = co_await open_backend(options_);
+    backend_ = co_await open_backends(options_, replica_ ? &replica_->backend_ : nullptr);
   });
 }
 
 Task<> Database::reconfigure(DatabaseOptions options) {
   return set_up([this, options = std::move(options)]() mutable -> Task<> {
     if (options.url.empty()) options.url = options.path;
-    const bool is_postgres = engine_of(options.url) == Engine::kPostgres;
-    if (engine_of(options.url) != engine() || (is_postgres && options.postgres.replica_url.empty() != !replica_)) {
+    const bool has_server = engine_of(options.url) != Engine::kSqlite;
+    if (engine_of(options.url) != engine() || (has_server && options.postgres.replica_url.empty() != !replica_)) {
       co_await Error::invalid_argument("the engine and the use of replicas cannot change without a restart");
     }
     if (options.postgres.max_connections == 0) co_await Error::invalid_argument("max_connections must be at least 1");
     // The credentials that the program was started with may have expired before it could connect.
-    if (!backend_ && is_postgres) {
-      if (replica_) replica_->backend_ = co_await internal::postgres::open_replicas(options);
-      backend_ = co_await internal::postgres::open_primary(std::move(options));
+    if (!backend_ && has_server) {
+      backend_ = co_await open_backends(std::move(options), replica_ ? &replica_->backend_ : nullptr);
       co_return;
     }
     if (!backend_) co_return co_await not_connected();
@@ -152,10 +167,22 @@ Task<bool> Database::unless_filled(std::string name, Task<bool> fill) {
 }
 
 Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
+  if (tx.engine() == Engine::kMysql) {
+    co_await internal::create_own_table(tx, "skerry_fills",
+                                        "name varbinary(3072) primary key, filled_at text not null");
+    const auto filled = co_await tx.one("select 1 from skerry_fills where name = ?", std::move(name));
+    co_return !filled;
+  }
   co_await internal::create_own_table(tx, "skerry_fills", "name text primary key, filled_at text not null");
   const auto inserted = co_await tx.execute(
       "insert into skerry_fills values (?, current_timestamp) on conflict do nothing", std::move(name));
   co_return inserted == 1;
+}
+
+// On MySQL, DDL in the body would commit an earlier record, and a crash would then leave the fill half done for ever.
+Task<> Database::complete_fill(Transaction& tx, std::string name) {
+  if (tx.engine() == Engine::kMysql)
+    co_await tx.execute("insert into skerry_fills values (?, current_timestamp)", std::move(name));
 }
 
 Task<> Database::migrate(std::vector<Migration> steps) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Database is an SQLite or PostgreSQL database for coroutines; DatabaseOptions::url selects the engine. Transactions
-// are serializable by default, and a write is on disk when it returns. See docs/build/sql.md.
+// Database is an SQLite, PostgreSQL or MySQL database for coroutines; DatabaseOptions::url selects the engine.
+// Transactions are serializable by default, and a write is on disk when it returns. See docs/build/sql.md.
 //
 //   auto db = co_await sql::Database::open({.path = "shop.db"});
 //   co_await db->migrate({{1, "stock", "create table stock (sku text primary key, amount int) strict"}});
@@ -41,9 +41,9 @@ struct DatabaseStats {
   std::uint64_t commits = 0;
   /// SQLite: statements that ran directly on a worker because their previous run was fast.
   std::uint64_t at_once = 0;
-  /// PostgreSQL: how often a transaction or statement was retried.
+  /// On a server: how often a transaction or statement was retried.
   std::uint64_t retries = 0;
-  /// PostgreSQL: the current size of the pool, and how many of its connections are not in use.
+  /// On a server: the current size of the pool, and how many of its connections are not in use.
   std::size_t connections = 0;
   std::size_t idle_connections = 0;
 };
@@ -72,7 +72,7 @@ class Database final : public Executor {
   /// An error, a panic or cancellation in the body rolls back. A failed commit also rolls back, unless its error is
   /// UNKNOWN. If the task is cancelled after the body has succeeded, the transaction commits before the task ends.
   ///
-  /// Do only database work in the body, and do it through `tx`. On PostgreSQL, the body runs again after a
+  /// Do only database work in the body, and do it through `tx`. On a server, the body runs again after a
   /// serialization failure, a deadlock or a connection loss before the commit, so it must not move from its captures.
   /// On SQLite, it holds the only write connection: a write through the Database fails with INTERNAL, or deadlocks in a
   /// child task.
@@ -98,6 +98,7 @@ class Database final : public Executor {
   /// Applies all pending migrations in one exclusive transaction. Several processes may call this concurrently. Applied
   /// migrations that are not in `steps` belong to a newer program and are ignored. Errors: FAILED_PRECONDITION if an
   /// applied migration has changed, INVALID_ARGUMENT for a duplicate or non-positive version.
+  /// MySQL cannot roll back DDL, so there each statement commits, and the next call continues after the last of them.
   Task<> migrate(std::vector<Migration> steps);
   /// The same for files, each in a transaction of its own or, if it says so, in none. After a failure, the earlier
   /// files stay applied, and the error names the file and the line.
@@ -115,8 +116,10 @@ class Database final : public Executor {
     Task<bool> fill =
         transaction(schema_change(), [name, body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
           const bool first = co_await claim_fill(tx, name);
-          if (first) co_await body(tx);
-          co_return first;
+          if (!first) co_return false;
+          co_await body(tx);
+          co_await complete_fill(tx, name);
+          co_return true;
         });
     return unless_filled(std::move(name), std::move(fill));
   }
@@ -125,13 +128,13 @@ class Database final : public Executor {
   /// database.
   Database& replica() { return replica_ ? *replica_ : *this; }
 
-  /// Subscribes to the channels on a connection outside the pool. Fails with UNIMPLEMENTED on SQLite.
+  /// Subscribes to the channels on a connection outside the pool. Fails with UNIMPLEMENTED except on PostgreSQL.
   Task<std::unique_ptr<Listener>> listen(std::vector<std::string> channels);
 
   /// Thread-safe.
   DatabaseStats stats() const;
 
-  /// Applies the credentials and the pool limits of `options` to an open PostgreSQL database, without failing any
+  /// Applies the credentials and the pool limits of `options` to an open database on a server, without failing any
   /// statement: connections in use finish their work and are then replaced. Fails, and changes nothing, if the server
   /// refuses the new credentials or `options` names another database.
   Task<> reconfigure(DatabaseOptions options);
@@ -146,6 +149,7 @@ class Database final : public Executor {
   static TransactionOptions schema_change();
   Task<bool> unless_filled(std::string name, Task<bool> fill);
   static Task<bool> claim_fill(Transaction& tx, std::string name);
+  static Task<> complete_fill(Transaction& tx, std::string name);
   Task<> run_transaction(TransactionOptions options, internal::TransactionBody body);
 
   const DatabaseOptions options_;

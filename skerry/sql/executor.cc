@@ -61,7 +61,8 @@ Task<Row> Executor::fetch_only(internal::Call call, internal::RowCheck check) {
 }
 
 Task<> Executor::notify(std::string channel, std::string payload) {
-  if (engine_ != Engine::kPostgres) co_await internal::needs_postgres("NOTIFY");
+  if (engine_ != Engine::kPostgres)
+    co_await internal::needs_postgres("NOTIFY", engine_ == Engine::kMysql ? "MySQL" : "SQLite");
   co_await execute("select pg_notify(?, ?)", std::move(channel), std::move(payload));
 }
 

@@ -138,7 +138,7 @@ class Executor {
   virtual Task<std::vector<StatementResult>> batch(std::vector<Statement> statements) = 0;
 
   /// Sends a notification to the listeners of `channel` (Database::listen). In a transaction, it is sent at the commit.
-  /// The payload is text of less than 8,000 bytes. Fails with UNIMPLEMENTED on SQLite.
+  /// The payload is text of less than 8,000 bytes. Fails with UNIMPLEMENTED except on PostgreSQL.
   Task<> notify(std::string channel, std::string payload = {});
 
  protected:

@@ -11,6 +11,7 @@
 #include "skerry/sql/executor.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/row.h"
+#include "skerry/sql/upsert.h"
 #include "skerry/sql/value.h"
 
 namespace skerry::sql::samples {
@@ -54,6 +55,10 @@ Task<> query(Executor& db, std::optional<std::string> name) {
 Task<> migration_set(Database& db) {
   // A line of its own, as in the header.
   co_await db.migrate(sql::MigrationSet::from_folder("migrations"));
+}
+
+Task<> upsert_tag(Database& db) {
+  co_await db.execute(sql::upsert(db, "insert into tags (name) values (?) on conflict do nothing"), "new");
 }
 
 Task<> value(Database& db, std::string name, std::string bytes) {

@@ -25,6 +25,8 @@ struct Migration {
   std::string script;
   /// If not empty, replaces `script` on PostgreSQL.
   std::string postgres_script = {};
+  /// If not empty, replaces `script` on MySQL and MariaDB.
+  std::string mysql_script = {};
 };
 
 struct MigrationFile {
@@ -59,7 +61,7 @@ class MigrationSet {
 
   /// Adds migrations that are written in the program. They have lower versions than the files, and share a transaction.
   MigrationSet& after(std::vector<Migration> earlier);
-  /// Limits each wait for another instance, and each statement on PostgreSQL. The default is one hour.
+  /// Limits each wait for another instance, and each statement on a server. The default is one hour.
   MigrationSet& timeout(std::chrono::milliseconds limit);
 
  private:

@@ -84,13 +84,14 @@ TEST_F(MigrationSetTest, a_doubtful_file_is_refused_before_any_runs) {
         {{"V1.0__x.sql", ""}, "have the same version"},
         {{"R__views.sql", ""}, "repeatable"},
         {{"2_x.sql.txt", ""}, "only .sql files"},
-        {{"2_x.mysql.up.sql", ""}, "does not support"},
+        {{"2_x.oracle.up.sql", ""}, "does not support"},
         {{db.engine() == Engine::kSqlite ? "2_x.pg.sql" : "2_x.sqlite3.sql", ""}, "another engine"},
         {{"2_x.sql", "begin;\nrollback;"}, "line 2: a migration can control"},
         {{"2_x.sql", "savepoint s;"}, "plain BEGIN and COMMIT"},
         {{"2_x/up.sql", ""}, "subfolder"},
         {{db.engine() == Engine::kSqlite ? "2_x.postgres.sql" : "2_x.sqlite.sql", ""}, "another engine"},
-        {{db.engine() == Engine::kSqlite ? "1_x.sqlite.sql" : "1_x.postgres.sql", ""}, "would replace 1_trail.sql"},
+        {{std::array{"1_x.sqlite.sql", "1_x.postgres.sql", "1_x.mysql.sql"}[std::to_underlying(db.engine())], ""},
+         "would replace 1_trail.sql"},
         {{"2_x.sql", "select 1;\n-- DOWN\ndrop table trail"}, "2_x.sql: line 2: if a down section"},
         {{"2_x.sql", "-- UP\nselect 1;\n-- DOWN (rollback)\ndrop table trail"}, "line 3: if a down section"},
         {{"2_x.sql", "select 1; -- +goose Down\ndrop table trail"}, "line 1: if a down section"},
@@ -169,6 +170,8 @@ TEST_F(MigrationSetTest, each_engine_runs_its_own_file_with_semicolons_in_bodies
         {kTrail,
          {"2_x.sql", "create table e (n int); create trigger t after insert on e begin select case when 1 then 2 end;" +
                          leave(";") + "end; insert into e values (1)"},
+         {"2_x.mysql.sql",
+          "create procedure p() begin select case when true then 2 end;" + leave(";") + "end; call p()"},
          {"2_x.postgres.sql", "create procedure p() begin atomic select case when true then 2 end;" + leave(";") +
                                   "end; do $x$ begin call p(); end $x$; select '{}'::jsonb ? 'k'"}});
     co_await expect_equal(trail(db), ";");
@@ -212,6 +215,7 @@ TEST_F(MigrationSetTest, instances_that_start_together_apply_each_file_once) {
   options_.postgres.max_connections = 1;
   const Files files{kTrail,
                     {"2_x.sqlite.sql", leave("a") + "vacuum"},
+                    {"2_x.mysql.sql", "do sleep(0.1); create index i on trail (s(9));" + leave("a")},
                     {"2_x.postgres.sql",
                      "-- no-transaction\nselect pg_sleep(0.1); create index concurrently i on trail (s);" + leave("a")},
                     {"20240115103000_x.sql", leave("b")}};
@@ -275,7 +279,8 @@ TEST_F(MigrationSetTest, gooses_statements_need_no_semicolon_and_results_have_no
   options_.max_rows = 1;
   with_database([](Database& db) -> Task<> {
     co_await migrate_files(
-        db, {kTrail, {"2_x.sql", "-- +goose StatementBegin\nvalues (1), (2)\n-- +goose StatementEnd\n" + leave("a")}});
+        db, {kTrail,
+             {"2_x.sql", "-- +goose StatementBegin\nselect 1 union select 2\n-- +goose StatementEnd\n" + leave("a")}});
     co_await expect_equal(trail(db), "a");
   });
 }

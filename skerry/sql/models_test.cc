@@ -71,7 +71,10 @@ class SqlModels : public ::testing::Test {
     sql::expect_ran(runtime.run([&]() -> Task<> {
       const auto db = co_await databases_.open("models");
       co_await db->execute(
-          "create table articles (id uuid, title text not null, image text, stage text, updated_at timestamptz)");
+          db->engine() == sql::Engine::kMysql
+              ? "create table articles (id char(36), title text not null, image text, stage text, "
+                "updated_at datetime(6))"
+              : "create table articles (id uuid, title text not null, image text, stage text, updated_at timestamptz)");
       co_await db->execute("insert into articles values (?, 'a', 'a.png', ?, ?)", Uuid(), Stage::kInReview,
                            Timestamp());
       co_await body(*db);
@@ -85,7 +88,7 @@ class SqlModels : public ::testing::Test {
 template <class T>
 Task<> expect_round_trip(sql::Database& db, std::string type, T value) {
   const std::string table = "t" + random_id();
-  if (type.ends_with("[]") && db.engine() == sql::Engine::kSqlite) type = "text";
+  if (type.ends_with("[]") && db.engine() != sql::Engine::kPostgres) type = "text";
   co_await db.execute(fmt::format("create table {} (v {})", table, type));
   co_await db.execute(fmt::format("insert into {} values (?)", table), value);
   const std::optional<T> read = co_await db.one<T>("select v from " + table);

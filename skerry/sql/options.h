@@ -13,14 +13,17 @@
 
 namespace skerry::sql {
 
-enum class Engine : std::uint8_t { kSqlite, kPostgres };
+/// kMysql also stands for MariaDB. Its attribute lets a program without MySQL leave it out of a switch.
+enum class Engine : std::uint8_t { kSqlite, kPostgres, kMysql [[maybe_unused]] };
 
-/// Returns kPostgres for a URL that starts with postgres:// or postgresql://, and kSqlite for anything else.
+/// Returns kPostgres for a URL that starts with postgres:// or postgresql://, kMysql for mysql:// or mariadb://, and
+/// kSqlite for anything else.
 Engine engine_of(std::string_view url);
 
-/// PostgreSQL's isolation levels. SQLite is always serializable.
+/// The isolation levels of PostgreSQL and MySQL. SQLite is always serializable.
 enum class Isolation : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializable };
 
+/// These also apply to MySQL, except for `session_state` and `shared_schemas`; see docs/build/mysql.md.
 struct PostgresOptions {
   /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool.
   std::size_t max_connections = 10;
@@ -60,9 +63,11 @@ struct DatabaseOptions {
   std::chrono::milliseconds busy_limit{5'000};
   /// The maximum number of rows in one result. A larger result fails with RESOURCE_EXHAUSTED.
   std::size_t max_rows = 100'000;
-  /// If not empty, replaces `path`: a libpq URL ("postgres://user:password@host/name"), "sqlite:PATH" or a path.
+  /// If not empty, replaces `path`: a libpq URL ("postgres://user:password@host/name"), a mysql:// URL, "sqlite:PATH"
+  /// or a path.
   std::string url = {};
   /// PostgreSQL: the schema for the tables, created if it is missing. Ignored if the URL sets a search_path.
+  /// MySQL: the database, created if it is missing. Ignored if the URL names one.
   std::string schema = {};
   PostgresOptions postgres = {};
   /// Refuses SQL that is valid but seldom meant, where the default is a warning; see "Hazards" in the SQL guide.
@@ -72,7 +77,7 @@ struct DatabaseOptions {
   std::chrono::milliseconds slow_query_threshold{0};
 };
 
-/// These options apply to PostgreSQL. SQLite runs each transaction once, on its single writer.
+/// These options apply to PostgreSQL and MySQL. SQLite runs each transaction once, on its single writer.
 struct TransactionOptions {
   /// The default is PostgresOptions::isolation, or kReadCommitted if `lock` is set.
   std::optional<Isolation> isolation = std::nullopt;

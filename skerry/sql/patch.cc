@@ -46,8 +46,8 @@ Result<Statement> patch_statement(Engine engine, std::string_view sql, std::vect
   auto position = std::ranges::count(tokens.begin(), marker, std::string_view("?"), &Token::text);
   std::string assignments;
   for (ColumnChange& change : changes) {
-    // PostgreSQL refuses this itself. SQLite keeps the last assignment, so a client could overrule the statement.
-    if (engine == Engine::kSqlite && assigns_beside(tokens, *marker, change.column)) {
+    // PostgreSQL refuses this itself. The others keep the last assignment, so a client could overrule the statement.
+    if (engine != Engine::kPostgres && assigns_beside(tokens, *marker, change.column)) {
       return fail(Error::internal("multiple assignments to the column {} in sql::patch; remove it from the struct or "
                                   "from the statement: {}",
                                   change.column, sql)

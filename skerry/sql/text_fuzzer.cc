@@ -30,7 +30,7 @@ void check_text(const std::string& text) {
   (void)internal::adapt_text(text);
   (void)internal::postgres_key_columns(text);
   (void)internal::sqlite_index_columns(text, internal::sqlite_key_columns(text));
-  for (const Engine engine : {Engine::kSqlite, Engine::kPostgres}) {
+  for (const Engine engine : {Engine::kSqlite, Engine::kPostgres, Engine::kMysql}) {
     Statement statement{text, values(std::vector{text, text})};
     const Result<> bound = internal::bind_lists(engine, statement.sql, statement.arguments);
     SKERRY_CHECK(!bound || !internal::has_list(statement.arguments), "a list kept its mark");

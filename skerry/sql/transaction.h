@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Transaction is the handle passed to the body of Database::transaction. Each statement sees the changes of earlier
-// statements in the transaction. On PostgreSQL, a failed statement fails the whole transaction, unless it ran inside
+// statements in the transaction. On a server, a failed statement fails the whole transaction, unless it ran inside
 // savepoint().
 #pragma once
 
@@ -38,7 +38,7 @@ class Transaction final : public Executor {
 
   /// Waits until no other transaction holds the lock `name`, and holds it until this transaction ends. Use it with
   /// Isolation::kReadCommitted, where later statements see what the previous holder wrote. It is an advisory lock
-  /// within the schema on PostgreSQL, and does nothing on SQLite, which has a single writer.
+  /// within the schema on a server, and does nothing on SQLite, which has a single writer.
   Task<> lock(std::string name);
 
   /// Inserts rows in bulk, with COPY on PostgreSQL, and returns their number. The names are quoted, so case matters.
@@ -47,7 +47,7 @@ class Transaction final : public Executor {
                                std::vector<std::vector<Value>> rows);
 
   /// Runs `COPY ... FROM STDIN` with the chunks that read() returns, up to the first empty one. Returns the number of
-  /// rows. read() must not use this transaction. Fails with UNIMPLEMENTED on SQLite.
+  /// rows. read() must not use this transaction. Fails with UNIMPLEMENTED except on PostgreSQL.
   Task<std::int64_t> copy_in(std::string sql, std::function<Task<std::string>()> read);
 
   /// Runs `COPY ... TO STDOUT` and passes each row to consume() as it arrives. Otherwise like copy_in(). A stream

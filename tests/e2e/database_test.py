@@ -57,7 +57,7 @@ class Urls(Standalone):
         server = self.enterContext(PostgresServer())
         for url, code in ((server.url.replace("@", "x@"), "UNAUTHENTICATED"), (server.url + "x", "NOT_FOUND"),
                           (server.url.replace("@", "%zz@"), "INVALID_ARGUMENT"),
-                          (server.url.replace("postgres:", "mysql:"), "INVALID_ARGUMENT")):
+                          (server.url.replace("postgres:", "oracle:"), "INVALID_ARGUMENT")):
             with self.subTest(code):
                 program = self.start(binary("shop-points"), SKERRY_DATABASE=url)
                 self.assertEqual(program.wait(), 1)

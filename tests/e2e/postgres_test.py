@@ -20,8 +20,12 @@ class OnPostgres(buyers.Buyers):
     server: PostgresServer
 
     @classmethod
+    def make_server(cls) -> PostgresServer:
+        return PostgresServer()
+
+    @classmethod
     def setUpClass(cls) -> None:
-        cls.server = cls.enterClassContext(PostgresServer())
+        cls.server = cls.enterClassContext(cls.make_server())
         folder = cls.enterClassContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-"))
         cls.PROJECT = on_events.project(folder, instances=2)
         text = cls.PROJECT.read_text().replace("mode: events", f"mode: {cls.MODE}")

@@ -127,7 +127,7 @@ class Check(unittest.TestCase):
             x-shared: &shared {program: a, instanses: 2}
             platform:
               kafka: {hosts: a}
-              database: mysql://a:hunter2@db
+              database: oracle://a:hunter2@db
             gateway:
               idle_timeout: 30
               routes: [{path: /**/a, service: a}]

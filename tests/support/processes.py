@@ -68,17 +68,32 @@ def _reserve(port: int) -> None:
         _reservations.popleft().close()
 
 
+def _claim(port: int) -> bool:
+    with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp, contextlib.suppress(OSError):
+        udp.bind(("127.0.0.1", port))
+        tcp.bind(("127.0.0.1", port))
+        _reserve(port)
+        return True
+    return False
+
+
 def free_ports(count: int) -> list[int]:
     """Loopback ports that no earlier call has returned. They are free for UDP too, with which ports.cc reserves one."""
     found: list[int] = []
     while len(found) < count:
         port = _untried_ports.pop(random.randrange(len(_untried_ports)))
-        with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp, contextlib.suppress(OSError):
-            udp.bind(("127.0.0.1", port))
-            tcp.bind(("127.0.0.1", port))
-            _reserve(port)
+        if _claim(port):
             found.append(port)
     return found
+
+
+def free_port_pair(offset: int) -> int:
+    """A free port such that the one `offset` above it is free too."""
+    while True:
+        second = free_ports(1)[0] + offset
+        if second in _untried_ports and _claim(second):
+            _untried_ports.remove(second)
+            return second - offset
 
 
 def free_address() -> str:

@@ -323,6 +323,9 @@ std::optional<SchemasArguments> CtlArguments::schemas() const { return broker_ar
 std::optional<ConfigArguments> CtlArguments::config() const {
   if (config_command_ == nullptr || !config_command_->parsed()) return std::nullopt;
   ConfigArguments arguments = config_;
+  if (arguments.centre.empty() && arguments.etcd.empty()) {
+    arguments.centre = process_variable("SKERRY_CONFIG").value_or("");
+  }
   read_etcd_variables(arguments);
   return arguments;
 }

@@ -89,6 +89,8 @@ class ConfigParser {
   CLI::App& add(CLI::App& parent, const char* name, const char* what, ConfigAction action) {
     CLI::App& command = *parent.add_subcommand(name, what);
     add_shared_(command);
+    command.add_option("--centre,--center", arguments_.centre,
+                       "URL of a configuration centre other than etcd (default: SKERRY_CONFIG)");
     command.preparse_callback([&arguments = arguments_, action](std::size_t) { arguments.action = action; });
     return command;
   }

@@ -43,6 +43,8 @@ struct ConfigArguments : CtlOptions {
   ConfigAction action = ConfigAction::kList;
   /// [[NAMESPACE/]GROUP/]DATA_ID; or NAMESPACE[/GROUP[/DATA_ID]] for the commands that work on many documents.
   std::string name;
+  /// The URL of the configuration centre; empty for etcd.
+  std::string centre;
   /// "-" is standard input.
   std::string file;
   std::string format;

@@ -6,63 +6,25 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstdio>
 
+#include "cmd/skerry/ctl/centre_command.h"
+#include "cmd/skerry/ctl/config_input.h"
 #include "cmd/skerry/ctl/config_text.h"
 
 #include "platform/operations/document_admin.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
-#include "skerry/base/internal/text.h"
-#include "skerry/base/utf8.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/archive.h"
+#include "skerry/config/internal/centre_url.h"
+#include "skerry/config/internal/document_checks.h"
 #include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {
 
-constexpr std::size_t kMaxConfigInputBytes = std::size_t{256} << 20;
 constexpr std::chrono::milliseconds kStatusPollInterval{50};
-
-Result<std::string> read_config_input(const std::string& path) {
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> opened(path == "-" ? nullptr : std::fopen(path.c_str(), "rbe"),
-                                                               &std::fclose);
-  std::FILE* file = path == "-" ? stdin : opened.get();
-  std::string bytes;
-  std::array<char, 16 * 1024> buffer;
-  while (file != nullptr && std::ferror(file) == 0 && std::feof(file) == 0) {
-    bytes.append(buffer.data(), std::fread(buffer.data(), 1, buffer.size(), file));
-    if (bytes.size() > kMaxConfigInputBytes) {
-      return fail(Error::invalid_argument("{} is longer than {} bytes", path, kMaxConfigInputBytes));
-    }
-  }
-  if (file == nullptr || std::ferror(file) != 0) return fail(system_error(errno, "cannot read " + path));
-  return bytes;
-}
-
-Result<config::ConfigKey> parse_document_name(const std::string& name) {
-  if (name.starts_with(config::kConfigRoot)) return config::ConfigKey::parse(name);
-  const auto slashes = std::ranges::count(name, '/');
-  const std::string_view defaults = slashes == 0 ? "public/default/" : slashes == 1 ? "public/" : "";
-  Result<config::ConfigKey> key = config::ConfigKey::parse(fmt::format("{}{}{}", config::kConfigRoot, defaults, name));
-  if (!key) return fail(std::move(key).error().annotate("expected [[NAMESPACE/]GROUP/]DATA_ID"));
-  return key;
-}
-
-Result<config::Format> format_of_file(const std::string& file, std::optional<config::Format> current,
-                                      std::string_view text) {
-  const std::string extension = lower_case(std::filesystem::path(file).extension().string());
-  if (extension == ".json") return config::Format::kJson;
-  if (extension == ".yaml" || extension == ".yml") return config::Format::kYaml;
-  if (extension == ".toml") return config::Format::kToml;
-  if (extension == ".properties") return config::Format::kProperties;
-  if (current) return *current;
-  if (!extension.empty()) return config::Format::kText;
-  if (parse_json_value(without_bom(text))) return config::Format::kJson;
-  return fail(Error::invalid_argument("cannot tell the format of the document; pass --format"));
-}
 
 Task<> run_offline(ConfigArguments arguments, std::string& output) {
   const bool is_key = arguments.action == ConfigAction::kKeygen;
@@ -118,14 +80,7 @@ class ConfigCommand {
     output_ += arguments_.json ? fmt::format("{{\"{}\":{}}}\n", field, json) : text;
   }
 
-  Result<std::string> scope() const {
-    std::string prefix = arguments_.name;
-    if (!prefix.empty() && !prefix.ends_with('/')) prefix += '/';
-    if (prefix.starts_with('/') || std::ranges::count(prefix, '/') > 2) {
-      return fail(Error::invalid_argument("expected NAMESPACE or NAMESPACE/GROUP, such as public/shop"));
-    }
-    return prefix;
-  }
+  Result<std::string> scope() const { return parse_document_scope(arguments_.name); }
 
   config::WriteOptions write_options() const {
     std::string author = arguments_.author;
@@ -143,19 +98,16 @@ class ConfigCommand {
 
   // The file, with its secrets encrypted.
   Task<config::Document> read_document() {
-    std::string text = co_await read_config_input(arguments_.file);
-    if (!is_utf8(text) || text.contains('\0')) text = co_await decode_saved_text(text);
-    if (text.empty() && !arguments_.force) {
-      co_return Error::invalid_argument("the document is empty; pass --force to publish it, or use `delete`");
-    }
     const std::optional<config::StoredDocument> stored = co_await admin().current();
-    const config::Format format =
-        co_await (arguments_.format.empty()
-                      ? format_of_file(arguments_.file, stored ? std::optional(stored->format) : std::nullopt, text)
-                      : parse_json<config::Format>(to_json(arguments_.format)));
-    const std::filesystem::path folder = std::filesystem::path(arguments_.file).parent_path();
-    text = co_await keys_.encrypt_references(text, folder, stored ? stored->text : "");
-    co_return config::Document{.format = format, .text = std::move(text)};
+    std::optional<config::Document> current;
+    if (stored) current = config::Document{stored->format, stored->text};
+    config::Document document = co_await read_config_document(arguments_, keys_, current);
+    if (document.format != config::Format::kYaml) co_return document;
+    const Result<std::string> served = co_await store_.check(key_, document, true).result();
+    for (const std::string& field : config::internal::respelled_keys(document, served.value_or(""))) {
+      print_to(stderr, "warning: {} is read as a number, without its leading 0 or +; quote it if it is text\n", field);
+    }
+    co_return document;
   }
 
   Task<> get() {
@@ -317,24 +269,17 @@ class ConfigCommand {
     if (archive.documents.empty() && !arguments_.name.empty()) {
       co_await Error::not_found("no documents in {}; expected NAMESPACE or NAMESPACE/GROUP", arguments_.name);
     }
-    // One line per document, so that exports can be compared.
-    std::vector<std::string> lines;
-    for (const config::ArchivedDocument& document : archive.documents) lines.push_back(to_json(document));
-    output_ += fmt::format("{{\"documents\":[\n{}\n]}}\n", fmt::join(lines, ",\n"));
+    output_ += archive_text(archive);
   }
 
   Task<> import_archive() {
     using enum config::OnConflict;
-    const std::string text = co_await decode_saved_text(co_await read_config_input(arguments_.file));
-    config::Archive archive = co_await parse_json<config::Archive>(
-        text, {.unknown_fields = UnknownFields::kReject, .bytes_max = kMaxConfigInputBytes});
+    config::Archive archive = co_await read_config_archive(arguments_.file);
     config::ImportOptions options{.namespace_ = arguments_.namespace_, .write = write_options()};
     if (options.write.comment.empty()) options.write.comment = "imported";
     if (arguments_.on_conflict != "fail") options.on_conflict = arguments_.on_conflict == "skip" ? kSkip : kOverwrite;
     const config::ImportResult result = co_await config::import_documents(store_, std::move(archive), options);
-    output_ += arguments_.json ? to_json(result) + '\n'
-                               : fmt::format("{} published, {} unchanged, {} skipped\n", result.published.size(),
-                                             result.unchanged.size(), result.skipped.size());
+    output_ += arguments_.json ? to_json(result) + '\n' : import_text(result);
   }
 
   const ConfigArguments arguments_;
@@ -351,6 +296,10 @@ Task<> run_config_command(ConfigArguments arguments, std::string& output) {
     co_return co_await run_offline(std::move(arguments), output);
   }
   config::KeyRing keys = co_await config::KeyRing::load(arguments.key_file);
+  co_await find_config_centre(arguments, arguments.centre);
+  if (config::internal::is_other_centre(arguments.centre)) {
+    co_return co_await run_centre_command(std::move(arguments), std::move(keys), output);
+  }
   std::shared_ptr<etcd::Client> client = co_await registry_of(arguments);
   ConfigCommand command(std::move(arguments), std::move(client), std::move(keys), output);
   co_await command.run();

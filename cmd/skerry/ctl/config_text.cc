@@ -38,6 +38,18 @@ std::string instance_state_text(const config::DocumentStatus& status, const conf
 
 }  // namespace
 
+std::string archive_text(const config::Archive& archive) {
+  // One line per document, so that exports can be compared.
+  std::vector<std::string> lines;
+  for (const config::ArchivedDocument& document : archive.documents) lines.push_back(to_json(document));
+  return fmt::format("{{\"documents\":[\n{}\n]}}\n", fmt::join(lines, ",\n"));
+}
+
+std::string import_text(const config::ImportResult& result) {
+  return fmt::format("{} published, {} unchanged, {} skipped\n", result.published.size(), result.unchanged.size(),
+                     result.skipped.size());
+}
+
 std::string documents_text(const std::vector<config::DocumentInfo>& documents) {
   TextTable table({"NAME", "VERSION", "FORMAT", "CHANGED", "AUTHOR", "GRAY RELEASE"});
   for (const config::DocumentInfo& document : documents) {

@@ -188,7 +188,8 @@ class DiscoveryCommand {
 Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArguments arguments) {
   if (registry->health_store() == nullptr) {
     co_await Error::failed_precondition(
-        "a checker needs etcd for its results; Consul's agents run their checks themselves");
+        "a checker needs etcd for its results; Consul's agents run their checks themselves, and with Nacos and Eureka "
+        "each caller does");
   }
   discovery::DirectoryOptions following{.namespace_ = arguments.name.namespace_};
   following.on_connection = [failing = std::make_shared<bool>(false)](const Result<>& state) {

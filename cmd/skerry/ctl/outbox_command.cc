@@ -35,6 +35,11 @@ Task<std::unique_ptr<sql::Database>> open_service_database(OutboxArguments argum
     options.schema = arguments.service;
     co_return co_await sql::Database::open(std::move(options));
   }
+  if (sql::engine_of(options.url) == sql::Engine::kMysql) {
+    options.url += options.url.contains('?') ? "&create-database=false" : "?create-database=false";
+    options.schema = arguments.service;
+    co_return co_await sql::Database::open(std::move(options));
+  }
   constexpr std::string_view kScheme = "sqlite:";
   options.path = std::exchange(options.url, {});
   if (options.path.starts_with(kScheme)) options.path.erase(0, kScheme.size());

@@ -99,6 +99,15 @@ Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::strin
   return DashboardTarget{*std::move(url), *std::move(token)};
 }
 
+Result<> find_config_centre(CtlOptions& options, std::string& centre) {
+  if (!centre.empty() || !options.etcd.empty()) return {};
+  Result<std::filesystem::path> data = data_directory_of(options);
+  if (!data) return fail(std::move(data));
+  options.data = *std::move(data);
+  if (const auto endpoints = platform::read_endpoints(options.data)) centre = endpoints->config.value_or("");
+  return {};
+}
+
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {
   Result<std::string> url = address_of_part(options, "--etcd", options.etcd, &platform::Endpoints::etcd);
   if (!url) return fail(std::move(url));

@@ -62,6 +62,9 @@ struct DashboardTarget {
 /// Returns `dashboard`, or else SKERRY_DASHBOARD, or else the dashboard of `skerry dev`. Errors: as for broker_of.
 Result<DashboardTarget> dashboard_of(const CtlOptions& options, const std::string& dashboard);
 
+/// If neither a centre nor etcd is named, sets `centre` to that of `skerry dev`. Errors: as for broker_of.
+Result<> find_config_centre(CtlOptions& options, std::string& centre);
+
 /// Returns a registry client. Errors: as for broker_of, and INVALID_ARGUMENT for an invalid address.
 Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options);
 

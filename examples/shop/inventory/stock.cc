@@ -107,10 +107,12 @@ Task<Hold> release_stock(Transaction& transaction, std::string order_id, WallTim
 }
 
 Task<> give_back(Transaction& transaction, std::string order_id, WallTime now) {
-  co_await transaction.execute(
-      "update products set stock = stock + item.quantity from reservation_items as item "
-      "where item.order_id = ? and item.sku = products.sku",
-      order_id);
+  const char* restock = transaction.engine() == skerry::sql::Engine::kMysql
+                            ? "update reservation_items as item straight_join products on item.sku = products.sku "
+                              "set stock = stock + item.quantity where item.order_id = ?"
+                            : "update products set stock = stock + item.quantity from reservation_items as item "
+                              "where item.order_id = ? and item.sku = products.sku";
+  co_await transaction.execute(restock, order_id);
   co_await transaction.execute("update reservations set state = 'released', changed_at_ms = ? where order_id = ?",
                                milliseconds_of(now), order_id);
 }

@@ -8,6 +8,7 @@
 #include "examples/shop/fields.h"
 
 #include "skerry/base/ids.h"
+#include "skerry/sql/upsert.h"
 
 namespace shop {
 
@@ -57,13 +58,16 @@ Result<std::int64_t> total_of(const std::vector<OrderLine>& lines) {
 }  // namespace
 
 Task<> save_user(Transaction& transaction, UserChanged user) {
-  co_await transaction.execute("insert into known_users (user_id) values (?) on conflict do nothing", user.user_id());
+  co_await transaction.execute(
+      skerry::sql::upsert(transaction, "insert into known_users (user_id) values (?) on conflict do nothing"),
+      user.user_id());
 }
 
 Task<> save_product(Transaction& transaction, ProductChanged product) {
   co_await transaction.execute(
-      "insert into known_products (sku, name, price_cents) values (?, ?, ?) "
-      "on conflict (sku) do update set name = excluded.name, price_cents = excluded.price_cents",
+      skerry::sql::upsert(transaction,
+                          "insert into known_products (sku, name, price_cents) values (?, ?, ?) "
+                          "on conflict (sku) do update set name = excluded.name, price_cents = excluded.price_cents"),
       product.sku(), product.name(), product.price_cents());
 }
 

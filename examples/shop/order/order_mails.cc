@@ -3,6 +3,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/sql/upsert.h"
 #include "skerry/telemetry/log.h"
 
 namespace shop {
@@ -47,8 +48,9 @@ Task<> OrderMails::send(SendOrderMail mail) {
                                ? fmt::format("Total: {}.{:02}", mail.total_cents / 100, mail.total_cents % 100)
                                : "Reason: " + mail.reason;
   co_await database_.execute(
-      "insert into sent_mails (order_id, subject, recipient, body) values (?, ?, ?, ?) "
-      "on conflict (order_id, subject) do nothing",
+      skerry::sql::upsert(database_,
+                          "insert into sent_mails (order_id, subject, recipient, body) values (?, ?, ?, ?) "
+                          "on conflict (order_id, subject) do nothing"),
       mail.order_id, "Your order is " + mail.state, mail.user_id + "@example.com", body);
 }
 

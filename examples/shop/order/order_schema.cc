@@ -84,6 +84,22 @@ constexpr const char* kPostgresSteps = R"(
     where state = 'pending' or (state = 'cancelled' and begun <> 0);
 )";
 
+// On MySQL, the first migration creates the second format.
+constexpr const char* kMysqlOrders = R"(
+  create table orders (
+    order_id      text primary key,
+    user_id       text not null,
+    state         text not null,
+    total_cents   integer not null,
+    created_at_ms integer not null,
+    begun         integer not null,
+    reason        text not null default ''
+  );
+)";
+constexpr const char* kMysqlSteps = "create index orders_unsettled on orders (state, begun)";
+
+constexpr const char* kTraces = "alter table orders add column traceparent text not null default ''";
+
 // `mode` is how the order was made, `version` the sequence of the last event about it.
 constexpr const char* kEvents = R"(
   alter table orders add column mode text not null default 'sync';
@@ -116,12 +132,14 @@ constexpr const char* kMails = R"(
 }  // namespace
 
 std::vector<skerry::sql::Migration> order_migrations() {
-  return {migration(1, "orders", kOrders),
-          {2, "steps", kSteps, kPostgresSteps},
+  skerry::sql::Migration orders = migration(1, "orders", kOrders);
+  orders.mysql_script = for_mysql(kMysqlOrders + orders.script.substr(orders.script.find("create table order_items")));
+  return {orders,
+          {2, "steps", kSteps, kPostgresSteps, kMysqlSteps},
           migration(3, "events", kEvents),
           {4, "abandoned", "alter table orders add column abandoned integer not null default 0"},
-          {5, "mails", kMails},
-          {6, "traces", "alter table orders add column traceparent text not null default ''"}};
+          {5, "mails", kMails, "", for_mysql(kMails)},
+          {6, "traces", kTraces, "", for_mysql(kTraces)}};
 }
 
 }  // namespace shop

@@ -89,7 +89,7 @@ class Recovery {
   skerry::Task<bool> settle_stored();
   skerry::Task<bool> try_to_settle(Unfinished unfinished);
   std::deque<Unfinished> take_abandoned();
-  bool has_peers() const { return store_->database().engine() == skerry::sql::Engine::kPostgres; }
+  bool has_peers() const { return store_->database().engine() != skerry::sql::Engine::kSqlite; }
   bool is_in_flight(const std::string& order_id) const;
 
   const std::shared_ptr<OrderStore> store_;

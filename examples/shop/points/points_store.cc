@@ -5,6 +5,8 @@
 
 #include "examples/shop/accepted_requests.h"
 
+#include "skerry/sql/upsert.h"
+
 namespace shop {
 
 using skerry::Error;
@@ -56,8 +58,9 @@ Task<GrantRow> grant(Transaction& transaction, WantedGrant wanted) {
   co_await transaction.execute("insert into grants (order_id, user_id, points) values (?, ?, ?)", wanted.order_id,
                                wanted.user_id, points);
   co_await transaction.execute(
-      "insert into balances (user_id, points) values (?, ?) "
-      "on conflict (user_id) do update set points = balances.points + excluded.points",
+      skerry::sql::upsert(transaction,
+                          "insert into balances (user_id, points) values (?, ?) "
+                          "on conflict (user_id) do update set points = balances.points + excluded.points"),
       wanted.user_id, points);
   co_return GrantRow{std::move(wanted.order_id), std::move(wanted.user_id), points, false};
 }

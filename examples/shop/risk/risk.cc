@@ -64,7 +64,7 @@ Task<std::optional<std::string>> find_reason(Transaction& tx, PaymentCharged pay
   if (payment.amount_cents() > limits.max_payment_cents) co_return std::string(kAmountTooHigh);
   if (payment.user_id().empty()) co_return std::nullopt;
   const auto spent = co_await tx.one<std::int64_t>(
-      "select cast(coalesce(sum(amount_cents), 0) as bigint) from reviews "
+      "select coalesce(sum(amount_cents), 0) from reviews "
       "where user_id = ? and paid_at_ms > ? and paid_at_ms < ? and verdict = 'approved' and refunded = 0",
       payment.user_id(), paid_at_ms - kSpendingWindow.count(), paid_at_ms + kSpendingWindow.count());
   if (spent.value_or(0) + payment.amount_cents() > limits.max_hourly_cents) co_return std::string(kSpendingTooFast);

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "examples/shop/user/sign_in.h"
 
+#include "examples/shop/service_database.h"
+
 #include "skerry/auth/jwt_authenticator.h"
+#include "skerry/sql/upsert.h"
 
 namespace shop {
 
@@ -50,11 +53,13 @@ Task<> SignIn::open(std::string admin_password) {
     co_await Error::invalid_argument("SHOP_ADMIN_PASSWORD needs at least {} characters", kMinPasswordBytes);
   admin_hash_ = co_await hasher_.hash(std::move(admin_password));
   skerry::sql::Database& database = store_->database();
-  const std::vector<skerry::sql::Migration> migrations{{kSignInSchemaVersion, "sign-in", kSignInSchema}};
+  const std::vector<skerry::sql::Migration> migrations{
+      {kSignInSchemaVersion, "sign-in", kSignInSchema, "", for_mysql(kSignInSchema)}};
   co_await database.migrate(migrations);
   const auth::Key candidate = co_await auth::Key::generate();
   const std::string pem = co_await candidate.private_pem();
-  co_await database.execute("insert into signing_keys (id, pem) values (1, ?) on conflict do nothing", pem);
+  co_await database.execute(
+      skerry::sql::upsert(database, "insert into signing_keys (id, pem) values (1, ?) on conflict do nothing"), pem);
   const auto stored = co_await database.one<std::string>("select pem from signing_keys where id = 1");
   key_ = co_await auth::Key::from_pem(stored.value_or(""), "ES256");
   guard_.emplace(std::make_shared<auth::JwtAuthenticator>(
@@ -99,9 +104,10 @@ Task<http::Response> SignIn::set_password(http::Request request) {
   const std::optional<User> user = co_await store_->find(user_id);
   if (!user) co_return Error::not_found("no user {}", user_id);
   const std::string hash = co_await hasher_.hash(change->password);
-  co_await store_->database().execute(
-      "insert into passwords (user_id, hash) values (?, ?) on conflict (user_id) do update set hash = excluded.hash",
-      user_id, hash);
+  co_await store_->database().execute(skerry::sql::upsert(store_->database(),
+                                                          "insert into passwords (user_id, hash) values (?, ?) on "
+                                                          "conflict (user_id) do update set hash = excluded.hash"),
+                                      user_id, hash);
   co_return http::Response(204);
 }
 

@@ -23,11 +23,13 @@ std::optional<std::string> read_addresses(const SettingValue& value) {
 }
 
 /// Checks only how the scheme begins; the clients know its variants, such as rediss://. Never quotes the URL.
-std::optional<std::string> read_engine_url(const SettingValue& value, std::string_view scheme) {
+std::optional<std::string> read_engine_url(const SettingValue& value, std::initializer_list<std::string_view> schemes) {
   if (!value.is_set()) return std::nullopt;
   std::optional<std::string> url = value.is_text() ? secret_text(value) : std::nullopt;
-  if (url && (url->empty() || (url->starts_with(scheme) && url->contains("://")))) return url;
-  value.refuse(fmt::format("expected a URL such as {}://user:password@host", scheme));
+  for (const std::string_view scheme : schemes) {
+    if (url && (url->empty() || (url->starts_with(scheme) && url->contains("://")))) return url;
+  }
+  value.refuse(fmt::format("expected a URL such as {}://user:password@host", *schemes.begin()));
   return std::nullopt;
 }
 
@@ -85,13 +87,17 @@ void PlatformEntry::declare(Fields& fields) {
   if (brokers.is_mapping()) read_setting(brokers, keys);
   kafka = brokers.is_mapping() ? keys.brokers : read_addresses(brokers);
   kafka_properties = keys.properties;
-  database =
-      read_engine_url(fields.custom<Secret>("database", "The URL of PostgreSQL, instead of SQLite."), "postgres");
-  redis = read_engine_url(fields.custom<Secret>("redis", "The URL of Redis."), "redis");
-  amqp = read_engine_url(fields.custom<Secret>("amqp", "The URL of RabbitMQ, for work queues."), "amqp");
+  database = read_engine_url(fields.custom<Secret>("database", "The URL of PostgreSQL or MySQL, instead of SQLite."),
+                             {"postgres", "mysql", "mariadb"});
+  redis = read_engine_url(fields.custom<Secret>("redis", "The URL of Redis."), {"redis"});
+  amqp = read_engine_url(fields.custom<Secret>("amqp", "The URL of RabbitMQ, for work queues."), {"amqp"});
   otlp = secret_text(fields.custom<Secret>("otlp", "The URL of an OTLP collector, instead of the embedded one."));
   if (fields.add("registry", registry, "The URL of a registry of instances other than etcd.")) {
     registry = absolute_registry_url(*registry, fields.rules().folder);
+  }
+  if (fields.add("config", config,
+                 "The URL of the services' configuration centre, with shared documents and profiles.")) {
+    config = absolute_registry_url(*config, fields.rules().folder);
   }
   fields.custom<std::optional<MtlsSettings>>("mtls", "Mutual TLS between services.");
   fields.custom<BrokerEntry>("broker", "The limits of the embedded broker.");

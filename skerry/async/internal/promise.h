@@ -8,6 +8,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <exception>
+#include <type_traits>
+#include <utility>
 
 #include "skerry/async/internal/frame_memory.h"
 #include "skerry/base/error.h"
@@ -77,6 +79,33 @@ inline constinit thread_local std::coroutine_handle<> deferred_transfer;
   return std::noop_coroutine();
 #endif
 }
+
+#if defined(__clang__) || __GNUC__ < 15
+template <class Awaiter>
+using Awaited = Awaiter;
+#else
+/// GCC crashes on `for (auto x : co_await f())` if await_suspend() returns a handle, since it keeps the temporaries of
+/// a range alive. So the handle goes to the fiber's loop instead.
+template <class Awaiter>
+struct Awaited {
+  template <class From>
+  explicit Awaited(From&& from) noexcept : awaiter(std::forward<From>(from)) {}
+
+  bool await_ready() { return awaiter.await_ready(); }
+  template <class P>
+  auto await_suspend(std::coroutine_handle<P> frame) {
+    if constexpr (std::is_class_v<decltype(awaiter.await_suspend(frame))>) {
+      const std::coroutine_handle<> next = awaiter.await_suspend(frame);
+      if (!deferred_transfer) deferred_transfer = next;
+    } else {
+      return awaiter.await_suspend(frame);
+    }
+  }
+  decltype(auto) await_resume() { return awaiter.await_resume(); }
+
+  Awaiter awaiter;
+};
+#endif
 
 /// Ends the frame of `promise` with `error`: iteratively destroys it and every propagating awaiter, innermost first,
 /// then delivers the error to the first frame that handles it. Returns the coroutine to resume. The frame must be

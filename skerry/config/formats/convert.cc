@@ -7,8 +7,10 @@
 #include <array>
 
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/formats/properties.h"
+#include "skerry/config/formats/spring_text.h"
 #include "skerry/config/formats/toml.h"
 #include "skerry/config/yaml.h"
 
@@ -73,9 +75,31 @@ Error document_too_large(std::string_view what) {
   return Error::invalid_argument("{} is longer than {} bytes; split it", what, kMaxDocumentBytes);
 }
 
+// Java projects often have comments in Latin-1 or GBK.
+Result<> check_encoding(std::string& text, bool repairs_comments) {
+  std::string checked;
+  std::string_view rest = text;
+  for (int number = 1; !rest.empty(); ++number) {
+    const std::string_view line = take_until(rest, '\n');
+    if (line.contains('\0') || (!is_utf8(line) && !(repairs_comments && trim(line).starts_with('#')))) {
+      return fail(Error::invalid_argument("line {}: the document is not UTF-8 text; save it as UTF-8", number));
+    }
+    append_valid_utf8(checked, line);
+    if (!rest.empty() || text.ends_with('\n')) checked += '\n';
+  }
+  text = std::move(checked);
+  return {};
+}
+
+Error with_spring_advice(const Error& error, const Document& document) {
+  const bool is_springs = document.format == Format::kYaml || document.format == Format::kProperties;
+  if (!is_springs || !spring_form(document)) return error;
+  return Error::make(error.code(), "{}; to read it as Spring does, begin it with `{}`", error.message(), kSpringMark);
+}
+
 }  // namespace
 
-Result<Document> normalize(Document document) {
+Result<Document> normalize(Document document, bool is_spring) {
   if (document.format == Format::kText && is_utf8(document.text) && !document.text.contains('\0')) {
     document.text = std::string(without_bom(document.text));
   } else {
@@ -84,26 +108,29 @@ Result<Document> normalize(Document document) {
     document.text = *std::move(decoded);
   }
   if (document.text.size() > kMaxDocumentBytes) return fail(document_too_large("the document"));
-  if (!is_utf8(document.text) || document.text.contains('\0')) {
-    return fail(Error::invalid_argument("the document is not UTF-8 text; save it as UTF-8"));
-  }
+  const Result<> checked = check_encoding(document.text, is_spring || has_spring_mark(document));
+  if (!checked) return fail(checked.error());
   return document;
 }
 
 Result<std::string> served_form(const Document& document, const SchemaSet& schemas) {
   const Format format = document.format;
   if (format == Format::kText) return document.text;
+  if (has_spring_mark(document)) return spring_form(document);
+  // Generators often end a file with the start of an empty document.
+  const std::string_view trimmed = trim_end(document.text, " \n");
+  const std::string_view yaml = trimmed.ends_with("\n---") ? trim_end(trimmed, "-") : std::string_view(document.text);
   const Result<boost::json::value> value = format == Format::kJson   ? parse_json_value(document.text)
-                                           : format == Format::kYaml ? parse_yaml(document.text)
+                                           : format == Format::kYaml ? parse_yaml(yaml)
                                            : format == Format::kToml ? parse_toml(document.text)
                                                                      : parse_properties(document.text);
-  if (!value) return fail(value.error());
+  if (!value) return fail(with_spring_advice(value.error(), document));
   if (format == Format::kYaml && value->is_null()) return "{}";
   if (!value->is_structured()) {
     return fail(Error::invalid_argument("expected fields or a list; use the format text for a single value"));
   }
   if (format == Format::kJson) return document.text;
-  const Result<boost::json::value> written = format == Format::kYaml ? parse_yaml_as_strings(document.text) : value;
+  const Result<boost::json::value> written = format == Format::kYaml ? parse_yaml_as_strings(yaml) : value;
   if (!written) return fail(written.error());
   JsonWriter out;
   write_converted(out, format, *value, *written, schemas);

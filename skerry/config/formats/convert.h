@@ -11,7 +11,8 @@
 namespace skerry::config::internal {
 
 /// Returns the document as UTF-8 without a byte order mark, and with LF line endings unless it is plain text.
-Result<Document> normalize(Document document);
+/// `is_spring` stands in for the mark of Spring's documents, whose comments may have another encoding.
+Result<Document> normalize(Document document, bool is_spring = false);
 
 /// Precondition: the document is normalized. Where YAML and properties leave the type of a value open, the schemas
 /// decide it: `zip: 01234` is a string for a string field.

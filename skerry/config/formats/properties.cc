@@ -57,7 +57,7 @@ Result<boost::json::value*> property_child(boost::json::value& parent, std::stri
   const bool is_index = in_brackets && error == std::errc() && end == part.data() + part.size();
   if (parent.is_null()) parent = is_index ? boost::json::value(boost::json::array()) : boost::json::object();
   if (is_index ? !parent.is_array() : !parent.is_object()) {
-    return fail(Error::invalid_argument("the key conflicts with an earlier one; rename it, or use the format text"));
+    return fail(Error::invalid_argument("the key conflicts with an earlier one; write a[x.y] for a name with dots"));
   }
   if (!is_index) return &parent.get_object()[part];
   boost::json::array& array = parent.get_array();
@@ -66,11 +66,6 @@ Result<boost::json::value*> property_child(boost::json::value& parent, std::stri
 }
 
 Result<> place_property(boost::json::value& root, std::string_view key, std::string_view value) {
-  for (std::size_t i = 0; i < key.size(); ++i) {
-    if (const std::optional<Lookalike> found = leading_lookalike(key.substr(i))) {
-      return fail(Error::invalid_argument("the key has {}", found->advice()));
-    }
-  }
   boost::json::value* at = &root;
   for (std::size_t depth = 0; depth == 0 || !key.empty(); ++depth) {
     if (depth > 0 && key.starts_with('.')) key.remove_prefix(1);
@@ -83,12 +78,14 @@ Result<> place_property(boost::json::value& root, std::string_view key, std::str
     if (!child) return fail(child.error());
     at = *child;
   }
-  if (!at->is_null()) return fail(Error::invalid_argument("the key repeats or contains an earlier one"));
+  if (!at->is_null())
+    return fail(
+        Error::invalid_argument("the key repeats or contains an earlier one; write a[x.y] for a name with dots"));
   *at = value;
   return {};
 }
 
-Result<> add_property(boost::json::value& root, std::string_view line) {
+Result<> add_property(boost::json::value& root, std::string_view line, bool is_flat) {
   if (line.starts_with('[') && without_blanks(line).ends_with(']') && !line.contains('=')) {
     return fail(Error::invalid_argument("properties have no [sections]; use dotted keys, or the format toml"));
   }
@@ -96,19 +93,22 @@ Result<> add_property(boost::json::value& root, std::string_view line) {
   while (end < line.size() && !std::string_view("=: \t\f").contains(line[end])) end += line[end] == '\\' ? 2 : 1;
   std::string_view rest = skip_blanks(line.substr(std::min(end, line.size())));
   if (rest.starts_with('=') || rest.starts_with(':')) rest = skip_blanks(rest.substr(1));
-  const std::string_view trimmed = without_blanks(rest);
+  const std::string_view trimmed = is_flat ? rest : without_blanks(rest);
   const Result<std::string> key = unescape_property(line.substr(0, end));
   const Result<std::string> value =
       unescape_property(rest.substr(0, trimmed.size() + (ends_with_escape(trimmed) ? 1 : 0)));
   if (!key || !value) return fail(key ? value.error() : key.error());
-  return place_property(root, *key, *value);
+  for (std::size_t i = 0; i < key->size(); ++i) {
+    if (const std::optional<Lookalike> found = leading_lookalike(std::string_view(*key).substr(i))) {
+      return fail(Error::invalid_argument("the key has {}", found->advice()));
+    }
+  }
+  if (!is_flat) return place_property(root, *key, *value);
+  root.get_object()[*key] = *value;
+  return {};
 }
 
-}  // namespace
-
-std::string_view without_blanks(std::string_view text) { return trim(text, kPropertyBlanks); }
-
-Result<boost::json::value> parse_properties(std::string_view text) {
+Result<boost::json::value> read_properties(std::string_view text, bool is_flat) {
   boost::json::value root = boost::json::object();
   for (std::size_t number = 1; !text.empty(); ++number) {
     const std::size_t first_number = number;
@@ -119,11 +119,19 @@ Result<boost::json::value> parse_properties(std::string_view text) {
       line.pop_back();
       line += last;
     }
-    if (Result<> added = add_property(root, line); !added) {
+    if (Result<> added = add_property(root, line, is_flat); !added) {
       return fail(std::move(added).error().annotate(fmt::format("line {}", first_number)));
     }
   }
   return root;
 }
+
+}  // namespace
+
+std::string_view without_blanks(std::string_view text) { return trim(text, kPropertyBlanks); }
+
+Result<boost::json::value> parse_properties(std::string_view text) { return read_properties(text, false); }
+
+Result<boost::json::value> parse_flat_properties(std::string_view text) { return read_properties(text, true); }
 
 }  // namespace skerry::config::internal

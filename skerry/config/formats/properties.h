@@ -19,4 +19,7 @@ std::string_view without_blanks(std::string_view text);
 /// Precondition: the text is UTF-8 with LF line endings. Fails with INVALID_ARGUMENT, with the line.
 Result<boost::json::value> parse_properties(std::string_view text);
 
+/// As Java reads them: one object with the whole keys. The last of several values counts, with its final blanks.
+Result<boost::json::value> parse_flat_properties(std::string_view text);
+
 }  // namespace skerry::config::internal

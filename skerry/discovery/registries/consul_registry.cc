@@ -38,7 +38,7 @@ Result<std::shared_ptr<Registry>> ConsulRegistry::open(RegistryUrl url, const Re
   Result<> known = has_tls ? url.allow_only({"token_file", "ca_file", "cert_file", "key_file", "max_services"})
                            : url.allow_only({"token_file", "max_services"});
   if (!known) return fail(std::move(known));
-  const Result<ServiceLimit> limit = url.service_limit();
+  const Result<ServiceLimit> limit = service_limit_of(url);
   if (!limit) return fail(limit.error());
   if (url.servers.empty() || !url.path.empty())
     return fail(Error::invalid_argument("expected {}://HOST:PORT,...", url.scheme));

@@ -46,7 +46,7 @@ Task<DnsAnswer> ask_dns_server(net::HostPort server, std::uint16_t id, std::stri
 }
 
 Result<std::vector<net::HostPort>> system_name_servers(const std::string& file) {
-  const Result<std::string> text = read_registry_file(file);
+  const Result<std::string> text = read_edited_file(file);
   if (!text) return fail(text.error());
   std::vector<net::HostPort> servers;
   std::istringstream lines(*text);
@@ -80,7 +80,7 @@ std::vector<Instance> instances_from_dns(const std::vector<DnsRecord>& records, 
 
 Result<std::shared_ptr<Registry>> DnsRegistry::open(RegistryUrl url, const RegistryOptions& options) {
   if (Result<> known = url.allow_only({"port", "srv", "max_services"}); !known) return fail(std::move(known));
-  const Result<ServiceLimit> limit = url.service_limit();
+  const Result<ServiceLimit> limit = service_limit_of(url);
   if (!limit) return fail(limit.error());
   const Result<std::uint16_t> port = parse_json<std::uint16_t>(url.parameter("port", "0"));
   if (!port || (url.parameters.contains("port") && (*port == 0 || url.parameters.contains("srv")))) {

@@ -62,7 +62,7 @@ Result<std::vector<Instance>> parse_instance_file(const boost::json::value& docu
 Result<std::shared_ptr<Registry>> FileRegistry::open(const std::string& path, const RegistryOptions& options) {
   if (path.empty()) return fail(Error::invalid_argument("expected file:PATH"));
   auto registry = std::make_shared<FileRegistry>(path, options);
-  Result<std::vector<Instance>> valid = registry->parse(read_registry_file(path), std::string(kDefaultNamespace));
+  Result<std::vector<Instance>> valid = registry->parse(read_edited_file(path), std::string(kDefaultNamespace));
   if (!valid) return fail(std::move(valid));
   return registry;
 }
@@ -84,7 +84,7 @@ Task<> FileRegistry::watch_instances(RegistryWatch watcher) {
   std::optional<std::string> seen;
   std::optional<std::string> taken;
   for (;; co_await sleep(kInstanceFilePoll)) {
-    const Result<std::string> text = co_await blocking([path = path_] { return read_registry_file(path); }).result();
+    const Result<std::string> text = co_await blocking([path = path_] { return read_edited_file(path); }).result();
     const std::string content = text ? *text : text.error().message();
     if (std::exchange(seen, content).value_or(content) != content || taken == content) continue;
     taken = content;

@@ -3,8 +3,10 @@
 
 #include "skerry/discovery/registries/consul_registry.h"
 #include "skerry/discovery/registries/dns_registry.h"
+#include "skerry/discovery/registries/eureka_registry.h"
 #include "skerry/discovery/registries/file_registry.h"
 #include "skerry/discovery/registries/kubernetes_registry.h"
+#include "skerry/discovery/registries/nacos_registry.h"
 #include "skerry/discovery/registries/registry_url.h"
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/connect.h"
@@ -35,10 +37,13 @@ Result<std::shared_ptr<Registry>> open_registry(std::string_view url, RegistryOp
   if (parsed->scheme == "consul" || parsed->scheme == "consul+https") return ConsulRegistry::open(*parsed, options);
   if (parsed->scheme == "kubernetes" || parsed->scheme == "kubernetes+http")
     return KubernetesRegistry::open(*parsed, options);
+  if (parsed->scheme == "nacos" || parsed->scheme == "nacos+https") return NacosRegistry::open(*parsed, options);
+  if (parsed->scheme == "eureka" || parsed->scheme == "eureka+https") return EurekaRegistry::open(*parsed, options);
   if (parsed->scheme == "dns") return DnsRegistry::open(*parsed, options);
-  return fail(Error::invalid_argument(
-      "unknown scheme {}://; expected http:// or https:// for etcd, consul://, kubernetes://, dns:// or file:",
-      parsed->scheme));
+  return fail(
+      Error::invalid_argument("unknown scheme {}://; expected http:// or https:// for etcd, consul://, nacos://, "
+                              "eureka://, kubernetes://, dns:// or file:",
+                              parsed->scheme));
 }
 
 }  // namespace skerry::discovery

@@ -37,13 +37,30 @@ bool is_outage(const Error& error) {
          error.code() == Code::kAborted || error.detail("retry") == "yes";
 }
 
+Task<std::optional<UnsentRow>> lease_oldest_letter(sql::Transaction& tx, std::string queue, std::int64_t now) {
+  if (tx.engine() != sql::Engine::kMysql) {
+    co_return co_await tx.one<UnsentRow>(
+        "update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and "
+        "id = (select min(id) from skerry_unsent_dead_letters where topic = ?) returning id, record",
+        now + kUnsentLease.count(), now, queue);
+  }
+  auto row = co_await tx.one<UnsentRow>(
+      "select id, record from skerry_unsent_dead_letters where topic = ? order by id limit 1 for update", queue);
+  if (!row) co_return row;
+  const std::int64_t leased =
+      co_await tx.execute("update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and id = ?",
+                          now + kUnsentLease.count(), now, row->id);
+  if (leased == 0) row.reset();
+  co_return row;
+}
+
 }  // namespace
 
 Task<> DeadLetterWriter::create_tables() {
   co_await database_->fill_once("skerry_unsent_dead_letters_1", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
-        "create table skerry_unsent_dead_letters (id {serial}, topic text not null, "
+        "create table skerry_unsent_dead_letters (id {serial}, topic {name} not null, "
         "leased_until {int64} not null default 0, record {blob} not null) {strict};"
         "create index skerry_unsent_dead_letters_by_topic on skerry_unsent_dead_letters (topic, id);");
   });
@@ -151,12 +168,8 @@ Task<> DeadLetterWriter::send_unsent_of(std::string queue) {
   for (;;) {
     const auto guard = co_await sending_.lock();
     const std::int64_t now = co_await sql::internal::DatabaseClock::read(*database_);
-    const std::optional<UnsentRow> row = co_await database_->transaction([&queue, now](sql::Transaction& tx) {
-      return tx.one<UnsentRow>(
-          "update skerry_unsent_dead_letters set leased_until = ? where leased_until <= ? and "
-          "id = (select min(id) from skerry_unsent_dead_letters where topic = ?) returning id, record",
-          now + kUnsentLease.count(), now, queue);
-    });
+    const std::optional<UnsentRow> row = co_await database_->transaction(
+        [&queue, now](sql::Transaction& tx) { return lease_oldest_letter(tx, queue, now); });
     if (!row) co_return;
     kafka::Record letter = co_await load_record(row->record.bytes);
     const Result<> sent = co_await send(std::move(letter)).result();

@@ -25,9 +25,11 @@ UnsentEvent unsent_event_of(const UnsentEventRow& row) {
 }
 
 Task<> require_outbox(sql::Database& database) {
-  const char* const query = database.engine() == sql::Engine::kSqlite
-                                ? "select 1 from sqlite_master where name = 'skerry_outbox'"
-                                : "select 1 where to_regclass('skerry_outbox') is not null";
+  const char* query = database.engine() == sql::Engine::kSqlite
+                          ? "select 1 from sqlite_master where name = 'skerry_outbox'"
+                          : "select 1 where to_regclass('skerry_outbox') is not null";
+  if (database.engine() == sql::Engine::kMysql)
+    query = "select 1 from information_schema.tables where table_schema = database() and table_name = 'skerry_outbox'";
   const auto found = co_await database.one<std::int64_t>(query);
   if (!found) co_await Error::not_found("the database has no outbox: check the names of the service and the database");
 }
@@ -45,10 +47,14 @@ Task<std::vector<UnsentEvent>> list_unsent_events(sql::Database& database, std::
 
 Task<std::optional<UnsentEvent>> discard_unsent_event(sql::Database& database, std::int64_t id) {
   co_await require_outbox(database);
-  const std::optional<UnsentEventRow> row = co_await database.transaction([id](sql::Transaction& tx) {
-    return tx.one<UnsentEventRow>("delete from skerry_outbox where position = ? returning position, created_at, record",
-                                  id);
-  });
+  const std::optional<UnsentEventRow> row =
+      co_await database.transaction([id](sql::Transaction& tx) -> Task<std::optional<UnsentEventRow>> {
+        auto found = co_await tx.one<UnsentEventRow>(
+            "select position, created_at, record from skerry_outbox where position = ?", id);
+        const std::int64_t deleted = co_await tx.execute("delete from skerry_outbox where position = ?", id);
+        if (deleted == 0) found.reset();
+        co_return found;
+      });
   if (!row) co_return std::nullopt;
   co_return unsent_event_of(*row);
 }

@@ -146,9 +146,9 @@ TEST_F(OutboxRelayTest, sends_the_rows_that_follow_lost_ones_even_at_their_posit
     co_await relaying(user, kafka, [&]() -> Task<> {
       co_await eventually([&] { return kafka.under_way.size() == 1; });
       // As after a failover to a standby that lacks the row.
-      const bool has_sequence = user.database->engine() == sql::Engine::kPostgres;
-      co_await user.database->execute(has_sequence ? "truncate skerry_outbox restart identity"
-                                                   : "delete from skerry_outbox");
+      constexpr std::array kLosses{"delete from skerry_outbox", "truncate skerry_outbox restart identity",
+                                   "truncate skerry_outbox"};
+      co_await user.database->execute(kLosses.at(std::to_underlying(user.database->engine())));
       co_await user.publish("new", "k");
       kafka.silent = false;
       co_await until_empty(user);

@@ -10,12 +10,13 @@
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events::internal {
 namespace {
 
 // Both numbers are part of the stored format: all instances must map a key to the same shard and lock.
-constexpr std::uint32_t kPostgresShards = 8;
+constexpr std::uint32_t kServerShards = 8;
 // Keys share locks, so that a transaction with many events does not overflow the server's lock table.
 constexpr std::uint32_t kKeyLocks = 1'024;
 
@@ -26,6 +27,21 @@ create index skerry_outbox_by_shard on skerry_outbox (shard, position);
 create table skerry_outbox_lease (shard integer primary key, owner text, expires_at bigint not null default 0,
   wanted integer not null default 0);
 )";
+
+// The keys' locks are rows, because MySQL detects no deadlock between a named lock and a row lock.
+constexpr const char* kMysqlOutbox = R"(
+create table skerry_outbox (position {serial}, created_at bigint not null, record longblob not null,
+  shard integer not null, lane bigint not null, index skerry_outbox_by_shard (shard, position)) {strict};
+create table skerry_outbox_lease (shard integer primary key, owner text, expires_at bigint not null default 0,
+  wanted integer not null default 0) {strict};
+create table skerry_outbox_lock (id integer primary key) {strict};
+)";
+
+Task<> insert_numbers(sql::Transaction& tx, std::string table, std::string column, std::uint32_t count) {
+  std::vector<std::vector<sql::Value>> rows;
+  for (std::uint32_t i = 0; i < count; ++i) rows.push_back(sql::values(i));
+  co_await tx.copy_rows(std::move(table), std::vector(1, column), std::move(rows));
+}
 
 struct StoredRow {
   std::int64_t position = 0;
@@ -65,13 +81,13 @@ sql::Statement removal_of(const std::vector<OutboxRowId>& rows, bool on_sqlite) 
 
 }  // namespace
 
-std::size_t OutboxStore::shards() const { return on_sqlite() ? 1 : kPostgresShards; }
+std::size_t OutboxStore::shards() const { return on_sqlite() ? 1 : kServerShards; }
 
 std::string OutboxStore::lease_of(std::size_t shard) const {
   return on_sqlite() ? "true" : fmt::format("shard = {}", shard);
 }
 
-// A batch reaches the server together with its commit, so a relay that freezes leaves no lease locked.
+// On PostgreSQL, a batch reaches the server together with its commit, so a relay that freezes leaves no lease locked.
 Task<sql::StatementResult> OutboxStore::run_batch(std::vector<sql::Statement> statements) {
   auto results = co_await database_.batch({.isolation = sql::Isolation::kReadCommitted}, std::move(statements));
   co_return std::move(results.back());
@@ -81,8 +97,13 @@ Task<> OutboxStore::create_tables() {
   co_await database_.fill_once("skerry_outbox_1", [](sql::Transaction& tx) -> Task<> {
     if (tx.engine() == sql::Engine::kPostgres) {
       co_await tx.script(kPostgresOutbox);
-      co_await tx.execute("insert into skerry_outbox_lease (shard) select generate_series(0, ?)", kPostgresShards - 1);
+      co_await tx.execute("insert into skerry_outbox_lease (shard) select generate_series(0, ?)", kServerShards - 1);
       co_return;
+    }
+    if (tx.engine() == sql::Engine::kMysql) {
+      co_await sql::internal::portable_script(tx, kMysqlOutbox);
+      co_await insert_numbers(tx, "skerry_outbox_lease", "shard", kServerShards);
+      co_return co_await insert_numbers(tx, "skerry_outbox_lock", "id", kKeyLocks);
     }
     // autoincrement: a deleted row's position is never reused.
     co_await tx.script(
@@ -105,11 +126,17 @@ Task<std::size_t> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event)
   const std::uint32_t hash = record.key ? crc32c(*record.key) : static_cast<std::uint32_t>(random_u64());
   // The position is drawn under the key's lock. A row without a key has no order, and a null locks nothing.
   const auto lock = record.key ? std::optional(hash % kKeyLocks) : std::nullopt;
+  if (on_mysql()) {
+    if (lock) co_await tx.execute("select id from skerry_outbox_lock where id = ? for update", lock);
+    co_await tx.execute("insert into skerry_outbox (created_at, record, shard, lane) values (?, ?, ?, ?)", now,
+                        std::move(stored), hash % kServerShards, crc32c(record.topic, hash));
+    co_return std::size_t{hash % kServerShards};
+  }
   co_await tx.execute(
       "insert into skerry_outbox (created_at, record, shard, lane) select ?, ?, ?, ? "
       "from pg_advisory_xact_lock('skerry_outbox'::regclass::integer, ?)",
-      now, std::move(stored), hash % kPostgresShards, crc32c(record.topic, hash), lock);
-  co_return std::size_t{hash % kPostgresShards};
+      now, std::move(stored), hash % kServerShards, crc32c(record.topic, hash), lock);
+  co_return std::size_t{hash % kServerShards};
 }
 
 Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor cursor, std::size_t limit) {
@@ -119,6 +146,11 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
         "select position, created_at, 0 as lane, record from skerry_outbox where position > ? order by position limit "
         "?",
         cursor.after, static_cast<std::int64_t>(limit));
+  } else if (on_mysql()) {
+    stored = co_await database_.query<StoredRow>(
+        "select position, created_at, lane, record from skerry_outbox where shard = ? and lane not in (?) "
+        "order by position limit ?",
+        static_cast<std::int64_t>(shard), std::move(cursor.blocked_lanes), static_cast<std::int64_t>(limit));
   } else {
     sql::StatementResult found =
         co_await run_batch({{"select position, created_at, lane, record from skerry_outbox where shard = ? "
@@ -143,10 +175,18 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
 Task<bool> OutboxStore::finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
                                std::chrono::milliseconds lease) {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  const sql::StatementResult renewed =
-      co_await run_batch({removal_of(sent, on_sqlite()),
-                          {"update skerry_outbox_lease set expires_at = ? where owner = ? and " + lease_of(shard),
-                           sql::values(now + lease.count(), owner)}});
+  std::vector<sql::Statement> statements;
+  if (on_mysql()) {
+    // For a list, MySQL may scan the table, and then waits for the rows of open transactions.
+    for (const OutboxRowId& row : sent)
+      statements.push_back({"delete from skerry_outbox where position = ? and created_at = ?",
+                            sql::values(row.position, row.created_at)});
+  } else {
+    statements.push_back(removal_of(sent, on_sqlite()));
+  }
+  statements.push_back({"update skerry_outbox_lease set expires_at = ? where owner = ? and " + lease_of(shard),
+                        sql::values(now + lease.count(), owner)});
+  const sql::StatementResult renewed = co_await run_batch(std::move(statements));
   co_return renewed.changes == 1;
 }
 

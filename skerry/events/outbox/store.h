@@ -33,7 +33,7 @@ struct OutboxRow {
   OutboxRowId id;
   /// Topic and key. Rows in a lane are sent sequentially. Each keyless row has its own lane.
   std::string lane;
-  /// PostgreSQL: identifies the lane in queries. Lanes with the same hash wait for each other.
+  /// On a server: identifies the lane in queries. Lanes with the same hash wait for each other.
   std::int64_t lane_hash = 0;
   /// An error if the row is corrupt.
   Result<kafka::Record> record;
@@ -55,7 +55,7 @@ class OutboxStore {
   OutboxStore& operator=(const OutboxStore&) = delete;
 
   std::size_t shards() const;
-  /// False on PostgreSQL, where a row may become visible after rows with higher positions and other keys.
+  /// False on a server, where a row may become visible after rows with higher positions and other keys.
   bool commits_in_order() const { return on_sqlite(); }
 
   Task<> create_tables();
@@ -77,6 +77,7 @@ class OutboxStore {
 
  private:
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
+  bool on_mysql() const { return database_.engine() == sql::Engine::kMysql; }
   /// The SQL condition for a shard's lease.
   std::string lease_of(std::size_t shard) const;
   /// Runs the statements as one transaction and returns the result of the last.

@@ -13,6 +13,7 @@
 #include "skerry/base/internal/clock_shift.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -46,12 +47,26 @@ Task<> put_back(sql::Transaction& tx, ScheduledRow row, Error cause, std::int64_
                       std::move(row.record));
 }
 
-// The outer condition is checked again if a concurrent transaction has rescheduled the event.
-Task<> release_batch(sql::Transaction& tx, std::int64_t now, Schedule::Release& release) {
+Task<std::vector<ScheduledRow>> take_due_rows(sql::Transaction& tx, std::int64_t now) {
+  if (tx.engine() != sql::Engine::kMysql) {
+    // The outer condition is checked again if a concurrent transaction has rescheduled the event.
+    co_return co_await tx.query<ScheduledRow>(
+        "delete from skerry_scheduled where due_at <= ? and position in (select position from skerry_scheduled "
+        "where due_at <= ? order by due_at, position limit ?) returning due_at, position, name, topic, record",
+        now, now, kMaxReleasedEvents);
+  }
   auto rows = co_await tx.query<ScheduledRow>(
-      "delete from skerry_scheduled where due_at <= ? and position in (select position from skerry_scheduled "
-      "where due_at <= ? order by due_at, position limit ?) returning due_at, position, name, topic, record",
-      now, now, kMaxReleasedEvents);
+      "select due_at, position, cast(name as char) as name, topic, record from skerry_scheduled where due_at <= ? "
+      "order by due_at, position limit ? for update",
+      now, kMaxReleasedEvents);
+  std::vector<std::vector<sql::Value>> positions;
+  for (const ScheduledRow& row : rows) positions.push_back(sql::values(row.position));
+  co_await tx.execute_each("delete from skerry_scheduled where position = ?", std::move(positions));
+  co_return rows;
+}
+
+Task<> release_batch(sql::Transaction& tx, std::int64_t now, Schedule::Release& release) {
+  std::vector<ScheduledRow> rows = co_await take_due_rows(tx, now);
   std::ranges::sort(rows, {}, [](const ScheduledRow& row) { return std::tuple(row.due_at, row.position); });
   for (const ScheduledRow& row : rows) {
     Result<OutgoingEvent> due = event_of_row(row);
@@ -69,7 +84,7 @@ Task<> Schedule::create_tables() {
   co_await database_.fill_once("skerry_scheduled_1", [](sql::Transaction& tx) {
     return sql::internal::portable_script(
         tx,
-        "create table skerry_scheduled (position {serial}, name text not null, topic text not null, "
+        "create table skerry_scheduled (position {serial}, name {key} not null, topic {name} not null, "
         "due_at {int64} not null, record {blob} not null, unique (name, topic)) {strict};"
         "create index skerry_scheduled_by_time on skerry_scheduled (due_at, position);");
   });
@@ -81,8 +96,9 @@ Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {
   std::string topic = event.topic;
   sql::Blob record{store_record(to_record(std::move(event)))};
   co_await tx.execute(
-      "insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?) "
-      "on conflict (name, topic) do update set due_at = excluded.due_at, record = excluded.record",
+      sql::upsert(tx,
+                  "insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?) "
+                  "on conflict (name, topic) do update set due_at = excluded.due_at, record = excluded.record"),
       std::move(name), std::move(topic), due, std::move(record));
   tx.on_commit([this, due] {
     if (due < next_look_ms_.load()) wake_.try_send(true);

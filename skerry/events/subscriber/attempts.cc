@@ -11,6 +11,7 @@
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -31,17 +32,28 @@ BOOST_DESCRIBE_STRUCT(TurnRow, (), (partition, offset, record))
 
 Task<std::uint32_t> add_attempts(sql::Transaction& tx, std::string consumer, RecordPosition position,
                                  std::int32_t change) {
-  const auto attempts = co_await tx.one<std::int32_t>(
-      "insert into skerry_attempts values (?, ?, ?, ?, ?, ?) on conflict (consumer, topic, partition, \"offset\") "
-      "do update set attempts = skerry_attempts.attempts + ?, last_at = excluded.last_at returning attempts",
-      std::move(consumer), std::move(position.topic), position.partition, position.offset, std::max(change, 0),
-      now_ms(), change);
+  const std::string upsert =
+      sql::upsert(tx,
+                  "insert into skerry_attempts values (?, ?, ?, ?, ?, ?) "
+                  "on conflict (consumer, topic, \"partition\", \"offset\") "
+                  "do update set attempts = skerry_attempts.attempts + ?, last_at = excluded.last_at");
+  std::string query = upsert + " returning attempts";
+  std::vector<sql::Value> arguments = sql::values(std::move(consumer), std::move(position.topic), position.partition,
+                                                  position.offset, std::max(change, 0), now_ms(), change);
+  if (tx.engine() == sql::Engine::kMysql) {
+    co_await tx.execute(upsert, arguments);
+    query =
+        "select attempts from skerry_attempts "
+        "where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?";
+    arguments.resize(4);
+  }
+  const auto attempts = co_await tx.one<std::int32_t>(query, std::move(arguments));
   co_return static_cast<std::uint32_t>(std::max(attempts.value_or(0), 0));
 }
 
 // Compares the key of the hold `h` in a way that its primary key serves.
 std::string hold_key_is(sql::Engine engine, std::string_view key) {
-  return engine == sql::Engine::kSqlite ? fmt::format("h.key = {}", key) : fmt::format("h.digest = sha256({})", key);
+  return engine != sql::Engine::kPostgres ? fmt::format("h.key = {}", key) : fmt::format("h.digest = sha256({})", key);
 }
 
 // An instance that does not know skerry_held_events leaves the row there when it releases a hold.
@@ -55,18 +67,27 @@ std::string is_still_held(sql::Engine engine) {
 Task<std::optional<TurnRow>> first_turn(sql::Executor& executor, std::string group, std::string topic,
                                         std::string key) {
   const std::string query = fmt::format(
-      "select partition, \"offset\", record from skerry_held_events e "
-      "where consumer = ? and topic = ? and lane = ? and key = ? and {} order by turn limit 1",
+      "select \"partition\", \"offset\", record from skerry_held_events e "
+      "where consumer = ? and topic = ? and lane = ? and \"key\" = ? and {} order by turn limit 1",
       is_still_held(executor.engine()));
   co_return co_await executor.one<TurnRow>(query, group, topic, key_hash(key), sql::Blob{key});
 }
 
+// A record's key may be too long for an index, and MariaDB allows no generated column in a primary key.
+constexpr const char* kMysqlHeldKeys = R"(
+create table skerry_held_keys (id {serial}, consumer {short_key} not null, topic {short_key} not null,
+  "key" longblob not null, "partition" bigint not null, "offset" bigint not null,
+  digest varbinary(32) as (unhex(sha2("key", 256))) stored,
+  unique (digest, consumer, topic, "partition", "offset"), index (consumer, topic, "key"(255))) {strict};
+)";
+
 Task<> create_held_events(sql::Transaction& tx) {
   return sql::internal::portable_script(
       tx,
-      "create table skerry_held_events (consumer text not null, topic text not null, lane {int64} not null, "
-      "partition {int64} not null, \"offset\" {int64} not null, turn {int64} not null, key {blob} not null, "
-      "record {blob}, primary key (consumer, topic, lane, partition, \"offset\")) {strict};"
+      "create table skerry_held_events (consumer {short_key} not null, topic {short_key} not null, "
+      "lane {int64} not null, \"partition\" {int64} not null, \"offset\" {int64} not null, turn {int64} not null, "
+      "\"key\" {blob} not null, record {blob}, "
+      "primary key (consumer, topic, lane, \"partition\", \"offset\")) {strict};"
       "create index skerry_held_events_by_turn on skerry_held_events (consumer, topic, lane, turn);");
 }
 
@@ -76,9 +97,9 @@ Task<> Attempts::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_attempts_1", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
-        "create table skerry_attempts (consumer text not null, topic text not null, partition {int64} not null, "
-        "\"offset\" {int64} not null, attempts {int64} not null, last_at {int64} not null, "
-        "primary key (consumer, topic, partition, \"offset\")) {clustered};");
+        "create table skerry_attempts (consumer {short_key} not null, topic {short_key} not null, "
+        "\"partition\" {int64} not null, \"offset\" {int64} not null, attempts {int64} not null, "
+        "last_at {int64} not null, primary key (consumer, topic, \"partition\", \"offset\")) {clustered};");
   });
 }
 
@@ -99,16 +120,16 @@ Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, 
 Task<std::uint32_t> Attempts::end(sql::Database& database, RecordPosition position, std::int32_t change) const {
   return database.transaction([this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
     co_await tx.execute(
-        "delete from skerry_attempts where consumer = ? and topic = ? and partition = ? and \"offset\" = ?", running_,
-        at.topic, at.partition, at.offset);
+        "delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
+        running_, at.topic, at.partition, at.offset);
     co_return co_await add_attempts(tx, group_, at, change);
   });
 }
 
 Task<> Attempts::forget(sql::Transaction& tx, RecordPosition position) const {
   co_await tx.execute(
-      "delete from skerry_attempts where consumer in (?, ?) and topic = ? and partition = ? and \"offset\" = ?", group_,
-      running_, std::move(position.topic), position.partition, position.offset);
+      "delete from skerry_attempts where consumer in (?, ?) and topic = ? and \"partition\" = ? and \"offset\" = ?",
+      group_, running_, std::move(position.topic), position.partition, position.offset);
 }
 
 Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {
@@ -117,6 +138,11 @@ Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {
 
 Task<> HeldKeys::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_held_events_1", [](sql::Transaction& tx) { return create_held_events(tx); });
+  if (database.engine() == sql::Engine::kMysql) {
+    co_await database.fill_once(
+        "skerry_held_keys_2", [](sql::Transaction& tx) { return sql::internal::portable_script(tx, kMysqlHeldKeys); });
+    co_return;
+  }
   if (database.engine() == sql::Engine::kPostgres) {
     // A record's key may be too long for a B-tree entry.
     co_await database.fill_once("skerry_held_keys_2", [](sql::Transaction& tx) {
@@ -151,15 +177,16 @@ Task<> HeldKeys::create_tables(sql::Database& database) {
 
 Task<bool> HeldKeys::is_held(sql::Executor& executor, std::string topic, std::string key) const {
   const auto found = co_await executor.one<std::int64_t>(
-      "select 1 from skerry_held_keys where consumer = ? and topic = ? and key = ? limit 1", group_, std::move(topic),
-      sql::Blob{std::move(key)});
+      "select 1 from skerry_held_keys where consumer = ? and topic = ? and \"key\" = ? limit 1", group_,
+      std::move(topic), sql::Blob{std::move(key)});
   co_return found.has_value();
 }
 
 Task<bool> HeldKeys::has_hold(sql::Executor& executor, std::string key, RecordPosition died) const {
   if (!check_topic(died.topic)) co_return false;
   const std::string query = fmt::format(
-      "select 1 from skerry_held_keys h where consumer = ? and topic = ? and {} and partition = ? and \"offset\" = ?",
+      "select 1 from skerry_held_keys h "
+      "where consumer = ? and topic = ? and {} and \"partition\" = ? and \"offset\" = ?",
       hold_key_is(executor.engine(), "?"));
   const auto found =
       co_await executor.one<std::int64_t>(query, group_, died.topic, sql::Blob{key}, died.partition, died.offset);
@@ -168,8 +195,8 @@ Task<bool> HeldKeys::has_hold(sql::Executor& executor, std::string key, RecordPo
 
 Task<bool> HeldKeys::has_turn(sql::Executor& executor, std::string key, RecordPosition died) const {
   const auto found = co_await executor.one<std::int64_t>(
-      "select 1 from skerry_held_events where consumer = ? and topic = ? and lane = ? and partition = ? and "
-      "\"offset\" = ?",
+      "select 1 from skerry_held_events "
+      "where consumer = ? and topic = ? and lane = ? and \"partition\" = ? and \"offset\" = ?",
       group_, died.topic, key_hash(key), died.partition, died.offset);
   co_return found.has_value();
 }
@@ -182,8 +209,8 @@ Task<bool> HeldKeys::has_earlier(sql::Executor& executor, std::string key, Recor
     if (first && (first->partition != died.partition || first->offset != died.offset)) co_return true;
   }
   const std::string query = fmt::format(
-      "select \"offset\" from skerry_held_keys h where consumer = ? and topic = ? and {} and partition = ? and "
-      "\"offset\" < ? order by \"offset\" limit 1",
+      "select \"offset\" from skerry_held_keys h "
+      "where consumer = ? and topic = ? and {} and \"partition\" = ? and \"offset\" < ? order by \"offset\" limit 1",
       hold_key_is(executor.engine(), "?"));
   const auto lowest =
       co_await executor.one<std::int64_t>(query, group_, died.topic, sql::Blob{key}, died.partition, died.offset);
@@ -209,12 +236,14 @@ Task<> HeldKeys::hold(sql::Transaction& tx, std::string key, RecordPosition died
   std::optional<sql::Blob> record;
   if (copy) record = sql::Blob{store_record(*copy)};
   const std::int64_t added =
-      co_await tx.execute("insert into skerry_held_keys values (?, ?, ?, ?, ?) on conflict do nothing", group_,
-                          died.topic, sql::Blob{key}, died.partition, died.offset);
+      co_await tx.execute(sql::upsert(tx,
+                                      "insert into skerry_held_keys (consumer, topic, \"key\", \"partition\", "
+                                      "\"offset\") values (?, ?, ?, ?, ?) on conflict do nothing"),
+                          group_, died.topic, sql::Blob{key}, died.partition, died.offset);
   if (added == 0) {
     co_await tx.execute(
-        "update skerry_held_events set record = ? where consumer = ? and topic = ? and lane = ? and partition = ? and "
-        "\"offset\" = ?",
+        "update skerry_held_events set record = ? "
+        "where consumer = ? and topic = ? and lane = ? and \"partition\" = ? and \"offset\" = ?",
         std::move(record), group_, died.topic, lane, died.partition, died.offset);
     co_return;
   }
@@ -223,9 +252,11 @@ Task<> HeldKeys::hold(sql::Transaction& tx, std::string key, RecordPosition died
       group_, died.topic, lane);
   const std::int64_t turn = last.value_or(0) + 1;
   co_await tx.execute(
-      "insert into skerry_held_events (consumer, topic, lane, partition, \"offset\", turn, key, record) "
-      "values (?, ?, ?, ?, ?, ?, ?, ?) on conflict (consumer, topic, lane, partition, \"offset\") "
-      "do update set turn = excluded.turn, record = excluded.record",
+      sql::upsert(tx,
+                  "insert into skerry_held_events (consumer, topic, lane, \"partition\", \"offset\", turn, \"key\", "
+                  "record) values (?, ?, ?, ?, ?, ?, ?, ?) "
+                  "on conflict (consumer, topic, lane, \"partition\", \"offset\") "
+                  "do update set turn = excluded.turn, record = excluded.record"),
       group_, died.topic, lane, died.partition, died.offset, turn, sql::Blob{key}, std::move(record));
   if (turn <= kMaxHeldCopies) co_return;
   co_await tx.execute(
@@ -238,12 +269,12 @@ Task<> HeldKeys::move(sql::Transaction& tx, std::string key, RecordPosition from
   if (!co_await has_hold(tx, key, from)) co_return;
   co_await release(tx, key, to);
   co_await tx.execute(
-      "update skerry_held_keys set partition = ?, \"offset\" = ? "
-      "where consumer = ? and topic = ? and key = ? and partition = ? and \"offset\" = ?",
+      "update skerry_held_keys set \"partition\" = ?, \"offset\" = ? "
+      "where consumer = ? and topic = ? and \"key\" = ? and \"partition\" = ? and \"offset\" = ?",
       to.partition, to.offset, group_, from.topic, sql::Blob{key}, from.partition, from.offset);
   co_await tx.execute(
-      "update skerry_held_events set partition = ?, \"offset\" = ? "
-      "where consumer = ? and topic = ? and lane = ? and partition = ? and \"offset\" = ?",
+      "update skerry_held_events set \"partition\" = ?, \"offset\" = ? "
+      "where consumer = ? and topic = ? and lane = ? and \"partition\" = ? and \"offset\" = ?",
       to.partition, to.offset, group_, from.topic, key_hash(key), from.partition, from.offset);
 }
 
@@ -251,31 +282,34 @@ Task<> HeldKeys::move(sql::Transaction& tx, std::string key, RecordPosition from
 Task<> HeldKeys::release(sql::Transaction& tx, std::string key, RecordPosition died) const {
   if (!check_topic(died.topic)) co_return;
   co_await tx.execute(
-      "delete from skerry_held_events where consumer = ? and topic = ? and lane = ? and partition = ? and "
-      "\"offset\" = ?",
+      "delete from skerry_held_events "
+      "where consumer = ? and topic = ? and lane = ? and \"partition\" = ? and \"offset\" = ?",
       group_, died.topic, key_hash(key), died.partition, died.offset);
   co_await tx.execute(
-      "delete from skerry_held_keys where consumer = ? and topic = ? and key = ? and partition = ? and \"offset\" = ?",
+      "delete from skerry_held_keys "
+      "where consumer = ? and topic = ? and \"key\" = ? and \"partition\" = ? and \"offset\" = ?",
       group_, std::move(died.topic), sql::Blob{std::move(key)}, died.partition, died.offset);
 }
 
 Task<> HeldKeys::release_all(sql::Transaction& tx, std::string topic, std::string key) const {
   if (!check_topic(topic)) co_return;
-  co_await tx.execute("delete from skerry_held_events where consumer = ? and topic = ? and lane = ? and key = ?",
+  co_await tx.execute("delete from skerry_held_events where consumer = ? and topic = ? and lane = ? and \"key\" = ?",
                       group_, topic, key_hash(key), sql::Blob{key});
-  co_await tx.execute("delete from skerry_held_keys where consumer = ? and topic = ? and key = ?", group_,
+  co_await tx.execute("delete from skerry_held_keys where consumer = ? and topic = ? and \"key\" = ?", group_,
                       std::move(topic), sql::Blob{std::move(key)});
 }
 
 Task<> HeldKeys::prune(sql::Database& database) {
-  const std::string statement = "delete from skerry_held_events as e where not " + is_still_held(database.engine());
+  const std::string statement =
+      fmt::format("delete {}from skerry_held_events as e where not {}",
+                  database.engine() == sql::Engine::kMysql ? "e " : "", is_still_held(database.engine()));
   co_await database.execute(statement);
 }
 
 Task<std::set<HeldKeys::Hold>> HeldKeys::list(sql::Executor& executor, std::string topic) const {
   auto rows = co_await executor.query<HoldRow>(
-      "select key, partition, \"offset\" from skerry_held_keys where consumer = ? and topic = ? order by \"offset\" "
-      "limit ?",
+      "select \"key\", \"partition\", \"offset\" from skerry_held_keys where consumer = ? and topic = ? "
+      "order by \"offset\" limit ?",
       group_, topic, kMaxListedHolds);
   std::set<Hold> holds;
   for (HoldRow& row : rows) holds.emplace(std::move(row.key.bytes), RecordPosition{topic, row.partition, row.offset});

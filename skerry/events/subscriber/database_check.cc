@@ -6,6 +6,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
+#include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -20,7 +21,7 @@ constexpr std::chrono::milliseconds kLeavePollInterval{250};
 
 Task<std::string> DatabaseCheck::identify(sql::Database& database) {
   co_await database.fill_once("skerry_identity_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script("create table skerry_identity (id text primary key)");
+    co_await sql::internal::portable_script(tx, "create table skerry_identity (id {name} primary key)");
     co_await tx.execute("insert into skerry_identity values (?)", random_id());
   });
   const auto id = co_await database.one<std::string>("select id from skerry_identity");
@@ -57,9 +58,10 @@ Task<bool> DatabaseCheck::verify(std::string group, bool joined) const {
     // Of the instances that joined together, those with the lowest id stay.
     if ((joined && *other < id_) || steady_now() >= deadline) {
       co_return Error::failed_precondition(
-          "the consumer group \"{}\" has a running member that uses a different database (id {}, not {}); give all "
-          "instances the same --database, which must be PostgreSQL if they run on several machines, or stop the "
-          "instances that use the old database",
+          "the consumer group \"{}\" has a running member that uses a different database (id {}, "
+          "not {}); give all instances the same --database, "
+          "which must be PostgreSQL or MySQL if they run on several machines, "
+          "or stop the instances that use the old database",
           group, *other, id_)
           .with_detail("reason", kDifferentDatabase);
     }

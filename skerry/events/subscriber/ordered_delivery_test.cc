@@ -74,8 +74,9 @@ TEST_F(SubscriberOrderingTest, releases_events_that_became_due_while_no_member_r
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     // As if the process had died between the commit of version 1 and the release of version 2.
     co_await bench.database.execute(
-        "insert into skerry_ordering values ('payment', 'orders', 'order', 'o-1', 1, 0, 0) "
-        "on conflict (consumer, topic, source, subject) do update set sequence = 1");
+        sql::upsert(bench.database,
+                    "insert into skerry_ordering values ('payment', 'orders', 'order', 'o-1', 1, 0, 0) "
+                    "on conflict (consumer, topic, source, subject) do update set sequence = 1"));
     co_await bench.with_member(
         [&] { return eventually([&] { return bench.count("handled") == 1; }, {.poll_interval = 0ms}); });
     const Texts seen = co_await all_seen(bench.database);

@@ -9,6 +9,7 @@
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -21,10 +22,10 @@ BOOST_DESCRIBE_STRUCT(PositionRow, (), (sequence, time))
 
 struct ReleaseRow {
   sql::Blob record;
-  std::string subject;
+  bool has_subject = false;
   bool early = false;
 };
-BOOST_DESCRIBE_STRUCT(ReleaseRow, (), (record, subject, early))
+BOOST_DESCRIBE_STRUCT(ReleaseRow, (), (record, has_subject, early))
 
 AggregatePosition position_in(const std::optional<PositionRow>& row) {
   AggregatePosition position;
@@ -40,13 +41,14 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_ordering_1", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
-        "create table skerry_ordering (consumer text not null, topic text not null, source text not null, "
-        "subject text not null, sequence {int64} not null, time {int64}, "
+        "create table skerry_ordering (consumer {short_key} not null, topic {short_key} not null, "
+        "source {key} not null, subject {key} not null, sequence {int64} not null, time {int64}, "
         "primary key (consumer, topic, source, subject)) {clustered};"
-        "create table skerry_parked (consumer text not null, topic text not null, source text not null, "
-        "subject text not null, sequence {int64} not null, partition {int64} not null, parked_at {int64} not null, "
-        "record {blob} not null, primary key (consumer, topic, source, subject, sequence)) {strict};"
-        "create index skerry_parked_by_partition on skerry_parked (consumer, topic, partition);");
+        "create table skerry_parked (consumer {short_key} not null, topic {short_key} not null, "
+        "source {key} not null, subject {key} not null, sequence {int64} not null, \"partition\" {int64} not null, "
+        "parked_at {int64} not null, record {blob} not null, "
+        "primary key (consumer, topic, source, subject, sequence)) {strict};"
+        "create index skerry_parked_by_partition on skerry_parked (consumer, topic, \"partition\");");
   });
   co_await database.fill_once("skerry_ordering_2", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
@@ -59,17 +61,29 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_key_leases_1", [](sql::Transaction& tx) {
     return sql::internal::portable_script(
         tx,
-        "create table skerry_key_leases (consumer text not null, topic text not null, lane {int64} not null, "
-        "partition {int64} not null, leased_until {int64} not null, primary key (consumer, topic, lane)) {strict};");
+        "create table skerry_key_leases (consumer {short_key} not null, topic {short_key} not null, "
+        "lane {int64} not null, \"partition\" {int64} not null, leased_until {int64} not null, "
+        "primary key (consumer, topic, lane)) {strict};");
   });
 }
 
 Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,
                                     std::chrono::milliseconds duration) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(database);
+  if (database.engine() == sql::Engine::kMysql) {
+    const std::vector<sql::Value> lease =
+        sql::values(group_, holder.topic, key_hash(key), holder.partition, now + duration.count(), now);
+    std::vector<sql::Statement> statements{
+        {"insert into skerry_key_leases values (?1, ?2, ?3, ?4, ?6) on duplicate key update lane = lane", lease},
+        {"update skerry_key_leases set \"partition\" = ?4, leased_until = ?5 "
+         "where consumer = ?1 and topic = ?2 and lane = ?3 and (\"partition\" = ?4 or leased_until <= ?6)",
+         lease}};
+    const auto results = co_await database.batch(std::move(statements));
+    co_return results.back().changes == 1;
+  }
   const std::int64_t taken = co_await database.execute(
       "insert into skerry_key_leases as l values (?, ?, ?, ?, ?) on conflict (consumer, topic, lane) "
-      "do update set partition = excluded.partition, leased_until = excluded.leased_until "
+      "do update set \"partition\" = excluded.partition, leased_until = excluded.leased_until "
       "where l.partition = excluded.partition or l.leased_until <= ?",
       group_, holder.topic, key_hash(key), holder.partition, now + duration.count(), now);
   co_return taken == 1;
@@ -77,7 +91,7 @@ Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartiti
 
 Task<> OrderingGuard::end_lease(sql::Database& database, kafka::TopicPartition holder, std::string key) const {
   co_await database.execute(
-      "delete from skerry_key_leases where consumer = ? and topic = ? and lane = ? and partition = ?", group_,
+      "delete from skerry_key_leases where consumer = ? and topic = ? and lane = ? and \"partition\" = ?", group_,
       holder.topic, key_hash(key), holder.partition);
 }
 
@@ -92,6 +106,12 @@ Task<AggregatePosition> OrderingGuard::position(sql::Executor& executor, Aggrega
 // the serializable transactions of unrelated aggregates abort each other.
 Task<AggregatePosition> OrderingGuard::lock_position(sql::Transaction& tx, AggregateKey aggregate) const {
   if (tx.engine() == sql::Engine::kSqlite) co_return co_await position(tx, std::move(aggregate));
+  if (tx.engine() == sql::Engine::kMysql) {
+    co_await tx.execute(
+        "insert into skerry_ordering values (?, ?, ?, ?, 0, null, ?) on duplicate key update time = time", group_,
+        aggregate.topic, aggregate.source, aggregate.subject, now_ms());
+    co_return co_await position(tx, std::move(aggregate));
+  }
   const auto row = co_await tx.one<PositionRow>(
       "insert into skerry_ordering as o values (?, ?, ?, ?, 0, null, ?) on conflict (consumer, topic, source, subject) "
       "do update set sequence = o.sequence returning sequence, time",
@@ -103,8 +123,10 @@ Task<> OrderingGuard::set_position(sql::Transaction& tx, AggregateKey aggregate,
   std::optional<std::int64_t> time;
   if (position.time) time = position.time->time_since_epoch().count();
   co_await tx.execute(
-      "insert into skerry_ordering values (?, ?, ?, ?, ?, ?, ?) on conflict (consumer, topic, source, subject) "
-      "do update set sequence = excluded.sequence, time = excluded.time, changed_at = excluded.changed_at",
+      sql::upsert(
+          tx,
+          "insert into skerry_ordering values (?, ?, ?, ?, ?, ?, ?) on conflict (consumer, topic, source, subject) "
+          "do update set sequence = excluded.sequence, time = excluded.time, changed_at = excluded.changed_at"),
       group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject), position.sequence,
       time, now_ms());
 }
@@ -113,8 +135,10 @@ Task<bool> OrderingGuard::park(sql::Transaction& tx, AggregateKey aggregate, std
                                kafka::Record record) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(tx);
   const auto inserted =
-      co_await tx.execute("insert into skerry_parked values (?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing", group_,
-                          std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject),
+      co_await tx.execute(sql::upsert(tx,
+                                      "insert into skerry_parked values (?, ?, ?, ?, ?, ?, ?, ?) "
+                                      "on conflict (consumer, topic, source, subject, sequence) do nothing"),
+                          group_, std::move(aggregate.topic), std::move(aggregate.source), std::move(aggregate.subject),
                           sequence, record.partition.value_or(0), now, sql::Blob{store_record(record)});
   co_return inserted == 1;
 }
@@ -142,7 +166,8 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
   const auto limit = static_cast<std::int64_t>(options.max_parked);
   const std::string topic = partition.topic;
   const auto rows = co_await executor.query<ReleaseRow>(
-      "select first.record, first.subject, waiting.sequence > waiting.position + 1 as early from ("
+      "select first.record, first.subject <> '' as has_subject, "
+      "waiting.sequence > waiting.position + 1 as early from ("
       "  select p.source, p.subject, min(p.sequence) as sequence, min(p.parked_at) as since, count(*) as events,"
       "         coalesce(max(o.sequence), 0) as position"
       "  from skerry_parked p left join skerry_ordering o using (consumer, topic, source, subject)"
@@ -156,13 +181,19 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
     std::optional<kafka::Record> record = load_or_report(row.record.bytes, "skerry_parked");
     if (!record) continue;
     // An older version parked it without regard to its key, so the key's own position does not know that it is due.
-    const bool shared = row.subject.empty() && !record->key.value_or("").empty();
+    const bool shared = !row.has_subject && !record->key.value_or("").empty();
     releases.push_back({.record = *std::move(record), .gap_given_up = row.early || shared});
   }
   co_return releases;
 }
 
 Task<std::int64_t> OrderingGuard::prune(sql::Database& database, Time horizon) {
+  if (database.engine() == sql::Engine::kMysql) {
+    return database.execute(
+        "delete from skerry_ordering where changed_at < ? and (consumer, topic, source, subject) not in "
+        "(select consumer, topic, source, subject from skerry_parked) order by changed_at limit ?",
+        to_ms(horizon), kMaxPrunedAggregates);
+  }
   return database.execute(
       "delete from skerry_ordering where changed_at < ? and (consumer, topic, source, subject) in "
       "(select consumer, topic, source, subject from skerry_ordering o where changed_at < ? and not exists "
@@ -173,7 +204,7 @@ Task<std::int64_t> OrderingGuard::prune(sql::Database& database, Time horizon) {
 
 Task<std::int64_t> OrderingGuard::count(sql::Executor& executor, kafka::TopicPartition partition) const {
   const auto events = co_await executor.one<std::int64_t>(
-      "select count(*) from skerry_parked where consumer = ? and topic = ? and partition = ?", group_,
+      "select count(*) from skerry_parked where consumer = ? and topic = ? and \"partition\" = ?", group_,
       std::move(partition.topic), partition.partition);
   co_return events.value_or(0);
 }

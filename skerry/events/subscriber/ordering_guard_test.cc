@@ -145,8 +145,10 @@ TEST_F(OrderingGuardTest, prunes_idle_aggregates_without_parked_events) {
 TEST_F(OrderingGuardTest, migration_marks_existing_positions_as_recent) {
   run([](Bench& bench) -> Task<> {
     co_await bench.database.transaction([](sql::Transaction& tx) -> Task<> {
+      // The other engines drop the index with its column.
+      if (tx.engine() == sql::Engine::kSqlite) co_await tx.execute("drop index skerry_ordering_by_age");
       co_await tx.script(
-          "drop index skerry_ordering_by_age; alter table skerry_ordering drop column changed_at;"
+          "alter table skerry_ordering drop column changed_at;"
           "insert into skerry_ordering values ('payment', 'orders', 'order', 'o-1', 7, null);"
           "delete from skerry_fills where name = 'skerry_ordering_2';");
     });

@@ -13,6 +13,7 @@
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -59,18 +60,19 @@ Task<> RetryQueue::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_retries_1", [](sql::Transaction& tx) {
     return sql::internal::portable_script(
         tx,
-        "create table skerry_retries (consumer text not null, topic text not null, partition {int64} not null, "
-        "lane {int64} not null, record_offset {int64} not null, record_time {int64} not null, due_at {int64}, "
-        "attempts {int64} not null default 0, waits {int64} not null default 0, unavailable_since {int64}, "
-        "gap_given_up {int64} not null, record {blob} not null, "
-        "primary key (consumer, topic, partition, lane, record_offset, record_time)) {strict};"
-        "create index skerry_retries_by_time on skerry_retries (consumer, topic, partition, due_at);");
+        "create table skerry_retries (consumer {short_key} not null, topic {short_key} not null, "
+        "\"partition\" {int64} not null, lane {int64} not null, record_offset {int64} not null, "
+        "record_time {int64} not null, due_at {int64}, attempts {int64} not null default 0, "
+        "waits {int64} not null default 0, unavailable_since {int64}, gap_given_up {int64} not null, "
+        "record {blob} not null, primary key (consumer, topic, \"partition\", lane, record_offset, "
+        "record_time)) {strict};"
+        "create index skerry_retries_by_time on skerry_retries (consumer, topic, \"partition\", due_at);");
   });
   co_await database.fill_once("skerry_retries_2", [](sql::Transaction& tx) {
     return sql::internal::portable_script(tx,
                                           "alter table skerry_retries add column era {int64} not null default 0;"
-                                          "create index skerry_retries_in_order on skerry_retries "
-                                          "(consumer, topic, lane, era, record_offset, record_time, partition);");
+                                          "create index skerry_retries_in_order on skerry_retries (consumer, topic, "
+                                          "lane, era, record_offset, record_time, \"partition\");");
   });
 }
 
@@ -83,8 +85,8 @@ sql::Statement RetryQueue::for_row(std::string_view sql, std::vector<sql::Value>
   std::ranges::move(sql::values(group_, record.topic, record.partition.value_or(0), retry_lane(record), record.offset,
                                 to_ms(record.timestamp)),
                     std::back_inserter(arguments));
-  return {fmt::format("{} where consumer = ? and topic = ? and partition = ? and lane = ? and record_offset = ? and "
-                      "record_time = ?",
+  return {fmt::format("{} where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
+                      "and record_time = ?",
                       sql),
           std::move(arguments)};
 }
@@ -93,10 +95,11 @@ sql::Statement RetryQueue::for_row(std::string_view sql, std::vector<sql::Value>
 Task<std::optional<RetryPlace>> RetryQueue::end_of_lane(sql::Executor& executor, kafka::Record& record, End end) const {
   const bool everywhere = record.key && (end == End::kFirst || end == End::kLast);
   const bool first = end == End::kFirst || end == End::kFirstInPartition;
+  // The sum keeps the planner with the index that has this order.
   const std::string query = fmt::format(
-      "select era, record_offset, record_time, partition from skerry_retries where consumer = ? and topic = ? and "
-      "lane = ? and partition + 0 between ? and ? "  // the sum keeps the planner with the index that has this order
-      "order by era {0}, record_offset {0}, record_time {0}, partition {0} limit 1",
+      "select era, record_offset, record_time, \"partition\" from skerry_retries "
+      "where consumer = ? and topic = ? and lane = ? and \"partition\" + 0 between ? and ? "
+      "order by era {0}, record_offset {0}, record_time {0}, \"partition\" {0} limit 1",
       first ? "asc" : "desc");
   const std::int32_t partition = record.partition.value_or(0);
   co_return co_await executor.one<RetryPlace>(query, group_, record.topic, retry_lane(record),
@@ -152,8 +155,9 @@ Task<> RetryQueue::wake_partition(sql::Transaction& tx, kafka::Record& record) c
   const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirstInPartition);
   if (!first) co_return;
   co_await tx.execute(
-      "update skerry_retries set due_at = 0 where due_at is null and consumer = ? and topic = ? and partition = ? and "
-      "lane = ? and record_offset = ? and record_time = ?",
+      "update skerry_retries set due_at = 0 "
+      "where due_at is null and consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
+      "and record_time = ?",
       group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
 }
 
@@ -161,8 +165,9 @@ Task<> RetryQueue::insert(sql::Transaction& tx, Delivery& delivery, std::int64_t
   const kafka::Record& record = delivery.record;
   sql::Blob stored{store_record(record)};
   co_await tx.execute(
-      "insert into skerry_retries (consumer, topic, partition, lane, record_offset, record_time, era, gap_given_up, "
-      "record) values (?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing",
+      sql::upsert(tx,
+                  "insert into skerry_retries (consumer, topic, \"partition\", lane, record_offset, record_time, "
+                  "era, gap_given_up, record) values (?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict do nothing"),
       group_, record.topic, record.partition.value_or(0), retry_lane(record), record.offset, to_ms(record.timestamp),
       era, delivery.gap_given_up ? 1 : 0, std::move(stored));
 }
@@ -251,11 +256,19 @@ Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) con
     if (!first) co_return std::nullopt;
     if (first->partition != record.partition.value_or(0)) co_await wake_partition(tx, record);
     // An event that has failed keeps its delay.
-    const auto stored = co_await tx.one<sql::Blob>(
-        "update skerry_retries set due_at = case when attempts + waits = 0 then 0 else coalesce(due_at, 0) end "
-        "where consumer = ? and topic = ? and partition = ? and lane = ? and record_offset = ? and record_time = ? "
-        "returning record",
-        group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
+    const std::string where =
+        " where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
+        "and record_time = ?";
+    const std::vector<sql::Value> row = sql::values(group_, record.topic, first->partition, retry_lane(record),
+                                                    first->record_offset, first->record_time);
+    const std::string wake =
+        "update skerry_retries set due_at = case when attempts + waits = 0 then 0 else coalesce(due_at, 0) end" + where;
+    std::string query = wake + " returning record";
+    if (tx.engine() == sql::Engine::kMysql) {
+      co_await tx.execute(wake, row);
+      query = "select record from skerry_retries" + where;
+    }
+    const auto stored = co_await tx.one<sql::Blob>(query, row);
     if (!stored) co_return std::nullopt;
     co_return load_or_report(stored->bytes, "skerry_retries");
   });
@@ -264,7 +277,7 @@ Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) con
 Task<std::vector<kafka::Record>> RetryQueue::due(kafka::TopicPartition partition) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(database_);
   const auto rows = co_await database_.query<sql::Blob>(
-      "select record from skerry_retries where consumer = ? and topic = ? and partition = ? and due_at <= ? "
+      "select record from skerry_retries where consumer = ? and topic = ? and \"partition\" = ? and due_at <= ? "
       "order by due_at limit ?",
       group_, std::move(partition.topic), partition.partition, now, kMaxDueRetries);
   std::vector<kafka::Record> records;
@@ -276,7 +289,7 @@ Task<std::vector<kafka::Record>> RetryQueue::due(kafka::TopicPartition partition
 
 Task<std::int64_t> RetryQueue::count(kafka::TopicPartition partition) const {
   const auto events = co_await database_.one<std::int64_t>(
-      "select count(*) from skerry_retries where consumer = ? and topic = ? and partition = ?", group_,
+      "select count(*) from skerry_retries where consumer = ? and topic = ? and \"partition\" = ?", group_,
       std::move(partition.topic), partition.partition);
   co_return events.value_or(0);
 }
@@ -289,14 +302,14 @@ Task<bool> RetryQueue::has_events(std::string topic) const {
 
 Task<std::optional<std::int32_t>> RetryQueue::last_partition(std::string topic) const {
   return database_.one<std::int32_t>(
-      "select partition from skerry_retries where consumer = ? and topic = ? order by partition desc limit 1", group_,
-      std::move(topic));
+      "select \"partition\" from skerry_retries where consumer = ? and topic = ? order by \"partition\" desc limit 1",
+      group_, std::move(topic));
 }
 
 Task<> RetryQueue::fold_partitions(std::string topic, std::int32_t partitions) const {
   for (;;) {
     const auto rows = co_await database_.query<sql::Blob>(
-        "select record from skerry_retries where consumer = ? and topic = ? and partition >= ? "
+        "select record from skerry_retries where consumer = ? and topic = ? and \"partition\" >= ? "
         "order by era, record_offset limit ?",
         group_, topic, partitions, kMaxDueRetries);
     if (rows.empty()) co_return;
@@ -307,7 +320,7 @@ Task<> RetryQueue::fold_partitions(std::string topic, std::int32_t partitions) c
       co_await database_.transaction(lane_lock(record), [&](sql::Transaction& tx) -> Task<> {
         std::vector<sql::Value> values = sql::values(*moved.partition, sql::Blob{store_record(moved)});
         (void)co_await run_statement(
-            tx, for_row("update skerry_retries set partition = ?, record = ?", std::move(values), record));
+            tx, for_row("update skerry_retries set \"partition\" = ?, record = ?", std::move(values), record));
       });
     }
   }

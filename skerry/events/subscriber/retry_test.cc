@@ -165,11 +165,12 @@ TEST_F(SubscriberRetryTest, a_queue_without_eras_is_migrated_and_can_still_be_wr
     co_await database->fill_once("skerry_retries_1", [](sql::Transaction& tx) {
       return sql::internal::portable_script(
           tx,
-          "create table skerry_retries (consumer text not null, topic text not null, partition {int64} not null, "
-          "lane {int64} not null, record_offset {int64} not null, record_time {int64} not null, due_at {int64}, "
-          "attempts {int64} not null default 0, waits {int64} not null default 0, unavailable_since {int64}, "
-          "gap_given_up {int64} not null, record {blob} not null, "
-          "primary key (consumer, topic, partition, lane, record_offset, record_time)) {strict};"
+          "create table skerry_retries (consumer {short_key} not null, topic {short_key} not null, "
+          "\"partition\" {int64} not null, lane {int64} not null, record_offset {int64} not null, "
+          "record_time {int64} not null, due_at {int64}, attempts {int64} not null default 0, "
+          "waits {int64} not null default 0, unavailable_since {int64}, gap_given_up {int64} not null, "
+          "record {blob} not null, primary key (consumer, topic, \"partition\", lane, record_offset, "
+          "record_time)) {strict};"
           "create table seen (n {serial}, value text) {strict}");
     });
     Bench bench(*database, current.telemetry);
@@ -178,7 +179,7 @@ TEST_F(SubscriberRetryTest, a_queue_without_eras_is_migrated_and_can_still_be_wr
       kafka::Record record = event_at(bench, text, 0, offset);
       record.offset = offset;
       return bench.database.execute(
-          "insert into skerry_retries (consumer, topic, partition, lane, record_offset, record_time, due_at, "
+          "insert into skerry_retries (consumer, topic, \"partition\", lane, record_offset, record_time, due_at, "
           "gap_given_up, record) values ('payment', 'orders', 0, ?, ?, ?, ?, 0, ?)",
           kLaneOfA, offset, offset, due_at, sql::Blob{internal::store_record(record)});
     };

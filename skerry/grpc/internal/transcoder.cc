@@ -105,8 +105,10 @@ Task<http::Response> call_upstream(std::shared_ptr<TranscodedCall> call, http::H
   http::Response response = first ? http::Response(200) : http::error_response(first.error());
   write_metadata(response.headers, read_metadata(upstream.headers()));
   if (first) {
-    std::string text = co_await (*first ? encode_message(json, **first, &response)
-                                        : json.encode_end({}, &response, response.trailers));
+    // Inside co_await, GCC makes the temporaries of both arms of a condition.
+    auto encoded =
+        *first ? encode_message(json, **first, &response) : json.encode_end({}, &response, response.trailers);
+    std::string text = co_await std::move(encoded);
     if (streams && *first) {
       response.body = http::Body(std::make_unique<ResponseArray>(call, std::move(upstream), std::move(text)));
       co_return std::move(response);

@@ -43,7 +43,9 @@ class ServerStream final : public MessageStream {
     std::optional<std::string> piece(std::in_place);
     while (true) {
       const bool ended = !piece;
-      std::string frames = co_await (ended ? call_->decode_end() : call_->decode(*std::move(piece)));
+      // Inside co_await, GCC makes the temporaries of both arms of a condition.
+      auto decoded = ended ? call_->decode_end() : call_->decode(*std::move(piece));
+      std::string frames = co_await std::move(decoded);
       if (!frames.empty()) co_return std::move(frames);
       if (ended) co_return std::nullopt;
       const std::size_t kept = buffered_bytes() + call_->undecoded_bytes();

@@ -193,7 +193,7 @@ void Http2Client::on_drained(Http2Stream& stream) {
 
 void Http2Client::on_stream_closed(Http2Stream& stream, Http2Error code) {
   if (const HeldExchange exchange = detach(stream)) exchange->fail(reset_error(code));
-  if (session_.open_streams() == 0) connection_.set_deadline(now() + settings_.idle_timeout);
+  if (session_.open_streams() == 0) connection_.set_deadline(draining_ ? now() : now() + settings_.idle_timeout);
   events_.on_slots_changed();
 }
 

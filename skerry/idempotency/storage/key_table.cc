@@ -20,7 +20,7 @@ constexpr std::int64_t kCountedKeysPerAllowance = 100;
 constexpr std::size_t kMaxAllowances = 4096;
 
 constexpr std::string_view kKeyTableScript =
-    "create table skerry_idempotency (caller text not null, id text not null, fingerprint text not null, "
+    "create table skerry_idempotency (caller {name} not null, id {name} not null, fingerprint text not null, "
     "attempt text not null, leased_until {int64} not null, expires_at {int64} not null, status {int64} not null, "
     "response {blob}, primary key (caller, id)) {strict};"
     "create index skerry_idempotency_by_caller on skerry_idempotency (caller, expires_at);"
@@ -69,20 +69,35 @@ void KeyTable::set_allowance(std::string caller, std::int64_t keys) {
 }
 
 Task<bool> KeyTable::claim(const Attempt* attempt, std::string abandoned) {
+  const bool on_mysql = database_.engine() == sql::Engine::kMysql;
   if (claims_++ % kClaimsPerPruning == 0) {
-    co_await database_.execute(
-        "delete from skerry_idempotency where expires_at <= ?1 and (caller, id) in "
-        "(select caller, id from skerry_idempotency where expires_at <= ?1 order by expires_at limit ?2)",
-        clock_.now_ms(), kMaxPrunedKeys);
+    const char* prune =
+        on_mysql ? "delete from skerry_idempotency where expires_at <= ? order by expires_at limit ?"
+                 : "delete from skerry_idempotency where expires_at <= ?1 and (caller, id) in "
+                   "(select caller, id from skerry_idempotency where expires_at <= ?1 order by expires_at limit ?2)";
+    co_await database_.execute(prune, clock_.now_ms(), kMaxPrunedKeys);
   }
   const std::int64_t now = clock_.now_ms();
+  const std::vector<sql::Value> row =
+      sql::values(attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
+                  now + lease_ms_ + retention_ms_, now, std::move(abandoned));
+  if (on_mysql) {
+    std::vector<sql::Statement> statements{
+        {"insert into skerry_idempotency values (?, ?, ?, ?, ?, ?, 0, null) on duplicate key update id = id",
+         {row.begin(), row.begin() + 6}},
+        {"update skerry_idempotency set fingerprint = ?3, attempt = ?4, leased_until = ?5, expires_at = ?6, "
+         "status = 0, response = null "
+         "where caller = ?1 and id = ?2 and (expires_at <= ?7 or (attempt in (?8, ?4) and status = 0))",
+         row}};
+    const auto results = co_await database_.batch(std::move(statements));
+    co_return results.back().changes == 1;
+  }
   const std::int64_t changed = co_await database_.execute(
       "insert into skerry_idempotency as known values (?, ?, ?, ?, ?, ?, 0, null) on conflict (caller, id) do update "
       "set fingerprint = excluded.fingerprint, attempt = excluded.attempt, leased_until = excluded.leased_until, "
       "expires_at = excluded.expires_at, status = 0, response = null "
       "where known.expires_at <= ? or (known.attempt in (?, excluded.attempt) and known.status = 0)",
-      attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
-      now + lease_ms_ + retention_ms_, now, std::move(abandoned));
+      row);
   co_return changed == 1;
 }
 

@@ -19,7 +19,7 @@ constexpr milliseconds kMaxPause{10'000};
 constexpr milliseconds kHouseInterval{5'000};
 
 /// How soon an instance learns of the timers and leases of instances on other machines.
-constexpr milliseconds kPostgresSweepInterval{1'000};
+constexpr milliseconds kServerSweepInterval{1'000};
 
 // SQLSTATE 08007 is "transaction resolution unknown".
 bool may_have_committed(const Error& error) { return error.detail("sqlstate") == "08007"; }
@@ -44,7 +44,7 @@ Task<> RunnerLoop::look_for_due() {
     state_.begin_look();
     const Result<std::int64_t> next_ms = co_await begin_turns().result();
     milliseconds pause = state_.options().sweep;
-    if (state_.database().engine() == sql::Engine::kPostgres) pause = std::min(pause, kPostgresSweepInterval);
+    if (state_.database().engine() != sql::Engine::kSqlite) pause = std::min(pause, kServerSweepInterval);
     if (next_ms) {
       failures = 0;
       state_.plan(*next_ms);

@@ -230,7 +230,7 @@ TEST_F(RunnerRecovery, retries_failed_publish_without_blocking_other_sagas) {
   Definition<Order> definition("order", 1);
   definition.step("call").run([&](Call<Order>& call) -> Task<> { co_await shop.call(call.key); });
   definition.step("publish").run([&](sql::Transaction& tx, Call<Order>& call) -> Task<> {
-    co_await tx.execute("insert into sent (key) values (?)", call.key);
+    co_await tx.execute("insert into sent (\"key\") values (?)", call.key);
     co_await shop.call(call.key);
   });
   run_with(definition, [&](sql::Database& db, Runner& runner) -> Task<> {
@@ -435,7 +435,7 @@ TEST_F(SagasOnPostgres, concurrent_duplicates_take_effect_once_at_any_isolation)
           },
           [&](sql::Transaction& tx) -> Task<> {
             co_await barrier.once(tx, id + "/reserve", [&]() -> Task<Reply> {
-              co_await tx.execute("insert into sent (key) values ('work')");
+              co_await tx.execute("insert into sent (\"key\") values ('work')");
               co_return Reply::refused("not UTF-8: \xff");
             });
           },

@@ -6,6 +6,7 @@
 
 #include "skerry/saga/key.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::saga::internal {
 namespace {
@@ -13,27 +14,36 @@ namespace {
 // Not clustered: on SQLite, rows of a kilobyte would make the tree deep and spill into overflow pages.
 constexpr const char* kScript = R"(
 create table skerry_saga (
-  id text primary key,
-  definition text not null,
+  id {name} primary key,
+  definition {name} not null,
   version {int64} not null,
-  state text not null,
-  data text not null,
-  progress text not null,
+  state {name} not null,
+  data {text} not null,
+  progress {text} not null,
   traceparent text not null,
   tracestate text not null,
-  baggage text not null,
+  baggage {text} not null,
   created_ms {int64} not null,
   changed_ms {int64} not null,
   due_ms {int64},
-  owner text,
+  owner {name},
   lease_until_ms {int64},
   fence {int64} not null
 ) {strict};
+)";
+constexpr const char* kSagaIndexes = R"(
 create index skerry_saga_due on skerry_saga (definition, version, due_ms) where due_ms is not null;
 create index skerry_saga_leased on skerry_saga (definition, version, lease_until_ms) where owner is not null;
 create index skerry_saga_open on skerry_saga (definition, version, state, created_ms)
   where state in ('running', 'compensating', 'stuck');
 create index skerry_saga_ended on skerry_saga (changed_ms) where state in ('completed', 'cancelled');
+create index skerry_saga_by_age on skerry_saga (created_ms);
+)";
+// MySQL has no partial indexes.
+constexpr const char* kMysqlSagaIndexes = R"(
+create index skerry_saga_due on skerry_saga (definition, version, due_ms);
+create index skerry_saga_leased on skerry_saga (owner, lease_until_ms);
+create index skerry_saga_by_state on skerry_saga (state, changed_ms);
 create index skerry_saga_by_age on skerry_saga (created_ms);
 )";
 
@@ -56,8 +66,10 @@ Task<std::int64_t> execute_read_committed(sql::Database& database, sql::Statemen
 }  // namespace
 
 Task<> create_tables(sql::Database& database) {
-  co_await database.fill_once(
-      "skerry_saga_1", [](sql::Transaction& tx) -> Task<> { co_await sql::internal::portable_script(tx, kScript); });
+  co_await database.fill_once("skerry_saga_1", [](sql::Transaction& tx) -> Task<> {
+    co_await sql::internal::portable_script(tx, kScript);
+    co_await sql::internal::portable_script(tx, tx.engine() == sql::Engine::kMysql ? kMysqlSagaIndexes : kSagaIndexes);
+  });
 }
 
 Task<> save_row(sql::Transaction& tx, SagaRow row) {
@@ -71,22 +83,31 @@ Task<> save_row(sql::Transaction& tx, SagaRow row) {
     if (changed == 1) co_return;
   }
   co_await tx.execute(
-      "insert into skerry_saga (id, definition, version, state, data, progress, traceparent, tracestate, baggage, "
-      "created_ms, changed_ms, due_ms, owner, lease_until_ms, fence) "
-      "values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict (id) do update set "
-      "definition = excluded.definition, version = excluded.version, state = excluded.state, data = excluded.data, "
-      "progress = excluded.progress, traceparent = excluded.traceparent, tracestate = excluded.tracestate, "
-      "baggage = excluded.baggage, created_ms = excluded.created_ms, changed_ms = excluded.changed_ms, "
-      "due_ms = excluded.due_ms, owner = excluded.owner, lease_until_ms = excluded.lease_until_ms, "
-      "fence = excluded.fence",
+      sql::upsert(
+          tx,
+          "insert into skerry_saga (id, definition, version, state, data, progress, traceparent, tracestate, baggage, "
+          "created_ms, changed_ms, due_ms, owner, lease_until_ms, fence) "
+          "values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict (id) do update set "
+          "definition = excluded.definition, version = excluded.version, state = excluded.state, data = excluded.data, "
+          "progress = excluded.progress, traceparent = excluded.traceparent, tracestate = excluded.tracestate, "
+          "baggage = excluded.baggage, created_ms = excluded.created_ms, changed_ms = excluded.changed_ms, "
+          "due_ms = excluded.due_ms, owner = excluded.owner, lease_until_ms = excluded.lease_until_ms, "
+          "fence = excluded.fence"),
       row.id, row.definition, row.version, row.state, row.data, row.progress, row.traceparent, row.tracestate,
       row.baggage, row.created_ms, row.changed_ms, row.due_ms, row.owner, row.lease_until_ms, row.fence);
 }
 
 Task<bool> reserve_id(sql::Transaction& tx, std::string id) {
+  if (tx.engine() == sql::Engine::kMysql) {
+    // Reading a missing row would lock the gap around it, and two starts would deadlock.
+    co_await tx.execute(
+        "insert into skerry_saga values (?, '', 0, '', '', '', '', '', '', 0, 0, null, null, null, 0) "
+        "on duplicate key update id = id",
+        id);
+  }
   // Without the advisory lock, since a transaction may start any number of sagas.
   auto read =
-      tx.engine() == sql::Engine::kSqlite ? find_row(tx, id) : tx.one<SagaRow>(kLockOrInsertPlaceholder, id, nullptr);
+      tx.engine() != sql::Engine::kPostgres ? find_row(tx, id) : tx.one<SagaRow>(kLockOrInsertPlaceholder, id, nullptr);
   const std::optional<SagaRow> row = co_await std::move(read);
   co_return !row || row->state.empty();
 }
@@ -98,6 +119,8 @@ Task<> free_id(sql::Transaction& tx, std::string id) {
 Task<std::optional<SagaRow>> lock_row(sql::Transaction& tx, std::string id) {
   if (tx.engine() == sql::Engine::kSqlite) co_return co_await find_row(tx, std::move(id));
   if (!valid_id(id)) co_return std::nullopt;
+  if (tx.engine() == sql::Engine::kMysql)
+    co_return co_await tx.one<SagaRow>("select * from skerry_saga where id = ? and state <> '' for update", id);
   std::optional<SagaRow> row = co_await tx.one<SagaRow>(kLockOrInsertPlaceholder, id, id);
   if (row && !row->state.empty()) co_return row;
   co_await free_id(tx, std::move(id));
@@ -106,8 +129,10 @@ Task<std::optional<SagaRow>> lock_row(sql::Transaction& tx, std::string id) {
 
 Task<bool> try_lock_row(sql::Transaction& tx, std::string id) {
   if (tx.engine() == sql::Engine::kSqlite) co_return true;
-  const auto locked = co_await tx.one<bool>(
-      "select pg_try_advisory_xact_lock('skerry_saga'::regclass::integer, hashtext(?))", std::move(id));
+  const char* lock = tx.engine() == sql::Engine::kMysql
+                         ? "select 1 from skerry_saga where id = ? for update skip locked"
+                         : "select pg_try_advisory_xact_lock('skerry_saga'::regclass::integer, hashtext(?))";
+  const auto locked = co_await tx.one<bool>(lock, std::move(id));
   co_return locked.value_or(false);
 }
 
@@ -153,6 +178,16 @@ Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery 
 
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms) {
   // One row that a frozen instance has locked must not cost the leases of all the others.
+  if (database.engine() == sql::Engine::kMysql) {
+    const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
+    co_return co_await database.transaction(options, [&](sql::Transaction& tx) -> Task<> {
+      const auto ids =
+          co_await tx.query<std::string>("select id from skerry_saga where owner = ? for update skip locked", owner);
+      std::vector<std::vector<sql::Value>> leases;
+      for (const std::string& id : ids) leases.push_back(sql::values(until_ms, id));
+      co_await tx.execute_each("update skerry_saga set lease_until_ms = ? where id = ?", std::move(leases));
+    });
+  }
   const char* const renew = database.engine() == sql::Engine::kSqlite
                                 ? "update skerry_saga set lease_until_ms = ? where owner = ?"
                                 : "update skerry_saga set lease_until_ms = ? "
@@ -178,6 +213,11 @@ Task<bool> release_lease(sql::Database& database, std::string owner, std::string
 }
 
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms) {
+  if (database.engine() == sql::Engine::kMysql) {
+    return execute_read_committed(database, {"delete from skerry_saga where state in ('completed', 'cancelled') "
+                                             "and changed_ms < ? order by state, changed_ms limit ?",
+                                             sql::values(before_ms, kMaxPurged)});
+  }
   // The outer condition keeps a saga that is cancelled while this statement runs.
   return execute_read_committed(
       database, {"delete from skerry_saga where changed_ms < ? and id in (select id from skerry_saga "

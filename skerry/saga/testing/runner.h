@@ -88,7 +88,7 @@ inline Definition<Order> call_definition(Shop& shop, int version = 1) {
 inline Definition<Order> command_definition() {
   Definition<Order> order("order", 1);
   const auto send = [](sql::Transaction& tx, Call<Order>& call) -> Task<> {
-    co_await tx.execute("insert into sent (key) values (?)", call.key);
+    co_await tx.execute("insert into sent (\"key\") values (?)", call.key);
   };
   for (const char* step : {"reserve", "charge"}) order.step(step).run(send).compensate(send).retry(kFastRetry);
   order.on_end([](sql::Transaction& tx, Ended<Order> ended) -> Task<> {
@@ -106,7 +106,7 @@ class RunnerTest : public ::testing::Test {
     co_await sql::create_test_tables(
         *db,
         "create table ends (id text, state text, reason text, tracking text, position {serial}) {strict};"
-        "create table sent (position {serial}, key text) {strict};");
+        "create table sent (position {serial}, \"key\" text) {strict};");
     co_return std::move(db);
   }
 
@@ -154,7 +154,7 @@ class RunnerTest : public ::testing::Test {
   static Task<std::vector<std::string>> sent(sql::Database& db, std::size_t count) {
     std::vector<std::string> keys;
     co_await skerry::testing::eventually([&]() -> Task<bool> {
-      keys = co_await db.query<std::string>("select key from sent order by position");
+      keys = co_await db.query<std::string>("select \"key\" from sent order by position");
       co_return keys.size() >= count;
     });
     co_return keys;

@@ -23,10 +23,10 @@ Task<> JobStore::create_tables(sql::Database& database) {
   co_await database.fill_once("skerry_job_1", [](sql::Transaction& tx) {
     return sql::internal::portable_script(
         tx,
-        "create table skerry_job (service text not null, name text not null, revision text not null, "
-        "state text not null, primary key (service, name)) {strict};"
-        "create table skerry_job_history (service text not null, name text not null, position {int64} not null, "
-        "entry text not null, primary key (service, name, position)) {strict};");
+        "create table skerry_job (service {name} not null, name {name} not null, revision text not null, "
+        "state {text} not null, primary key (service, name)) {strict};"
+        "create table skerry_job_history (service {name} not null, name {name} not null, position {int64} not null, "
+        "entry {text} not null, primary key (service, name, position)) {strict};");
   });
 }
 
@@ -34,12 +34,16 @@ Task<> JobStore::create_tables(sql::Database& database) {
 std::vector<sql::Statement> JobStore::writes(const std::string& old_revision, const Decisions& decisions) const {
   const std::string& name = job_.definition.name;
   const std::string revision = random_id();
+  const char* swap =
+      database_.engine() == sql::Engine::kMysql
+          ? "insert into skerry_job (service, name, revision, state) values (?1, ?2, ?3, ?4) "
+            "on duplicate key update state = if(revision = ?5, ?4, state), revision = if(revision = ?5, ?3, "
+            "revision)"
+          : "insert into skerry_job (service, name, revision, state) values (?, ?, ?, ?) "
+            "on conflict (service, name) do update set revision = excluded.revision, "
+            "state = excluded.state where skerry_job.revision = ?";
   std::vector<sql::Statement> statements;
-  statements.push_back(
-      {"insert into skerry_job (service, name, revision, state) values (?, ?, ?, ?) "
-       "on conflict (service, name) do update set revision = excluded.revision, "
-       "state = excluded.state where skerry_job.revision = ?",
-       sql::values(service_, name, revision, to_json(decisions.state()), old_revision)});
+  statements.push_back({swap, sql::values(service_, name, revision, to_json(decisions.state()), old_revision)});
   if (decisions.entries().empty()) return statements;
   const std::int64_t last = decisions.state().entries;
   const std::int64_t first_kept = last - job_.definition.options.max_history + 1;
@@ -80,7 +84,7 @@ Task<Decisions> JobStore::update(Decide decide) const {
     co_await decide(decisions);
     if (to_json(decisions.state()) == before) co_return decisions;
     const auto results = co_await database_.batch(read_committed, writes(row.revision, decisions));
-    if (results.front().changes == 1) co_return decisions;
+    if (results.front().changes > 0) co_return decisions;
   }
   co_return Error::aborted("other instances keep changing the job {}; try again", name);
 }

@@ -98,7 +98,7 @@ Result<> RuntimeSettings::follow(ServiceConfiguration& configuration, const std:
   // The registration reports a name that cannot be part of a key.
   if (!key.validate()) return {};
   logger_ = &logger;
-  if (database != nullptr && database->engine() == sql::Engine::kPostgres) database_ = database;
+  if (database != nullptr && database->engine() != sql::Engine::kSqlite) database_ = database;
   initial_options_ = std::move(database_options);
   return configuration.follow({.key = key,
                                .apply = [this](std::optional<std::string> text) { return apply(std::move(text)); },

@@ -115,6 +115,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
   load_certificates();
   connect_registry();
+  connect_configuration();
   connect_discovery();
 }
 
@@ -248,12 +249,25 @@ void ServiceState::connect_registry() {
       etcd::connect({.endpoints = {options_.etcd}, .tls = *std::move(tls), .user = options_.etcd_user});
   if (!client) return refuse(std::move(client).error().annotate("--etcd"));
   registry_ = *std::move(client);
+}
+
+void ServiceState::connect_configuration() {
+  using config::internal::kCentreVariable;
+  const std::string url = variable(kCentreVariable).value_or("");
+  auto choice = config::internal::choose_centre(url, name_, [this](const std::string& name) { return variable(name); });
+  if (!choice) return refuse(std::move(choice).error().annotate(url.empty() ? "SKERRY_PROFILES" : kCentreVariable));
+  if (choice->centre == nullptr && registry_ == nullptr) {
+    if (!url.empty()) refuse(Error::invalid_argument("{}: etcd:// needs a registry; set --etcd", kCentreVariable));
+    return;
+  }
   const auto count = [this] {
     const config::RequestCounts served = count_requests(telemetry_->metrics().snapshot());
     const std::uint64_t refused = runtime_settings_.refused_calls();
     return config::RequestCounts{.requests = served.requests + refused, .errors = served.errors + refused};
   };
-  configuration_ = std::make_unique<ServiceConfiguration>(options_, registry_, instance(), count, watches_);
+  configuration_ =
+      std::make_unique<ServiceConfiguration>(options_, *std::move(choice), registry_, instance(), count, watches_);
+  if (Result<> bus = configuration_->listen_to_bus(); !bus) refuse(std::move(bus).error().annotate(kCentreVariable));
 }
 
 void ServiceState::connect_discovery() {

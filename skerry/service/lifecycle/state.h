@@ -92,6 +92,7 @@ class ServiceState {
   void load_certificates();
   Result<> load_identity(const std::string& directory);
   void connect_registry();
+  void connect_configuration();
   void connect_discovery();
   /// Starts the registry watch on first use. Requires clients_mutex_.
   std::shared_ptr<http::Resolver> resolver(const std::string& service = {});
@@ -185,7 +186,7 @@ class ServiceState {
   TaskQueue background_;
   // Keeps the captures of tasks added before startup alive as long as the service.
   std::vector<NamedTask> initial_background_;
-  std::unique_ptr<ServiceConfiguration> configuration_;  // null without a registry
+  std::unique_ptr<ServiceConfiguration> configuration_;  // null without a configuration centre
   RuntimeSettings runtime_settings_;
   std::atomic<bool> reads_file_config_{false};
   otlp::Settings otlp_;

@@ -5,6 +5,7 @@ namespace skerry::sql::internal {
 
 Error marked(Error error) {
   if (error.detail("sqlstate") == "P0001" || error.detail("sqlite") == "SQLITE_CONSTRAINT_TRIGGER") return error;
+  if (error.detail("mysql") == "1644") return error;  // SIGNAL
   switch (error.code()) {
     case Code::kAlreadyExists:
     case Code::kFailedPrecondition:

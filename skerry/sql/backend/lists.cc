@@ -106,8 +106,8 @@ std::string compare_with_arrays(std::string_view sql, std::span<const Token> tok
 }
 
 // Every placeholder becomes a bare `?`, because SQLite needs quadratic time to compile numbered ones.
-Result<> spell_out_lists(std::string& sql, std::span<const Token> tokens, std::span<const Placeholder> placeholders,
-                         std::vector<Value>& arguments) {
+Result<> spell_out_lists(Engine engine, std::string& sql, std::span<const Token> tokens,
+                         std::span<const Placeholder> placeholders, std::vector<Value>& arguments) {
   Rewriter rewriter(sql);
   std::vector<Value> spelled;
   for (const Placeholder& placeholder : placeholders) {
@@ -121,6 +121,7 @@ Result<> spell_out_lists(std::string& sql, std::span<const Token> tokens, std::s
       marks += marks.empty() ? "?" : ",?";
       spelled.push_back(std::move(element));
     }
+    if (marks.empty() && engine == Engine::kMysql) marks = "select null from dual where false";
     rewriter.replace(tokens[placeholder.token], marks);
   }
   sql = std::move(rewriter).finish();
@@ -148,7 +149,7 @@ Result<> rewrite_in(Engine engine, std::string& sql, std::vector<Value>& argumen
     }
   }
   if (!found) return {};
-  if (engine == Engine::kSqlite) return spell_out_lists(sql, tokens, *placeholders, arguments);
+  if (engine != Engine::kPostgres) return spell_out_lists(engine, sql, tokens, *placeholders, arguments);
   sql = compare_with_arrays(sql, tokens, *placeholders, arguments);
   return {};
 }

@@ -2,8 +2,10 @@
 #include "skerry/sql/backend/tokens.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <optional>
+#include <utility>
 
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
@@ -98,7 +100,31 @@ std::size_t sqlite_token_length(std::string_view text) {
   return starts_word(text[0]) ? run_length(text, continues_word) : 1;
 }
 
-bool is_space_or_comment(std::string_view text) {
+// MySQL runs what is inside /*!80000 ... */, so only its start is one token. No server has the version 999999.
+bool starts_executable_comment(std::string_view text) {
+  return text.starts_with("/*!") || (text.starts_with("/*M!") && !text.starts_with("/*M!999999"));
+}
+
+std::size_t mysql_token_length(std::string_view text) {
+  const bool has_dashes = text.starts_with("--") && (text.size() == 2 || static_cast<unsigned char>(text[2]) <= ' ');
+  if (has_dashes || text[0] == '#') return length_through(text, "\n", 1);
+  if (starts_executable_comment(text)) return text.find('!') + run_length(text.substr(text.find('!')), is_digit);
+  if (text.starts_with("/*")) return length_through(text, "*/", 2);
+  if (text[0] == '\'' || text[0] == '"' || text[0] == '`') return quoted_length(text, text[0] == '\'');
+  if (text[0] == '?' || text[0] == '$' || is_digit(text[0])) return run_length(text, is_digit);
+  return starts_word(text[0]) ? run_length(text, continues_word) : 1;
+}
+
+std::string_view take_token(std::string_view& sql, Engine engine) {
+  // Indexed by Engine.
+  constexpr std::array kLengths{sqlite_token_length, postgres_token_length, mysql_token_length};
+  const std::string_view text = sql.substr(0, kLengths[std::to_underlying(engine)](sql));
+  sql.remove_prefix(text.size());
+  return text;
+}
+
+bool is_space_or_comment(std::string_view text, Engine engine) {
+  if (engine == Engine::kMysql && (text[0] == '#' || starts_executable_comment(text))) return text[0] == '#';
   return static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*");
 }
 
@@ -154,13 +180,11 @@ std::string Token::name() const {
 bool Token::is_native_placeholder() const { return text.size() > 1 && text[0] == '$' && is_digit(text[1]); }
 
 std::vector<Token> tokenize(std::string_view sql, Engine engine) {
-  const auto token_length = engine == Engine::kPostgres ? postgres_token_length : sqlite_token_length;
   std::vector<Token> tokens;
   int depth = 0;
   while (!sql.empty()) {
-    const std::string_view text = sql.substr(0, token_length(sql));
-    sql.remove_prefix(text.size());
-    if (is_space_or_comment(text)) continue;
+    const std::string_view text = take_token(sql, engine);
+    if (is_space_or_comment(text, engine)) continue;
     if (text == ")") --depth;
     tokens.push_back({text, depth});
     if (text == "(") ++depth;
@@ -169,9 +193,11 @@ std::vector<Token> tokenize(std::string_view sql, Engine engine) {
 }
 
 bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view keyword) {
-  const auto token_length = engine == Engine::kPostgres ? postgres_token_length : sqlite_token_length;
-  while (!sql.empty() && is_space_or_comment(sql)) sql.remove_prefix(token_length(sql));
-  return !sql.empty() && Token{sql.substr(0, token_length(sql))}.is({keyword});
+  while (!sql.empty()) {
+    const Token token{take_token(sql, engine)};
+    if (!is_space_or_comment(token.text, engine)) return token.is({keyword});
+  }
+  return false;
 }
 
 void Rewriter::replace(const Token& token, std::string_view replacement) {
@@ -183,7 +209,7 @@ void Rewriter::replace(const Token& token, std::string_view replacement) {
 std::string Rewriter::finish() && { return std::move(done_.append(rest_)); }
 
 Result<std::vector<Placeholder>> find_placeholders(std::span<const Token> tokens, Engine engine) {
-  const bool native = engine == Engine::kPostgres && std::ranges::any_of(tokens, &Token::is_native_placeholder);
+  const bool native = engine != Engine::kSqlite && std::ranges::any_of(tokens, &Token::is_native_placeholder);
   std::vector<Placeholder> placeholders;
   std::map<std::string_view, std::size_t> names;
   std::size_t highest = 0;

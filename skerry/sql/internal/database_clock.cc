@@ -20,13 +20,16 @@ std::int64_t epoch_ms(TimePoint time) {
 
 Task<std::int64_t> DatabaseClock::read(Executor& executor) {
   if (executor.engine() == Engine::kSqlite) co_return epoch_ms(system_now());
-  const auto now = co_await executor.one<std::int64_t>("select (extract(epoch from clock_timestamp()) * 1000)::bigint");
+  const char* query = executor.engine() == Engine::kMysql
+                          ? "select timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000"
+                          : "select (extract(epoch from clock_timestamp()) * 1000)::bigint";
+  const auto now = co_await executor.one<std::int64_t>(query);
   co_return now.value_or(0) + skerry::internal::clock_shift().count();
 }
 
 Task<std::int64_t> DatabaseClock::synchronize(Executor& executor) {
   const auto asked = steady_now();
-  if (executor.engine() == Engine::kPostgres && epoch_ms(asked) >= fresh_until_ms_) {
+  if (executor.engine() != Engine::kSqlite && epoch_ms(asked) >= fresh_until_ms_) {
     const std::int64_t server_ms = co_await read(executor);
     offset_ms_ = server_ms - epoch_ms(skerry::internal::expiry_now());
     // Counted from the request, so that a response that was delayed for long is not reused.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DatabaseClock tells the time on which all users of a database agree, for leases and timers: that of the PostgreSQL
+// DatabaseClock tells the time on which all users of a database agree, for leases and timers: that of the database
 // server, or the local time for SQLite, whose users share a machine. Times are in milliseconds since 1970.
 #pragma once
 

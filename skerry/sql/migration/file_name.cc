@@ -83,10 +83,11 @@ Result<std::optional<MigrationName>> read_migration_name(std::string_view file) 
   }
   MigrationName read{*version, std::nullopt};
   cut_suffix(name, {".up"});
-  if (cut_suffix(name, {".mysql", ".mariadb", ".mssql", ".sqlserver", ".oracle", ".cockroach", ".h2"}))
+  if (cut_suffix(name, {".mssql", ".sqlserver", ".oracle", ".cockroach", ".h2"}))
     return fail(Error::invalid_argument("{} is for an engine that Skerry does not support; remove it", file));
   if (cut_suffix(name, {".postgres", ".postgresql", ".pg", ".pgsql", ".psql"})) read.engine = Engine::kPostgres;
   if (cut_suffix(name, {".sqlite", ".sqlite3"})) read.engine = Engine::kSqlite;
+  if (cut_suffix(name, {".mysql", ".mariadb"})) read.engine = Engine::kMysql;
   return read;
 }
 

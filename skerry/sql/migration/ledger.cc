@@ -6,6 +6,7 @@
 
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
@@ -68,10 +69,14 @@ Task<> check_public_ledger(Transaction& tx, std::span<const MigrationStep> steps
 
 constexpr const char* kSelectLedger = "select version, name, checksum, applied_at from skerry_migrations";
 
+const char* version_parameter(const Executor& db) { return db.engine() == Engine::kMysql ? "?" : "cast(? as bigint)"; }
+
 }  // namespace
 
 Task<bool> has_own_table(Executor& db, std::string name) {
   const char* find = db.engine() == Engine::kPostgres ? kFindOwnTable : "select 1 from sqlite_schema where name = ?";
+  if (db.engine() == Engine::kMysql)
+    find = "select 1 from information_schema.tables where table_schema = database() and table_name = ?";
   const auto found = co_await db.one(find, std::move(name));
   co_return found.has_value();
 }
@@ -80,17 +85,16 @@ Task<> create_own_table(Transaction& tx, std::string name, std::string columns) 
   // PostgreSQL checks the CREATE privilege even if the table exists.
   const bool exists = co_await has_own_table(tx, name);
   if (exists) co_return;
-  co_await tx.script(fmt::format("create table if not exists {} ({}){}", name, columns,
-                                 tx.engine() == Engine::kSqlite ? " strict" : ""));
+  co_await portable_script(tx, fmt::format("create table if not exists {} ({}) {{strict}}", name, columns));
 }
 
 Task<> prepare_ledger(Transaction& tx, std::span<const MigrationStep> steps) {
   co_await create_own_table(
       tx, "skerry_migrations",
-      fmt::format("version integer primary key, name text not null, checksum {} not null, applied_at text not null",
-                  tx.engine() == Engine::kSqlite ? "integer" : "bigint"));
+      fmt::format("version {} primary key, name text not null, checksum {{int64}} not null, applied_at text not null",
+                  tx.engine() == Engine::kMysql ? "bigint" : "integer"));
   const auto is_wide = [](const MigrationStep& step) { return step.version.key() > INT32_MAX; };
-  if (tx.engine() == Engine::kSqlite || std::ranges::none_of(steps, is_wide)) co_return;
+  if (tx.engine() != Engine::kPostgres || std::ranges::none_of(steps, is_wide)) co_return;
   const auto narrow = co_await tx.one(
       "select 1 from pg_attribute where attrelid = to_regclass('skerry_migrations') and attname = 'version' and attlen "
       "= 4");
@@ -102,7 +106,8 @@ Task<Ledger> read_ledger(Executor& db) {
   Ledger ledger;
   const bool exists = co_await has_own_table(db, "skerry_migrations");
   if (!exists) co_return ledger;
-  const std::string next = fmt::format("{} where version > cast(? as bigint) order by version limit 1", kSelectLedger);
+  const std::string next =
+      fmt::format("{} where version > {} order by version limit 1", kSelectLedger, version_parameter(db));
   for (std::int64_t last = INT64_MIN;;) {
     auto entry = co_await db.one<LedgerEntry>(next, last);
     if (!entry) co_return ledger;
@@ -119,14 +124,14 @@ Result<> check_unchanged(const MigrationStep& step, const LedgerEntry& entry) {
 }
 
 Task<bool> is_applied(Transaction& tx, const MigrationStep* step) {
-  const auto entry = co_await tx.one<LedgerEntry>(fmt::format("{} where version = cast(? as bigint)", kSelectLedger),
-                                                  step->version.key());
+  const auto entry = co_await tx.one<LedgerEntry>(
+      fmt::format("{} where version = {}", kSelectLedger, version_parameter(tx)), step->version.key());
   if (entry) co_await check_unchanged(*step, *entry);
   co_return entry.has_value();
 }
 
 Task<> record_step(Transaction& tx, const MigrationStep* step, std::string ledger) {
-  co_await tx.execute(fmt::format("insert into {} values (cast(? as bigint), ?, ?, current_timestamp)", ledger),
+  co_await tx.execute(fmt::format("insert into {} values ({}, ?, ?, current_timestamp)", ledger, version_parameter(tx)),
                       step->version.key(), step->name, step->checksum());
 }
 

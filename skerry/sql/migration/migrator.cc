@@ -5,6 +5,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/sql/backend/hazard.h"
+#include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/migration/folder.h"
 #include "skerry/sql/migration/stepwise.h"
@@ -119,9 +120,11 @@ Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
   std::vector<Pending> all;
   for (const MigrationStep& step : steps_) {
     if (ledger.contains(step.version.key())) continue;
-    auto statements = split_script(step.is_file ? step.script : "", tx.engine());
+    const bool on_mysql = tx.engine() == Engine::kMysql;
+    auto statements = on_mysql ? skerry_mysql_engine()->split_script(step.script)
+                               : split_script(step.is_file ? step.script : "", tx.engine());
     if (!statements) co_return std::move(statements).error().annotate(step.name);
-    if (!statements->empty()) co_await check_not_renumbered(step, steps_, ledger);
+    if (step.is_file && !statements->empty()) co_await check_not_renumbered(step, steps_, ledger);
     const bool is_stepwise =
         tx.engine() == Engine::kPostgres && (step.forbids_transaction || implies_no_transaction(*statements) ||
                                              std::ranges::count(partial, step.version.key()) > 0);
@@ -132,7 +135,7 @@ Task<std::vector<Migrator::Pending>> Migrator::plan(Transaction& tx) {
     for (const std::int64_t key : partial) {
       if (!ledger.contains(key) && !has_step(steps_, key)) co_await check_not_begun_as(tx, key, &step, *statements);
     }
-    all.push_back({&step, *std::move(statements), is_stepwise});
+    all.push_back({&step, *std::move(statements), is_stepwise || on_mysql});
   }
   co_return all;
 }
@@ -181,7 +184,10 @@ Task<bool> Migrator::apply_in_transaction(const Pending* file) {
 Task<bool> Migrator::apply_without_transaction(Backend& backend, const Pending* file) const {
   bool ran = false;
   co_await backend.without_transaction(set_.timeout_, [&](Transaction& session) -> Task<> {
-    ran = co_await apply_stepwise(session, file->step, file->statements, set_.timeout_);
+    Task<bool> applying = session.engine() == Engine::kMysql
+                              ? skerry_mysql_engine()->apply_stepwise(session, file->step, file->statements)
+                              : apply_stepwise(session, file->step, file->statements, set_.timeout_);
+    ran = co_await std::move(applying);
   });
   co_return ran;
 }
@@ -198,13 +204,13 @@ Task<> Migrator::migrate(Backend& backend) {
   co_await locked([&](Transaction& tx) -> Task<> {
     all = co_await plan(tx);
     for (const Pending& listed : all) {
-      if (listed.step->is_file) break;
+      if (listed.step->is_file || listed.is_stepwise) break;
       Result<> done = co_await apply(tx, &listed).result();
       if (!done) co_await std::move(done).error().annotate(listed.step->title());
     }
   });
   for (const Pending& file : all) {
-    if (!file.step->is_file) continue;
+    if (!file.step->is_file && !file.is_stepwise) continue;
     Task<bool> applying = file.is_stepwise ? apply_without_transaction(backend, &file) : apply_in_transaction(&file);
     Result<bool> ran = co_await applying.result();
     if (!ran) co_await Error(ran.error()).annotate(file.step->title());
@@ -247,6 +253,8 @@ Task<> Migrator::baseline(std::string version) {
     const char* tables = tx.engine() == Engine::kSqlite
                              ? "select name from sqlite_schema where type = 'table'"
                              : "select tablename as name from pg_tables where schemaname = any(current_schemas(false))";
+    if (tx.engine() == Engine::kMysql)
+      tables = "select table_name as name from information_schema.tables where table_schema = database()";
     const auto any = co_await tx.one(
         fmt::format("select 1 from ({}) as t where substr(name, 1, 7) not in ('skerry_', 'sqlite_') limit 1", tables));
     if (!any)

@@ -147,9 +147,12 @@ bool resets_search_path(Tokens tokens) {
 }  // namespace
 
 Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engine engine) {
-  const bool is_dump = script.contains("-- PostgreSQL database dump");
   const std::string text = std::string(script) + "\n;";
-  const std::vector<Token> all = tokenize(text, engine);
+  return split_tokens(text, tokenize(text, engine), engine);
+}
+
+Result<std::vector<ScriptStatement>> split_tokens(const std::string& text, Tokens all, Engine engine) {
+  const bool is_dump = text.contains("-- PostgreSQL database dump");
   std::vector<ScriptStatement> statements;
   std::optional<std::size_t> block_start;
   std::ptrdiff_t line = 1;

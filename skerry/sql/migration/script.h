@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "skerry/base/result.h"
-#include "skerry/sql/options.h"
+#include "skerry/sql/backend/tokens.h"
 
 namespace skerry::sql::internal {
 
@@ -31,6 +31,8 @@ struct ScriptStatement {
 
 /// An error starts with the line.
 Result<std::vector<ScriptStatement>> split_script(std::string_view script, Engine engine);
+/// The same for the tokens of a text that ends with a semicolon. A semicolon with a positive depth ends no statement.
+Result<std::vector<ScriptStatement>> split_tokens(const std::string& text, std::span<const Token> all, Engine engine);
 
 /// Makes PostgreSQL's settings last as long as their file. In a transaction they become local, or a pooler would pass
 /// them on to other clients. Without one, a local setting outside a block would have no effect. A reset of the search

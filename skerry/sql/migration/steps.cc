@@ -138,14 +138,16 @@ Result<> read_sections(std::string_view text, Engine engine, MigrationStep& step
 }
 
 Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std::vector<MigrationStep>& steps) {
-  // The files of a version: for all engines, for this one, and for the other.
-  std::map<MigrationVersion, std::array<const MigrationFile*, 3>> versions;
+  // The files of a version: one for each Engine, and then the one for all.
+  constexpr std::array kSuffixes{"sqlite", "postgres", "mysql"};
+  std::map<MigrationVersion, std::array<const MigrationFile*, kSuffixes.size() + 1>> versions;
   for (const MigrationFile& file : files) {
     const auto read = read_migration_name(file.name);
     if (!read) return fail(read.error());
     if (!*read) continue;
     const MigrationName& name = **read;
-    const MigrationFile*& slot = versions[name.version][!name.engine ? 0 : name.engine == engine ? 1 : 2];
+    const MigrationFile*& slot =
+        versions[name.version][name.engine ? std::to_underlying(*name.engine) : kSuffixes.size()];
     if (slot != nullptr) {
       return fail(Error::invalid_argument(
           "{} and {} have the same version; renumber the newer one, or end the name of a down migration with .down.sql",
@@ -154,12 +156,15 @@ Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std
     slot = &file;
   }
   for (const auto& [version, found] : versions) {
-    const auto [common, own, other] = found;
+    const MigrationFile* common = found.back();
+    const MigrationFile* own = found[std::to_underlying(engine)];
     const MigrationFile* file = own != nullptr ? own : common;
     if (file == nullptr) {
+      const MigrationFile* other =
+          *std::ranges::find_if(found, [](const MigrationFile* one) { return one != nullptr; });
       return fail(
           Error::invalid_argument("{} is for another engine; add a .{}.sql file with that version, even if it is empty",
-                                  other->name, engine == Engine::kSqlite ? "sqlite" : "postgres"));
+                                  other->name, kSuffixes[std::to_underlying(engine)]));
     }
     const auto stem = [](std::string_view name) { return name.substr(0, name.find('.', name.find('_') + 1)); };
     if (own != nullptr && common != nullptr && stem(own->name) != stem(common->name)) {
@@ -201,8 +206,9 @@ Result<std::vector<MigrationStep>> migration_steps(Engine engine, std::span<cons
       return fail(Error::invalid_argument("migration {} has the invalid version {}; versions start at 1", step.name,
                                           step.version));
     }
-    const bool is_replaced = engine == Engine::kPostgres && !step.postgres_script.empty();
-    steps.push_back({{{step.version}}, step.name, is_replaced ? step.postgres_script : step.script});
+    const std::string& own = engine == Engine::kMysql ? step.mysql_script : step.postgres_script;
+    const bool is_replaced = engine != Engine::kSqlite && !own.empty();
+    steps.push_back({{{step.version}}, step.name, is_replaced ? own : step.script});
   }
   std::ranges::sort(steps, {}, &MigrationStep::version);
   if (const auto twice = std::ranges::adjacent_find(steps, {}, &MigrationStep::version); twice != steps.end()) {

@@ -15,14 +15,7 @@
 namespace skerry::sql::internal {
 namespace {
 
-constexpr const char* kProgressTable = "skerry_migration_progress";
 constexpr std::chrono::milliseconds kMigrationLockPause{100};
-
-struct Progress {
-  std::uint32_t statements = 0;
-  std::uint32_t checksum = 0;
-};
-BOOST_DESCRIBE_STRUCT(Progress, (), (statements, checksum))
 
 std::uint32_t extended_checksum(std::uint32_t before, const ScriptStatement& next) {
   return crc32c(fmt::format("{};{}", before, next.sql));
@@ -108,6 +101,8 @@ Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatem
   }
 }
 
+}  // namespace
+
 Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress) {
   const auto done = statements.first(std::min<std::size_t>(progress.statements, statements.size()));
   if (statements_checksum(done) != progress.checksum) {
@@ -119,10 +114,23 @@ Task<> resume_session(Transaction& session, std::span<const ScriptStatement> sta
   for (const ScriptStatement& statement : done) {
     if (statement.is_setting) co_await session.script(statement.sql);
   }
-  co_await check_lost_temporaries(session, statements, done.size());
+  if (session.engine() == Engine::kPostgres) co_await check_lost_temporaries(session, statements, done.size());
 }
 
-}  // namespace
+std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress) {
+  const std::size_t first = progress.statements;
+  do {
+    progress.checksum = extended_checksum(progress.checksum, statements[progress.statements++]);
+  } while (progress.statements < statements.size() && statements[progress.statements].continues_block);
+  return statements.subspan(first, progress.statements - first);
+}
+
+Error stopped_at(const ScriptStatement& statement, Error cause) {
+  return std::move(cause).annotate(
+      fmt::format("stopped at line {}, and the statements above it stay applied; remove the cause and migrate again "
+                  "to continue there",
+                  statement.line));
+}
 
 Task<std::vector<std::int64_t>> partial_migrations(Executor& db) {
   const bool exists = co_await has_own_table(db, kProgressTable);
@@ -162,22 +170,14 @@ Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::
   Progress progress = stored.value_or(Progress());
   co_await resume_session(session, statements, progress);
   while (progress.statements < statements.size()) {
-    const std::size_t first = progress.statements;
-    do {
-      progress.checksum = extended_checksum(progress.checksum, statements[progress.statements++]);
-    } while (progress.statements < statements.size() && statements[progress.statements].continues_block);
+    const std::span<const ScriptStatement> block = take_block(statements, progress);
     // The file may have changed to a role that cannot write to Skerry's tables.
     const std::string count = fmt::format(
         "set local role to default; "
         "insert into {0} values ({1}, {2}, {3}) on conflict (version) do update set statements = {2}, checksum = {3}",
         table, key, progress.statements, progress.checksum);
-    Result<> done =
-        co_await run_and_count(session, statements.subspan(first, progress.statements - first), count).result();
-    if (done) continue;
-    co_await std::move(done).error().annotate(
-        fmt::format("stopped at line {}, and the statements above it stay applied; remove the cause and migrate again "
-                    "to continue there",
-                    statements[first].line));
+    Result<> done = co_await run_and_count(session, block, count).result();
+    if (!done) co_await stopped_at(block[0], std::move(done).error());
   }
   co_await session.script("reset role");
   co_await record_step(session, step, schema + ".skerry_migrations");

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Runs a migration without a transaction on PostgreSQL. The table skerry_migration_progress counts the statements that
-// have run, so that the next attempt continues after them.
+// have run, so that the next attempt continues after them. mysql/migration.h shares that count.
 #pragma once
+
+#include <boost/describe/class.hpp>
 
 #include <chrono>
 #include <span>
@@ -13,6 +15,20 @@
 #include "skerry/sql/transaction.h"
 
 namespace skerry::sql::internal {
+
+inline constexpr const char* kProgressTable = "skerry_migration_progress";
+
+struct Progress {
+  std::uint32_t statements = 0;
+  std::uint32_t checksum = 0;
+};
+BOOST_DESCRIBE_STRUCT(Progress, (), (statements, checksum))
+
+/// Fails if the applied statements have changed, and repeats the settings among them.
+Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress);
+/// Returns the next statement, or all that are between a BEGIN and its COMMIT, and counts them.
+std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress);
+Error stopped_at(const ScriptStatement& statement, Error cause);
 
 /// The keys of the migrations that have stopped halfway.
 Task<std::vector<std::int64_t>> partial_migrations(Executor& db);

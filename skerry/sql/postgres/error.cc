@@ -91,12 +91,6 @@ Error connect_error(std::string_view message) {
   return std::move(error).with_detail("sqlstate", std::string(sqlstate));
 }
 
-Error unknown_outcome(Error cause) {
-  return Error::unknown("the server did not confirm the commit; check whether it took effect before you repeat it")
-      .with_detail("sqlstate", "08007")
-      .caused_by(std::move(cause));
-}
-
 bool is_conflict(const Error& error) {
   const std::string_view sqlstate = error.detail("sqlstate");
   return sqlstate == "40001" || sqlstate == "40P01";

@@ -15,8 +15,6 @@ namespace skerry::sql::internal::postgres {
 Error statement_error(const pg_result* result);
 /// The error of a failed connection attempt. `message` is libpq's verbose message, the only source of the SQLSTATE.
 Error connect_error(std::string_view message);
-/// The error for a write that was sent but not answered.
-Error unknown_outcome(Error cause);
 
 /// A serialization failure or a deadlock: the server has rolled back, and another attempt may succeed.
 bool is_conflict(const Error& error);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The PostgreSQL backend: runs each call on a pooled session, and retries it where that is safe.
+// The PostgreSQL backend.
 #pragma once
 
 #include "skerry/sql/backend/backend.h"

@@ -9,12 +9,18 @@
 #include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/postgres/session.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
 
 // The server would silently shorten a longer name.
 constexpr std::size_t kMaxChannelBytes = 63;
+
+Task<std::unique_ptr<Session>> open_outside_pool(Connector& connector) {
+  std::unique_ptr<PooledSession> session = co_await connector.connect();
+  co_return std::unique_ptr<Session>(static_cast<Session*>(session.release()));
+}
 
 // The session is attached to a worker only during a call, so that the listener may be destroyed anywhere.
 class PostgresListener final : public Listener {
@@ -26,10 +32,10 @@ class PostgresListener final : public Listener {
     const std::shared_ptr<Connector> retrying = pool_->connector();
     co_await retrying->keep_trying([this]() -> Task<> {
       const std::shared_ptr<Connector> connector = pool_->connector();
-      auto session = co_await connector->connect();
+      auto session = co_await open_outside_pool(*connector);
       if (!is_deaf_.has_value() && !session->keeps_state()) {
         // The pooler may have no second connection to spare, which is no reason to fail.
-        auto sender = co_await connector->connect().result();
+        auto sender = co_await open_outside_pool(*connector).result();
         is_deaf_ = false;
         if (sender) is_deaf_ = co_await misses_notifications(*session, **sender);
       }

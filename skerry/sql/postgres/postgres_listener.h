@@ -4,7 +4,7 @@
 #pragma once
 
 #include "skerry/sql/listener.h"
-#include "skerry/sql/postgres/session_pool.h"
+#include "skerry/sql/pool/session_pool.h"
 
 namespace skerry::sql::internal::postgres {
 

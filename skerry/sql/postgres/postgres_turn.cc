@@ -3,16 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <bit>
 
-#include "skerry/base/clock.h"
-#include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
-#include "skerry/telemetry/span.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -40,42 +36,7 @@ Result<> check_allowed(const StatementText& text) {
       Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or listen()"));
 }
 
-// The names are OpenTelemetry's. The SQL text and the server's message are left out, because both can hold values.
-void describe(telemetry::Span& span, const Session& session, const StatementText& text, const Error* error) {
-  if (error != nullptr) {
-    const std::string_view sqlstate = error->detail("sqlstate");
-    span.fail(sqlstate.empty() ? code_name(error->code()) : sqlstate, code_name(error->code()));
-    if (!sqlstate.empty()) span.set("db.response.status_code", sqlstate);
-  }
-  if (!span.recording()) return;
-  span.set("db.system.name", "postgresql");
-  span.set("db.namespace", session.database());
-  span.set("db.operation.name", text.operation);
-  if (!text.table.empty()) span.set("db.collection.name", text.table);
-  span.set("server.address", session.host().name);
-  span.set("server.port", std::int64_t{session.host().port});
-}
-
 }  // namespace
-
-template <class T>
-Task<T> PostgresTurn::observe(const StatementText* text, Task<T> work) {
-  std::optional<telemetry::Span> span;
-  // Background polling would otherwise start a trace for each statement.
-  if (telemetry::current_span().valid()) {
-    span.emplace(telemetry::current(), telemetry::SpanName::outliving(text->summary),
-                 telemetry::SpanOptions{.kind = telemetry::SpanKind::kClient});
-  }
-  const Defer end_span([&] {
-    if (span && interrupted_) span->fail("CANCELLED", "the task was cancelled or its deadline passed");
-    if (span) describe(*span, session_, *text, failure_ ? &*failure_ : nullptr);
-  });
-  interrupted_ = true;
-  Result<T> result = co_await work.result();
-  interrupted_ = false;
-  if (!result) co_await record_failure(result.error());
-  co_return co_await std::move(result);
-}
 
 Error PostgresTurn::record_failure(Error error) {
   if (session_.busy() && sent_commit_) {
@@ -107,10 +68,7 @@ Task<Mutex::Guard> PostgresTurn::enter() {
 }
 
 Task<> PostgresTurn::prepare_session() {
-  if (autocommits_) failure_.reset();
-  if (failure_) co_await Error(*failure_).annotate("an earlier statement failed the transaction");
-  if (interrupted_ || session_.busy())
-    co_await Error::aborted("the transaction cannot continue after one of its statements was cancelled");
+  co_await check_intact();
   Result<> ready = session_.attach();
   if (ready && session_.needs_reset()) ready = co_await session_.reset_statements(*options_.statement_timeout).result();
   if (!ready) co_await record_failure(ready.error());
@@ -218,36 +176,13 @@ Task<> PostgresTurn::stream(Call call, RowSink consume) {
   const std::string cursor = fmt::format("skerry_cursor_{}", cursors_.fetch_add(1, std::memory_order_relaxed));
   co_await run(fmt::format("declare {} no scroll cursor for {}", cursor, call.sql), std::move(call.arguments),
                call.timeout);
-  Result<> read = co_await read_cursor(cursor, call.timeout, std::move(consume)).result();
+  const auto fetch = [&](std::size_t count) {
+    return run(fmt::format("fetch {} from {}", count, cursor), {}, call.timeout);
+  };
+  Result<> read = co_await read_cursor(fetch, std::move(consume)).result();
   const Result<Answer> closed = co_await run("close " + cursor, {}, std::nullopt).result();
   co_await std::move(read);
   if (!closed) co_await closed.error();
-}
-
-Task<> PostgresTurn::read_cursor(std::string cursor, CallTimeout timeout, RowSink consume) {
-  const auto ping_interval = database_.postgres.idle_transaction_timeout / 4;
-  for (std::size_t count = 1;;) {
-    Answer batch = co_await run(fmt::format("fetch {} from {}", count, cursor), {}, timeout);
-    if (batch.rows.empty()) co_return;
-    {
-      const auto guard = co_await one_at_a_time_.lock();
-      repeatable_ = false;
-    }
-    auto last_sent = steady_now();
-    std::size_t largest = 1;
-    for (Row& row : batch.rows) {
-      largest = std::max(largest, size_in_memory(row));
-      co_await consume(std::move(row));
-      // The server must not take a slow consumer for a frozen one.
-      if (ping_interval.count() == 0 || steady_now() - last_sent < ping_interval) continue;
-      co_await run("select 1", {}, std::nullopt);
-      last_sent = steady_now();
-    }
-    if (batch.rows.size() < count) co_return;
-    // Powers of two keep the number of distinct statements small.
-    count =
-        std::bit_floor(std::min({count * 8, kMaxStreamBatchRows, database_.max_rows, kStreamBatchBytes / largest + 1}));
-  }
 }
 
 Task<std::vector<StatementResult>> PostgresTurn::run_batch(std::vector<Statement> statements) {

@@ -10,7 +10,6 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
-#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
@@ -22,8 +21,6 @@
 namespace skerry::sql::internal::postgres {
 namespace {
 
-// An abandoned statement that ends within this time needs no cancel request and no new connection.
-constexpr std::chrono::milliseconds kCancelDelay{10};
 // The server ignores a cancel request that arrives between two statements, so it is repeated.
 constexpr std::chrono::milliseconds kCancelInterval{250};
 // The server's limit for one message.
@@ -109,8 +106,7 @@ bool starts_copy(const PGresult* reply) {
 
 void Session::ClearResult::operator()(PGresult* result) const { libpq().PQclear(result); }
 
-Session::Session(Host host, std::size_t max_rows)
-    : host_(std::move(host)), max_rows_(max_rows), opened_at_(steady_now()) {}
+Session::Session(Host host, std::size_t max_rows) : PooledSession(std::move(host)), max_rows_(max_rows) {}
 
 Session::~Session() { libpq().PQfinish(handle_); }
 

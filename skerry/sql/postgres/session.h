@@ -6,8 +6,6 @@
 // A prepared statement keeps the types of its parameters when another session alters a column, and the server converts
 // to the new type without a word: "01234" arrives in a text column as 1234. So it serves only arguments that pass
 // through those types unchanged. For others, the server parses the text again.
-//
-// For one task at a time, which must call attach() first. A cancelled call leaves the session busy until recover().
 #pragma once
 
 #include <chrono>
@@ -19,8 +17,8 @@
 #include <vector>
 
 #include "skerry/sql/backend/transaction_turn.h"
+#include "skerry/sql/pool/pooled_session.h"
 #include "skerry/sql/postgres/hosts.h"
-#include "skerry/sql/postgres/socket_watch.h"
 #include "skerry/sql/postgres/statement_text.h"
 
 struct pg_conn;
@@ -43,17 +41,18 @@ struct CachedStatement {
   bool has_warned = false;
 };
 
-class Session {
+class Session final : public PooledSession {
  public:
-  using Timeout = std::chrono::milliseconds;
-
   /// Connects and logs in. The caller sets the deadline.
   static Task<std::unique_ptr<Session>> open(Host host, DatabaseOptions options);
-  ~Session();
+  ~Session() override;
 
-  /// Moves the session to this worker and reads what arrived while it was idle. Fails if the server has closed it.
-  Result<> attach();
-  SocketWatch& watch() { return watch_; }
+  Result<> attach() override;
+  Task<> ping(Timeout timeout) override { return exchange(timeout); }
+  Task<> recover(Timeout timeout) override;
+  bool in_transaction() const override;
+  std::string_view database() const override;
+  std::string_view system_name() const override { return "postgresql"; }
 
   /// The reference is valid until reset_statements().
   CachedStatement& statement(std::string_view sql);
@@ -74,9 +73,6 @@ class Session {
   std::optional<Notification> take_notification();
   /// Discards the results of a cancelled call.
   Task<> drain();
-  /// Stops a running statement and rolls back. If that takes a cancel request, the session is not reusable afterwards,
-  /// because a late request could hit another statement.
-  Task<> recover(Timeout timeout);
 
   void start_turn() { ++turn_; }
   /// Whether a statement that an earlier turn prepared may have failed because the schema has changed since.
@@ -86,19 +82,8 @@ class Session {
   bool needs_reset() const { return stale_ || invalidated_ || statements_.size() > kMaxPreparedStatements; }
   Task<> reset_statements(Timeout timeout);
 
-  /// A request has been sent and not answered in full.
-  bool busy() const { return busy_; }
-  bool lost() const { return lost_; }
-  bool in_transaction() const;
-  bool reusable() const { return !lost_ && !retired_ && !busy_ && !in_transaction(); }
-  /// Keeps the session from being reused.
-  void retire() { retired_ = true; }
-
   /// False behind a pooler that may lend the server's session to other clients between transactions.
   bool keeps_state() const { return keeps_state_; }
-  const Host& host() const { return host_; }
-  std::string_view database() const;
-  std::chrono::steady_clock::time_point opened_at() const { return opened_at_; }
 
  private:
   struct Request {
@@ -133,11 +118,8 @@ class Session {
   bool has_unread_input() const;
   Error lose();
 
-  const Host host_;
   const std::size_t max_rows_;
-  const std::chrono::steady_clock::time_point opened_at_;
   pg_conn* handle_ = nullptr;
-  SocketWatch watch_;
   bool keeps_state_ = false;
   Statement settings_;
   std::unordered_map<std::string, CachedStatement, TextHash, std::equal_to<>> statements_;
@@ -153,14 +135,11 @@ class Session {
   std::vector<const char*> pointers_;
   std::vector<int> lengths_;
   std::vector<int> formats_;
-  bool busy_ = false;
   bool unsent_ = false;
   // The last read may have left input behind, for which the reactor will report no new edge.
   bool partly_read_ = false;
   bool stale_ = false;
   bool invalidated_ = false;
-  bool lost_ = false;
-  bool retired_ = false;
   // No time zone was chosen, the server's is not UTC, and no warning has said so.
   bool has_local_zone_ = false;
 };

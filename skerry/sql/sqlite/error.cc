@@ -91,8 +91,8 @@ Error sqlite_error(sqlite3* connection, int code, std::string_view what) {
       .with_detail("sqlite", std::string(name_of(code)));
 }
 
-Error needs_postgres(std::string_view feature) {
-  return Error::unimplemented("SQLite has no {}; use a postgres:// URL or check engine() first", feature)
+Error needs_postgres(std::string_view feature, std::string_view product) {
+  return Error::unimplemented("{} has no {}; use a postgres:// URL or check engine() first", product, feature)
       .as_server_fault();
 }
 

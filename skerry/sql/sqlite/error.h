@@ -16,6 +16,6 @@ namespace skerry::sql::internal {
 Error sqlite_error(sqlite3* connection, int code, std::string_view what);
 
 /// The error for a feature that SQLite lacks.
-Error needs_postgres(std::string_view feature);
+Error needs_postgres(std::string_view feature, std::string_view product = "SQLite");
 
 }  // namespace skerry::sql::internal

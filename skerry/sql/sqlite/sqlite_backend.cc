@@ -140,9 +140,10 @@ Result<std::string> sqlite_path(std::string_view url) {
   }
   // Treated as a path, a mistyped URL or libpq's keyword form would put its password into a message or a file name.
   const bool names_server = url.starts_with("host=") || url.contains("dbname=") || url.contains("password=") ||
-                            url.starts_with("postgres:") || url.starts_with("postgresql:");
+                            url.starts_with("postgres:") || url.starts_with("postgresql:") || url.contains("@tcp(");
   if (names_server || (url.find("://") < url.find('/') && !url.starts_with("file:"))) {
-    return fail(Error::invalid_argument("unsupported database URL; use postgres://..., sqlite:PATH or a path"));
+    return fail(
+        Error::invalid_argument("unsupported database URL; use postgres://..., mysql://..., sqlite:PATH or a path"));
   }
   return std::string(url);
 }

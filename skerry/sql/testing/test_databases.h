@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The databases of one test, for suites that run on both engines: SQLite files, or schemas on a PostgreSQL server if
-// SKERRY_TEST_ENGINE is "postgres". Create it outside the runtime and before any fork().
+// The databases of one test, for suites that run on all engines: SQLite files, schemas on a PostgreSQL server if
+// SKERRY_TEST_ENGINE is "postgres", or databases on the MySQL server whose URL it is. Create it outside the runtime and
+// before any fork().
 #pragma once
 
 #include <cstdlib>
@@ -13,20 +14,19 @@
 #include "skerry/sql/database.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/testing/postgres_server.h"
+#include "skerry/sql/upsert.h"
 
 namespace skerry::sql {
 
 class TestDatabases {
  public:
-  static Engine configured_engine() {
-    // NOLINTNEXTLINE(concurrency-mt-unsafe): no test changes the environment.
-    const char* engine = std::getenv("SKERRY_TEST_ENGINE");
-    return engine != nullptr && std::string_view(engine) == "postgres" ? Engine::kPostgres : Engine::kSqlite;
-  }
+  static Engine configured_engine() { return setting() == "postgres" ? Engine::kPostgres : engine_of(setting()); }
 
   TestDatabases() { use(configured_engine()); }
   /// For a test of one engine's behaviour.
-  void use(Engine engine) { url_ = engine == Engine::kPostgres ? PostgresServer::shared().url() : ""; }
+  void use(Engine engine) {
+    url_ = engine == Engine::kPostgres ? PostgresServer::shared().url() : engine == Engine::kMysql ? setting() : "";
+  }
 
   /// The same name leads to the same database.
   DatabaseOptions options(const std::string& name) const {
@@ -35,6 +35,12 @@ class TestDatabases {
   Task<std::unique_ptr<Database>> open(const std::string& name) const { return Database::open(options(name)); }
 
  private:
+  static std::string setting() {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): no test changes the environment.
+    const char* engine = std::getenv("SKERRY_TEST_ENGINE");
+    return engine != nullptr ? engine : "";
+  }
+
   disk::TemporaryDirectory folder_;
   std::string prefix_ = random_id();
   std::string url_;

@@ -28,6 +28,12 @@ skerry_config_test(roles roles_test.py etcd 1)
 skerry_config_test(etcd_clients_on_embedded readers_test.py "" 1)
 skerry_config_test(etcd_clients_on_newest readers_test.py ${newest} 3)
 
+foreach(centre etcd files consul spring fake_nacos rnacos)
+  skerry_config_test(on_${centre} centres_test.py "" 1)
+  set_property(TEST conformance.config.on_${centre} APPEND PROPERTY ENVIRONMENT SKERRY_TEST_CENTRE=${centre})
+endforeach()
+set_property(TEST conformance.config.on_fake_nacos APPEND PROPERTY SKERRY_NEEDS fake-nacos)
+
 skerry_test(config_registry_test
   SRCS store_test.cc ../registry/server_process.cc
   DEPS skerry::config_store skerry::testing skerry::test_support

@@ -51,10 +51,10 @@ class DiscoveryTest(standalone.Standalone):
         program = self.instance("none", name, "--registry", "none")
         return program, program.url.removeprefix("http://")
 
-    def gateway(self, service: str, *options: str) -> standalone.Program:
+    def gateway(self, service: str, *options: str, **route: str) -> standalone.Program:
         """A gateway whose /id leads to the service."""
         path = self.folder / f"{service}.yaml"
-        path.write_text(json.dumps({"gateway": {"routes": [{"path_prefix": "/id", "service": service}]}}))
+        path.write_text(json.dumps({"gateway": {"routes": [{"path_prefix": "/id", "service": service} | route]}}))
         program = self.server("gateway", str(path), *options, **self.variables)
         running.wait_until("the gateway is ready", program.ready)
         return program

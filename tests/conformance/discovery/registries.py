@@ -31,6 +31,8 @@ def required(program: str) -> str:
 
 
 class Registry:
+    needs_checker = True
+
     def __init__(self, size: int) -> None:
         self.size = size
         self.stack = contextlib.ExitStack()
@@ -116,6 +118,8 @@ class Etcd(Registry):
 
 
 class Consul(Registry):
+    needs_checker = False
+
     def __init__(self, size: int, acl: bool = False) -> None:
         self.program = peers.program("consul")
         self.acl = acl

@@ -8,6 +8,7 @@ import re
 import signal
 
 import registries
+import spring_registries
 from harness import DiscoveryTest, answers, peers, reaches, running, standalone
 
 KIND = os.environ.get("SKERRY_TEST_REGISTRY", "embedded")
@@ -19,15 +20,15 @@ class Suite(DiscoveryTest):
 
     @classmethod
     def setUpClass(cls) -> None:
-        if KIND != "embedded":
+        if "etcd" in KIND:
             # Real servers take a minute each, so they all wait until `./dev conformance` has fetched its peers.
             peers.program("consul")
-        cls.registry = cls.enterClassContext(registries.named(KIND))
+        cls.registry = cls.enterClassContext(spring_registries.named(KIND) or registries.named(KIND))
         cls.variables = cls.registry.variables
 
     def checker(self) -> standalone.Program | None:
-        """Consul's agents run the checks themselves."""
-        if isinstance(self.registry, registries.Consul):
+        """Consul's agents run the checks themselves, and so do the callers on Nacos and Eureka."""
+        if not self.registry.needs_checker:
             return None
         return self.start(standalone.binary("skerry"), "ctl", "instances", "check", **self.variables)
 
@@ -149,6 +150,9 @@ class Suite(DiscoveryTest):
         self.registry.register("foreign", "other", address)
         self.wait_for_instance("foreign", "other", address=address, version="7", tags=["foreign"], persistent=True)
         reaches(caller, "/call/foreign", "other")
+        if isinstance(self.registry, spring_registries.Nacos):
+            # There, an expiry looks like going offline in the console, which must end the calls (spring_test.py).
+            return
 
         def is_called() -> bool:
             self.registry.register("silent", "lost", lost_address, expiring=True)

@@ -182,7 +182,7 @@ services: [{name: a, program: e2e-jobs, scale: {lag: {topic: t}}},
             self.assert_refused(project(env), "a path below /data")
         self.assert_refused(project("SKERRY_DATABASE: '${URL:-/data/a.db}'"), "is SQLite unless URL is set")
         self.assert_refused(project("SKERRY_DATABASE: /data/a.db", "scale: {max: 2}"), "Knative stops", "--knative")
-        self.assert_refused("platform: {database: 'mysql://a:hunter2@db'}", "platform.database: expected a URL")
+        self.assert_refused("platform: {database: 'oracle://a:hunter2@db'}", "platform.database: expected a URL")
 
     def test_what_the_pods_would_refuse_is_refused(self) -> None:
         for text, expected in (
@@ -196,7 +196,7 @@ services: [{name: a, program: e2e-jobs, scale: {lag: {topic: t}}},
                 ("services: [{name: a, program: x, env: {SKERRY_ADMIN: '0.0.0.0:9000'}}]", "SKERRY_ADMIN"),
                 ("services: [{name: a, command: x, sidecar: {call_timeout: soon}}]", "[0].sidecar.call_timeout"),
                 ("services: [{name: a, command: x, sidecar: {call_attempts: 0}}]", "[0].sidecar.call_attempts"),
-                ("platform: {registry: 'nacos://a'}", "unknown scheme"),
+                ("platform: {registry: 'zookeeper://a'}", "unknown scheme"),
                 ("platform: {registry: 'file:instances.yaml'}", "do not get this file"),
                 ("gateway: {routes: [{path_prefix: api, service: a}]}", "path_prefix"),
                 ("gateway: {routes: [{path_prefix: /, url: 'http://${HOST}', hots: []}]}", "hots: unknown field"),

@@ -310,6 +310,12 @@ class PlatformRules {
           keeps_growing("skerry_otlp_dropped_total") + "\nor " + keeps_growing("skerry_telemetry_dropped_total"),
           "warning", "{{ $labels.job }} drops spans or log lines",
           "It makes them faster than it can export them, or the collector does not accept them.");
+    alert("ConfigurationStale", "max by (job, service, document, reason) (skerry_config_stale) > 0", "warning",
+          "{{ $labels.job }} keeps its last settings: {{ $labels.document }} is {{ $labels.reason }}",
+          "The service's log has the cause.");
+    alert("ConfigurationBusDown", "min_over_time(skerry_config_bus_down[1m]) > 0", "warning",
+          "{{ $labels.job }} cannot listen to Spring Cloud Bus",
+          "It sees changes only when it polls. The service's log has the cause.");
     const std::chrono::duration<double> max_age = settings_.generated_rules.max_outbox_age;
     alert("TaskOutboxStuck",
           fmt::format("max by (job, service, queue) (skerry_queue_outbox_oldest_seconds) > {}", max_age.count()),

@@ -76,6 +76,8 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_alert_notifications_total{outcome='failed', receiver='team'}", "NotificationsFailing"},
       {"skerry_alertmanager_posts_total{outcome='failed'}", "NotificationsFailing"},
       {"skerry_otlp_dropped_total", "ServiceDropsTelemetry"},
+      {"skerry_config_stale", "ConfigurationStale"},
+      {"skerry_config_bus_down", "ConfigurationBusDown"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
       {"skerry_queue_outbox_oldest_seconds", "TaskOutboxStuck"},
       {"tls_reload_failures_total{file='a.crt'}", "CertificateUnusable"}};

@@ -1,0 +1,3 @@
+# Both services read this document.
+shop:
+  currency: ${SHOP_CURRENCY:EUR}

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/config/centres/document_names.h"
+
+#include <algorithm>
+#include <filesystem>
+
+#include "skerry/base/internal/text.h"
+#include "skerry/config/internal/document_checks.h"
+
+namespace skerry::config::internal {
+
+std::vector<ConfigKey> layer_keys(const ConfigKey& key, bool has_fields, const Reader& reader) {
+  std::vector<std::string> ids = has_fields ? reader.shared : std::vector<std::string>();
+  std::erase(ids, key.data_id);
+  ids.push_back(key.data_id);
+  std::vector<ConfigKey> keys;
+  for (const std::string& id : ids) keys.push_back({key.namespace_, key.group, id});
+  for (const std::string& profile : reader.is_spring ? reader.active_profiles() : reader.profiles) {
+    for (std::string id : ids) {
+      id.insert(format_by_extension(id) ? id.rfind('.') : id.size(), '-' + profile);
+      keys.push_back({key.namespace_, key.group, std::move(id)});
+    }
+  }
+  return keys;
+}
+
+std::vector<std::string> with_extensions(const std::string& name) {
+  if (format_by_extension(name)) return {name};
+  return {name, name + ".toml", name + ".json", name + ".yaml", name + ".yml", name + ".properties"};
+}
+
+Result<std::string> with_extension(const std::string& name, Format format) {
+  for (const std::string& candidate : with_extensions(name)) {
+    if (format_by_extension(candidate).value_or(Format::kText) == format) return candidate;
+  }
+  return fail(Error::invalid_argument("the extension of {} does not fit the format {}", name, to_json(format)));
+}
+
+Result<std::string> short_path(const ConfigKey& key) {
+  for (const std::string* part : {&key.namespace_, &key.group, &key.data_id}) {
+    if (*part == "." || *part == "..") return fail(Error::invalid_argument("`{}` cannot be part of a name", *part));
+  }
+  if (key.namespace_ != "public") return key.path().substr(kConfigRoot.size());
+  return key.group == "default" ? key.data_id : key.group + '/' + key.data_id;
+}
+
+std::optional<ConfigKey> key_of_path(std::string_view path) {
+  if (format_by_extension(path)) path = path.substr(0, path.rfind('.'));
+  const auto slashes = std::ranges::count(path, '/');
+  const std::string_view defaults = slashes == 0 ? "public/default/" : slashes == 1 ? "public/" : "";
+  Result<ConfigKey> key = ConfigKey::parse(fmt::format("{}{}{}", kConfigRoot, defaults, path));
+  return key ? std::optional(*std::move(key)) : std::nullopt;
+}
+
+}  // namespace skerry::config::internal

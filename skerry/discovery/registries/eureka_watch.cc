@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/discovery/registries/eureka_watch.h"
+
+#include <utility>
+
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/discovery/registries/retry_pause.h"
+
+namespace skerry::discovery {
+namespace {
+
+// Eureka keeps a change in its deltas for three minutes, and caches them for half a minute.
+constexpr std::chrono::minutes kMaxDeltaGap{2};
+// The checksum only counts, so it misses an instance that has replaced another.
+constexpr std::chrono::minutes kFullListingInterval{5};
+
+std::string metadata_value(const Instance& instance, const std::string& key) {
+  return instance.metadata.contains(key) ? instance.metadata.at(key) : std::string();
+}
+
+}  // namespace
+
+EurekaWatch::EurekaWatch(EurekaClient& client, RegistryWatch watcher)
+    : client_(client), watcher_(std::move(watcher)), checked_(watcher_, client.settings().default_check) {}
+
+Task<> EurekaWatch::run() {
+  return race(checked_.run(), refresh_repeatedly(), follow_requests(), renew_persistent_entries());
+}
+
+Task<bool> EurekaWatch::apply_delta() {
+  const EurekaReply reply = co_await client_.call("GET", "/apps/delta");
+  withdrawn_.clear();
+  if (!reply.found) co_return false;
+  EurekaListing delta = co_await parse_eureka_listing(reply.body);
+  for (EurekaEntry& entry : delta.entries) {
+    const std::string path = entry.path;
+    if (!entry.is_deleted) {
+      entries_[path] = std::move(entry);
+      continue;
+    }
+    entries_.erase(path);
+    // Skerry's and Spring's instances report DOWN before they leave.
+    if (entry.status != "UP" || entry.instance.status.persistent) withdrawn_.insert(instance_key(entry.instance));
+  }
+  co_return reply.server == server_&& delta.checksum == eureka_checksum(entries_);
+}
+
+Task<> EurekaWatch::refresh() {
+  bool is_current = false;
+  if (server_) is_current = co_await apply_delta();
+  if (!is_current || steady_now() > std::min(refreshed_at_ + kMaxDeltaGap, listed_at_ + kFullListingInterval)) {
+    const EurekaReply reply = co_await client_.call("GET", "/apps");
+    const EurekaListing all = co_await parse_eureka_listing(reply.body);
+    entries_.clear();
+    for (const EurekaEntry& entry : all.entries) entries_[entry.path] = entry;
+    server_ = reply.server;
+    listed_at_ = steady_now();
+  }
+  refreshed_at_ = steady_now();
+  report();
+  checked_.set_listed();
+}
+
+Task<> EurekaWatch::refresh_repeatedly() {
+  const std::chrono::milliseconds interval = client_.settings().refresh_interval;
+  for (Backoff backoff({.first = interval / 5, .max = 3 * interval});;) {
+    const Result<> refreshed = co_await refresh().result();
+    watcher_.on_connection(refreshed);
+    if (refreshed) {
+      backoff.reset();
+      co_await sleep(interval);
+      continue;
+    }
+    if (!server_ && refreshed.error().code() != Code::kUnavailable) co_await refreshed.error();
+    // The server may come back with other data.
+    listed_at_ = steady_now() - kFullListingInterval;
+    co_await sleep(pause_after(refreshed.error(), backoff));
+  }
+}
+
+Task<> EurekaWatch::follow_requests() {
+  for (Live<std::set<std::string>>::Watcher requests = watcher_.requested.watch();;) {
+    (void)co_await requests.changed();
+    if (server_ && watcher_.only_requested) report();
+  }
+}
+
+void EurekaWatch::report() {
+  const Live<std::set<std::string>>::Snapshot requested = watcher_.requested.get();
+  TextMap settings;
+  std::map<std::string, std::vector<Instance>> services;
+  for (const std::string& name : *requested) services.try_emplace(name);
+  for (const auto& [path, entry] : entries_) {
+    const Instance& instance = entry.instance;
+    if (instance.service == kEurekaSettingsService) {
+      settings[metadata_value(instance, "key")] = metadata_value(instance, "value");
+    } else if (!watcher_.only_requested || requested->contains(instance.service)) {
+      services[instance.service].push_back(instance);
+      if (instance.status.drained)
+        settings.emplace(setting_key(Setting::kDrain, name_of(instance)), "OUT_OF_SERVICE in Eureka");
+    }
+  }
+  const auto has_expired = [this](const std::string& key) { return !withdrawn_.contains(key); };
+  checked_.set_settings(std::move(settings));
+  for (const std::string& name : checked_.services()) {
+    if (services.contains(name)) continue;
+    if (!watcher_.only_requested) checked_.set_instances(name, {}, false, has_expired);
+    checked_.forget(name);
+  }
+  for (auto& [name, instances] : services) checked_.set_instances(name, std::move(instances), false, has_expired);
+}
+
+// Returns the time of the last renewal.
+Task<std::string> EurekaWatch::renew_unless_renewed(std::string path, std::string renewed_at) {
+  std::optional<EurekaEntry> entry = co_await client_.read(path);
+  if (entry && entry->renewed_at == renewed_at) {
+    (void)co_await client_.call("PUT", path);
+    entry = co_await client_.read(path);
+  }
+  co_return entry ? entry->renewed_at : std::string();
+}
+
+// Eureka expects renewals of every entry, and stops evicting dead instances if too many are missing.
+Task<> EurekaWatch::renew_persistent_entries() {
+  for (TextMap renewals;;) {
+    co_await sleep(client_.settings().renew_interval);
+    const std::set<std::string> followed = checked_.services();
+    TextMap former = std::exchange(renewals, {});
+    for (const auto& [path, entry] : entries_) {
+      if (!entry.instance.status.persistent) continue;
+      const std::optional<SettingKey> key = parse_setting_key(metadata_value(entry.instance, "key"));
+      if (watcher_.only_requested && !followed.contains(key ? key->service : entry.instance.service)) continue;
+      renewals[path] = take_text(former, path, entry.renewed_at);
+    }
+    for (auto& renewal : renewals) {
+      const Result<std::string> renewed = co_await renew_unless_renewed(renewal.first, renewal.second).result();
+      if (renewed) {
+        renewal.second = *renewed;
+      } else if (renewed.error().code() != Code::kUnavailable) {
+        checked_.warn("cannot renew persistent instances and settings: " + renewed.error().message());
+      }
+    }
+  }
+}
+
+}  // namespace skerry::discovery

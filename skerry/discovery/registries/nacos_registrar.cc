@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/discovery/registries/nacos_registrar.h"
+
+#include <utility>
+
+#include "skerry/async/finally.h"
+#include "skerry/async/internal/until_changed.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
+#include "skerry/discovery/internal/settings.h"
+
+namespace skerry::discovery {
+namespace {
+
+// Nacos collects changes for about 0.6 s before it tells the callers.
+constexpr std::chrono::seconds kNacosLeaveDelay{1};
+
+}  // namespace
+
+Task<> store_nacos_overflow(nacos::Client& client, NacosEntry entry) {
+  const std::optional<nacos::DocumentName> name = nacos_overflow_name(entry.host, client.settings());
+  if (!name) co_return;
+  const nacos::Publication publication{.content = entry.overflow, .type = "json"};
+  Result<> stored = co_await client
+                        .with_session(nacos::Module::kConfig,
+                                      [&](nacos::Session& session) -> Task<> {
+                                        const nacos::Document known = co_await nacos::get_document(session, *name);
+                                        if (known.content != publication.content)
+                                          co_await nacos::publish_document(session, *name, publication);
+                                      })
+                        .result();
+  if (!stored) co_await std::move(stored).error().annotate("cannot store long metadata in " + name->data_id);
+}
+
+NacosRegistrar::NacosRegistrar(nacos::Client& client, Live<Instance> instance, RegistrarOptions options)
+    : client_(client), instance_(std::move(instance)), options_(std::move(options)), name_(name_of(*instance_.get())) {}
+
+Task<> NacosRegistrar::run() {
+  const auto body = [this](nacos::Session& session) {
+    return finally(register_changes(session), [this, &session] { return deregister(session); },
+                   {.timeout = options_.session.revoke_timeout});
+  };
+  const auto on_failure = [this](const Error& error) {
+    if (std::exchange(failure_, error.code()) != error.code() && options_.on_state) options_.on_state(fail(error));
+    return error.code() != Code::kInvalidArgument && (error.code() != Code::kPermissionDenied || was_registered_);
+  };
+  return finally(race(client_.keep_session(nacos::Module::kNaming, body, on_failure), follow_overrides()),
+                 [this]() -> Task<> {
+                   if (was_registered_ && !failure_) co_await sleep(kNacosLeaveDelay);
+                 },
+                 {.prefer_cancellation = true});
+}
+
+// Callers and `skerry ctl` report a document that cannot be read.
+Task<> NacosRegistrar::follow_overrides() {
+  nacos::DocumentWatch watch;
+  watch.names.set({nacos_settings_name(client_.settings())});
+  watch.on_documents = [this](const nacos::Documents& documents) {
+    if (Result<TextMap> read = parse_nacos_settings(documents.begin()->second)) overrides_.set(*std::move(read));
+  };
+  watch.on_connection = [this](const Result<>&) { has_overrides_.set(); };
+  return nacos::follow_documents(client_, std::move(watch));
+}
+
+Task<> NacosRegistrar::register_changes(nacos::Session& session) {
+  co_await has_overrides_.wait();
+  for (;;) {
+    const Live<Instance>::Watcher changes = instance_.watch();
+    const Live<TextMap>::Watcher overridden = overrides_.watch();
+    const Live<Instance>::Snapshot current = instance_.get();
+    if (name_of(*current) != name_) {
+      co_await Error::invalid_argument("{}: the namespace, service and id of a registered instance cannot change",
+                                       name_.id);
+    }
+    const NacosEntry entry = co_await nacos_entry(*current, client_.settings(), *overrides_.get());
+    if (registered_ != entry.host) {
+      co_await store_nacos_overflow(client_, entry);
+      // r-nacos keeps a former address, and takes the weight 1 for "unchanged".
+      if (registered_ &&
+          (registered_->address != entry.host.address || (entry.host.weight == 1 && registered_->weight != 1))) {
+        co_await deregister(session);
+      }
+      co_await nacos::register_host(session, name_.service, entry.host);
+      registered_ = entry.host;
+      was_registered_ = true;
+      failure_.reset();
+      if (options_.on_state) options_.on_state({});
+    }
+    co_await race(skerry::internal::until_changed(changes), skerry::internal::until_changed(overridden));
+  }
+}
+
+// If this fails, the end of the connection has the same effect.
+Task<> NacosRegistrar::deregister(nacos::Session& session) {
+  const std::optional<nacos::Host> host = std::exchange(registered_, std::nullopt);
+  if (host) (void)co_await nacos::deregister_host(session, name_.service, *host).result();
+}
+
+}  // namespace skerry::discovery

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/discovery/registries/nacos_watch.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "skerry/async/internal/until_changed.h"
+#include "skerry/async/race.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+
+namespace skerry::discovery {
+namespace {
+
+// Nacos does not announce new services.
+constexpr std::chrono::seconds kCatalogInterval{2};
+// Makes up for a push that the server has dropped.
+constexpr std::chrono::seconds kSubscriptionInterval{60};
+constexpr std::chrono::seconds kRecoveryTime{15};
+// The session of the services usually reports the same outage.
+constexpr int kSilentDocumentFailures = 10;
+
+}  // namespace
+
+NacosWatch::NacosWatch(nacos::Client& client, RegistryWatch watcher)
+    : client_(client), watcher_(std::move(watcher)), checked_(watcher_, std::nullopt) {
+  document_watch_.on_documents = [this](const nacos::Documents& documents) { take_documents(documents); };
+  document_watch_.on_connection = [this](const Result<>& state) { take_document_state(state); };
+  follow_overflows();
+}
+
+Task<> NacosWatch::run() {
+  const auto on_failure = [this](const Error& error) {
+    has_failed_ = true;
+    watcher_.on_connection(fail(error));
+    return has_listed_ || error.code() != Code::kPermissionDenied;
+  };
+  const auto body = [this](nacos::Session& session) { return follow_services(session); };
+  return race(checked_.run(), nacos::follow_documents(client_, document_watch_),
+              client_.keep_session(nacos::Module::kNaming, body, on_failure));
+}
+
+void NacosWatch::take_documents(const nacos::Documents& documents) {
+  std::erase_if(documents_, [&](const auto& known) { return !documents.contains(known.first); });
+  bool has_overflows = false;
+  for (const auto& [name, document] : documents) {
+    if (name != nacos_settings_name(client_.settings())) {
+      // Its content never changes, so the copy outlasts a loss of data.
+      if (documents_[name].exists()) continue;
+      documents_[name] = document;
+      has_overflows = true;
+    } else if (Result<TextMap> settings = parse_nacos_settings(document)) {
+      checked_.set_settings(*std::move(settings));
+    } else {
+      checked_.warn("ignored: " + settings.error().message());
+    }
+  }
+  has_settings_.set();
+  if (!has_overflows) return;
+  for (const auto& [name, service] : services_) report(service);
+  follow_overflows();
+}
+
+void NacosWatch::take_document_state(const Result<>& state) {
+  document_failures_ = state ? 0 : document_failures_ + 1;
+  if (state) return;
+  if (state.error().code() == Code::kUnavailable && document_failures_ <= kSilentDocumentFailures) {
+    if (!has_settings_.is_set()) watcher_.on_connection(state);
+    return;
+  }
+  checked_.warn("ignored: changes of drains and balancing policies: " + state.error().message());
+  has_settings_.set();
+}
+
+// The first listing is complete once its overflows have been read.
+void NacosWatch::follow_overflows() {
+  std::set<nacos::DocumentName> names;
+  for (const auto& [unused, service] : services_) {
+    for (const nacos::Host& host : service.hosts) {
+      if (auto name = nacos_overflow_name(host, client_.settings())) names.insert(*std::move(name));
+    }
+  }
+  if (has_listed_ && (document_failures_ > 0 ||
+                      std::ranges::all_of(names, [this](const auto& name) { return documents_.contains(name); }))) {
+    checked_.set_listed();
+  }
+  names.insert(nacos_settings_name(client_.settings()));
+  if (names != *document_watch_.names.get()) document_watch_.names.set(std::move(names));
+}
+
+// An instance that an operator takes offline vanishes like one that has died, so none counts as expired.
+void NacosWatch::report(const nacos::ServiceHosts& service) {
+  checked_.set_instances(service.name, nacos_instances(service, client_.settings(), documents_),
+                         steady_now() < recovers_until_, [](const std::string&) { return false; });
+}
+
+void NacosWatch::take_service(nacos::ServiceHosts service) {
+  nacos::ServiceHosts& known = services_[service.name];
+  known = std::move(service);
+  report(known);
+}
+
+Task<> NacosWatch::subscribe_to(nacos::Session& session, std::string service) {
+  Result<nacos::ServiceHosts> listed = co_await nacos::subscribe(session, service).result();
+  if (!listed) {
+    if (listed.error().code() != Code::kInvalidArgument) co_await listed.error();
+    checked_.warn(fmt::format("ignored: the service {}: {}", service, listed.error().message()));
+    listed = nacos::ServiceHosts();
+  }
+  listed->name = service;
+  renew_at_[service] = steady_now() + kSubscriptionInterval;
+  take_service(*std::move(listed));
+}
+
+Task<> NacosWatch::take_pushes(nacos::Session& session) {
+  const std::vector<nacos::Envelope> pushes = session.take_pushes();
+  for (const nacos::Envelope& push : pushes) {
+    nacos::ServiceHosts service = co_await nacos::service_in(push);
+    if (!renew_at_.contains(service.name)) continue;
+    if (service.version >= services_[service.name].version) {
+      take_service(std::move(service));
+    } else {
+      // Either the push is late or the server's clock was set back.
+      renew_at_[service.name] = std::min(renew_at_[service.name], steady_now() + kCatalogInterval);
+    }
+  }
+}
+
+Task<> NacosWatch::follow_services(nacos::Session& session) {
+  // A drained instance must not receive calls in the meantime.
+  co_await has_settings_.wait();
+  renew_at_.clear();
+  if (has_listed_ || has_failed_) recovers_until_ = steady_now() + kRecoveryTime;
+  std::set<std::string> catalog;
+  for (TimePoint next_look = steady_now();;) {
+    const Live<std::set<std::string>>::Watcher requests = watcher_.requested.watch();
+    if (steady_now() >= next_look) {
+      if (!watcher_.only_requested) catalog = co_await nacos::list_services(session);
+      next_look = steady_now() + kCatalogInterval;
+    }
+    std::set<std::string> wanted = *watcher_.requested.get();
+    wanted.insert(catalog.begin(), catalog.end());
+    const std::set<std::string> followed = checked_.services();
+    for (const std::string& name : followed) {
+      // The catalog of a server that has lost its data lacks services that still exist.
+      if (!watcher_.only_requested && (steady_now() < recovers_until_ || !services_[name].hosts.empty()))
+        wanted.insert(name);
+      if (wanted.contains(name)) continue;
+      checked_.forget(name);
+      services_.erase(name);
+      if (renew_at_.erase(name) > 0) (void)co_await nacos::unsubscribe(session, name).result();
+    }
+    for (const std::string& name : wanted) {
+      if (!renew_at_.contains(name) || renew_at_[name] <= steady_now()) co_await subscribe_to(session, name);
+      co_await take_pushes(session);
+    }
+    co_await take_pushes(session);
+    has_listed_ = true;
+    watcher_.on_connection({});
+    follow_overflows();
+    (void)co_await with_deadline(next_look, race(session.pushed(), skerry::internal::until_changed(requests))).result();
+  }
+}
+
+}  // namespace skerry::discovery

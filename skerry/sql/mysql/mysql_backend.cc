@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The MySQL backend, and the function by which skerry::sql finds it.
+#include "skerry/sql/backend/linked_mysql.h"
+#include "skerry/sql/mysql/migration.h"
+#include "skerry/sql/mysql/mysql_connector.h"
+#include "skerry/sql/mysql/mysql_turn.h"
+#include "skerry/sql/mysql/script.h"
+#include "skerry/sql/pool/pooled_backend.h"
+#include "skerry/sql/sqlite/error.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+class MysqlBackend final : public PooledBackend {
+ public:
+  using PooledBackend::PooledBackend;
+
+  Task<> connect() { return pool_->connect(); }
+  Task<std::unique_ptr<Listener>> listen(std::vector<std::string>) override {
+    co_return needs_postgres("LISTEN", "MySQL");
+  }
+
+ private:
+  std::unique_ptr<PooledTurn> start_turn(PooledSession& session, const DatabaseOptions& database,
+                                         const TransactionOptions& options) override {
+    return std::make_unique<MysqlTurn>(static_cast<Session&>(session), database, options);
+  }
+};
+
+Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
+  auto backend = std::make_unique<MysqlBackend>(co_await make_connector(std::move(options), Role::kPrimary));
+  co_await backend->connect();
+  co_return std::move(backend);
+}
+
+Result<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
+  auto connector = make_connector(std::move(options), Role::kReplica);
+  if (!connector) return fail(std::move(connector));
+  return std::make_unique<MysqlBackend>(*std::move(connector));
+}
+
+constexpr MysqlEngine kEngine{open_primary, open_replicas, split_migration, apply_migration};
+
+}  // namespace
+}  // namespace skerry::sql::internal::mysql
+
+const skerry::sql::internal::MysqlEngine* skerry::sql::internal::skerry_mysql_engine() { return &mysql::kEngine; }

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/mysql/mysql_connector.h"
+
+#include "skerry/sql/mysql/session.h"
+#include "skerry/sql/mysql/url.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+// The servers of one URL.
+struct Servers {
+  std::vector<Host> hosts;
+  std::shared_ptr<net::TlsClient> tls = nullptr;
+};
+
+Result<Servers> servers_of(const std::string& url, const std::string& schema) {
+  auto hosts = parse_url(url, schema);
+  if (!hosts) return fail(std::move(hosts));
+  Keywords keywords = hosts->front().keywords;
+  if (keywords["sslmode"] == "disabled") return Servers{*std::move(hosts)};
+  auto tls = net::TlsClient::make({.ca = keywords["sslca"],
+                                   .certificate = {keywords["sslcert"], keywords["sslkey"]},
+                                   .server_name = keywords["sslservername"],
+                                   .protocols = {},
+                                   .accept_any_server = keywords["sslmode"] != "verifyidentity"});
+  if (!tls) return fail(std::move(tls));
+  return Servers{*std::move(hosts), *std::move(tls)};
+}
+
+class MysqlConnector final : public Connector {
+ public:
+  MysqlConnector(DatabaseOptions options, Servers primaries, Servers replicas)
+      : Connector(std::move(options), std::move(primaries.hosts), std::move(replicas.hosts)),
+        primary_tls_(std::move(primaries.tls)),
+        replica_tls_(std::move(replicas.tls)) {}
+
+  Result<std::shared_ptr<Connector>> successor(DatabaseOptions options) const override {
+    auto next = make_connector(std::move(options), role());
+    if (next) static_cast<MysqlConnector&>(**next).has_seen_database_ = true;
+    return next;
+  }
+  std::string_view product() const override { return "MySQL"; }
+
+ private:
+  Task<std::unique_ptr<PooledSession>> log_in(Host host) override {
+    const std::shared_ptr<net::TlsClient> tls = host.keywords.contains("replica") ? replica_tls_ : primary_tls_;
+    std::unique_ptr<Session> session = co_await Session::open(host, options(), tls);
+    co_await session->use_database(role() == Role::kPrimary && !has_seen_database_ &&
+                                   host.keywords.at("createdatabase") == "true");
+    has_seen_database_ = true;
+    co_return std::move(session);
+  }
+
+  Task<> check_primary(PooledSession& session) override {
+    if (static_cast<Session&>(session).is_read_only_server())
+      co_await Error::unavailable("MySQL at {}:{} is read-only", session.host().name, session.host().port);
+  }
+
+  const std::shared_ptr<net::TlsClient> primary_tls_, replica_tls_;
+  // A database that vanishes must be reported, not replaced with an empty one.
+  std::atomic<bool> has_seen_database_{false};
+};
+
+}  // namespace
+
+Result<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role role) {
+  auto primaries = servers_of(options.url, options.schema);
+  if (!primaries) return fail(std::move(primaries));
+  auto replicas = role == Role::kReplica ? servers_of(options.postgres.replica_url, options.schema) : Servers();
+  if (!replicas) return fail(std::move(replicas).error().annotate("replica_url"));
+  for (Host& host : replicas->hosts) host.keywords["replica"] = "true";
+  return std::make_shared<MysqlConnector>(std::move(options), *std::move(primaries), *std::move(replicas));
+}
+
+}  // namespace skerry::sql::internal::mysql

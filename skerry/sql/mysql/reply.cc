@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/mysql/reply.h"
+
+#include "skerry/base/internal/number.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/sql/mysql/error.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+constexpr std::uint64_t kMoreResults = 0x08, kCursorExists = 0x40, kLastRowSent = 0x80;
+constexpr std::uint64_t kMaxColumns = 0xffff;
+// A longer packet with the same first byte is a row.
+constexpr std::size_t kMaxEofBytes = 8;
+
+}  // namespace
+
+Result<> Reply::take(std::string_view packet) {
+  FieldReader fields(packet);
+  const bool is_eof = packet.starts_with(kEofPacket) && packet.size() <= kMaxEofBytes;
+  if (packet.starts_with(kErrorPacket)) {
+    error_ = server_error(packet);
+    if (ends_connection(*error_)) return fail(*error_);
+    expected_ = Part::kNothing;
+  } else if (is_eof && (expected_ == Part::kRow || expected_ == Part::kEndOfColumns)) {
+    take_eof(fields);
+  } else if (expected_ == Part::kRow) {
+    return take_row(fields);
+  } else if (expected_ == Part::kColumn) {
+    take_column(fields);
+  } else if (expected_ == Part::kPreparedDefinition) {
+    if (next_parameter_ < statement_->parameters.size()) read_column(fields, statement_->parameters[next_parameter_++]);
+    if (--definitions_left_ == 0) expected_ = Part::kNothing;
+  } else if (expected_ != Part::kStart) {
+    return fail(malformed_reply());
+  } else if (command_ == Command::kPrepare) {
+    take_preparation(fields);
+  } else if (packet.starts_with(kOkPacket)) {
+    take_ok(fields);
+  } else {
+    // A request for a local file is no valid length.
+    definitions_left_ = fields.length();
+    if (definitions_left_ == 0 || definitions_left_ > kMaxColumns) return fail(malformed_reply());
+    statement_->types.resize(definitions_left_);
+    new_names_.reset();
+    expected_ = Part::kColumn;
+  }
+  if (fields.failed()) return fail(malformed_reply());
+  return {};
+}
+
+void Reply::take_preparation(FieldReader& fields) {
+  fields.bytes(1);
+  statement_->id = static_cast<std::uint32_t>(fields.integer(4));
+  const std::uint64_t columns = fields.integer(2), parameters = fields.integer(2);
+  statement_->parameters.resize(parameters);
+  for (const std::uint64_t count : {columns, parameters}) definitions_left_ += count > 0 ? count + 1 : 0;
+  expected_ = definitions_left_ > 0 ? Part::kPreparedDefinition : Part::kNothing;
+}
+
+// The other engines count the rows that an UPDATE matches. CLIENT_FOUND_ROWS would do so too, but an upsert could then
+// no longer tell a new row from an old one.
+void Reply::take_ok(FieldReader& fields) {
+  constexpr std::string_view kMatched = "Rows matched: ";
+  fields.bytes(1);
+  result_.changes = static_cast<std::int64_t>(fields.length());
+  fields.length();  // the generated key
+  if ((fields.integer(2) & kMoreResults) == 0) expected_ = Part::kNothing;
+  if (const std::size_t at = fields.rest().find(kMatched); at != std::string_view::npos) {
+    std::string_view rest = fields.rest().substr(at + kMatched.size());
+    result_.changes = parse_number(take_until(rest, ' ')).value_or(result_.changes);
+  }
+}
+
+// Every result describes its columns, so a changed table needs no new preparation.
+void Reply::take_column(FieldReader& fields) {
+  const std::size_t count = statement_->types.size(), index = count - definitions_left_;
+  const std::string_view name = read_column(fields, statement_->types[index]);
+  Columns& names = statement_->names;
+  if (!new_names_ && (!names || names->size() != count || (*names)[index] != name)) {
+    new_names_ = std::make_shared<std::vector<std::string>>(names ? *names : std::vector<std::string>());
+    new_names_->resize(count);
+    names = new_names_;
+  }
+  if (new_names_) (*new_names_)[index] = name;
+  if (--definitions_left_ == 0) expected_ = Part::kEndOfColumns;
+}
+
+void Reply::take_eof(FieldReader& fields) {
+  fields.bytes(3);  // the marker and the number of warnings
+  const std::uint64_t status = fields.integer(2);
+  // The flag may also stem from a cursor inside a procedure.
+  statement_->has_open_cursor &= (status & (kCursorExists | kLastRowSent)) == kCursorExists;
+  if (expected_ == Part::kEndOfColumns) {
+    expected_ = statement_->has_open_cursor ? Part::kNothing : Part::kRow;
+    return;
+  }
+  if (statement_->text.kind == StatementKind::kWrite) result_.changes = std::ssize(result_.rows);  // RETURNING
+  expected_ = (status & kMoreResults) != 0 ? Part::kStart : Part::kNothing;
+}
+
+Result<> Reply::take_row(FieldReader& fields) {
+  if (!keeps_rows_) return {};
+  if (result_.rows.size() == max_rows_) {
+    return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
+                                          max_rows_));
+  }
+  std::vector<Value> row = (command_ == Command::kQuery ? read_text_row : read_binary_row)(fields, statement_->types);
+  if (fields.failed()) return fail(malformed_reply());
+  result_.rows.emplace_back(statement_->names, std::move(row));
+  return {};
+}
+
+}  // namespace skerry::sql::internal::mysql

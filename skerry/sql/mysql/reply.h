@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reply reads the packets that answer one command. Pure.
+#pragma once
+
+#include <memory>
+
+#include "skerry/sql/executor.h"
+#include "skerry/sql/mysql/columns.h"
+#include "skerry/sql/mysql/statement_text.h"
+
+namespace skerry::sql::internal::mysql {
+
+/// What a session knows of a statement. Replies keep it up to date.
+struct KnownStatement {
+  StatementText text;
+  /// Zero unless it is prepared.
+  std::uint32_t id = 0;
+  /// The turn that prepared it, and the types that the server inferred then.
+  std::uint64_t prepared_in = 0;
+  std::vector<ColumnType> parameters = {};
+  Columns names = nullptr;
+  std::vector<ColumnType> types = {};
+  bool has_open_cursor = false;
+};
+using StatementPtr = std::shared_ptr<KnownStatement>;
+
+class Reply {
+ public:
+  Reply(Command command, StatementPtr statement, std::size_t max_rows)
+      : command_(command),
+        expected_(command == Command::kFetch ? Part::kRow : Part::kStart),
+        statement_(std::move(statement)),
+        max_rows_(max_rows) {}
+
+  /// Fails with RESOURCE_EXHAUSTED for too many rows. After any other failure, the connection is unusable.
+  Result<> take(std::string_view packet);
+  void discard_rows() { keeps_rows_ = false; }
+
+  bool is_complete() const { return expected_ == Part::kNothing; }
+  const std::optional<Error>& error() const { return error_; }
+  StatementResult& result() { return result_; }
+  const StatementPtr& statement() const { return statement_; }
+
+ private:
+  enum class Part : std::uint8_t { kStart, kPreparedDefinition, kColumn, kEndOfColumns, kRow, kNothing };
+
+  void take_preparation(FieldReader& fields);
+  void take_ok(FieldReader& fields);
+  void take_column(FieldReader& fields);
+  void take_eof(FieldReader& fields);
+  Result<> take_row(FieldReader& fields);
+
+  Command command_;
+  Part expected_;
+  StatementPtr statement_;
+  std::size_t max_rows_;
+  bool keeps_rows_ = true;
+  std::uint64_t definitions_left_ = 0;
+  std::size_t next_parameter_ = 0;
+  // Set once a name differs from that of the statement's last result.
+  std::shared_ptr<std::vector<std::string>> new_names_;
+  StatementResult result_;
+  std::optional<Error> error_;
+};
+
+}  // namespace skerry::sql::internal::mysql

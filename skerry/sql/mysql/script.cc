@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/mysql/script.h"
+
+#include <algorithm>
+#include <set>
+
+#include "skerry/base/internal/text.h"
+#include "skerry/sql/mysql/statement_text.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+// Blanks the DELIMITER lines and puts a semicolon in place of each delimiter. Returns the semicolons that were there.
+std::set<const char*> remove_delimiters(std::string& text) {
+  std::set<const char*> inner;
+  const std::string original = text;
+  std::string_view delimiter = ";";
+  bool starts_statement = true;
+  std::size_t done = 0;
+  for (const Token& token : tokenize(original, Engine::kMysql)) {
+    const auto at = static_cast<std::size_t>(token.text.data() - original.data());
+    if (at + token.text.size() <= done) continue;
+    std::string_view rest = std::string_view(original).substr(at);
+    if (std::exchange(starts_statement, false) && token.is({"DELIMITER"})) {
+      const std::string_view line = take_until(rest, '\n');
+      const std::string_view words = trim(line.substr(token.text.size()), " \t\r");
+      if (words.empty()) continue;
+      delimiter = words.substr(0, words.find_first_of(" \t"));
+      text.replace(at, line.size(), line.size(), ' ');
+      done = at + line.size();
+      starts_statement = true;
+    } else if (!std::string_view("'\"`").contains(token.text[0])) {
+      // It may start inside a word, as in END$$.
+      const std::size_t found = rest.substr(0, token.text.size() + delimiter.size() - 1).find(delimiter);
+      starts_statement = found != std::string_view::npos;
+      if (starts_statement) {
+        text.replace(at + found, delimiter.size(), delimiter.size(), ' ')[at + found] = ';';
+        done = at + found + delimiter.size();
+      } else if (token.text == ";" && rest.size() > 1) {
+        inner.insert(&text[at]);
+      }
+    }
+  }
+  return inner;
+}
+
+// The text ends with a semicolon. Those that end no statement get a positive depth.
+std::vector<Token> script_tokens(std::string& text) {
+  const std::set<const char*> inner = remove_delimiters(text);
+  std::vector<Token> tokens = tokenize(text, Engine::kMysql);
+  enum class Place : std::uint8_t { kStart, kHead, kProgram, kOther };
+  Place place = Place::kStart;
+  int blocks = 0;
+  for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
+    Token& token = tokens[i];
+    if (token.text == ";") {
+      const bool has_delimiter = inner.contains(&token.text.front());
+      token.depth = has_delimiter || blocks > 0 ? 1 : 0;
+      if (token.depth > 0 && !has_delimiter) continue;
+      place = has_delimiter ? Place::kOther : Place::kStart;
+      blocks = 0;
+    } else if (place == Place::kStart) {
+      place = token.is({"CREATE"}) ? Place::kHead : Place::kOther;
+    } else if (place == Place::kHead) {
+      if (token.is({"TABLE", "VIEW", "INDEX"})) place = Place::kOther;
+      if (token.is({"TRIGGER", "PROCEDURE", "FUNCTION", "EVENT"})) place = Place::kProgram;
+    } else if (place == Place::kProgram) {
+      // The END of a block follows a semicolon, unlike that of a CASE expression or a column of that name.
+      if (token.is({"BEGIN"}) && tokens[i - 1].text != "." && token.depth == 0) ++blocks;
+      if (token.is({"END"}) && tokens[i - 1].is({";", "BEGIN"}) &&
+          !tokens[i + 1].is({"IF", "CASE", "LOOP", "WHILE", "REPEAT", "FOR"}))
+        --blocks;
+    }
+  }
+  return tokens;
+}
+
+}  // namespace
+
+std::vector<std::string> split_statements(std::string_view script) {
+  std::string text = std::string(script) + "\n;";
+  std::vector<std::string> statements;
+  const char* start = nullptr;
+  for (const Token& token : script_tokens(text)) {
+    if (token.text != ";" || token.depth > 0) {
+      if (start == nullptr) start = token.text.data();
+    } else if (start != nullptr) {
+      statements.emplace_back(std::exchange(start, nullptr), &token.text.front());
+    }
+  }
+  if (start != nullptr) statements.emplace_back(start, text.c_str() + text.size());
+  return statements;
+}
+
+Result<std::vector<ScriptStatement>> split_migration(std::string_view script) {
+  std::string text = std::string(script) + "\n;";
+  const std::vector<Token> tokens = script_tokens(text);
+  auto all = split_tokens(text, tokens, Engine::kMysql);
+  if (!all) return all;
+  std::vector<ScriptStatement> statements;
+  for (ScriptStatement& statement : *all) {
+    const StatementText scanned = scan_statement(statement.sql);
+    // With tables locked, the progress could not be recorded.
+    if (scanned.operation == "LOCK" || scanned.operation == "UNLOCK") continue;
+    statement.is_setting =
+        scanned.kind == StatementKind::kSetting || scanned.operation == "SET" || scanned.operation == "USE";
+    statement.needs_no_transaction = scanned.kind == StatementKind::kDefinition || scanned.operation == "CALL";
+    if (statement.needs_no_transaction || statements.empty() || statements.back().needs_no_transaction)
+      statement.continues_block = false;
+    statements.push_back(std::move(statement));
+  }
+  return statements;
+}
+
+}  // namespace skerry::sql::internal::mysql

@@ -1,0 +1,415 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/mysql/session.h"
+
+#include <poll.h>
+
+#include <array>
+#include <cmath>
+
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/byte_order.h"
+#include "skerry/base/encoding.h"
+#include "skerry/sql/backend/streams.h"
+#include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/mysql/error.h"
+#include "skerry/sql/mysql/login.h"
+#include "skerry/sql/mysql/pooled_stream.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+// The server stops reading while its replies are unread, so queued commands must fit into the sockets' buffers.
+constexpr std::size_t kMaxQueuedBytes = 16 * 1024;
+constexpr std::size_t kMaxOwnRows = 1'000;
+// A load balancer may lead the connection for KILL to another server.
+constexpr int kKillAttempts = 4;
+
+// Names and `||` mean what they do on the other engines, and a value that does not fit is an error. Errors and counts
+// are read from English messages.
+constexpr const char* kSessionSettings =
+    "set sql_mode = concat('ANSI_QUOTES,PIPES_AS_CONCAT,STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,', "
+    "'ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
+    "if(locate('ONLY_FULL_GROUP_BY', @@sql_mode), ',ONLY_FULL_GROUP_BY', '')), "
+    "lc_messages = 'en_US', completion_type = 0";
+
+struct ServerFacts {
+  std::int64_t id = 0;
+  std::string server;
+  std::uint32_t max_payload = 0;
+  bool is_read_only = false;
+};
+BOOST_DESCRIBE_STRUCT(ServerFacts, (), (id, server, max_payload, is_read_only))
+
+Result<> check_arguments(const KnownStatement& statement, std::span<const Value> arguments) {
+  const StatementText& text = statement.text;
+  if (text.arguments != arguments.size() || statement.parameters.size() != text.order.size())
+    return fail(Error::internal("got {} arguments for {} SQL parameters: {}", arguments.size(),
+                                text.arguments != arguments.size() ? text.arguments : statement.parameters.size(),
+                                text.summary));
+  for (const Value& argument : arguments) {
+    if (const auto* real = std::get_if<double>(&argument); real != nullptr && !std::isfinite(*real))
+      return fail(Error::invalid_argument("MySQL has no infinite numbers and no NaN"));
+  }
+  return {};
+}
+
+}  // namespace
+
+Session::Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls)
+    : PooledSession(std::move(host)), options_(std::move(options)), tls_(std::move(tls)) {}
+
+// Without a farewell, the server logs an aborted connection.
+Session::~Session() {
+  if (id_ == 0 || lost_ || busy_) return;
+  std::string quit;
+  append_packets(quit, std::string(1, static_cast<char>(Command::kQuit)));
+  const iovec part{quit.data(), quit.size()};
+  stream_->try_write({&part, 1});
+}
+
+Task<std::unique_ptr<Session>> Session::open(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls) {
+  std::unique_ptr<Session> session(new Session(host, std::move(options), std::move(tls)));
+  Result<> done = co_await session->log_in().result();
+  if (done) done = co_await session->configure().result();
+  if (done) co_return std::move(session);
+  const Error* cause = done.error().cause();
+  co_return Error(cause != nullptr ? *cause : done.error())
+      .annotate(fmt::format("connect to MySQL at {}:{}", host.name, host.port));
+}
+
+Task<> Session::log_in() {
+  Result<net::Address> found = host_.needs_lookup ? net::Address::from_ip(host_.keywords.at("hostaddr"), host_.port)
+                                                  : net::Address::from_path(host_.name);
+  const net::Address address = co_await std::move(found);
+  std::unique_ptr<PooledStream> plain = co_await PooledStream::connect(address, watch_);
+  socket_ = plain->fd();
+  stream_ = std::move(plain);
+  co_await watch_.attach(socket_);
+  Greeting greeting = co_await read_greeting(co_await next_packet());
+  // These bytes would pass for a part of the encrypted stream.
+  if (!input_.empty()) co_await malformed_reply();
+  is_mariadb_ = greeting.is_mariadb;
+  Transport transport = address.is_unix() ? Transport::kUnixSocket : Transport::kTcp;
+  std::uint8_t sequence = input_.next_sequence();
+  if (tls_ && (host_.keywords.at("sslmode") != "preferred" || (greeting.offers_tls && !address.is_unix()))) {
+    if (!greeting.offers_tls)
+      co_await Error::unauthenticated("the server offers no TLS; give it a certificate, or change ssl-mode");
+    append_packets(output_, tls_request(), sequence++);
+    co_await flush();
+    stream_ = co_await PooledStream::encrypt(std::move(stream_), *tls_, host_.name);
+    transport = Transport::kTls;
+  }
+  Login login(std::move(greeting), host_.keywords.at("password"), transport);
+  append_packets(output_, login.start(host_.keywords.at("user")), sequence);
+  while (!login.is_done()) {
+    co_await flush();
+    const std::optional<std::string> answer = co_await login.take(co_await next_packet());
+    if (answer) append_packets(output_, *answer, input_.next_sequence());
+  }
+}
+
+Task<> Session::configure() {
+  // The server knows the name UTC only if its time zone tables are loaded.
+  const std::string& zone = options_.postgres.time_zone;
+  add_text(fmt::format("{}, time_zone = _utf8mb4 x'{}', names utf8mb4 collate {}", kSessionSettings,
+                       hex_encode(zone.empty() || zone == "UTC" ? "+00:00" : zone), kMysqlCollation));
+  add_command(Command::kQuery,
+              "select connection_id() as id, concat_ws(':', @@hostname, @@port, @@server_id) as server, "
+              "@@max_allowed_packet as max_payload, concat(@@read_only) not in ('0', 'OFF') as is_read_only",
+              unnamed_);
+  co_await exchange(options_.postgres.connect_timeout);
+  const std::vector<Row>& rows = replies_.back().result().rows;
+  if (rows.empty()) co_await malformed_reply();
+  ServerFacts facts = co_await rows[0].as<ServerFacts>();
+  id_ = facts.id;
+  server_ = std::move(facts.server);
+  max_payload_bytes_ = facts.max_payload;
+  is_read_only_server_ = facts.is_read_only;
+}
+
+Task<> Session::use_database(bool may_create) {
+  if (database().empty()) co_return;
+  add_command(Command::kUse, database(), unnamed_);
+  Result<> used = co_await exchange(options_.postgres.connect_timeout).result();
+  if (used || used.error().code() != Code::kNotFound || !may_create) co_return co_await std::move(used);
+  if (is_read_only_server_)
+    co_await Error::unavailable("cannot create the database {}, because MySQL at {}:{} is read-only", database(),
+                                host_.name, host_.port);
+  add_text(fmt::format("create database if not exists {} collate {}", quote_identifier(database()), kMysqlCollation));
+  add_command(Command::kUse, database(), unnamed_);
+  co_await exchange(options_.postgres.connect_timeout);
+}
+
+Error Session::lose(Error cause) {
+  lost_ = true;
+  return Error::unavailable("lost the connection to MySQL at {}:{}", host_.name, host_.port)
+      .with_detail("sqlstate", "08006")
+      .caused_by(std::move(cause));
+}
+
+// The server speaks unasked only before it closes the connection.
+Result<> Session::attach() {
+  if (!lost_) {
+    if (Result<> attached = watch_.attach(socket_); !attached || busy_) return attached;
+    char byte = 0;
+    if (input_.empty() && stream_->try_read({&byte, 1}).state == net::IoResult::State::kWouldBlock) return {};
+  }
+  return fail(lose(Error::unavailable("the server has closed it")));
+}
+
+Task<> Session::ping(Timeout timeout) {
+  add_command(Command::kPing, {}, unnamed_);
+  co_await exchange(timeout);
+}
+
+StatementPtr Session::statement(std::string_view sql) {
+  if (const auto found = statements_.find(sql); found != statements_.end()) {
+    statements_.touch(found);
+    return found->value;
+  }
+  if (statements_.size() >= kMaxPreparedStatements) {
+    close(statements_.begin()->value);
+    statements_.erase(statements_.begin());
+  }
+  return statements_.insert(std::string(sql), std::make_shared<KnownStatement>(scan_statement(sql)))->value;
+}
+
+StatementPtr Session::cursor(std::string_view sql) {
+  cursors_.push_back(std::make_shared<KnownStatement>(scan_statement(sql)));
+  cursors_.back()->has_open_cursor = true;
+  return cursors_.back();
+}
+
+void Session::close(const StatementPtr& statement) {
+  if (statement->id != 0) {
+    std::string payload(1, static_cast<char>(Command::kClose));
+    append_integer(payload, std::exchange(statement->id, 0));
+    append_packets(closings_, payload);
+  }
+  std::erase(cursors_, StatementPtr(statement));
+}
+
+bool Session::is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const {
+  const auto passes = [&](const ColumnType& parameter, std::size_t index) {
+    return index < arguments.size() && passes_unchanged(parameter.type, arguments[index]);
+  };
+  return statement.id != 0 &&
+         (statement.prepared_in == turn_ || std::ranges::equal(statement.parameters, statement.text.order, passes));
+}
+
+Task<> Session::prepare(StatementPtr statement, Timeout timeout) {
+  if (!statement->text.needs_preparation()) co_return;
+  if (statement->id != 0) close(statement);
+  statement->prepared_in = turn_;
+  add_command(Command::kPrepare, statement->text.sql, statement);
+  co_await exchange(timeout);
+}
+
+void Session::add_command(Command command, std::string_view body, StatementPtr statement) {
+  payload_.assign(1, static_cast<char>(command)) += body;
+  append_packets(output_, payload_);
+  const std::size_t max_rows = statement == unnamed_ ? kMaxOwnRows : options_.max_rows;
+  queue_.emplace_back(command, std::move(statement), max_rows);
+}
+
+Result<> Session::add(const StatementPtr& statement, std::span<const Value> arguments) {
+  Result<> valid = check_arguments(*statement, arguments);
+  if (valid && statement->id == 0) {
+    add_command(Command::kQuery, statement->text.sql, statement);
+  } else if (valid) {
+    payload_.clear();
+    append_execute(payload_, statement->id, statement->has_open_cursor, arguments, statement->text.order);
+    append_packets(output_, payload_);
+    queue_.emplace_back(Command::kExecute, statement, options_.max_rows);
+  }
+  if (valid) return valid;
+  queue_.clear();
+  output_.clear();
+  return valid;
+}
+
+void Session::add_text(std::string_view sql) {
+  add_command(Command::kQuery, sql, unnamed_);
+  queue_.back().discard_rows();
+}
+
+void Session::add_fetch(const StatementPtr& cursor, std::size_t rows) {
+  std::string body;
+  append_integer(body, cursor->id);
+  append_integer(body, static_cast<std::uint32_t>(rows));
+  add_command(Command::kFetch, body, cursor);
+}
+
+bool Session::has_room_for(std::span<const Value> arguments) const {
+  return output_.size() + size_in_memory(arguments) <= kMaxQueuedBytes;
+}
+
+Task<> Session::exchange(Timeout timeout) {
+  replies_.clear();
+  replies_.swap(queue_);
+  const std::size_t last_bytes = payload_.size();  // a large command is alone in its queue
+  clear_buffer(payload_);
+  if (last_bytes >= max_payload_bytes_ || skerry::internal::Fiber::current()->cancelled()) {
+    clear_buffer(output_);
+    co_await skerry::internal::EndIfCancelled();
+    co_await Error::resource_exhausted("the statement has {} bytes; raise the server's max_allowed_packet ({})",
+                                       last_bytes, max_payload_bytes_);
+  }
+  output_ += closings_;
+  closings_.clear();
+  busy_ = true;
+  Result<> read = co_await with_timeout(timeout, read_replies()).result();
+  if (!read && read.error().code() == Code::kDeadlineExceeded) {
+    co_await Error::deadline_exceeded("MySQL at {}:{} did not answer within {} ms; see statement_timeout", host_.name,
+                                      host_.port, timeout.count());
+  }
+  co_await std::move(read);
+  for (const Reply& reply : replies_) {
+    if (!reply.error()) continue;
+    // A parameter may still have the character set that its column had.
+    if (reply.error()->code() == Code::kInvalidArgument) close(reply.statement());
+    co_await *reply.error();
+  }
+}
+
+Task<> Session::flush() {
+  for (std::size_t sent = 0; sent < output_.size();) {
+    const iovec part{output_.data() + sent, output_.size() - sent};
+    const net::IoResult written = stream_->try_write({&part, 1});
+    if (written.state == net::IoResult::State::kWouldBlock) {
+      co_await watch_.wait(POLLOUT);
+    } else if (written.state != net::IoResult::State::kDone) {
+      co_await lose(stream_->failure(written, "write"));
+    }
+    sent += written.size;
+    if (sent < output_.size()) co_await yield();
+  }
+  clear_buffer(output_);
+}
+
+Task<> Session::receive() {
+  const Result<std::span<char>> space = input_.space();
+  if (!space) co_await lose(space.error());
+  for (;;) {
+    const net::IoResult read = stream_->try_read(*space);
+    if (read.state == net::IoResult::State::kDone) {
+      input_.add(read.size);
+      if (read.size == space->size()) co_await yield();  // a large result must not hold the worker
+      co_return;
+    }
+    if (read.state != net::IoResult::State::kWouldBlock) co_await lose(stream_->failure(read, "read"));
+    co_await watch_.input();
+  }
+}
+
+Task<std::string_view> Session::next_packet() {
+  for (;;) {
+    if (const std::optional<std::string_view> packet = input_.next()) co_return *packet;
+    co_await receive();
+  }
+}
+
+// It can continue after it was cancelled, unless that was during flush().
+Task<> Session::read_replies() {
+  co_await flush();
+  for (Reply& reply : replies_) {
+    while (!reply.is_complete()) {
+      const std::optional<std::string_view> packet = input_.next();
+      if (!packet) {
+        co_await receive();
+      } else if (Result<> taken = reply.take(*packet); !taken) {
+        if (taken.error().code() != Code::kResourceExhausted) co_await lose(taken.error());
+        co_await std::move(taken);
+      }
+    }
+  }
+  input_.shrink();
+  busy_ = false;
+}
+
+Task<std::vector<Row>> Session::query(std::string_view sql, std::vector<Value> arguments, Timeout timeout) {
+  const StatementPtr known = statement(sql);
+  if (known->id == 0) co_await prepare(known, timeout);
+  co_await add(known, arguments);
+  queue_.back() = Reply(Command::kExecute, known, kMaxOwnRows);
+  co_await exchange(timeout);
+  co_return std::move(replies_.back().result().rows);
+}
+
+Task<> Session::start(SessionMode mode, Timeout timeout) {
+  // Indexed by Isolation.
+  constexpr std::array kLevels{"read committed", "repeatable read", "serializable"};
+  ++turn_;
+  if (!mode.isolation) mode.isolation = mode_ ? mode_->isolation : options_.postgres.isolation;
+  if (!mode_ || mode_->isolation != mode.isolation || mode_->read_only != mode.read_only) {
+    add_text(fmt::format("set session transaction isolation level {}, read {}",
+                         kLevels[std::to_underlying(*mode.isolation)], mode.read_only ? "only" : "write"));
+  }
+  if (!mode_ || mode_->autocommits != mode.autocommits) {
+    // MySQL has no timeout for idle transactions, and MariaDB's spares a session that holds only a named lock.
+    const auto idle = std::chrono::ceil<std::chrono::seconds>(options_.postgres.idle_transaction_timeout).count();
+    add_text(fmt::format("set autocommit = {}, wait_timeout = {}", mode.autocommits,
+                         mode.autocommits || idle <= 0 ? "default" : std::to_string(idle)));
+  }
+  if (has_queue()) {
+    mode_.reset();
+    co_await exchange(timeout);
+    mode_ = mode;
+  }
+  in_transaction_ = !mode.autocommits;
+}
+
+// A name has at most 64 characters, and all databases share the names. The client's timeout ends the wait.
+Task<> Session::lock(std::string name, Timeout timeout) {
+  holds_locks_ = true;
+  std::vector<Value> key = values(Blob{fmt::format("{}:{}", database(), name)});
+  const std::vector<Row> rows = co_await query("select get_lock(sha2(?, 256), 31536000)", std::move(key), timeout);
+  if (rows.empty() || rows[0].as<int>() != 1) co_await Error::unavailable("the server has ended the wait for a lock");
+}
+
+Task<> Session::end_transaction(std::string_view verb, Timeout timeout) {
+  while (!cursors_.empty()) close(cursors_.back());
+  add_text(verb);
+  if (holds_locks_) add_text("do release_all_locks()");
+  const Result<> done = co_await exchange(timeout).result();
+  if (!done && (!replies_.front().is_complete() || replies_.front().error())) co_await done.error();
+  if (!done) retire();
+  in_transaction_ = holds_locks_ = false;
+}
+
+Task<> Session::recover(Timeout timeout) {
+  co_await attach();
+  // Sending the rest of an abandoned request could commit it.
+  if (!output_.empty()) co_await lose(Error::cancelled("a request was sent in part"));
+  if (busy_) {
+    for (Reply& reply : replies_) reply.discard_rows();
+    const Result<> drained = co_await with_timeout(kCancelDelay, read_replies()).result();
+    if (!drained) {
+      retire();
+      // It leaves time for the warning.
+      const Result<> killed = co_await with_timeout(timeout * 3 / 4, kill()).result();
+      if (!killed)
+        log::warning("cannot stop an abandoned statement; it may still run on the server",
+                     {{"connection", id_}, {"error", killed.error().to_string()}});
+      co_return;
+    }
+  }
+  if (in_transaction_) co_await end_transaction("rollback", timeout);
+}
+
+// On another server, or after a restart, the ID belongs to somebody else.
+Task<> Session::kill() {
+  for (int attempt = 0; attempt < kKillAttempts; ++attempt) {
+    const std::unique_ptr<Session> other = co_await open(host_, options_, tls_);
+    if (lost_ || watch_.is_ready(POLLRDHUP)) co_return;
+    if (other->server_ != server_ || other->id_ <= id_) continue;
+    other->add_text(fmt::format("kill {}", id_));
+    co_return co_await other->exchange(options_.postgres.connect_timeout);
+  }
+  co_await Error::unavailable("new connections to {} reach another server", host_.name);
+}
+
+}  // namespace skerry::sql::internal::mysql

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Session is one MySQL connection. The add functions queue commands, and exchange() sends them in one write and reads
+// their replies. Unlike PostgreSQL, the server runs the commands that follow a failed one.
+//
+// Transactions run with autocommit off instead of BEGIN. So when the server ends one by itself, after a deadlock or
+// DDL, the statements that follow still commit nothing.
+#pragma once
+
+#include "skerry/base/internal/lru_map.h"
+#include "skerry/net/tls.h"
+#include "skerry/sql/mysql/reply.h"
+#include "skerry/sql/pool/pooled_session.h"
+
+namespace skerry::sql::internal::mysql {
+
+/// The server limits the prepared statements of all its connections together, by default to 108 for each.
+inline constexpr std::size_t kMaxPreparedStatements = 100;
+
+struct SessionMode {
+  bool autocommits = true;
+  bool read_only = false;
+  /// Any level will do if it is not set.
+  std::optional<Isolation> isolation;
+};
+
+class Session final : public PooledSession {
+ public:
+  /// Connects and logs in. The caller sets the deadline. `tls` is null if it is disabled.
+  static Task<std::unique_ptr<Session>> open(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
+  /// Selects the host's database, if it has one.
+  Task<> use_database(bool may_create);
+  ~Session() override;
+
+  Result<> attach() override;
+  Task<> ping(Timeout timeout) override;
+  Task<> recover(Timeout timeout) override;
+  bool in_transaction() const override { return in_transaction_; }
+  std::string_view database() const override { return host_.keywords.at("dbname"); }
+  std::string_view system_name() const override { return is_mariadb_ ? "mariadb" : "mysql"; }
+  /// As it was at the login.
+  bool is_read_only_server() const { return is_read_only_server_; }
+
+  /// Looks the statement up in the cache.
+  StatementPtr statement(std::string_view sql);
+  /// A statement outside the cache, which opens a cursor and lasts until close() or the end of the transaction.
+  StatementPtr cursor(std::string_view sql);
+  void close(const StatementPtr& statement);
+  /// MySQL 8 keeps the types of the parameters when a column is altered, and converts without a word: "01234" arrives
+  /// in a text column as 1234. So a statement of an earlier turn serves only arguments that those types leave
+  /// unchanged.
+  bool is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const;
+  /// Precondition: nothing is queued.
+  Task<> prepare(StatementPtr statement, Timeout timeout);
+  /// Precondition: the statement is prepared if it needs to be. A failure drops what was queued.
+  Result<> add(const StatementPtr& statement, std::span<const Value> arguments);
+  /// Queues a statement without parameters, whose rows are discarded.
+  void add_text(std::string_view sql);
+  void add_fetch(const StatementPtr& cursor, std::size_t rows);
+  /// Whether a statement with these arguments may join those in the queue.
+  bool has_room_for(std::span<const Value> arguments) const;
+  bool has_queue() const { return !queue_.empty(); }
+  /// Returns the first error of the server.
+  Task<> exchange(Timeout timeout);
+  /// Those of the last exchange.
+  std::span<Reply> replies() { return replies_; }
+  /// Prepares and runs a statement of the engine's own.
+  Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
+
+  /// Begins a turn, in a transaction unless the mode commits by itself. Only a change of the mode takes a round trip.
+  Task<> start(SessionMode mode, Timeout timeout);
+  Task<> lock(std::string name, Timeout timeout);
+  /// Runs "commit" or "rollback", and releases the locks and cursors.
+  Task<> end_transaction(std::string_view verb, Timeout timeout);
+
+ private:
+  Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
+  Task<> log_in();
+  Task<> configure();
+  void add_command(Command command, std::string_view body, StatementPtr statement);
+  Task<> flush();
+  Task<> receive();
+  Task<std::string_view> next_packet();
+  Task<> read_replies();
+  Task<> kill();
+  Error lose(Error cause);
+
+  const DatabaseOptions options_;
+  const std::shared_ptr<net::TlsClient> tls_;
+  std::unique_ptr<net::Stream> stream_;
+  int socket_ = -1;
+  PacketBuffer input_;
+  std::string output_, payload_;
+  // Commands without a reply, which go out with the next exchange.
+  std::string closings_;
+  std::vector<Reply> queue_, replies_;
+  LruMap<std::string, StatementPtr> statements_;
+  std::vector<StatementPtr> cursors_;
+  // Stands for the commands that have no statement.
+  const StatementPtr unnamed_ = std::make_shared<KnownStatement>();
+  std::optional<SessionMode> mode_;
+  std::uint64_t turn_ = 0;
+  // Zero until the login is complete.
+  std::int64_t id_ = 0;
+  std::string server_;
+  std::size_t max_payload_bytes_ = kMaxPacketBytes;
+  bool is_mariadb_ = false;
+  bool is_read_only_server_ = false;
+  bool in_transaction_ = false;
+  bool holds_locks_ = false;
+};
+
+}  // namespace skerry::sql::internal::mysql

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/mysql/statement_text.h"
+
+#include <algorithm>
+
+#include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/tokens.h"
+
+namespace skerry::sql::internal::mysql {
+namespace {
+
+// In both functions, `tokens` starts with the operation.
+StatementKind classify(std::span<const Token> tokens) {
+  const Token& verb = tokens[0];
+  if (verb.is({"SELECT", "SHOW", "EXPLAIN", "DESCRIBE", "DESC", "VALUES", "TABLE"})) return StatementKind::kRead;
+  if (verb.is({"BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "XA", "LOCK", "UNLOCK", "USE"}))
+    return StatementKind::kControl;
+  if (verb.is({"SET", "PREPARE", "DEALLOCATE"})) {
+    const bool commits = std::ranges::any_of(tokens, [](const Token& token) { return token.is({"AUTOCOMMIT"}); });
+    return commits ? StatementKind::kControl : StatementKind::kSetting;
+  }
+  if (tokens.size() > 1 && tokens[1].is({"TEMPORARY"})) return StatementKind::kWrite;
+  return verb.is({"CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "GRANT", "REVOKE", "ANALYZE", "OPTIMIZE", "REPAIR",
+                  "CHECK", "FLUSH", "RESET", "INSTALL", "UNINSTALL", "EXECUTE"})
+             ? StatementKind::kDefinition
+             : StatementKind::kWrite;
+}
+
+std::string find_table(std::span<const Token> tokens) {
+  const auto precedes = [](const Token& token) {
+    return token.is({"FROM", "INSERT", "INTO", "UPDATE", "TABLE", "TRUNCATE"});
+  };
+  auto at = std::ranges::find_if(tokens,
+                                 [&](const Token& token) { return token.depth == tokens[0].depth && precedes(token); });
+  while (at != tokens.end() && (precedes(*at) || at->is({"IGNORE", "IF", "NOT", "EXISTS"}))) ++at;
+  if (at == tokens.end() || (!at->is_name() && at->text[0] != '`')) return {};
+  return tokens.end() - at > 2 && at[1].text == "." ? at->name() + '.' + at[2].name() : at->name();
+}
+
+}  // namespace
+
+StatementText scan_statement(std::string_view sql) {
+  const std::vector<Token> tokens = tokenize(sql, Engine::kMysql);
+  // Only SQLite's named placeholders can be in doubt.
+  const std::vector<Placeholder> placeholders = *find_placeholders(tokens, Engine::kMysql);
+  StatementText out;
+  Rewriter rewriter(sql);
+  for (const Placeholder& placeholder : placeholders) {
+    if (placeholder.number == 0) continue;  // the server refuses it
+    rewriter.replace(tokens[placeholder.token], "?");
+    out.order.push_back(placeholder.number - 1);
+    out.arguments = std::max(out.arguments, placeholder.number);
+  }
+  out.sql = std::move(rewriter).finish();
+  auto operation = std::ranges::find_if(tokens, &Token::is_word);
+  if (operation == tokens.end()) return out;
+  if (operation->is({"WITH"})) {
+    const auto main = std::find_if(operation, tokens.end(), [&](const Token& token) {
+      return token.depth == operation->depth && (token.is_write() || token.is({"SELECT"}));
+    });
+    if (main != tokens.end()) operation = main;
+  }
+  out.kind = classify({operation, tokens.end()});
+  out.operation = upper_case(operation->text);
+  out.table = find_table({operation, tokens.end()});
+  out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;
+  return out;
+}
+
+}  // namespace skerry::sql::internal::mysql

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/pool/pooled_turn.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "skerry/sql/backend/streams.h"
+
+namespace skerry::sql::internal {
+
+Error unknown_outcome(Error cause) {
+  return Error::unknown("the server did not confirm the commit; check whether it took effect before you repeat it")
+      .with_detail("sqlstate", "08007")
+      .caused_by(std::move(cause));
+}
+
+// The names are OpenTelemetry's. The SQL text and the server's message are left out, because both can hold values.
+void PooledTurn::describe(telemetry::Span& span, const std::string& operation, const std::string& table) const {
+  if (failure_) {
+    const std::string_view sqlstate = failure_->detail("sqlstate");
+    span.fail(sqlstate.empty() ? code_name(failure_->code()) : sqlstate, code_name(failure_->code()));
+    if (!sqlstate.empty()) span.set("db.response.status_code", sqlstate);
+  }
+  if (!span.recording()) return;
+  span.set("db.system.name", pooled_.system_name());
+  span.set("db.namespace", pooled_.database());
+  span.set("db.operation.name", operation);
+  if (!table.empty()) span.set("db.collection.name", table);
+  span.set("server.address", pooled_.host().name);
+  span.set("server.port", std::int64_t{pooled_.host().port});
+}
+
+Result<> PooledTurn::check_intact() {
+  if (autocommits_) failure_.reset();
+  if (failure_) return fail(Error(*failure_).annotate("an earlier statement failed the transaction"));
+  if (!interrupted_ && !pooled_.busy()) return {};
+  return fail(Error::aborted("the transaction cannot continue after one of its statements was cancelled"));
+}
+
+Task<> PooledTurn::read_cursor(std::function<Task<Answer>(std::size_t)> fetch, RowSink consume) {
+  const auto ping_interval = database_.postgres.idle_transaction_timeout / 4;
+  for (std::size_t count = 1;;) {
+    Answer batch = co_await fetch(count);
+    if (batch.rows.empty()) co_return;
+    {
+      const auto guard = co_await one_at_a_time_.lock();
+      repeatable_ = false;
+    }
+    auto last_sent = steady_now();
+    std::size_t largest = 1;
+    for (Row& row : batch.rows) {
+      largest = std::max(largest, size_in_memory(row));
+      co_await consume(std::move(row));
+      // The server must not take a slow consumer for a frozen one.
+      if (ping_interval.count() == 0 || steady_now() - last_sent < ping_interval) continue;
+      co_await run("select 1", {}, std::nullopt);
+      last_sent = steady_now();
+    }
+    if (batch.rows.size() < count) co_return;
+    // Powers of two keep the number of distinct statements small.
+    count =
+        std::bit_floor(std::min({count * 8, kMaxStreamBatchRows, database_.max_rows, kStreamBatchBytes / largest + 1}));
+  }
+}
+
+}  // namespace skerry::sql::internal

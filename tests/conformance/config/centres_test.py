@@ -1,0 +1,309 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The same service on the centre that SKERRY_TEST_CENTRE names, with nothing changed but its environment."""
+
+import json
+import os
+import pathlib
+import secrets
+import signal
+import statistics
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any
+
+import centres
+import running
+from standalone import Program, binary, environment
+
+KIND = os.environ["SKERRY_TEST_CENTRE"]
+NACOS = ("fake_nacos", "rnacos")
+SERVERS = ("consul", "spring", *NACOS)
+
+
+def only(*kinds: str) -> Callable[[Any], Any]:
+    return lambda test: test if KIND in kinds else None
+
+
+class OnCentre(centres.ProbeTest):
+    centre: Any
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.centre = centres.named(KIND, pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory())))
+        cls.addClassCleanup(cls.centre.kill)
+        cls.centre.start()
+
+    def setUp(self) -> None:
+        super().setUp()
+        self.name, self.shared = f"probe{secrets.token_hex(4)}", f"shared{secrets.token_hex(4)}"
+        self.variables = self.centre.variables | {"SKERRY_CONFIG": f"{self.centre.url}&shared={self.shared}",
+                                                  "PROBE_NAME": self.name, "SKERRY_REQUIRE_CONFIG": "true"}
+
+    def ctl(self, *words: str, stdin: str = "", fails: bool = False, **variables: str) -> str:
+        done = subprocess.run([binary("skerry"), "ctl", "config", *words], input=stdin, capture_output=True, text=True,
+                              env=environment(**self.variables | variables), timeout=running.LIMIT_SECONDS)
+        self.assertIn(done.returncode, (1, 2) if fails else (0,), done.stderr)
+        return done.stdout + done.stderr
+
+    def change(self, *words: str, stdin: str = "") -> str:
+        """The config server is changed through its files."""
+        return self.ctl(*words, *(["--centre", f"file:{self.centre.files}"] if KIND == "spring" else []), stdin=stdin)
+
+    def put(self, name: str, text: str, kind: str = "yaml") -> str:
+        return self.change("put", name, "-", "--format", kind, stdin=text)
+
+    def instance(self, **variables: str) -> Program:
+        return self.probe("config-probe", **self.variables | variables)
+
+    def has(self, probe: Program, **fields: object) -> None:
+        self.assertEqual({name: probe.get("/config").json[name] for name in fields}, fields, probe.output())
+
+    def gets(self, probe: Program, **fields: object) -> None:
+        probe.wait_until(str(fields), lambda: fields.items() <= probe.get("/config").json.items(), interval=0.01)
+
+    def reports(self, probe: Program, reason: str, value: int = 1) -> None:
+        self.wait_for_gauge(probe, f'skerry_config_stale.*default/{self.name}.*"{reason}"', value)
+
+    def test_shared_documents_and_profiles_override_each_other_and_stay_live(self) -> None:
+        self.put(self.shared, "limit: 2\nzip: shared\nports: [1, 2]")
+        self.put(self.name, "limit=3", "properties")
+        probe = self.instance(SKERRY_PROFILES="prod")
+        self.has(probe, limit=3, zip="shared", ports=[1, 2])
+        self.put(f"{self.shared}-prod", "limit: 4\nports: [3]")
+        self.gets(probe, limit=4, zip="shared", ports=[3])
+        self.put(f"{self.name}-prod", "limit: 5")
+        self.gets(probe, limit=5)
+        self.has(self.instance(SKERRY_DATA="other"), limit=3)
+        self.change("delete", f"{self.name}-prod")
+        self.gets(probe, limit=4)
+        self.assertEqual(probe.stop(), 0)
+
+    def test_a_spring_document_becomes_valid_through_a_shared_one(self) -> None:
+        probe = self.instance(SKERRY_PROFILES="prod", REGION="eu")
+        self.put(self.name, "# skerry: spring\nLIMIT: 2\n---\nspring.config.activate.on-profile: prod\n"
+                            "zip: ${REGION:us}-${site.code}\n")
+        probe.wait_for(r"site.code\} has no value")
+        self.put(self.shared, "# skerry: spring\nsite=a\nsite.code=7", "properties")
+        self.gets(probe, limit=2, zip="eu-7")
+        fresh = self.instance(SKERRY_PROFILES="prod", SKERRY_DATA="other")
+        self.has(fresh, limit=2, zip="us-7")
+        self.assertNotIn("rejected", fresh.output())
+
+    def test_a_rejected_version_changes_nothing_also_after_a_restart_or_a_rollback(self) -> None:
+        self.put(self.name, "limit: 2")
+        probe = self.instance()
+        self.put(self.name, "limit: 0\nzip: never")
+        probe.wait_for("expected at least 1")
+        if KIND != "etcd":
+            self.reports(probe, "rejected")
+        self.has(probe, limit=2, zip="")
+        self.has(self.instance(), limit=2, zip="")
+        self.put(self.name, "limit: 2")
+        self.put(self.shared, "ports: [1]")
+        self.gets(probe, limit=2, zip="", ports=[1])
+
+    def test_secrets_are_in_neither_the_log_nor_the_copy(self) -> None:
+        self.variables |= {"SKERRY_SECRET_KEYS": self.ctl("keygen").strip(), "GOOD": 'hunter"${2}', "BAD": "weak-one"}
+        self.put(self.shared, "# skerry: spring\npassword: ${secret:GOOD}")
+        probe = self.instance()
+        self.has(probe, password='hunter"${2}')
+        self.put(self.name, "# skerry: spring\npassword: ${BAD}")
+        probe.wait_for(r"\*\*\* is too weak")
+        copies = "".join(path.read_text() for path in self.folder.glob(".skerry/*/config-cache/*"))
+        self.assertIn("ENC(v1.", copies)
+        self.assertNotRegex(copies + probe.output(), "hunter|weak-one")
+
+    def test_texts_and_the_runtime_document(self) -> None:
+        probe = self.instance()
+        if KIND == "spring":
+            (self.centre.files / f"{self.name}.yml").write_text("skerry.runtime.max-body-bytes: 1")
+            (self.centre.files / self.name).write_text("héllo ${name:x}\n", encoding="utf-8")
+        else:
+            self.put(f"runtime/{self.shared}", "max_body_bytes = 1", "toml")
+            self.put(f"texts/{self.name}", "héllo ${name:x}\n", "text")
+        probe.wait_until("the text", lambda: probe.get("/banner").body.decode() == "héllo ${name:x}\n")
+        probe.wait_until("the limit", lambda: running.request(probe.url, "POST", "/work", "12").status == 413)
+
+    def test_settings_outlast_a_centre_that_is_killed_and_comes_back_empty(self) -> None:
+        self.put(self.shared, "zip: kept")
+        self.put(self.name, "limit: 2")
+        probes = [self.instance()]
+        self.centre.kill()
+        try:
+            waiting = self.start(binary("config-probe"), **self.variables, SKERRY_DATA="other")
+            probes.append(self.instance())
+            waiting.wait_for("waiting for a usable configuration")
+            if KIND != "etcd":
+                self.reports(probes[0], "unreadable")
+        finally:
+            self.centre.start()
+        self.serving(waiting)
+        probes.append(self.instance())
+        for probe in probes:
+            if KIND != "etcd":
+                self.reports(probe, "lost")
+            self.has(probe, limit=2, zip="kept")
+        self.put(self.name, "limit: 3")
+        for probe in probes:
+            # The config server's answer is one document.
+            self.gets(probe, limit=3, zip="" if KIND == "spring" else "kept")
+        self.put(self.shared, "zip: back")
+        self.gets(probes[0], zip="back")
+        if KIND != "etcd":
+            self.reports(probes[0], "lost", 0)
+
+    @only(*SERVERS)
+    def test_a_frozen_centre_is_reported(self) -> None:
+        self.put(self.name, "limit: 2")
+        probe = self.instance()
+        self.centre.process.send_signal(signal.SIGSTOP)
+        try:
+            self.has(self.instance(), limit=2)
+            self.reports(probe, "unreadable")
+        finally:
+            self.centre.process.send_signal(signal.SIGCONT)
+        self.reports(probe, "unreadable", 0)
+        self.put(self.name, "limit: 3")
+        self.gets(probe, limit=3)
+
+    @only(*SERVERS)
+    def test_a_refused_login_is_reported_until_the_file_is_right(self) -> None:
+        self.put(self.name, "limit: 2")
+        self.instance().stop()
+        self.put(self.name, "limit: 3")
+        # Without a token, Consul lists nothing rather than refusing.
+        (self.folder / "secret").write_text("" if KIND == "consul" else "wrong")
+        parameter = "token_file" if KIND == "consul" else "password_file"
+        probe = self.instance(SKERRY_CONFIG=f"{self.variables['SKERRY_CONFIG']}&{parameter}=secret")
+        probe.wait_for("cannot read the configuration centre.*(TOKEN|PASSWORD)")
+        self.reports(probe, "unreadable")
+        self.has(probe, limit=2)
+        (self.folder / "secret").write_text(self.variables.get("CONSUL_HTTP_TOKEN", "s3cret") + "\r\n")
+        self.gets(probe, limit=3)
+
+    @only("consul", *NACOS)
+    def test_each_change_is_pushed(self) -> None:
+        probe = self.instance()
+        delays = []
+        for limit in range(2, 22):
+            start = time.monotonic()
+            if KIND == "rnacos":
+                self.centre.registry.send("POST", "cs/configs", dataId=self.name, group="DEFAULT_GROUP", type="yaml",
+                                          content=f"limit: {limit}")
+            else:
+                self.put(self.name, f"limit: {limit}")
+            self.gets(probe, limit=limit)
+            delays.append(1000 * (time.monotonic() - start))
+        print(f"a change takes {statistics.median(delays):.0f} ms, and at most {max(delays):.0f} ms")
+        self.change("delete", self.name)
+        self.gets(probe, limit=1)
+
+    @only("files", "consul", *NACOS)
+    def test_the_command_does_what_the_centre_allows(self) -> None:
+        name = f"{self.shared}/shop/order"
+        self.assertIn("order.yaml: published", self.put(name, "a: 1\n"))
+        self.assertIn("unchanged", self.put(name, "a: 1\n"))
+        self.assertIn("line 2", self.ctl("put", name, "-", stdin="a: 1\na: 2", fails=True))
+        self.assertIn("has the format", self.ctl("put", name, "-", "--format", "toml", stdin="a = 2", fails=True))
+        self.assertIn("-a: 1\n+a: 2", self.ctl("diff", name, "--file", "-", stdin="a: 2\n"))
+        self.ctl("put", name, "-", "--dry-run", stdin="a: 2")
+        for words in (["history"], ["status"], ["gray", "abort"], ["delete", "--if-version", "1"]):
+            self.assertIn("this command has no", self.ctl(*words, name, fails=True))
+        self.assertEqual(self.ctl("get", name, "--served"), '{"a":1}')
+        self.assertIn("does not exist", self.ctl("get", "shop/order", fails=True))
+        archive = {"documents": [{"namespace": self.shared, "group": "shop", "data_id": "order", "format": "yaml",
+                                  "text": "a: 3", "schemas": {}}]}
+        self.assertIn("other content", self.ctl("import", "-", stdin=json.dumps(archive), fails=True))
+        self.ctl("import", "-", "--on-conflict", "overwrite", stdin=json.dumps(archive))
+        self.assertEqual(self.ctl("get", name), "a: 3")
+        if KIND in NACOS:
+            self.assertIn("does not let clients list", self.ctl("list", fails=True))
+            return
+        self.assertEqual(self.ctl("list", self.shared), f"{name}\n")
+        self.assertEqual(json.loads(self.ctl("export", self.shared)), archive)
+        old, new = self.ctl("keygen"), self.ctl("keygen")
+        self.ctl("put", name, "-", stdin="a: ${secret:WORD}", WORD="open", SKERRY_SECRET_KEYS=old)
+        self.ctl("reencrypt", self.shared, SKERRY_SECRET_KEYS=new + old)
+        self.assertEqual(self.ctl("get", name, "--decrypt", SKERRY_SECRET_KEYS=new), "a: open")
+
+    @only("etcd")
+    def test_a_shared_document_has_a_schema_a_status_and_gray_releases(self) -> None:
+        self.assertIn("zip is read as a number", self.put(f"unread/{self.name}", "zip: 01234"))
+        chosen, other = self.instance(SKERRY_INSTANCE="a"), self.instance()
+        chosen.wait_until("both report", lambda: self.ctl("status", self.shared).count(self.name + " ") == 2)
+        words = (self.shared, "-", "--format", "yaml", "--wait")
+        self.assertIn("is a secret", self.ctl("put", *words, stdin="# skerry: spring\nPASSWORD: a", fails=True))
+        self.assertIn("rejected", self.ctl("put", *words, stdin="limit: 0", fails=True))
+        self.assertNotIn("warning", self.ctl("put", *words, stdin="zip: 01234"))
+        self.ctl("gray", "start", *words, "--instance", "a", stdin="limit: 2")
+        self.has(chosen, limit=2)
+        self.has(other, limit=1, zip="01234")
+
+    @only("files")
+    def test_a_config_map_is_followed_across_its_symbolic_links(self) -> None:
+        mount = self.folder / "mount"
+
+        def update(limit: int) -> None:
+            (mount / f"..{limit}").mkdir(parents=True)
+            (mount / f"..{limit}" / "document").write_text(f"limit: {limit}\r\nzip: 01234\r\n", encoding="utf-16")
+            (mount / "..next").symlink_to(f"..{limit}")
+            (mount / "..next").replace(mount / "..data")
+
+        update(2)
+        (mount / f"{self.name}.yaml").symlink_to("..data/document")
+        probe = self.instance(SKERRY_CONFIG="file:mount?poll_interval=50ms")
+        for limit in (3, 4):
+            update(limit)
+            self.gets(probe, limit=limit, zip="01234")
+        self.assertEqual(self.ctl("list", "--centre", f"file:{mount}"), f"public/default/{self.name}\n")
+
+    @only("consul")
+    def test_the_layouts_of_spring_cloud_consul(self) -> None:
+        for layout, key, value in (("yaml", "data", "ports: [1, 2]"), ("keys", "ports", "1, 2")):
+            probe = self.instance(SKERRY_CONFIG=f"{self.centre.url}&layout={layout}&profiles=prod")
+            self.has(probe, ports=[])
+            self.centre.registry.put(0, f"/v1/kv/config/{self.name},prod/{key}", value)
+            self.gets(probe, ports=[1, 2])
+
+    @only("fake_nacos")
+    def test_a_gray_release_reaches_its_instances_and_no_copy(self) -> None:
+        self.put(self.name, "limit: 2")
+        chosen = self.instance(SKERRY_CONFIG=self.variables["SKERRY_CONFIG"] + "&gray_tag=canary")
+        document = {"dataId": f"{self.name}.yaml", "group": "DEFAULT_GROUP"}
+        self.centre.registry.administer("ConfigPublishRequest", **document, content="limit: 3",
+                                        additionMap={"tag": "canary"})
+        self.gets(chosen, limit=3)
+        self.has(self.instance(NACOS_PASSWORD="wrong"), limit=2)
+        self.has(self.instance(), limit=2)
+        self.centre.registry.administer("ConfigRemoveRequest", **document, tag="canary")
+        self.gets(chosen, limit=2)
+
+    @only("spring")
+    def test_tls_and_a_context_path(self) -> None:
+        self.put(self.name, "limit: 2")
+        cert, key = self.certificate("server")
+        server = self.enterContext(centres.spring_peers.config_server(self.centre.files, settings={
+            "server.ssl.certificate": cert, "server.ssl.certificate-private-key": key,
+            "server.servlet.context-path": "/settings"}))
+        url = f"spring+https://{server.address}/settings"
+        self.has(self.instance(SKERRY_CONFIG=f"{url}?ca_file={cert}"), limit=2)
+        self.assertIn("certificate", self.ctl("get", self.name, "--centre", url, fails=True))
+
+    @only("spring")
+    def test_labels_and_the_secrets_of_the_config_server(self) -> None:
+        secret = running.request(self.centre.process.url, "POST", "/encrypt", "opened", {"content-type": "text/plain"})
+        self.put(f"release/next/{self.name}", f"password: '{{cipher}}{secret.body.decode()}'\nother: '{{cipher}}00'")
+        self.variables["SKERRY_CONFIG"] += "&label=release/next"
+        probe = self.instance()
+        self.has(probe, password="opened")
+        self.assertIn("opened", self.ctl("get", self.name))
+        self.assertIn("read-only", self.ctl("put", self.name, "-", "--format", "yaml", stdin="a: 1", fails=True))
+        self.put(f"release/next/{self.name}", "password: '{cipher}00'")
+        probe.wait_for("encrypt.key")
+        self.has(probe, password="opened")
+
+
+if __name__ == "__main__":
+    running.main()

@@ -1,0 +1,216 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fmt/ranges.h>
+
+#include "tests/conformance/mysql/fixture.h"
+
+#include "skerry/base/json.h"
+#include "skerry/sql/patch.h"
+#include "skerry/sql/testing/marks.h"
+
+namespace skerry::sql {
+namespace {
+
+Task<> expect_stored(Database& db, std::string type, Value value, std::optional<Value> read = std::nullopt) {
+  co_await db.execute(fmt::format("create table one (v {})", type));
+  co_await db.execute("insert into one values (?)", value);
+  const Value found = co_await db.exactly_one<Value>("select v from one");
+  EXPECT_TRUE(found == read.value_or(value)) << type;
+  co_await db.execute("drop table one");
+}
+
+TEST_F(Mysql, values_come_back_as_they_were_stored) {
+  with_database([](Database& db) -> Task<> {
+    const std::vector<std::pair<std::string, Value>> cases{{"tinyint", -128},
+                                                           {"smallint unsigned", 65535},
+                                                           {"mediumint", -5},
+                                                           {"int unsigned", 4'000'000'000},
+                                                           {"bigint", INT64_MIN},
+                                                           {"bigint unsigned", "18446744073709551615"},
+                                                           {"bit(9)", 258},
+                                                           {"year", 2026},
+                                                           {"float", 0.1},
+                                                           {"double", 1.0 / 3},
+                                                           {"decimal(30, 2)", "1234567890123456789012345678.90"},
+                                                           {"int", {}},
+                                                           {"text", std::string("😀\0'\\ ", 8)},
+                                                           {"text", ""},
+                                                           {"enum('a', 'b')", "b"},
+                                                           {"json", "[1]"},
+                                                           {"date", "2024-02-29"},
+                                                           {"time(6)", "-100:02:03.000004"},
+                                                           {"blob", Blob{std::string("\0\xff", 2)}},
+                                                           {"varbinary(9)", Blob{}},
+                                                           {"longblob", Blob{std::string(17 << 20, '\xfe')}}};
+    for (const auto& [type, value] : cases) co_await expect_stored(db, type, value);
+    const Timestamp time = std::chrono::sys_days(2026y / 1 / 31) + 1us;
+    for (const char* type : {"datetime(6)", "timestamp(6)"})
+      co_await expect_stored(db, type, values(time)[0], "2026-01-31 00:00:00.000001");
+    co_await expect_equal(db.exactly_one<Timestamp>("select from_unixtime(60)"), Timestamp(60s));
+    co_await expect_error_with("max_allowed_packet", db.execute("select ?", std::string(21 << 20, 'x')));
+  });
+}
+
+TEST_F(Mysql, keys_that_differ_in_case_or_a_trailing_space_stay_different) {
+  with_counter([](Database& db) -> Task<> {
+    co_await expect_equal(db.execute("insert into t (k) values ('N'), ('n '), ('ñ')"), 3);
+    co_await expect_equal(db.exactly_one<std::string>("select k from t where k = ?", "n "), "n ");
+    co_await expect_equal(
+        db.exactly_one<int>("select count(*) from t where k not in (?1) and not k in (?1)", std::vector<int>()), 4);
+  });
+}
+
+struct CounterChange {
+  Patch<int> v;
+};
+BOOST_DESCRIBE_STRUCT(CounterChange, (), (v))
+
+TEST_F(Mysql, an_update_counts_the_rows_that_it_matches) {
+  with_counter([](Database& db) -> Task<> {
+    const auto change = co_await parse_json<CounterChange>(R"({"v":0})");
+    co_await expect_equal(patch(db, "update t set {changes} where k = ?", change, "n"), 1);
+    co_await expect_error_with("multiple assignments", patch(db, "update t set v = 1, {changes}", change));
+    for (const int count : {1, 0})
+      co_await expect_equal(db.execute(upsert(db, "insert into t (k) values ($1) on conflict do nothing"), "a"), count);
+  });
+}
+
+TEST_F(Mysql, errors_have_the_codes_of_the_other_engines_and_no_values) {
+  options_.max_rows = 1;
+  with_counter([](Database& db) -> Task<> {
+    co_await db.execute("create table u (a varchar(9), b int not null, unique (b, a))");
+    const std::vector<std::pair<const char*, const char*>> cases{
+        {"insert into u values ('secret', 1), ('secret', 1)", "ALREADY_EXISTS"},
+        {"update t set v = -1", "FAILED_PRECONDITION"},
+        {"insert into u (a) values ('')", "FAILED_PRECONDITION"},
+        {"update t set v = 'secret'", "INVALID_ARGUMENT"},
+        {"update t set k = repeat('secret', 9)", "INVALID_ARGUMENT"},
+        {"select 1 union select 2", "RESOURCE_EXHAUSTED"},
+        {"select ?", "INTERNAL"},
+        {"delete from t; delete from u", "INTERNAL"},
+        {"commit", "INTERNAL"},
+        {"set autocommit = 0", "INTERNAL"},
+        {"", "INTERNAL"}};
+    for (const auto& [sql, code] : cases) {
+      const auto done = co_await db.query(sql).result();
+      const Error error = done ? Error::unknown("none") : done.error();
+      EXPECT_EQ(code_name(error.code()), code) << error.to_string();
+      EXPECT_FALSE(error.to_string().contains("secret") || mark_of(error) == "public") << error.to_string();
+      EXPECT_EQ(fmt::to_string(fmt::join(duplicate_columns(error), " ")), sql == cases[0].first ? "b a" : "");
+    }
+    co_await expect_error_with("INVALID_ARGUMENT", db.execute("update t set k = ?", "\xff"));
+    co_await expect_error_with("UNIMPLEMENTED: MySQL", db.notify("a"));
+  });
+}
+
+TEST_F(Mysql, concurrent_transactions_on_all_workers_lose_no_update) {
+  options_.postgres.max_connections = 3;
+  with_counter([](Database& db) -> Task<> {
+    const std::vector<TransactionOptions> all{
+        {}, {.isolation = Isolation::kRepeatableRead}, {.lock = "n", .attempts = 1}};
+    for (const TransactionOptions& options : all) {
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        for (int i = 0; i < 30; ++i)
+          scope.go_on(Runtime::current().worker(i % 2), [&] { return db.transaction(options, increment); });
+        co_return;
+      });
+    }
+    co_await expect_equal(counter(db), 90);
+  });
+}
+
+TEST_F(Mysql, a_failed_statement_fails_its_transaction_unless_it_is_in_a_savepoint) {
+  with_counter([](Database& db) -> Task<> {
+    co_await expect_error_with("an earlier statement failed", db.transaction([](Transaction& tx) -> Task<> {
+      co_await increment(tx);
+      (void)co_await tx.execute("update t set v = -1").result();
+    }));
+    const char* add = "update t set v = v + ?";
+    const std::vector<Statement> batch{{add, values(5)}, {add, values(-9)}, {add, values(5)}, {"drop table t"}};
+    co_await expect_error_with("FAILED_PRECONDITION", db.batch(batch));
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      co_await expect_error_with("FAILED_PRECONDITION", tx.savepoint([&]() -> Task<> {
+        co_await increment(tx);
+        co_await tx.savepoint([&] { return increment(tx); });
+        co_await tx.execute("update t set v = -1");
+      }));
+      co_await increment(tx);
+    });
+    co_await expect_equal(counter(db), 1);
+  });
+}
+
+TEST_F(Mysql, a_strict_database_refuses_ddl_that_would_commit_earlier_writes) {
+  options_.strict = true;
+  with_counter([](Database& db) -> Task<> {
+    co_await expect_error_with("commits the earlier writes", db.transaction([](Transaction& tx) {
+      return tx.script("create table a (n int); update t set v = 1; drop table a");
+    }));
+    co_await expect_equal(counter(db), 0);
+  });
+}
+
+TEST_F(Mysql, a_stream_passes_max_rows_and_its_consumer_can_use_the_transaction) {
+  options_.max_rows = 100;
+  with_counter([](Database& db) -> Task<> {
+    std::vector<std::vector<Value>> rows;
+    for (int i = 1; i <= 1500; ++i) rows.push_back(values(std::to_string(i), i));
+    co_await expect_equal(db.transaction([&](Transaction& tx) { return tx.copy_rows("t", {"k", "v"}, rows); }), 1500);
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      for (const int count : {0, 1, 9, 1500}) {
+        int seen = 0;
+        co_await tx.stream<int>(Query("select v from t where k <> 'n' order by v limit ?", count),
+                                [&](int v) -> Task<> {
+                                  EXPECT_EQ(v, ++seen);
+                                  if (v == 600) co_await increment(tx);
+                                });
+        EXPECT_EQ(seen, count);
+      }
+    });
+    co_await expect_error_with(
+        "enough", db.stream<int>("select v from t", [](int) -> Task<> { co_await Error::aborted("enough"); }));
+    co_await expect_equal(counter(db), 1);
+  });
+}
+
+TEST_F(Mysql, prepared_statements_are_reused_and_limited_and_follow_their_table) {
+  options_.postgres.max_connections = 1;
+  with_counter([](Database& db) -> Task<> {
+    for (int i = 0; i < 600; ++i) co_await expect_equal(db.exactly_one<int>(fmt::format("select {}", i / 2)), i / 2);
+    const auto counts = co_await db.query("show status where variable_name in ('Com_stmt_close', 'Com_stmt_prepare')");
+    EXPECT_EQ(counts.at(0).get<std::string>("value"), "201");
+    EXPECT_EQ(counts.at(1).get<std::string>("value"), "301");
+    const Row before = co_await db.exactly_one("select * from t");
+    co_await db.execute("alter table t rename column k to name");
+    const Row after = co_await db.exactly_one("select * from t");
+    EXPECT_EQ(before.columns()[0] + after.columns()[0], "kname");
+  });
+}
+
+TEST_F(Mysql, an_argument_does_not_pass_through_the_former_type_of_its_column) {
+  options_.postgres.max_connections = 1;
+  with_database([](Database& db) -> Task<> {
+    for (const char* type : {"int", "double", "decimal(9, 2)", "date", "time"}) {
+      co_await db.execute(fmt::format("create table codes (code {})", type));
+      const std::string insert = fmt::format("insert into codes values (?) -- {}", type);
+      co_await db.execute(insert, nullptr);
+      co_await db.execute("alter table codes modify code text");
+      co_await db.execute(insert, "010203");
+      co_await expect_equal(db.exactly_one<std::string>("select max(code) from codes"), "010203");
+      co_await db.execute("drop table codes");
+    }
+  });
+}
+
+TEST_F(Mysql, the_sample_of_the_guide_runs) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table tags (id serial, name varchar(20) unique)");
+    auto id = co_await db.transaction([](sql::Transaction& tx) -> Task<std::int64_t> {
+      co_await tx.execute("insert into tags (name) values (?)", "new");
+      co_return co_await tx.exactly_one<std::int64_t>("select last_insert_id()");
+    });
+    EXPECT_EQ(id, 1);
+  });
+}
+
+}  // namespace
+}  // namespace skerry::sql

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "tests/conformance/mysql/fixture.h"
+#include "tests/support/fault_proxy.h"
+
+#include "skerry/async/race.h"
+
+namespace skerry::sql {
+namespace {
+
+// It has no TLS.
+std::string second_server() {
+  return std::getenv("SKERRY_SECOND_SERVER");  // NOLINT(concurrency-mt-unsafe): no test changes the environment.
+}
+
+// Returns the credentials. The password is longer than the server's nonce.
+Task<std::string> create_user(Database& admin, std::string name, std::string plugin = {}) {
+  co_await admin.execute(fmt::format("create user '{0}' identified {1} by 'secret{0}'", name, plugin));
+  const auto database = co_await admin.exactly_one<std::string>("select database()");
+  co_await admin.execute(fmt::format("grant all on `{}`.* to '{}'", database, name));
+  co_return fmt::format("{0}:secret{0}", name);
+}
+
+std::string new_user() { return random_id().substr(0, 20); }
+
+TEST_F(Mysql, both_logins_work_on_each_transport_with_a_cold_and_a_warm_cache) {
+  with_database([this](Database& admin) -> Task<> {
+    const auto socket = co_await admin.exactly_one<std::string>("select @@socket");
+    const std::vector<std::string> transports{"ssl-mode=disabled", "", "socket=" + socket};
+    for (const char* plugin : {"with caching_sha2_password", "with mysql_native_password"}) {
+      const std::string credentials = co_await create_user(admin, new_user(), is_mariadb() ? "" : plugin);
+      for (const std::string& transport : transports) {
+        co_await admin.execute("flush privileges");
+        for (int i = 0; i < 2; ++i) {
+          const auto db = co_await open(fmt::format("mysql://{}@{}?{}", credentials, address_of(url_), transport));
+          const Row cipher = co_await db->exactly_one("show status like 'Ssl_cipher'");
+          EXPECT_EQ(cipher.get<std::string>("value") != "", transport.empty());
+        }
+        co_await expect_error_with("UNAUTHENTICATED",
+                                   open(fmt::format("mysql://{}x@{}?{}", credentials, address_of(url_), transport)));
+      }
+    }
+    co_await expect_error_with("NOT_FOUND", open(url_ + "/missing"));
+  });
+}
+
+TEST_F(Mysql, certificates_are_verified_in_both_directions) {
+  with_database([this](Database& admin) -> Task<> {
+    const auto ca = co_await admin.exactly_one<std::string>("select @@ssl_ca");
+    const auto key = co_await admin.exactly_one<std::string>("select @@ssl_key");
+    co_await expect_error_with("UNAUTHENTICATED", open(url_ + "?ssl-mode=verify_identity"));
+    co_await expect_error_with("UNAUTHENTICATED", open(url_ + "?ssl-server-name=other&ssl-ca=" + ca));
+    co_await expect_error_with("offers no TLS", open(second_server() + "?ssl-mode=required"));
+    const std::string user = new_user();
+    const std::string credentials = co_await create_user(admin, user);
+    co_await admin.execute(fmt::format("alter user '{}' require x509", user));
+    const std::string url = fmt::format("mysql://{}@{}?ssl-ca={}", credentials, address_of(url_), ca);
+    co_await expect_error_with("UNAUTHENTICATED", open(url));
+    const auto db = co_await open(fmt::format("{}&ssl-cert={}&ssl-key={}", url, ca, key));
+    co_await create_counter(*db);
+    co_await expect_equal(counter(*db), 0);  // on a second connection
+  });
+}
+
+TEST_F(Mysql, a_deadline_ends_the_statement_on_the_server_and_undoes_its_transaction) {
+  with_counter([](Database& db) -> Task<> {
+    // A statement that waits for a lock does not notice that its client has gone.
+    const std::string waits =
+        "exists (select 1 from information_schema.processlist where info like 'update t set v = 7%')";
+    co_await db.transaction([&](Transaction& holder) -> Task<> {
+      co_await increment(holder);
+      co_await expect_error_with("DEADLINE_EXCEEDED", db.execute(Query("update t set v = 7").timeout(100ms)));
+      co_await with_timeout(20s, until_true(db, "select not " + waits));
+      Task<> waiting = db.transaction(
+          [](Transaction& tx) { return tx.script("insert into t values ('x', 1); update t set v = 7"); });
+      co_await race(std::move(waiting), until_true(db, "select " + waits));
+      co_await with_timeout(20s, until_true(db, "select not " + waits));
+    });
+    co_await expect_equal(db.exactly_one<int>("select sum(v) from t"), 1);
+  });
+}
+
+TEST_F(Mysql, a_lost_connection_is_retried_only_before_the_commit) {
+  conformance::FaultProxy proxy(port());
+  options_.url = url_through(proxy.port());
+  with_counter([&](Database& db) -> Task<> {
+    proxy.drop_request("update t");
+    co_await db.transaction(increment);
+    EXPECT_EQ(db.stats().retries, 1U);
+    proxy.drop_reply_to("\3commit");
+    co_await expect_error_with("UNKNOWN", db.transaction(increment));
+    proxy.drop_reply_to("marker");
+    co_await expect_error_with("UNKNOWN", db.execute("update t set v = v + 1 where k <> ?", "marker"));
+    co_await expect_equal(counter(db), 3);
+  });
+}
+
+TEST_F(Mysql, a_frozen_server_fails_calls_until_it_continues) {
+  conformance::FaultProxy proxy(port());
+  options_.url = url_through(proxy.port());
+  with_counter([&](Database& db) -> Task<> {
+    co_await counter(db);
+    proxy.stall();
+    co_await expect_error_with("did not answer within 20 ms", db.execute(Query("update t set v = 7").timeout(20ms)));
+    options_.postgres.connect_timeout = 20ms;
+    co_await expect_error_with("did not accept a connection", Database::open(options_));
+    proxy.resume();
+    co_await db.transaction(increment);
+    co_await expect_equal(counter(db), 1);
+  });
+}
+
+TEST_F(Mysql, a_frozen_client_loses_its_locks) {
+  options_.postgres.idle_transaction_timeout = 1s;
+  with_counter([](Database& db) -> Task<> {
+    const TransactionOptions locked{.lock = "n", .attempts = 1};
+    co_await expect_error_with("lost the connection", db.transaction(locked, [&](Transaction& tx) -> Task<> {
+      co_await increment(tx);
+      co_await db.transaction(locked, increment);
+      co_await increment(tx);
+    }));
+    co_await expect_equal(counter(db), 1);
+  });
+}
+
+TEST_F(Mysql, a_refused_login_and_a_vanished_database_are_reported_and_pass) {
+  with_counter([this](Database& admin) -> Task<> {
+    const std::string user = new_user();
+    const std::string credentials = co_await create_user(admin, user);
+    options_.url = fmt::format("mysql://{}@{}", credentials, address_of(url_));
+    options_.postgres.max_lifetime = 0ms;
+    const auto db = co_await Database::open(options_);
+    co_await admin.execute(fmt::format("alter user '{0}' identified by 'new{0}'", user));
+    co_await expect_error_with("check the user and password", counter(*db));
+    options_.url += "?password=new" + user;
+    co_await db->reconfigure(options_);
+    co_await expect_equal(counter(*db), 0);
+    co_await admin.execute(fmt::format("drop database `{}`", options_.schema));
+    co_await expect_error_with("UNAVAILABLE: Unknown database", db->query("select 1"));
+    co_await open(url_);
+    co_await db->query("select 1");
+  });
+}
+
+TEST_F(Mysql, writes_follow_the_host_that_is_up_and_writable) {
+  std::optional<conformance::FaultProxy> proxy(std::in_place, port());
+  with_counter([&](Database& first) -> Task<> {
+    const auto second = co_await open(second_server());
+    co_await create_counter(*second);
+    const std::string user = new_user();
+    co_await create_user(first, user);
+    const std::string credentials = co_await create_user(*second, user);
+    options_.postgres.replica_url = second_server();
+    const auto db = co_await open(
+        fmt::format("mysql://{}@{},127.0.0.1:{}", credentials, address_of(second_server()), proxy->port()));
+    co_await db->transaction(increment);
+    co_await second->execute("set global read_only = 1");
+    co_await db->execute("update t set v = 7");
+    co_await second->execute("set global read_only = 0");
+    proxy.reset();
+    co_await db->transaction(increment);
+    co_await expect_equal(counter(first), 7);
+    co_await expect_error_with("READ ONLY", db->replica().execute("delete from t"));
+    co_await expect_equal(counter(db->replica()), 2);
+  });
+}
+
+}  // namespace
+}  // namespace skerry::sql

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The suites that run on SQLite and PostgreSQL, given the URL of MySQL or MariaDB, and this folder's own cases."""
+
+import os
+import subprocess
+import sys
+import unittest
+
+from mysql_server import ROOT, MysqlServer
+
+sys.path.append(str(ROOT / "tests/e2e"))
+import running  # noqa: E402
+
+# The cases of this folder test the same with MySQL's syntax.
+OTHER_DIALECT = (
+    # RETURNING, partial indexes, VALUES as a table, WITH before INSERT, and a backslash in a string.
+    "QueryTest.exactly_one_commits_no_write*", "SqlModels.*patch*", "QueryTest.a_unique_violation*",
+    "QueryTest.a_list_is_not_taken*", "QueryTest.a_timeout_stops*", "MigrationSetTest.compiled_files*",
+    # The server computes the whole result of a stream first, and these are endless.
+    "QueryTest.a_stream_passes*", "QueryTest.*an_endless_stream", "QueryTest.a_cancelled_stream*",
+    # A migration is not rolled back, has other settings, and has no ledger of an earlier release.
+    "MigrationSetTest.a_failed_file*", "MigrationSetTest.temporary_tables*", "MigrationSetTest.a_released_ledger*")
+
+
+class OnMysql(unittest.TestCase):
+    KIND = "mysql"
+    server: MysqlServer
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.server = cls.enterClassContext(MysqlServer(cls.KIND))
+
+    def run_suite(self, program: str, cases: str, **variables: str) -> None:
+        done = subprocess.run(
+            [running.EndToEnd.binaries / program, "--gtest_brief=1",
+             f"--gtest_filter={cases}-*OnPostgres.*:{':'.join(OTHER_DIALECT)}"],
+            env=os.environ | {"SKERRY_TEST_ENGINE": self.server.url} | variables, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, text=True, errors="replace", timeout=900, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertRegex(done.stdout, r"PASSED  \] [1-9]")
+
+    def test_engine(self) -> None:
+        with MysqlServer("mariadb", has_tls=False) as second:
+            self.run_suite("mysql_conformance", "*", SKERRY_SECOND_SERVER=second.url)
+
+    def test_sql(self) -> None:
+        self.run_suite("sql_test", "QueryTest.*:MigrationSetTest.*")
+        self.run_suite("sql_models_test", "*")
+
+    def test_events(self) -> None:
+        self.run_suite("events_test", "InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.*")
+
+    def test_sagas(self) -> None:
+        self.run_suite("saga_test", "Runner*:SagaAdmin.*:SagaBarrier.*:SagaCrash.*:SagaGuide.*:SagaTable.*")
+
+    def test_jobs(self) -> None:
+        self.run_suite("schedule_test", "SchedulerTest.*")
+
+    def test_queues(self) -> None:
+        self.run_suite("queue_test", "QueueOutbox.*")
+
+    def test_idempotency(self) -> None:
+        self.run_suite("idempotency_test", "Idempotent.*")
+
+    def test_ctl_outbox(self) -> None:
+        self.run_suite("cmd_ctl_test", "EventsOnBroker.an_operator_discards*")
+
+
+class OnMariadb(OnMysql):
+    KIND = "mariadb"
+
+
+if __name__ == "__main__":
+    running.main()
