@@ -232,7 +232,9 @@ class ConfigCommand {
     const Result<config::DocumentStatus> found = co_await settled_status().result();
     if (found) text += arguments_.wait ? config_status_text(*found) : gray_selection_text(*found);
     output_ += arguments_.json ? platform::change_json(outcome, found) + '\n' : text;
-    if (arguments_.wait) co_await (found ? verdict(*found) : Result<>(fail(found.error())));
+    if (!arguments_.wait) co_return;
+    if (!found) co_await fail(found.error());
+    co_await verdict(*found);
   }
 
   Task<config::Store::Outcome> reencrypt_one(config::DocumentInfo document, config::WriteOptions options) {

@@ -273,7 +273,8 @@ Task<> SchemaCheck::run() {
       std::lock_guard lock(mutex_);
       if (entries_) break;
     }
-    co_await sleep(done ? kSchemaOutageDelay : note_failure(done.error()));
+    const auto pause = done ? kSchemaOutageDelay : note_failure(done.error());
+    co_await sleep(pause);
   }
   co_await check_late();
   for (;;) {
