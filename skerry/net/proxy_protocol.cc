@@ -127,6 +127,7 @@ class ProxiedStream final : public Stream {
   bool can_send_files() const override { return below_->can_send_files(); }
   IoResult try_send_file(const FileSlice& slice) override { return below_->try_send_file(slice); }
   void shutdown_write() override { below_->shutdown_write(); }
+  void reset_on_close() override { below_->reset_on_close(); }
   Address local_address() const override {
     return header_.destination ? *header_.destination : below_->local_address();
   }

@@ -77,6 +77,8 @@ class Stream {
   }
   /// Half-closes the connection; reading is still possible. Call it after all writes have completed.
   virtual void shutdown_write() = 0;
+  /// Makes the destructor reset the connection, so that the kernel drops at once what the peer has not read.
+  virtual void reset_on_close() {}
   virtual Address local_address() const = 0;
   virtual Address peer_address() const = 0;
   /// The negotiated TLS parameters (skerry/net/tls.h); null without TLS and until the handshake completes.

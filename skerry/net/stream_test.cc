@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <netinet/tcp.h>
 
 #include <array>
 #include <string>
@@ -13,6 +14,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/net/listener.h"
+#include "skerry/net/socket/tcp.h"
 
 namespace skerry::net {
 namespace {
@@ -66,6 +68,15 @@ TEST(Listener, returns_only_pending_connections) {
     EXPECT_EQ(std::string_view(buffer.data(), size), "still heard");
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
+TEST(Stream, limits_how_long_the_kernel_keeps_unsent_bytes_after_a_close) {
+  const UniqueFd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  std::make_unique<TcpStream>(UniqueFd(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0))).reset();
+  unsigned milliseconds = 0;
+  socklen_t size = sizeof milliseconds;
+  ASSERT_EQ(::getsockopt(socket.get(), IPPROTO_TCP, TCP_USER_TIMEOUT, &milliseconds, &size), 0);
+  EXPECT_EQ(milliseconds, 15'000U);
 }
 
 TEST(Stream, carries_bytes_both_ways) {

@@ -206,6 +206,11 @@ TEST(ServerLimits, disconnects_client_that_does_not_read) {
                co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
                co_await eventually([&] { return served.server.counters().requests == 1; });
                co_await eventually([&] { return served.server.counters().open_connections == 0; });
+               // After an orderly close, the kernel would keep megabytes for this client and then end the stream.
+               std::string buffer(1 << 16, 0);
+               Result<std::size_t> read = buffer.size();
+               while (read && *read > 0) read = co_await net::read_some(connection->stream(), buffer).result();
+               EXPECT_FALSE(read);
              },
              {.write_timeout = 30ms});
 }

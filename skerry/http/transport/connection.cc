@@ -256,6 +256,7 @@ void Connection::timer_expired() {
   const TimePoint now = steady_now();
   if (now >= write_deadline_) {
     write_timed_out_ = true;
+    stream_->reset_on_close();
     return close_now();
   }
   if (now >= end_) {

@@ -130,6 +130,11 @@ IoResult TcpStream::try_send_file(const FileSlice& slice) {
 
 void TcpStream::shutdown_write() { ::shutdown(fd_.get(), SHUT_WR); }
 
+void TcpStream::reset_on_close() {
+  const linger none{.l_onoff = 1, .l_linger = 0};
+  ::setsockopt(fd_.get(), SOL_SOCKET, SO_LINGER, &none, sizeof none);
+}
+
 Address TcpStream::local_address() const { return name_of(fd_.get(), &::getsockname); }
 
 Address TcpStream::peer_address() const { return name_of(fd_.get(), &::getpeername); }

@@ -22,6 +22,7 @@ class TcpStream final : public Stream {
   bool can_send_files() const override { return true; }
   IoResult try_send_file(const FileSlice& slice) override;
   void shutdown_write() override;
+  void reset_on_close() override;
   Address local_address() const override;
   Address peer_address() const override;
 

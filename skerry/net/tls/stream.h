@@ -47,6 +47,7 @@ class TlsStream final : public Stream {
   /// Reads on this thread: the slice should be in the page cache.
   IoResult try_send_file(const FileSlice& slice) override;
   void shutdown_write() override;
+  void reset_on_close() override { below_->reset_on_close(); }
   Address local_address() const override { return below_->local_address(); }
   Address peer_address() const override { return below_->peer_address(); }
   std::shared_ptr<const TlsInfo> tls() const override;
