@@ -233,7 +233,7 @@ class ConfigCommand {
     if (found) text += arguments_.wait ? config_status_text(*found) : gray_selection_text(*found);
     output_ += arguments_.json ? platform::change_json(outcome, found) + '\n' : text;
     if (!arguments_.wait) co_return;
-    if (!found) co_await fail(found.error());
+    if (!found) co_await found.error();
     co_await verdict(*found);
   }
 
