@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/discovery/registries/nacos_registrar.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "skerry/async/finally.h"
 #include "skerry/async/internal/until_changed.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/discovery/internal/settings.h"
 
 namespace skerry::discovery {
@@ -14,6 +16,8 @@ namespace {
 
 // Nacos collects changes for about 0.6 s before it tells the callers.
 constexpr std::chrono::seconds kNacosLeaveDelay{1};
+constexpr BackoffPolicy kNacosRestorePause{
+    .first = std::chrono::seconds(2), .max = std::chrono::seconds(30), .jitter = 0.1};
 
 }  // namespace
 
@@ -42,7 +46,8 @@ Task<> NacosRegistrar::run() {
   };
   const auto on_failure = [this](const Error& error) {
     if (std::exchange(failure_, error.code()) != error.code() && options_.on_state) options_.on_state(fail(error));
-    return error.code() != Code::kInvalidArgument && (error.code() != Code::kPermissionDenied || was_registered_);
+    if (error.code() == Code::kInvalidArgument) return was_registered_ && current_entry().has_value();
+    return was_registered_ || error.code() != Code::kPermissionDenied;
   };
   return finally(race(client_.keep_session(nacos::Module::kNaming, body, on_failure), follow_overrides()),
                  [this]() -> Task<> {
@@ -62,17 +67,27 @@ Task<> NacosRegistrar::follow_overrides() {
   return nacos::follow_documents(client_, std::move(watch));
 }
 
+Result<NacosEntry> NacosRegistrar::current_entry() const {
+  const Live<Instance>::Snapshot current = instance_.get();
+  if (name_of(*current) == name_) return nacos_entry(*current, client_.settings(), *overrides_.get());
+  return fail(
+      Error::invalid_argument("{}: the namespace, service and id of a registered instance cannot change", name_.id));
+}
+
+// A cluster can drop the entry of a live session, as when the server of the former session wakes up and ends that one.
+// An instance that is offline in the console looks the same, and stays offline when it registers again.
+Task<> NacosRegistrar::restore(nacos::Session& session, nacos::Host host) const {
+  const nacos::ServiceHosts listed = co_await nacos::query_service(session, name_.service);
+  if (std::ranges::any_of(listed.hosts, [&](const nacos::Host& one) { return one.address == host.address; })) co_return;
+  co_await nacos::register_host(session, name_.service, std::move(host));
+}
+
 Task<> NacosRegistrar::register_changes(nacos::Session& session) {
   co_await has_overrides_.wait();
-  for (;;) {
+  for (Backoff pause(kNacosRestorePause);;) {
     const Live<Instance>::Watcher changes = instance_.watch();
     const Live<TextMap>::Watcher overridden = overrides_.watch();
-    const Live<Instance>::Snapshot current = instance_.get();
-    if (name_of(*current) != name_) {
-      co_await Error::invalid_argument("{}: the namespace, service and id of a registered instance cannot change",
-                                       name_.id);
-    }
-    const NacosEntry entry = co_await nacos_entry(*current, client_.settings(), *overrides_.get());
+    const NacosEntry entry = co_await current_entry();
     if (registered_ != entry.host) {
       co_await store_nacos_overflow(client_, entry);
       // r-nacos keeps a former address, and takes the weight 1 for "unchanged".
@@ -86,7 +101,11 @@ Task<> NacosRegistrar::register_changes(nacos::Session& session) {
       failure_.reset();
       if (options_.on_state) options_.on_state({});
     }
-    co_await race(skerry::internal::until_changed(changes), skerry::internal::until_changed(overridden));
+    const Result<> changed = co_await with_timeout(pause.next(), race(skerry::internal::until_changed(changes),
+                                                                      skerry::internal::until_changed(overridden)))
+                                 .result();
+    // A failure must not end the session, which probably still has its entry.
+    if (!changed) (void)co_await restore(session, entry.host).result();
   }
 }
 

@@ -25,6 +25,8 @@ class NacosRegistrar {
  private:
   Task<> follow_overrides();
   Task<> register_changes(nacos::Session& session);
+  Result<NacosEntry> current_entry() const;
+  Task<> restore(nacos::Session& session, nacos::Host host) const;
   Task<> deregister(nacos::Session& session);
 
   nacos::Client& client_;

@@ -41,11 +41,15 @@ Result<std::shared_ptr<Registry>> NacosRegistry::open(RegistryUrl url, const Reg
 
 Task<> NacosRegistry::watch(RegistryWatch watcher) {
   NacosWatch following(client_, std::move(watcher));
-  co_await following.run();
+  co_await following.run(has_registered_);
 }
 
 Task<> NacosRegistry::keep_registered(Live<Instance> instance, RegistrarOptions options) {
   co_await instance.get()->validate();
+  options.on_state = [this, on_state = std::move(options.on_state)](const Result<>& state) {
+    if (state) has_registered_ = true;
+    if (on_state) on_state(state);
+  };
   NacosRegistrar registrar(client_, std::move(instance), std::move(options));
   co_await registrar.run();
 }

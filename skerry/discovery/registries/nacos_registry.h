@@ -3,6 +3,7 @@
 // The registry in Nacos: instances from its naming service, and the operators' settings from one of its documents.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -29,6 +30,7 @@ class NacosRegistry final : public Registry, public ServiceLimit {
   Task<> store_setting(std::string key, std::optional<std::string> value) override;
 
   nacos::Client client_;
+  std::atomic<bool> has_registered_{false};
 };
 
 }  // namespace skerry::discovery

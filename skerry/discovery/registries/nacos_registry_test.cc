@@ -169,6 +169,64 @@ TEST_F(OnNacos, works_without_the_right_to_documents_beside_a_refused_name_and_w
   });
 }
 
+TEST_F(OnNacos, a_service_that_may_not_be_read_keeps_its_instances_and_does_not_hold_up_the_others) {
+  options_.denied = {"audit"};
+  run([&]() -> Task<> {
+    EXPECT_EQ(called("audit"), "");
+    administer("InstanceRequest", R"("ip":"java","port":1)");
+    co_await sleep(1s);
+    EXPECT_EQ(called(), "a=1 java:1=1 ");
+    EXPECT_TRUE(warned_.contains("the service audit")) << warned_;
+    server_->options().denied = {"order"};
+    co_await sleep(70s);
+    EXPECT_EQ(called(), "a=1 java:1=1 ");
+  });
+}
+
+TEST_F(OnNacos, an_entry_that_the_server_drops_or_refuses_for_a_while_comes_back) {
+  run([&]() -> Task<> {
+    co_await sleep(60s);
+    EXPECT_EQ(server_->count_of("InstanceRequest"), 1);
+    administer("DropServices");
+    co_await sleep(35s);
+    EXPECT_EQ(server_->count_of("InstanceRequest"), 2);
+    administer("DropServices");
+    administer("PersistentInstanceRequest", R"("ip":"java","port":1)");
+    administer("ConnectResetRequest");
+    co_await sleep(20s);
+    EXPECT_EQ(called(), "java:1=1 ");
+    administer("DropServices");
+    co_await sleep(10s);
+    EXPECT_EQ(called(), "a=1 ");
+  });
+}
+
+TEST_F(OnNacos, a_refusal_does_not_end_a_watch_that_a_registered_process_starts_late) {
+  run([&]() -> Task<> {
+    server_->administer("SetPassword", R"({"password":"new"})");
+    co_await race(registry_->watch(RegistryWatch()), []() -> Task<> { co_await sleep(20s); }());
+  });
+}
+
+TEST_F(OnNacos, a_name_with_capitals_or_dots_is_called_in_the_form_of_a_host_and_keeps_its_drains) {
+  run([&]() -> Task<> {
+    EXPECT_EQ(called("shop-userservice"), "");
+    Instance user{.id = "x", .service = "shop.userService", .address = "java:1"};
+    co_await registry_->add(user);
+    co_await sleep(13s);
+    EXPECT_EQ(called("shop-userservice"), "x=1 ");
+    const InstanceName first{"public", user.service, "x"};
+    co_await registry_->drain(first, "");
+    user.id = "y";
+    user.address = "java:2";
+    co_await registry_->add(user);
+    co_await sleep(1s);
+    EXPECT_EQ(called("shop-userservice"), "y=1 ");
+    const RegistryListing listing = co_await registry_->list("shop-userservice");
+    EXPECT_TRUE(listing.instances.size() == 2 && listing.instances[0].status.drained);
+  });
+}
+
 TEST_F(OnNacos, a_persistent_instance_moves_to_its_new_address_and_leaves) {
   run([&]() -> Task<> {
     Instance legacy{.id = "x", .service = "legacy", .address = "old:1"};

@@ -8,6 +8,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::discovery {
 namespace {
@@ -19,6 +20,14 @@ constexpr std::chrono::seconds kSubscriptionInterval{60};
 constexpr std::chrono::seconds kRecoveryTime{15};
 // The session of the services usually reports the same outage.
 constexpr int kSilentDocumentFailures = 10;
+constexpr std::chrono::seconds kSpellingInterval{10};
+
+// Callers name a service as the host of a URL, which has no upper case, and goes to DNS if it has a dot.
+std::string callable_name(const std::string& service) {
+  std::string name = lower_case(service);
+  std::ranges::replace(name, '.', '-');
+  return name;
+}
 
 }  // namespace
 
@@ -29,11 +38,11 @@ NacosWatch::NacosWatch(nacos::Client& client, RegistryWatch watcher)
   follow_overflows();
 }
 
-Task<> NacosWatch::run() {
-  const auto on_failure = [this](const Error& error) {
+Task<> NacosWatch::run(bool was_accepted) {
+  const auto on_failure = [this, was_accepted](const Error& error) {
     has_failed_ = true;
     watcher_.on_connection(fail(error));
-    return has_listed_ || error.code() != Code::kPermissionDenied;
+    return was_accepted || has_listed_ || error.code() != Code::kPermissionDenied;
   };
   const auto body = [this](nacos::Session& session) { return follow_services(session); };
   return race(checked_.run(), nacos::follow_documents(client_, document_watch_),
@@ -50,7 +59,8 @@ void NacosWatch::take_documents(const nacos::Documents& documents) {
       documents_[name] = document;
       has_overflows = true;
     } else if (Result<TextMap> settings = parse_nacos_settings(document)) {
-      checked_.set_settings(*std::move(settings));
+      settings_ = *std::move(settings);
+      report_settings();
     } else {
       checked_.warn("ignored: " + settings.error().message());
     }
@@ -59,6 +69,19 @@ void NacosWatch::take_documents(const nacos::Documents& documents) {
   if (!has_overflows) return;
   for (const auto& [name, service] : services_) report(service);
   follow_overflows();
+}
+
+void NacosWatch::report_settings() {
+  TextMap all = settings_;
+  for (const auto& [key, value] : settings_) {
+    const std::optional<SettingKey> parsed = parse_setting_key(key);
+    if (!parsed) continue;
+    const auto spelling = spellings_.find(callable_name(parsed->service));
+    const std::string prefix = settings_prefix(watcher_.namespace_, parsed->setting);
+    if (spelling == spellings_.end() || spelling->second != parsed->service || !key.starts_with(prefix)) continue;
+    all.emplace(prefix + spelling->first + key.substr(prefix.size() + parsed->service.size()), value);
+  }
+  checked_.set_settings(std::move(all));
 }
 
 void NacosWatch::take_document_state(const Result<>& state) {
@@ -97,32 +120,68 @@ void NacosWatch::report(const nacos::ServiceHosts& service) {
 void NacosWatch::take_service(nacos::ServiceHosts service) {
   nacos::ServiceHosts& known = services_[service.name];
   known = std::move(service);
+  if (!known.hosts.empty()) spellings_.try_emplace(known.name, known.name);
   report(known);
 }
 
+Task<> NacosWatch::read_catalog(nacos::Session& session) {
+  if (catalog_at_ && steady_now() < *catalog_at_ + kCatalogInterval) co_return;
+  catalog_at_ = steady_now();
+  catalog_ = co_await nacos::list_services(session);
+}
+
+Task<nacos::ServiceHosts> NacosWatch::subscribe_in_any_spelling(nacos::Session& session, std::string service) {
+  if (spellings_.contains(service)) co_return co_await nacos::subscribe(session, spellings_[service]);
+  nacos::ServiceHosts exact = co_await nacos::subscribe(session, service);
+  if (!exact.hosts.empty()) co_return exact;
+  // A user may have the right to read a service but not to list them all.
+  (void)co_await read_catalog(session).result();
+  for (const std::string& other : catalog_) {
+    if (other == service || callable_name(other) != service) continue;
+    nacos::ServiceHosts alike = co_await nacos::subscribe(session, other);
+    if (alike.hosts.empty()) continue;
+    spellings_[service] = other;
+    if (!settings_.empty()) report_settings();
+    co_return alike;
+  }
+  co_return exact;
+}
+
 Task<> NacosWatch::subscribe_to(nacos::Session& session, std::string service) {
-  Result<nacos::ServiceHosts> listed = co_await nacos::subscribe(session, service).result();
+  Result<nacos::ServiceHosts> listed = co_await subscribe_in_any_spelling(session, service).result();
+  const bool is_unknown = listed && listed->hosts.empty() && !spellings_.contains(service);
   if (!listed) {
-    if (listed.error().code() != Code::kInvalidArgument) co_await listed.error();
+    // Only the text tells a missing right, which may concern this service alone, from a refused login.
+    const bool lacks_right = listed.error().message().contains("authorization failed");
+    if (listed.error().code() != Code::kInvalidArgument && !lacks_right) co_await listed.error();
     checked_.warn(fmt::format("ignored: the service {}: {}", service, listed.error().message()));
-    listed = nacos::ServiceHosts();
+    listed = services_[service];
   }
   listed->name = service;
-  renew_at_[service] = steady_now() + kSubscriptionInterval;
+  renew_at_[service] = steady_now() + (is_unknown ? kSpellingInterval : kSubscriptionInterval);
   take_service(*std::move(listed));
+}
+
+void NacosWatch::take_push(const std::string& name, nacos::ServiceHosts service) {
+  if (!renew_at_.contains(name)) return;
+  if (service.version >= services_[name].version) {
+    service.name = name;
+    take_service(std::move(service));
+  } else {
+    // Either the push is late or the server's clock was set back.
+    renew_at_[name] = std::min(renew_at_[name], steady_now() + kCatalogInterval);
+  }
 }
 
 Task<> NacosWatch::take_pushes(nacos::Session& session) {
   const std::vector<nacos::Envelope> pushes = session.take_pushes();
   for (const nacos::Envelope& push : pushes) {
-    nacos::ServiceHosts service = co_await nacos::service_in(push);
-    if (!renew_at_.contains(service.name)) continue;
-    if (service.version >= services_[service.name].version) {
-      take_service(std::move(service));
-    } else {
-      // Either the push is late or the server's clock was set back.
-      renew_at_[service.name] = std::min(renew_at_[service.name], steady_now() + kCatalogInterval);
-    }
+    const nacos::ServiceHosts service = co_await nacos::service_in(push);
+    const std::string called = callable_name(service.name);
+    if (called != service.name && spellings_.contains(called) && spellings_[called] == service.name)
+      take_push(called, service);
+    if (!spellings_.contains(service.name) || spellings_[service.name] == service.name)
+      take_push(service.name, service);
   }
 }
 
@@ -131,15 +190,15 @@ Task<> NacosWatch::follow_services(nacos::Session& session) {
   co_await has_settings_.wait();
   renew_at_.clear();
   if (has_listed_ || has_failed_) recovers_until_ = steady_now() + kRecoveryTime;
-  std::set<std::string> catalog;
+  catalog_at_.reset();
   for (TimePoint next_look = steady_now();;) {
     const Live<std::set<std::string>>::Watcher requests = watcher_.requested.watch();
     if (steady_now() >= next_look) {
-      if (!watcher_.only_requested) catalog = co_await nacos::list_services(session);
+      if (!watcher_.only_requested) co_await read_catalog(session);
       next_look = steady_now() + kCatalogInterval;
     }
     std::set<std::string> wanted = *watcher_.requested.get();
-    wanted.insert(catalog.begin(), catalog.end());
+    if (!watcher_.only_requested) wanted.insert(catalog_.begin(), catalog_.end());
     const std::set<std::string> followed = checked_.services();
     for (const std::string& name : followed) {
       // The catalog of a server that has lost its data lacks services that still exist.
@@ -148,6 +207,7 @@ Task<> NacosWatch::follow_services(nacos::Session& session) {
       if (wanted.contains(name)) continue;
       checked_.forget(name);
       services_.erase(name);
+      spellings_.erase(name);
       if (renew_at_.erase(name) > 0) (void)co_await nacos::unsubscribe(session, name).result();
     }
     for (const std::string& name : wanted) {

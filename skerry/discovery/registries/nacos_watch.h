@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -17,8 +18,8 @@ class NacosWatch {
  public:
   NacosWatch(nacos::Client& client, RegistryWatch watcher);
 
-  /// Like Registry::watch().
-  Task<> run();
+  /// Like Registry::watch(). If Nacos has accepted this process before, no refusal is for good.
+  Task<> run(bool was_accepted);
 
  private:
   using TimePoint = std::chrono::steady_clock::time_point;
@@ -27,6 +28,10 @@ class NacosWatch {
   void take_document_state(const Result<>& state);
   Task<> follow_services(nacos::Session& session);
   Task<> subscribe_to(nacos::Session& session, std::string service);
+  Task<> read_catalog(nacos::Session& session);
+  Task<nacos::ServiceHosts> subscribe_in_any_spelling(nacos::Session& session, std::string service);
+  void take_push(const std::string& name, nacos::ServiceHosts service);
+  void report_settings();
   Task<> take_pushes(nacos::Session& session);
   void take_service(nacos::ServiceHosts service);
   void report(const nacos::ServiceHosts& service);
@@ -40,6 +45,11 @@ class NacosWatch {
   int document_failures_ = 0;
   Event has_settings_;
   std::map<std::string, nacos::ServiceHosts> services_;
+  /// Nacos's name for each service that has had instances, such as "userService" for "userservice".
+  TextMap spellings_;
+  TextMap settings_;
+  std::set<std::string> catalog_;
+  std::optional<TimePoint> catalog_at_;
   /// For the services that the current session has subscribed to.
   std::map<std::string, TimePoint> renew_at_;
   bool has_listed_ = false;

@@ -32,17 +32,22 @@ Client::Client(Settings settings) : settings_(std::move(settings)), current_(ran
 
 Task<> Client::with_session(Module module, Body body) {
   const std::size_t count = settings_.servers.size();
+  std::optional<Error> refusal;
   for (std::size_t tried = 1, index = current_;; ++tried, index = (index + 1) % count) {
     Session session(settings_, http_api_, settings_.servers[index], module);
     Result<> outcome = co_await session.open().result();
     const bool was_open = outcome.has_value();
     if (was_open) outcome = co_await race(body(session), session.run()).result();
     if (outcome) co_return;
-    const bool is_outage = outcome.error().code() == Code::kUnavailable;
-    if (is_outage) current_ = (index + 1) % count;
-    if (is_outage && !was_open && tried < count) continue;
     Error error = std::move(outcome).error().annotate("Nacos at " + settings_.servers[index].to_string());
-    if (is_outage || error.code() == Code::kPermissionDenied) error = std::move(error).as_server_fault();
+    // One server alone can refuse a valid login, as when it has lost its database.
+    if (error.code() == Code::kPermissionDenied) refusal = error;
+    if (error.code() == Code::kUnavailable || error.code() == Code::kPermissionDenied) {
+      current_ = (index + 1) % count;
+      if (!was_open && tried < count) continue;
+      if (!was_open && refusal) error = *refusal;
+      error = std::move(error).as_server_fault();
+    }
     co_return co_await std::move(error).with_private_message();
   }
 }

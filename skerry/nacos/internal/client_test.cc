@@ -153,6 +153,22 @@ TEST_F(NacosClient, reports_a_refused_login_and_reads_the_password_again) {
   });
 }
 
+TEST_F(NacosClient, passes_over_a_server_that_alone_refuses_the_login) {
+  options_.password = "right";
+  FakeServer* broken = servers_.emplace_back(std::make_unique<FakeServer>(FakeOptions{.password = "other"})).get();
+  simulation_.add_host("broken", [broken](sim::Host& host) { return broken->run(host.address(8848)); });
+  const std::string url = login_url("right").insert(8, "broken,test:1,");
+  follow(url, [&]() -> Task<> {
+    for (int round = 0; round < 20; ++round) {
+      if (round == 10) login_url("wrong");
+      const auto fresh = co_await Client::make(url);
+      const Result<> done =
+          co_await fresh->with_session(Module::kConfig, [](Session&) -> Task<> { co_return; }).result();
+      EXPECT_TRUE(round < 10 ? done.has_value() : !done && done.error().code() == Code::kPermissionDenied) << round;
+    }
+  });
+}
+
 TEST_F(NacosClient, verifies_the_name_of_the_server_over_tls) {
   const skerry::testing::CertificateAuthority authority("test");
   options_ = {.password = "p", .tls = *net::TlsServer::make({.certificates = {authority.issue({.names = {"nacos"}})}})};

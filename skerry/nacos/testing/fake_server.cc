@@ -215,7 +215,8 @@ Envelope FakeServer::admit(const std::string& connection, const Envelope& reques
     ++counts_["invalid token"];
     return refusal(403, "invalid token");
   }
-  if (options_.denied.contains(request.type)) return refusal(403, "authorization failed");
+  if (options_.denied.contains(request.type) || options_.denied.contains(request["serviceName"].text()))
+    return refusal(403, "authorization failed");
   if (peer.labels["module"] != (request.type.starts_with("Config") ? "config" : "naming")) {
     return refusal(500, "the connection belongs to another module");
   }
@@ -229,6 +230,8 @@ Envelope FakeServer::administer(const std::string& type, std::string_view json) 
   } else if (type == "SetPassword") {
     options_.password = request["password"].text();
     tokens_.clear();
+  } else if (type == "DropServices") {
+    services_.clear();
   } else {
     Peer nobody;
     return handle(nobody, request);

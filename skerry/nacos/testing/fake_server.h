@@ -25,7 +25,7 @@ struct FakeOptions {
   std::string password = {};
   std::chrono::seconds token_ttl{18'000};
   std::string login_path = "/nacos/v3/auth/user/login";
-  /// Requests of these types get error 403.
+  /// Requests of these types, or about these services, get error 403.
   std::set<std::string> denied = {};
   bool drops_pushes = false;
   bool hides_publications = false;
@@ -40,7 +40,7 @@ class FakeServer {
   Task<> run(net::Address address, int grpc_offset = 1000);
 
   /// Handles a request without session or login, such as a ConfigPublishRequest. A ConnectResetRequest goes to all
-  /// clients. SetPassword takes {"password": ...} and ends all tokens.
+  /// clients. SetPassword takes {"password": ...} and ends all tokens. DropServices forgets all instances.
   Envelope administer(const std::string& type, std::string_view json);
 
   FakeOptions& options() { return options_; }
