@@ -25,6 +25,19 @@ constexpr std::chrono::milliseconds kHeartbeatLookInterval{250};
 
 std::int64_t heartbeat_clock() { return system_now().time_since_epoch() / std::chrono::milliseconds(1); }
 
+std::optional<HealthCheck> check_for(const Instance& instance, std::optional<HealthCheck> usual) {
+  if (instance.check || !usual) return instance.check;
+  if (!instance.started_at.empty() && !instance.status.persistent) {
+    // A Skerry process has neither the path nor the port of Spring's actuator.
+    usual->kind = CheckKind::kTcp;
+    usual->port = 0;
+  }
+  const auto secure = instance.metadata.find("secure");
+  if (usual->port == 0 && secure != instance.metadata.end() && secure->second == "true") usual->tls = true;
+  if (usual->kind == CheckKind::kTcp) usual->tls = false;
+  return usual;
+}
+
 }  // namespace
 
 Result<std::string> heartbeat_setting(const Instance& instance, std::string_view problem) {
@@ -99,8 +112,8 @@ void CheckedWatch::set_instances(const std::string& service, std::vector<Instanc
     Instance& kept = by_id[instance.id];
     if (kept.started_at <= instance.started_at) kept = std::move(instance);
   }
-  const auto [at, is_new] = services_.try_emplace(service);
-  if (!is_new && at->second.instances == by_id) return;
+  const auto at = services_.try_emplace(service).first;
+  if (std::exchange(at->second.is_reported, true) && at->second.instances == by_id) return;
   at->second.instances = std::move(by_id);
   plan_checks(at->second);
   RegistryUpdate update{.entries = {.after_loss = after_loss},
@@ -126,7 +139,7 @@ std::set<std::string> CheckedWatch::services() const {
 void CheckedWatch::plan_checks(Service& service) {
   auto former = std::exchange(service.checks, {});
   for (const auto& [id, instance] : service.instances) {
-    const std::optional<HealthCheck>& how = instance.check ? instance.check : default_check_;
+    const std::optional<HealthCheck> how = check_for(instance, default_check_);
     if (!how || !instance.status.healthy || instance.metadata.contains(kActivatorMetadata)) continue;
     const auto known = former.find(id);
     if (known != former.end() && known->second->how == *how && known->second->instance.address == instance.address &&

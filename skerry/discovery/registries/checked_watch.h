@@ -25,7 +25,7 @@ Result<std::string> heartbeat_setting(const Instance& instance, std::string_view
 
 class CheckedWatch {
  public:
-  /// `default_check` is for the instances that have none.
+  /// `default_check` is for the instances that have none. For Skerry's own, it only connects.
   CheckedWatch(RegistryWatch watcher, std::optional<HealthCheck> default_check);
 
   Task<> run();
@@ -36,6 +36,8 @@ class CheckedWatch {
   /// what the absence of an instance means, as in RegistryUpdate.
   void set_instances(const std::string& service, std::vector<Instance> instances, bool after_loss,
                      const std::function<bool(const std::string&)>& has_expired);
+  /// Makes the next set_instances() tell the watcher even if nothing has changed.
+  void repeat(const std::string& service) { services_[service].is_reported = false; }
   /// Stops following a service.
   void forget(const std::string& service);
   std::set<std::string> services() const;
@@ -55,6 +57,7 @@ class CheckedWatch {
     /// Both by id.
     std::map<std::string, Instance> instances;
     std::map<std::string, std::shared_ptr<Check>> checks;
+    bool is_reported = false;
   };
 
   void plan_checks(Service& service);

@@ -2,6 +2,7 @@
 #include "skerry/discovery/registries/eureka_client.h"
 
 #include <algorithm>
+#include <limits>
 #include <utility>
 
 #include "skerry/async/timeout.h"
@@ -80,29 +81,40 @@ Task<EurekaReply> EurekaClient::exchange(std::size_t server, std::string method,
     co_return Error::unavailable("there is no API at {}; check the path in the URL", settings_.path);
   }
   if (reply.found || status == 404 || (status == 403 && target == "/apps/delta")) co_return reply;
-  // A server that has started empty answers reads with 403 for some minutes.
-  if (status == 401 || (status == 403 && method != "GET")) {
+  if (status == 403 && method == "GET") {
+    co_return Error::unavailable("status 403; either the server has just started empty, or this user may not read");
+  }
+  if (status / 100 == 3) {
+    co_return Error::unavailable("status {}, a redirect; check the URL, and that the server takes Basic authentication",
+                                 status);
+  }
+  if (status == 401 || status == 403) {
     co_return Error::permission_denied(
         "status {}; check EUREKA_USERNAME and EUREKA_PASSWORD{}", status,
         method == "GET" ? "" : ", and that the server exempts its API from CSRF protection");
   }
-  const Code code = status == 400 ? Code::kInvalidArgument : Code::kUnavailable;
+  const Code code = status == 400 ? Code::kFailedPrecondition : Code::kUnavailable;
   co_return with_asked_pause(response.headers, Error::make(code, "status {}: {}", status, as_reason(reply.body)));
 }
 
 Task<EurekaReply> EurekaClient::call(std::string method, std::string target, std::string body) {
   const std::size_t count = settings_.servers.size();
   std::size_t server = steady_now() < return_at_.load() ? current_.load() : 0;
+  std::optional<Error> refusal;
   for (std::size_t tried = 1;; ++tried) {
     Result<EurekaReply> reply =
         co_await with_timeout(settings_.timeout, exchange(server, method, target, body)).result();
-    if (reply) co_return *std::move(reply);
+    if (reply) {
+      was_accepted_ = true;
+      co_return *std::move(reply);
+    }
     const Code code = reply.error().code();
-    const bool is_refused = code == Code::kPermissionDenied || code == Code::kInvalidArgument;
+    const bool is_refused = code == Code::kPermissionDenied || code == Code::kFailedPrecondition;
     Error error = Error::make(is_refused ? code : Code::kUnavailable, "Eureka at {}: {}",
                               settings_.servers[server].to_string(), reply.error().message());
     if (const auto pause = retry_after(reply.error())) error = retry_after(*pause, std::move(error));
-    if (is_refused || tried == count) co_return std::move(error).as_server_fault();
+    if (is_refused) refusal = error;
+    if (tried == count) co_return refusal.value_or(error).as_server_fault();
     current_ = server = (server + 1) % count;
     return_at_ = steady_now() + kEurekaReturnDelay;
   }
@@ -116,9 +128,13 @@ Task<std::optional<EurekaEntry>> EurekaClient::read(std::string path) {
 }
 
 Task<std::int64_t> EurekaClient::write(Instance instance) {
+  // Eureka confirms a registration but ignores it if the listed one has a later time stamp, as from a faster clock.
+  const std::optional<EurekaEntry> listed = co_await read(eureka_path(name_of(instance)));
+  const std::int64_t listed_ms =
+      listed ? std::min(listed->changed_ms, std::numeric_limits<std::int64_t>::max() - 1) : 0;
   const std::int64_t now = system_now().time_since_epoch() / std::chrono::milliseconds(1);
-  const std::int64_t changed_ms = std::max(now, last_change_ms_ + 1);
-  last_change_ms_ = changed_ms;
+  last_change_ms_ = std::max(now, last_change_ms_ + 1);
+  const std::int64_t changed_ms = std::max(last_change_ms_.load(), listed_ms + 1);
   std::string body = co_await eureka_registration(instance, settings_.renew_interval, changed_ms);
   (void)co_await call("POST", eureka_path(instance.service), std::move(body));
   co_return changed_ms;

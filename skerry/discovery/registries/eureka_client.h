@@ -43,9 +43,11 @@ class EurekaClient {
   explicit EurekaClient(EurekaSettings settings);
 
   const EurekaSettings& settings() const { return settings_; }
+  /// Whether any call has succeeded. A refusal after that is the server's trouble, and no mistake in the URL.
+  bool was_accepted() const { return was_accepted_; }
 
-  /// Tries each server once. Fails with PERMISSION_DENIED or INVALID_ARGUMENT if Eureka refuses the call, and otherwise
-  /// with UNAVAILABLE.
+  /// Tries each server once. Fails with PERMISSION_DENIED or FAILED_PRECONDITION if one has refused the call, and
+  /// otherwise with UNAVAILABLE.
   Task<EurekaReply> call(std::string method, std::string target, std::string body = {});
   /// Reads one instance, which Eureka does not answer from its cache.
   Task<std::optional<EurekaEntry>> read(std::string path);
@@ -60,6 +62,7 @@ class EurekaClient {
   /// When to try the first server again.
   std::atomic<std::chrono::steady_clock::time_point> return_at_;
   std::atomic<std::int64_t> last_change_ms_{0};
+  std::atomic<bool> was_accepted_{false};
   http::Client http_;
 };
 

@@ -33,6 +33,7 @@ EurekaEntry read_eureka_entry(LooseJson json) {
   EurekaEntry entry{.path = eureka_path(json["app"].text()) + "/" + http::percent_encode(id),
                     .status = json["status"].text(),
                     .renewed_at = json["leaseInfo"]["lastRenewalTimestamp"].text(),
+                    .changed_ms = json["lastDirtyTimestamp"].number<std::int64_t>(0),
                     .is_deleted = json["actionType"].text() == "DELETED"};
   Instance& instance = entry.instance;
   std::ranges::replace(id, '/', '_');

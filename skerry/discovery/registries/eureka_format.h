@@ -38,6 +38,7 @@ struct EurekaEntry {
   std::string status;
   /// Changes with each renewal.
   std::string renewed_at;
+  std::int64_t changed_ms = 0;
   /// In a delta.
   bool is_deleted = false;
 };

@@ -70,7 +70,7 @@ Task<> EurekaRegistry::renew_repeatedly(Live<Instance> instance, RegistrarOption
     }
     const Code code = is_new.error().code();
     if (std::exchange(failure, code) != code && options.on_state) options.on_state(fail(is_new.error()));
-    if (code == Code::kInvalidArgument || (code == Code::kPermissionDenied && !was_registered)) co_await is_new.error();
+    if (code == Code::kInvalidArgument || (code != Code::kUnavailable && !was_registered)) co_await is_new.error();
     co_await sleep(pause_after(is_new.error(), backoff));
   }
 }
@@ -90,8 +90,9 @@ Task<> EurekaRegistry::leave(Live<Instance>::Snapshot instance) {
 Task<> EurekaRegistry::keep_registered(Live<Instance> instance, RegistrarOptions options) {
   co_await instance.get()->validate();
   Registration registration;
-  // An entry that is left behind stays for minutes, so this is worth a whole timeout.
-  const FinallyOptions leaving{.timeout = client_.settings().timeout, .prefer_cancellation = true};
+  // An entry that is left behind stays for minutes, so this is worth getting past a server that does not answer.
+  const int attempts = client_.settings().servers.size() > 1 ? 2 : 1;
+  const FinallyOptions leaving{.timeout = attempts * client_.settings().timeout, .prefer_cancellation = true};
   co_await finally(
       renew_repeatedly(std::move(instance), std::move(options), registration), [&] { return leave(registration.sent); },
       leaving);

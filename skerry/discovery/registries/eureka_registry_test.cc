@@ -5,6 +5,7 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/registries/eureka_format.h"
 #include "skerry/http/server.h"
@@ -34,13 +35,15 @@ class OnEureka : public ::testing::Test {
     options.environment = [](const std::string& name) { return name == "EUREKA_USERNAME" ? "u" : "p"; };
     registry_ = *open_registry("eureka://test:1,test:80", options);
     const auto note = [this](const Result<>& state) { trouble_ = state ? "" : state.error().message(); };
-    directory_.emplace(registry_,
-                       DirectoryOptions{.on_connection = note, .keep_lost = kKeepLost, .only_requested = true});
+    directory_.emplace(registry_, DirectoryOptions{.on_connection = note,
+                                                   .on_warning = [this](const std::string& text) { warned_ += text; },
+                                                   .keep_lost = kKeepLost,
+                                                   .only_requested = true});
     called();
     return simulation_.run([&]() -> Task<> {
       http::Server server([this](http::Request request) -> Task<http::Response> {
         ++requests_[request.method + " " + std::string(request.path())];
-        if (request.headers.get("authorization") != login_) co_return http::text("", 401);
+        if (request.headers.get("authorization") != login_) co_return http::text("", refusal_);
         if (request.method != "GET") co_return http::text("");
         if (request.target == "/eureka/apps/delta") co_return http::json(delta_, delta_.empty() ? 403 : 200);
         co_return http::json(all_, request.target == "/eureka/apps" ? 200 : 404);
@@ -65,6 +68,8 @@ class OnEureka : public ::testing::Test {
   const std::string deleted_ = R"("actionType":"DELETED",)";
   std::string all_ = applications(in_eureka("a"));
   std::string delta_, trouble_, login_ = "Basic dTpw";
+  std::string warned_;
+  int refusal_ = 401;
   std::map<std::string, int> requests_;
   std::shared_ptr<Registry> registry_;
   std::optional<Directory> directory_;
@@ -131,6 +136,60 @@ TEST_F(OnEureka, a_refusal_ends_a_registration_only_before_its_first_success) {
     });
   });
   EXPECT_EQ(states, "+-+");
+}
+
+TEST_F(OnEureka, no_answer_ends_a_registered_process_or_the_watch_that_it_starts_late) {
+  const Live<Instance> instance({.id = "x", .service = "web", .address = "test:80"});
+  const std::function<Task<>()> refuse([&]() -> Task<> {
+    co_await sleep(1s);
+    const std::string valid = std::exchange(login_, "other");
+    for (refusal_ = 400; refusal_ <= 404; ++refusal_) {
+      co_await race(registry_->watch(RegistryWatch()), expect_after(40s, "a"));
+    }
+    login_ = valid;
+  });
+  EXPECT_TRUE(run([&] { return race(registry_->keep_registered(instance, RegistrarOptions()), refuse()); }));
+}
+
+TEST_F(OnEureka, a_server_that_alone_refuses_the_login_is_passed_over) {
+  EXPECT_TRUE(run([&]() -> Task<> {
+    http::Server first([](http::Request) -> Task<http::Response> { co_return http::text("", 401); });
+    co_await first.listen(simulation_.test_host().address(1));
+    co_await sleep(320s);
+    all_ = applications(in_eureka("a") + "," + in_eureka("b"));
+    co_await expect_after(6s, "ab");
+    co_await first.stop(0s);
+  }));
+}
+
+TEST_F(OnEureka, a_drained_instance_gets_no_calls_when_the_server_comes_back_empty) {
+  all_ = applications(in_eureka("a") + "," + in_eureka("b", "OUT_OF_SERVICE"));
+  EXPECT_TRUE(run([&]() -> Task<> {
+    co_await expect_after(1s, "a");
+    all_ = applications("");
+    co_await expect_after(10s, "a");
+  }));
+}
+
+TEST_F(OnEureka, a_large_listing_is_read) {
+  all_ = applications(in_eureka("a", "UP", std::string(100'000, ' ')));
+  EXPECT_TRUE(run([&] { return expect_after(3s, "a"); }));
+}
+
+TEST_F(OnEureka, a_name_in_the_wrong_case_is_explained) {
+  EXPECT_TRUE(run([&] {
+    directory_->addresses("ORDER");
+    return expect_after(1s, "a");
+  }));
+  EXPECT_EQ(warned_, "ignored: the name ORDER; call that service order");
+}
+
+TEST_F(OnEureka, a_service_that_shares_an_address_is_listed_when_it_is_asked_for) {
+  all_ = applications(in_eureka("a") + "," + in_eureka("b", "UP", R"("metadata":{"skerry_service":"web"},)"));
+  EXPECT_TRUE(run([&]() -> Task<> {
+    co_await expect_after(1s, "a");
+    co_await with_timeout(1s, directory_->listed("web"));
+  }));
 }
 
 TEST(EurekaFormat, an_instance_keeps_its_fields_and_no_key_breaks_the_xml_of_other_clients) {

@@ -3,9 +3,11 @@
 
 #include <utility>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/discovery/registries/retry_pause.h"
 
 namespace skerry::discovery {
@@ -20,6 +22,14 @@ std::string metadata_value(const Instance& instance, const std::string& key) {
   return instance.metadata.contains(key) ? instance.metadata.at(key) : std::string();
 }
 
+// The listing of a large registry has many megabytes, and would hold up the worker's requests.
+Task<EurekaListing> parse_aside(std::string json) {
+  constexpr std::size_t kMaxInlineBytes = 64 << 10;
+  if (json.size() <= kMaxInlineBytes) co_return co_await parse_eureka_listing(json);
+  auto parse = [text = std::move(json)] { return parse_eureka_listing(text); };
+  co_return co_await blocking(std::move(parse));
+}
+
 }  // namespace
 
 EurekaWatch::EurekaWatch(EurekaClient& client, RegistryWatch watcher)
@@ -30,10 +40,10 @@ Task<> EurekaWatch::run() {
 }
 
 Task<bool> EurekaWatch::apply_delta() {
-  const EurekaReply reply = co_await client_.call("GET", "/apps/delta");
+  EurekaReply reply = co_await client_.call("GET", "/apps/delta");
   withdrawn_.clear();
   if (!reply.found) co_return false;
-  EurekaListing delta = co_await parse_eureka_listing(reply.body);
+  EurekaListing delta = co_await parse_aside(std::move(reply.body));
   for (EurekaEntry& entry : delta.entries) {
     const std::string path = entry.path;
     if (!entry.is_deleted) {
@@ -44,17 +54,23 @@ Task<bool> EurekaWatch::apply_delta() {
     // Skerry's and Spring's instances report DOWN before they leave.
     if (entry.status != "UP" || entry.instance.status.persistent) withdrawn_.insert(instance_key(entry.instance));
   }
-  co_return reply.server == server_&& delta.checksum == eureka_checksum(entries_);
+  co_return (reply.server == server_) && delta.checksum == eureka_checksum(entries_);
 }
 
 Task<> EurekaWatch::refresh() {
   bool is_current = false;
   if (server_) is_current = co_await apply_delta();
   if (!is_current || steady_now() > std::min(refreshed_at_ + kMaxDeltaGap, listed_at_ + kFullListingInterval)) {
-    const EurekaReply reply = co_await client_.call("GET", "/apps");
-    const EurekaListing all = co_await parse_eureka_listing(reply.body);
+    EurekaReply reply = co_await client_.call("GET", "/apps");
+    EurekaListing all = co_await parse_aside(std::move(reply.body));
+    for (const auto& [path, entry] : entries_) {
+      if (entry.instance.status.drained) withdrawn_.insert(instance_key(entry.instance));
+    }
     entries_.clear();
-    for (const EurekaEntry& entry : all.entries) entries_[entry.path] = entry;
+    for (EurekaEntry& entry : all.entries) {
+      EurekaEntry& kept = entries_[entry.path];
+      kept = std::move(entry);
+    }
     server_ = reply.server;
     listed_at_ = steady_now();
   }
@@ -73,7 +89,7 @@ Task<> EurekaWatch::refresh_repeatedly() {
       co_await sleep(interval);
       continue;
     }
-    if (!server_ && refreshed.error().code() != Code::kUnavailable) co_await refreshed.error();
+    if (!client_.was_accepted() && refreshed.error().code() != Code::kUnavailable) co_await refreshed.error();
     // The server may come back with other data.
     listed_at_ = steady_now() - kFullListingInterval;
     co_await sleep(pause_after(refreshed.error(), backoff));
@@ -87,6 +103,24 @@ Task<> EurekaWatch::follow_requests() {
   }
 }
 
+// A dead instance stays listed for minutes, and passes its check once another has its address. The directory asks who
+// is there if it knows of both.
+void EurekaWatch::add_neighbours(std::map<std::string, std::vector<Instance>>& services) {
+  std::set<std::string_view> addresses;
+  for (const auto& [name, instances] : services) {
+    if (neighbours_.contains(name)) checked_.repeat(name);
+    for (const Instance& instance : instances) addresses.insert(instance.address);
+  }
+  neighbours_.clear();
+  std::map<std::string, std::vector<Instance>> found;
+  for (const auto& [path, entry] : entries_) {
+    if (services.contains(entry.instance.service) || !addresses.contains(entry.instance.address)) continue;
+    neighbours_.insert(entry.instance.service);
+    found[entry.instance.service].push_back(entry.instance);
+  }
+  services.merge(found);
+}
+
 void EurekaWatch::report() {
   const Live<std::set<std::string>>::Snapshot requested = watcher_.requested.get();
   TextMap settings;
@@ -98,8 +132,19 @@ void EurekaWatch::report() {
       settings[metadata_value(instance, "key")] = metadata_value(instance, "value");
     } else if (!watcher_.only_requested || requested->contains(instance.service)) {
       services[instance.service].push_back(instance);
+    }
+  }
+  add_neighbours(services);
+  for (const auto& [name, instances] : services) {
+    for (const Instance& instance : instances) {
       if (instance.status.drained)
         settings.emplace(setting_key(Setting::kDrain, name_of(instance)), "OUT_OF_SERVICE in Eureka");
+    }
+    if (!instances.empty()) continue;
+    // Spring's callers ignore the case of a name.
+    const auto alike = entries_.lower_bound(eureka_path(name) + "/");
+    if (alike != entries_.end() && equals_ignoring_case(alike->second.instance.service, name)) {
+      checked_.warn(fmt::format("ignored: the name {}; call that service {}", name, alike->second.instance.service));
     }
   }
   const auto has_expired = [this](const std::string& key) { return !withdrawn_.contains(key); };

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "skerry/discovery/registries/checked_watch.h"
 #include "skerry/discovery/registries/eureka_client.h"
@@ -29,6 +30,7 @@ class EurekaWatch {
   Task<> follow_requests();
   Task<> renew_persistent_entries();
   Task<std::string> renew_unless_renewed(std::string path, std::string renewed_at);
+  void add_neighbours(std::map<std::string, std::vector<Instance>>& services);
   void report();
 
   EurekaClient& client_;
@@ -36,8 +38,10 @@ class EurekaWatch {
   CheckedWatch checked_;
   /// By path.
   std::map<std::string, EurekaEntry> entries_;
-  /// The keys of the instances that have left on purpose, according to the last delta.
+  /// The keys of the instances that get no more calls if the last refresh has removed them.
   std::set<std::string> withdrawn_;
+  /// The services that are reported only because they share an address with a wanted one.
+  std::set<std::string> neighbours_;
   /// The one that the copy came from.
   std::optional<std::size_t> server_;
   std::chrono::steady_clock::time_point listed_at_, refreshed_at_;
