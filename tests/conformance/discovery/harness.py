@@ -69,9 +69,9 @@ class DiscoveryTest(standalone.Standalone):
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stdout
 
-    def listed(self, service: str) -> dict[str, Any]:
+    def listed(self, service: str, **variables: str) -> dict[str, Any]:
         """The instances by id. Empty while the registry does not answer."""
-        done = self.try_ctl("instances", "list", service, "--json")
+        done = self.try_ctl("instances", "list", service, "--json", **variables)
         return {one["id"]: one for one in json.loads(done.stdout)["instances"]} if done.returncode == 0 else {}
 
     def wait_for_instance(self, service: str, name: str, **fields: object) -> Any:

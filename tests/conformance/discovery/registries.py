@@ -55,10 +55,13 @@ class Registry:
     def url(self, member: int) -> str:
         return f"http://127.0.0.1:{self.ports[member]}"
 
+    def launch(self, member: int) -> None:
+        self.members[member] = standalone.Program(self.command(member), self.folder / f"{member}.log", {})
+        self.stack.callback(self.members[member].close)
+
     def start(self, *members: int) -> None:
         for member in members:
-            self.members[member] = standalone.Program(self.command(member), self.folder / f"{member}.log", {})
-            self.stack.callback(self.members[member].close)
+            self.launch(member)
         for member in range(self.size):
             running.wait_until(f"member {member} works", lambda member=member: self.answers(member))
 

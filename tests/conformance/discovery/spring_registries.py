@@ -2,6 +2,7 @@
 """The registries of Spring Cloud on free loopback ports: Eureka, r-nacos and the strict fake of Nacos."""
 
 import json
+import shutil
 import sys
 import time
 import urllib.parse
@@ -16,22 +17,26 @@ import nacos_peers
 import spring_peers
 from processes import free_port_pair
 
-__all__ = ["Eureka", "FakeNacos", "Nacos", "RNacos", "named", "spring_peers"]
+__all__ = ["Eureka", "FakeNacos", "Nacos", "RNacos", "nacos_peers", "named", "spring_peers"]
 
 FOREIGN = {"version": "7", "skerry_tags": '["foreign"]'}
+
+
+def servers(registry: Registry) -> str:
+    return ",".join(f"127.0.0.1:{port}" for port in registry.ports)
 
 
 class Nacos(Registry):
     needs_checker = False
 
-    def __init__(self, password: str) -> None:
+    def __init__(self, password: str, size: int = 1) -> None:
         nacos_peers.require()
-        super().__init__(1)
-        self.ports = [free_port_pair(nacos_peers.GRPC_OFFSET)]
+        super().__init__(size)
+        self.ports = [free_port_pair(nacos_peers.GRPC_OFFSET) for _ in range(size)]
         self.password = password
 
     def prepare(self) -> None:
-        self.variables = {"SKERRY_REGISTRY": f"nacos://127.0.0.1:{self.ports[0]}"}
+        self.variables = {"SKERRY_REGISTRY": f"nacos://{servers(self)}"}
         if self.password:
             self.variables |= {"NACOS_USERNAME": "nacos", "NACOS_PASSWORD": self.password}
 
@@ -87,18 +92,42 @@ class RNacos(Nacos):
         assert self.send("PUT", "ns/instance", serviceName=service, ip=host, port=port, **fields).status == 200
 
 
+class RNacosCluster(RNacos):
+    """Its members keep their data."""
+
+    def command(self, member: int) -> list[str]:
+        joins = [f"RNACOS_RAFT_JOIN_ADDR=127.0.0.1:{self.ports[0] + nacos_peers.GRPC_OFFSET}"] if member else []
+        return ["env", f"RNACOS_RAFT_NODE_ID={member + 1}", "RNACOS_CLUSTER_TOKEN=test", *joins,
+                *nacos_peers.rnacos_command(self.ports[member], self.folder / str(member))]
+
+    def start(self, *members: int) -> None:
+        # A new member asks the first one only once to be let in.
+        for member in members:
+            self.launch(member)
+            running.wait_until(f"member {member} works", lambda member=member: self.answers(member))
+
+    def works(self, member: int) -> bool:
+        if nacos_peers.has_started_badly(self.members[member].output()):
+            self.members[member].close()
+            shutil.rmtree(self.folder / str(member))
+            self.launch(member)
+        path = "/nacos/v1/cs/configs?dataId=probe&group=probe&content=1"
+        return running.request(self.url(member), "POST", path).status == 200
+
+
 class Eureka(Registry):
     needs_checker = False
 
-    def __init__(self, preserves: bool) -> None:
+    def __init__(self, preserves: bool, size: int = 1) -> None:
         """One that `preserves` expects so many renewals that it is always in self-preservation."""
         spring_peers.require()
-        super().__init__(1)
+        super().__init__(size)
         self.preserves = preserves
 
     def command(self, member: int) -> list[str]:
         settings = {"instance.hostname": "127.0.0.1", "client.register-with-eureka": False,
-                    "client.fetch-registry": False, "client.service-url.defaultZone": f"{self.url(member)}/eureka/",
+                    "client.fetch-registry": False, "server.my-url": f"{self.url(member)}/eureka/",
+                    "client.service-url.defaultZone": ",".join(f"{self.url(one)}/eureka/" for one in range(self.size)),
                     "server.use-read-only-response-cache": False, "server.eviction-interval-timer-in-ms": 500,
                     "server.enable-self-preservation": self.preserves,
                     "instance.registry.default-open-for-traffic-count": 10_000}
@@ -112,10 +141,11 @@ class Eureka(Registry):
         return running.request(self.url(0), method, f"/eureka/apps{path}", body, {"accept": accept})
 
     def works(self, member: int) -> bool:
-        return "Started Eureka Server" in self.members[member].output() and self.send("GET", "").status == 200
+        return ("Started Eureka Server" in self.members[member].output()
+                and running.request(self.url(member), "GET", "/eureka/apps").status == 200)
 
     def prepare(self) -> None:
-        url = f"eureka://127.0.0.1:{self.ports[0]}?refresh_interval=300ms&renew_interval=1s"
+        url = f"eureka://{servers(self)}?refresh_interval=300ms&renew_interval=1s"
         self.variables = {"SKERRY_REGISTRY": url}
 
     def register(self, service: str, name: str, address: str, expiring: bool = False) -> None:
@@ -129,6 +159,8 @@ class Eureka(Registry):
 
 
 def named(name: str) -> Registry | None:
+    if name.endswith("_failover"):
+        return Eureka(preserves=True, size=2) if name.startswith("eureka") else RNacosCluster("", size=3)
     if name.startswith("eureka"):
         return Eureka(preserves=name == "eureka_spring")
     if name.startswith("rnacos"):

@@ -77,18 +77,26 @@ class AmongSpring(DiscoveryTest):
 
     def test_the_sidecar_and_the_collector_need_only_the_url(self) -> None:
         (self.folder / "id").write_text("python")
-        sidecar = self.start(standalone.binary("skerry"), "sidecar", "--service", "files", "--", sys.executable, "-m",
-                             "http.server", "--bind", "127.0.0.1", "${PORT}", **self.variables)
+        port = str(running.free_ports(1)[0])
+        sidecar = self.start(standalone.binary("skerry"), "sidecar", "--service", "files", "--api-port", port, "--",
+                             sys.executable, "-m", "http.server", "--bind", "127.0.0.1", "${PORT}", **self.variables)
+        sidecar.url = f"http://127.0.0.1:{port}"
         query = running.free_address()
         collector = self.server("collector", "--data", "collector", "--listen-http", "127.0.0.1:0",
                                 "--listen-query", query, **self.variables)
         collector.url = f"http://{query}"
         caller = self.instance("scraped", "a")
         reaches(caller, "/call/files", "python")
+        reaches(sidecar, "/call/scraped/id", "a")
         target = caller.admin.removeprefix("http://").encode()
         collector.wait_until("the collector has the target", lambda: target in collector.get("/api/v1/http_sd").body)
         self.assertEqual(sidecar.stop(), 0)
         running.wait_until("the sidecar has left", lambda: self.ctl("instances", "list", "files") == "no instances\n")
+
+    def test_a_name_with_capitals_is_called_in_lower_case(self) -> None:
+        self.registry.register("userService", "x", self.unregistered("x")[1])
+        reaches(self.instance("speller", "a"), "/call/userService", "x")
+        reaches(self.gateway("userservice"), "/id", "x")
 
     def test_calls_outlast_a_frozen_server_and_an_empty_restart(self) -> None:
         target = self.instance("kept", "a")
@@ -136,6 +144,49 @@ class AmongSpring(DiscoveryTest):
             self.assertRegex(self.wait_for_instance("preserved", "a", healthy=False)["health_reason"], "TCP .*refused")
             self.assertEqual(answers(self.gateway("preserved"), "/id", 24), {"b": 24})
             ElementTree.fromstring(self.registry.send("GET", "", accept="application/xml").body)
+
+        def test_a_dead_instance_gets_no_calls_when_another_service_takes_its_address(self) -> None:
+            address = running.free_address()
+            victim, caller = self.instance("former", "a", "--listen", address), self.instance("former", "b")
+            reaches(caller, "/call/former", "a", "b")
+            victim.close()
+            self.instance("newcomer", "c", "--listen", address)
+            for way in ((self.gateway("former"), "/id"), (caller, "/call/former")):
+                reaches(*way, "b")
+            reaches(caller, "/call/newcomer", "c")
+
+        def test_an_instance_replaces_its_predecessor_from_a_host_with_a_faster_clock(self) -> None:
+            self.instance("skewed", "a").close()
+            entry = self.registry.send("GET", "/SKEWED/skewed:a").json
+            entry["instance"]["lastDirtyTimestamp"] = str(int(entry["instance"]["lastDirtyTimestamp"]) + 3_600_000)
+            self.assertEqual(self.registry.send("POST", "/SKEWED", entry).status, 204)
+            successor = self.instance("skewed", "a")
+            self.assertEqual(f"http://{self.listed('skewed')['a']['address']}", successor.url)
+
+        def test_mutual_tls_with_the_server(self) -> None:
+            cert, key = self.certificate("eureka")
+            ssl = {"certificate": cert, "certificate-private-key": key, "trust-certificate": cert,
+                   "client-auth": "need"}
+            server = self.enterContext(spring_peers.eureka_server({f"server.ssl.{k}": v for k, v in ssl.items()}))
+            url = f"eureka+https://{server.address}?refresh_interval=300ms"
+            identity = f"&cert_file={cert}&key_file={key}"
+            caller = self.instance("secret", "a", "--registry", f"{url}&ca_file={cert}{identity}")
+            reaches(caller, "/call/secret", "a")
+            for wrong, reason in ((url + identity, "certificate"), (f"{url}&ca_file={cert}", "Eureka at"),
+                                  (url.replace("+https", ""), "requires TLS")):
+                self.assertIn(reason, self.try_ctl("services", "--registry", wrong).stderr)
+
+        def test_the_check_in_the_url_spares_skerry_and_uses_tls_on_a_secure_port(self) -> None:
+            self.variables = {"SKERRY_REGISTRY": self.variables["SKERRY_REGISTRY"] + "&check=http:/id"}
+            cert, key = self.certificate("mixed")
+            self.instance("mixed", "own")
+            other = self.instance("none", "other", "--registry", "none", "--tls-cert", cert, "--tls-key", key)
+            self.registry.register("mixed", "other", other.url.removeprefix("http://"))
+            entry = self.registry.send("GET", "/MIXED/other").json
+            entry["instance"]["securePort"] = entry["instance"]["port"]
+            self.registry.send("POST", "/MIXED", entry)
+            self.assertRegex(self.listed("mixed")["own"]["health_reason"], "TCP .* passed")
+            self.assertRegex(self.listed("mixed")["other"]["health_reason"], "HTTP .* passed")
 
         def test_an_override_is_a_drain_and_callers_renew_persistent_instances(self) -> None:
             self.ctl("instances", "register", "legacy", "x", self.unregistered("x")[1])
