@@ -230,7 +230,7 @@ Task<Texts> texts_later(std::string text) {
   co_return Texts(2, text);
 }
 
-TEST(Task, TheRangeOfALoopMayBeAwaited) {
+TEST(Task, the_range_of_a_loop_may_be_awaited) {
   std::string seen;
   const Result<> ended = run_task([&]() -> Task<> {
     for (const std::string& text : co_await texts_later("a")) seen += (co_await texts_later(text)).front();
@@ -243,7 +243,7 @@ TEST(Task, TheRangeOfALoopMayBeAwaited) {
   EXPECT_EQ(ended.error().message(), "no text");
 }
 
-TEST(Task, AnAwaitedRangeIsDestroyedOnceHoweverTheLoopEnds) {
+TEST(Task, an_awaited_range_is_destroyed_once_however_the_loop_ends) {
   for (const bool good : {true, false}) {
     const auto token = std::make_shared<int>(1);
     const auto copies = [](std::shared_ptr<int> of) -> Task<std::vector<std::shared_ptr<int>>> {
