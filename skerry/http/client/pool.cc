@@ -102,12 +102,8 @@ std::shared_ptr<EndpointPool> ClientPool::pool_of(Endpoint endpoint, const Clien
   if (endpoint.address.port == 0 && !endpoint.address.is_unix()) {
     endpoint.address.port = default_port(route.tls_host.empty() ? "http" : kHttps);
   }
-  std::shared_ptr<EndpointPool>& pool = pools_[{endpoint.address, route}];
-  // The balancer expects reports for this endpoint under its new tag.
-  if (!pool || pool->endpoint().tag != endpoint.tag) {
-    if (pool) pool->close();
-    pool = std::make_shared<EndpointPool>(config_, std::move(endpoint), route);
-  }
+  std::shared_ptr<EndpointPool>& pool = pools_[{endpoint.address, route, endpoint.tag}];
+  if (!pool) pool = std::make_shared<EndpointPool>(config_, std::move(endpoint), route);
   return pool;
 }
 
@@ -121,7 +117,7 @@ void ClientPool::drop_pools(const std::vector<std::shared_ptr<EndpointPool>>& fo
   for (const std::shared_ptr<EndpointPool>& pool : former) {
     if (is_in_a_target(pool)) continue;
     pool->close();
-    const auto found = pools_.find({pool->endpoint().address, pool->route()});
+    const auto found = pools_.find({pool->endpoint().address, pool->route(), pool->endpoint().tag});
     if (found != pools_.end() && found->second == pool) pools_.erase(found);
   }
 }
@@ -187,8 +183,10 @@ Task<std::shared_ptr<ClientExchange>> ClientPool::start_at(Endpoint endpoint, co
   }
   // An explicit endpoint bypasses the proxy.
   const ClientRoute route{.tls_host = tls_host_of(head->scheme, head->authority, config_->options)};
-  const auto found = pools_.find({endpoint.address, route});
-  std::shared_ptr<EndpointPool> pool = found != pools_.end() ? found->second : pool_of(std::move(endpoint), route);
+  const auto found = pools_.lower_bound({endpoint.address, route, nullptr});
+  const bool is_known =
+      found != pools_.end() && found->second->endpoint().address == endpoint.address && found->second->route() == route;
+  std::shared_ptr<EndpointPool> pool = is_known ? found->second : pool_of(std::move(endpoint), route);
   co_return co_await pool->start(head, end);
 }
 

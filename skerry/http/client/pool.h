@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <vector>
 
 #include "skerry/async/sync.h"
@@ -64,7 +65,8 @@ class ClientPool final : public std::enable_shared_from_this<ClientPool> {
   /// Keyed by scheme and authority.
   std::map<std::pair<std::string, std::string>, std::shared_ptr<Target>> targets_;
   /// Keyed by address and route, so that a connection verified for one host name is not reused for another.
-  std::map<std::pair<net::HostPort, ClientRoute>, std::shared_ptr<EndpointPool>> pools_;
+  /// The tag is in the key because the balancer gets reports under it, and several instances may have one address.
+  std::map<std::tuple<net::HostPort, ClientRoute, std::shared_ptr<const void>>, std::shared_ptr<EndpointPool>> pools_;
   std::vector<EndpointState> states_;
   bool closed_ = false;
 };

@@ -316,6 +316,23 @@ TEST(ClientPool, an_endpoint_that_fails_at_once_attracts_no_requests) {
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }
 
+TEST(ClientPool, several_instances_may_have_one_address) {
+  run_served(named_handler("shop"), [](Served served) -> Task<> {
+    auto resolver = std::make_shared<StaticResolver>();
+    const auto instance = [&] {
+      return Endpoint{.address = {served.address.ip(), served.address.port()}, .tag = std::make_shared<int>()};
+    };
+    resolver->set("shop", {instance(), instance(), instance(), instance()});
+    resolver->set("other", {instance()});
+    Client client({.resolver = resolver});
+    for (int i = 0; i < 20; ++i) {
+      EXPECT_EQ(co_await who_answers(&client), "shop");
+      Response other = co_await client.get("http://other/");
+      EXPECT_EQ(co_await other.body.read_all(10), "shop");
+    }
+  });
+}
+
 TEST(ClientPool, evicts_hosts_without_connections_over_limit) {
   run_served(named_handler("shop"), [](Served served) -> Task<> {
     auto resolver = std::make_shared<StaticResolver>();
