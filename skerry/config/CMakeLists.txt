@@ -27,7 +27,7 @@ target_include_directories(skerry_config_formats SYSTEM PRIVATE ${SKERRY_TOML_HE
 skerry_library(config_centres
   SRCS centres/consul_centre.cc centres/document_names.cc centres/file_centre.cc centres/http_servers.cc
        centres/nacos_centre.cc centres/spring_centre.cc follow/in_centre.cc follow/in_etcd.cc follow/layer_target.cc
-       internal/centre.cc internal/centre_url.cc internal/spring_bus.cc
+       follow/sealed_copy.cc internal/centre.cc internal/centre_url.cc internal/spring_bus.cc
   DEPS skerry::config_formats skerry::config_subscription
   PRIVATE_DEPS skerry::amqp skerry::disk skerry::nacos
   TESTS formats/compose_test.cc internal/centre_url_test.cc)

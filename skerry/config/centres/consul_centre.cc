@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -125,7 +126,7 @@ class ConsulCentre final : public Centre {
     if (!token.empty() && !head.headers.add("x-consul-token", token)) {
       co_return Error::invalid_argument("the ACL token has a control character");
     }
-    HttpReply reply = co_await agents_->call(std::move(head), std::move(body), hold);
+    HttpReply reply = co_await agents_->call(std::move(head), std::move(body), hold, Absence::kAnswer);
     if (!reply.found && !reply.headers.get("x-consul-index")) {
       co_return Error::unavailable("status 404 from a server that is not Consul; check the address");
     }
@@ -146,6 +147,15 @@ class ConsulCentre final : public Centre {
       if (!value || key.empty()) co_return Error::unavailable("the answer is not Consul's; check the address");
       entries[key] = {key, {format_by_extension(key).value_or(Format::kText), *value}, entry["ModifyIndex"].text()};
     }
+    // A rule may also hide a single key. Not every agent says so, and asking once for each absence is cheap.
+    const std::vector<std::string> candidates =
+        layout_ == "files" ? with_extensions(name) : std::vector(1, name + "/data");
+    if (std::ranges::any_of(candidates, [&](const std::string& key) { return entries.contains(key); })) {
+      known_absent_.erase(name);
+    } else if (!known_absent_.contains(name)) {
+      for (const std::string& key : candidates) (void)co_await call("GET", key, "raw", "");
+      known_absent_.insert(name);
+    }
     co_return entries;
   }
 
@@ -161,6 +171,7 @@ class ConsulCentre final : public Centre {
   const std::string prefix_;
   const std::string layout_;
   const http::internal::ServerLogin token_;
+  std::set<std::string> known_absent_;
 };
 
 }  // namespace

@@ -10,15 +10,20 @@
 namespace skerry::config::internal {
 
 std::vector<ConfigKey> layer_keys(const ConfigKey& key, bool has_fields, const Reader& reader) {
-  std::vector<std::string> ids = has_fields ? reader.shared : std::vector<std::string>();
-  std::erase(ids, key.data_id);
-  ids.push_back(key.data_id);
-  std::vector<ConfigKey> keys;
-  for (const std::string& id : ids) keys.push_back({key.namespace_, key.group, id});
+  std::vector<ConfigKey> bases;
+  for (std::string_view name : reader.shared) {
+    // Skerry's own documents have other fields than a service's settings.
+    if (!has_fields || (name.contains('/') && (key.group == "runtime" || key.group == "grpc"))) continue;
+    const std::string group = name.contains('/') ? std::string(take_until(name, '/')) : key.group;
+    bases.push_back({key.namespace_, group, std::string(name)});
+  }
+  std::erase(bases, key);
+  bases.push_back(key);
+  std::vector<ConfigKey> keys = bases;
   for (const std::string& profile : reader.is_spring ? reader.active_profiles() : reader.profiles) {
-    for (std::string id : ids) {
+    for (const ConfigKey& base : bases) {
+      std::string& id = keys.emplace_back(base).data_id;
       id.insert(format_by_extension(id) ? id.rfind('.') : id.size(), '-' + profile);
-      keys.push_back({key.namespace_, key.group, std::move(id)});
     }
   }
   return keys;

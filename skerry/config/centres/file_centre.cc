@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/config/centres/file_centre.h"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <filesystem>
 
 #include "skerry/async/blocking.h"
@@ -51,15 +54,21 @@ Result<std::vector<ConfigKey>> list_files(const fs::path& folder) {
   return keys;
 }
 
-// Keeps a symbolic link and the permissions.
+// Keeps a symbolic link, the owner and the permissions, since services often run as another user. Whoever may read a
+// folder may read a new file in it.
 Result<> overwrite(const fs::path& name, const std::string& text) {
   std::error_code error;
-  const fs::path target = fs::canonical(name, error);
-  if (error) return disk::internal::replace_file(name, text);
-  const fs::perms permissions = fs::status(target, error).permissions();
+  const fs::path target = fs::weakly_canonical(name, error);
+  if (error) return fail(system_error(error.value(), name.string()));
+  struct stat model{};
+  const bool is_new = ::stat(target.c_str(), &model) != 0;
   Result<> written = disk::internal::replace_file(target, text);
-  if (written && !error) fs::permissions(target, permissions, error);
-  return written;
+  if (!written || (is_new && ::stat(target.parent_path().c_str(), &model) != 0)) return written;
+  // Only root may give a file away.
+  const bool has_group = (!is_new && ::chown(target.c_str(), model.st_uid, model.st_gid) == 0) ||
+                         ::chown(target.c_str(), static_cast<uid_t>(-1), model.st_gid) == 0;
+  (void)::chmod(target.c_str(), model.st_mode & (is_new ? 0644U : 0777U) & (has_group ? 0777U : 0707U));
+  return {};
 }
 
 class FileCentre final : public Centre {

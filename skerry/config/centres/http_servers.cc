@@ -50,11 +50,16 @@ Task<HttpReply> HttpServers::exchange(net::HostPort server, http::RequestHead he
   co_return Error::unavailable("status {}: {}", status, utf8_prefix(text, kMaxQuotedBytes));
 }
 
-Task<HttpReply> HttpServers::call(http::RequestHead head, std::string body, std::chrono::milliseconds hold) {
+Task<HttpReply> HttpServers::call(http::RequestHead head, std::string body, std::chrono::milliseconds hold,
+                                  Absence absence) {
   const std::size_t first = current_;
   for (std::size_t tried = 0;; ++tried) {
     const std::size_t server = (first + tried) % servers_.size();
     Result<HttpReply> reply = co_await with_timeout(timeout_ + hold, exchange(servers_[server], head, body)).result();
+    if (reply && !reply->found && absence == Absence::kFault) {
+      reply = fail(
+          Error::unavailable("status 404 for {}; check the path, the label and the server's repository", head.target));
+    }
     if (reply) {
       current_ = server;
       co_return *std::move(reply);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,6 +21,9 @@ struct HttpReply {
   std::string body;
 };
 
+/// What status 404 means.
+enum class Absence : std::uint8_t { kAnswer, kFault };
+
 class HttpServers {
  public:
   /// Reads the parameters for TLS, and `timeout`. `credentials` says what to check after a refusal.
@@ -28,7 +32,7 @@ class HttpServers {
               std::chrono::milliseconds timeout, std::string credentials);
 
   /// Tries each server once. `hold` is how long a server may delay its answer on purpose.
-  Task<HttpReply> call(http::RequestHead head, std::string body, std::chrono::milliseconds hold);
+  Task<HttpReply> call(http::RequestHead head, std::string body, std::chrono::milliseconds hold, Absence absence);
 
  private:
   Task<HttpReply> exchange(net::HostPort server, http::RequestHead head, std::string body);

@@ -4,6 +4,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <map>
 #include <ranges>
 
 #include "skerry/base/encoding.h"
@@ -32,8 +34,7 @@ std::string with_quoted_numbers(std::string_view json) {
   return quoted;
 }
 
-// Without `prefix`, all properties. Otherwise those below it.
-boost::json::object section_of_source(const boost::json::object& source, std::string_view prefix) {
+boost::json::object section_of_source(const boost::json::object& source) {
   constexpr std::string_view kUndecrypted = "invalid.";
   boost::json::object section;
   for (const auto& property : source) {
@@ -45,9 +46,40 @@ boost::json::object section_of_source(const boost::json::object& source, std::st
     }
     // The server has acted on these.
     if (key.starts_with("spring.profiles") || key.starts_with("spring.config.")) continue;
-    if (key.starts_with(prefix)) section[key.substr(prefix.size())] = text;
+    section[key] = text;
   }
   return section;
+}
+
+// The other properties may be secrets, so they stay only if a placeholder could need them.
+void narrow_sections(boost::json::array& sections, std::string_view prefix) {
+  const bool needs_others = std::ranges::any_of(sections, [&](const boost::json::value& section) {
+    return std::ranges::any_of(section.get_object(), [&](const auto& property) {
+      return std::string_view(property.key()).starts_with(prefix) && LooseJson(property.value()).text().contains("${");
+    });
+  });
+  for (boost::json::value& section : sections) {
+    boost::json::object kept;
+    for (const auto& property : section.get_object()) {
+      if (needs_others || std::string_view(property.key()).starts_with(prefix)) kept[property.key()] = property.value();
+    }
+    kept[kSpringPrefixKey] = prefix;
+    section = std::move(kept);
+  }
+}
+
+// The server drops `name: [{}]`, by which a service config of gRPC names all methods. An empty service means the same.
+void restore_default_names(boost::json::object& section, const std::string& prefix) {
+  std::map<std::string, bool> is_named;
+  for (const auto& property : section) {
+    std::string_view key = property.key();
+    if (!key.starts_with(prefix + "methodConfig[") && !key.starts_with(prefix + "method_config[")) continue;
+    bool& has_name = is_named[std::string(take_until(key, ']'))];
+    has_name = has_name || key.starts_with(".name");
+  }
+  for (const auto& [entry, has_name] : is_named) {
+    if (!has_name) section[entry + "].name[0].service"] = "";
+  }
 }
 
 class SpringCentre final : public Centre {
@@ -66,6 +98,8 @@ class SpringCentre final : public Centre {
     }
   }
 
+  bool decrypts_secrets() const override { return true; }
+
   // The server knows the layers.
   std::vector<ConfigKey> layers_of(const ConfigKey& key, bool, const Reader&) const override { return {key}; }
 
@@ -75,10 +109,10 @@ class SpringCentre final : public Centre {
                                : key.group == "grpc"  ? "skerry.grpc." + key.data_id + '.'
                                                       : "";
     const std::string target = target_of(key.group == "grpc" ? reader_.service : key.data_id);
-    const HttpReply reply = co_await get(target, "application/json");
+    const HttpReply reply = co_await get(target, "application/json", Absence::kFault);
     const boost::json::value answer = parse_json_value(with_quoted_numbers(reply.body)).value_or(nullptr);
     const LooseJson sources = LooseJson(answer)["propertySources"];
-    if (!reply.found || !sources.value().is_array()) {
+    if (!sources.value().is_array()) {
       co_return Error::unavailable("the server has no property sources at {}; check the path and the label", target);
     }
     // Between two requests, the server may have been replaced by one without files.
@@ -86,9 +120,12 @@ class SpringCentre final : public Centre {
     boost::json::array sections;
     for (const boost::json::value& source : sources.value().get_array() | std::views::reverse) {
       const boost::json::object* properties = LooseJson(source)["source"].value().if_object();
-      if (properties != nullptr) sections.emplace_back(section_of_source(*properties, prefix));
+      if (properties == nullptr) continue;
+      sections.emplace_back(section_of_source(*properties));
+      if (key.group == "grpc") restore_default_names(sections.back().get_object(), prefix);
     }
     if (sections.empty()) co_return CentreLayer();
+    if (!prefix.empty()) narrow_sections(sections, prefix);
     co_return CentreLayer(1, {target, {Format::kJson, spring_form_of(std::move(sections))}});
   }
 
@@ -97,7 +134,13 @@ class SpringCentre final : public Centre {
     const std::string target = target_of(reader_.service) + '/' + http::percent_encode(keys.front().data_id);
     const std::string query =
         label_.empty() ? "?resolvePlaceholders=false&useDefaultLabel" : "?resolvePlaceholders=false";
-    const HttpReply reply = co_await get(target + query, "text/plain, */*");
+    HttpReply reply = co_await get(target + query, "text/plain, */*", Absence::kAnswer);
+    // A server that lacks the repository or the label answers in the same way as one that lacks the file.
+    if (!reply.found) {
+      const ConfigKey own{.data_id = reader_.service};
+      (void)co_await read(own);
+      reply = co_await get(target + query, "text/plain, */*", Absence::kAnswer);
+    }
     std::vector<CentreLayer> layers(1);
     if (reply.found) layers.front().push_back({target, {Format::kText, reply.body}});
     co_return layers;
@@ -110,14 +153,14 @@ class SpringCentre final : public Centre {
     return fmt::format("{}/{}/{}{}", root_, fmt::join(names, ","), fmt::join(reader_.active_profiles(), ","), label_);
   }
 
-  Task<HttpReply> get(std::string target, std::string_view type) {
+  Task<HttpReply> get(std::string target, std::string_view type, Absence absence) {
     http::RequestHead head{.method = "GET", .target = std::move(target)};
     head.headers.add_validated("accept", type);
     if (!login_.username.empty()) {
       const std::string password = co_await login_.current_password();
       head.headers.add_validated("authorization", "Basic " + base64_encode(login_.username + ':' + password));
     }
-    co_return co_await servers_->call(std::move(head), "", std::chrono::milliseconds(0));
+    co_return co_await servers_->call(std::move(head), "", std::chrono::milliseconds(0), absence);
   }
 
   const std::unique_ptr<HttpServers> servers_;
@@ -133,6 +176,9 @@ Result<std::shared_ptr<Centre>> make_spring_centre(http::internal::ServerUrl url
   const Result<> known = url.allow_only({"label", "bus", "bus_topic", "username", "password_file", "ca_file",
                                          "cert_file", "key_file", "timeout", "poll_interval"});
   if (!known) return fail(known.error());
+  if (std::ranges::any_of(reader.shared, [](const std::string& name) { return name.contains('/'); })) {
+    return fail(Error::invalid_argument("shared: the config server has no groups; name only the application"));
+  }
   url.set_default_port(url.scheme == "spring" ? 8888 : 443);
   auto servers = HttpServers::make(url, "SPRING_CLOUD_CONFIG_USERNAME and SPRING_CLOUD_CONFIG_PASSWORD");
   if (!servers) return fail(servers.error());

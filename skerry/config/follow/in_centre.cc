@@ -2,6 +2,8 @@
 //
 // One task reads the layers whenever the centre may have changed. Another applies them, or the copy on disk, so that a
 // centre that does not answer holds nothing up.
+#include <fmt/ranges.h>
+
 #include <algorithm>
 
 #include "skerry/async/blocking.h"
@@ -9,10 +11,13 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/config/follow/layer_target.h"
+#include "skerry/config/follow/sealed_copy.h"
+#include "skerry/config/formats/spring_placeholders.h"
+#include "skerry/config/formats/spring_text.h"
 #include "skerry/config/internal/document_checks.h"
 #include "skerry/config/internal/followed_document.h"
-#include "skerry/config/internal/local_copy.h"
 #include "skerry/config/registry/keys.h"
+#include "skerry/config/secrets.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/ambient.h"
 #include "skerry/telemetry/log.h"
@@ -22,6 +27,8 @@ namespace skerry::config::internal {
 namespace {
 
 constexpr BackoffPolicy kCentreBackoff{.first = std::chrono::milliseconds(100), .max = std::chrono::seconds(5)};
+// How soon an encrypted copy follows a rotation of the keys.
+constexpr std::chrono::seconds kKeyCheckInterval{5};
 
 // The served forms of each layer.
 using ServedLayers = std::vector<std::vector<std::string>>;
@@ -121,12 +128,17 @@ class CentreLayers final : public FollowedDocument {
       if (latest_) applied = co_await apply_latest().result();
       note_rejection(applied);
       if (!accepted_.is_set() && copy_) co_await apply_copy();
+      co_await store_copy();
       started_.set();
       // A missing key may arrive, a database may come to accept a password, and a disk may have room again.
       if (!accepted_.is_set() || is_copy_failing_ || (!applied && applied.error().code() != Code::kInvalidArgument)) {
         (void)co_await with_timeout(backoff.next(), changed_.wait()).result();
       } else {
         backoff.reset();
+        while (stored_.starts_with(kSecretStart) && !changed_.is_set()) {
+          (void)co_await with_timeout(kKeyCheckInterval, changed_.wait()).result();
+          if (!changed_.is_set()) co_await store_copy();
+        }
         co_await changed_.wait();
       }
     }
@@ -157,26 +169,49 @@ class CentreLayers final : public FollowedDocument {
     const bool is_spring = choice_.reader.is_spring && target_.has_fields() && options_.key.group != "grpc";
     Result<std::string> served = prepare_document(found.document, target_.schema(), is_spring);
     if (!served) return fail(Error::invalid_argument("{}: {}", found.name, served.error().message()));
+    // The reference itself would be a password that anybody can guess. Spring's placeholders have their own check.
+    if (target_.has_fields() && served->contains("${secret:") && !is_spring_form(*served)) {
+      return fail(unencrypted_reference().annotate(found.name));
+    }
     return served;
+  }
+
+  // A writer that fails, or that finds the disk full, leaves an empty file in place of the settings.
+  Result<> check_not_emptied(std::size_t layer, const CentreDocument& found, const std::string& served) const {
+    if (!found.document.text.empty() || !copy_ || found.document.format == Format::kText) return {};
+    const std::vector<std::string>& before = (*copy_)[layer];
+    if (before.size() < (*latest_)[layer].size() || std::ranges::count(before, served) > 0) return {};
+    return fail(Error::invalid_argument("{} has become empty; if that is meant, delete it or leave a comment in it",
+                                        found.name));
   }
 
   Task<> apply_latest() {
     if (had_document_ && !copy_ && has_no_document(*latest_)) {
       co_await Error::invalid_argument(
-          "there is no document, and {} is damaged; publish one, or delete that file and restart", copy_file_.string());
+          "there is no document, and {} is unusable; publish one, or delete that file and restart",
+          copy_file_.string());
     }
     ServedLayers served(keys_.size());
+    std::vector<std::string> names;
     bool is_gray = false;
     for (std::size_t i = 0; i < keys_.size(); ++i) {
       if (is_lost_[i]) served[i] = (*copy_)[i];
       for (const CentreDocument& found : (*latest_)[i]) {
         served[i].push_back(co_await serve(found));
+        co_await check_not_emptied(i, found, served[i].back());
+        names.push_back(found.name);
         is_gray = is_gray || found.is_gray;
       }
     }
     co_await apply(served);
+    if (std::exchange(names_, names) != names && !(options_.is_optional && names.empty())) {
+      log::info("following the configuration centre",
+                {{"key", name_of(options_.key)}, {"documents", fmt::to_string(fmt::join(names, ", "))}});
+    }
     // Instances that share the file must not start with a gray release that is not meant for them.
-    if (!is_gray) co_await keep_copy(std::move(served));
+    if (is_gray || (!copy_ && has_no_document(served) && !options_.copies_absence)) co_return;
+    if (std::exchange(copy_, served) != served) stored_.clear();
+    is_copy_own_ = true;
   }
 
   Task<> apply_copy() {
@@ -191,11 +226,12 @@ class CentreLayers final : public FollowedDocument {
   }
 
   Task<> read_copy() {
-    const Result<Offer> file = co_await blocking([path = copy_file_, source = choice_.identity] {
-                                 return read_local_copy(path, source);
-                               }).result();
+    if (options_.copy_file.empty()) co_return;
+    const Result<std::string> file = co_await blocking([path = copy_file_, source = choice_.identity] {
+                                       return read_sealed_copy(path, source);
+                                     }).result();
     if (file) {
-      Result<ServedLayers> layers = parse_json<ServedLayers>(file->value.value_or(""));
+      Result<ServedLayers> layers = parse_json<ServedLayers>(*file);
       if (layers && layers->size() == keys_.size()) copy_ = *std::move(layers);
       had_document_ = !copy_ || !has_no_document(*copy_);
     } else if (file.error().code() != Code::kNotFound) {
@@ -205,13 +241,18 @@ class CentreLayers final : public FollowedDocument {
     }
   }
 
-  Task<> keep_copy(ServedLayers served) {
-    if (copy_ ? *copy_ == served && !is_copy_failing_ : has_no_document(served) && !options_.copies_absence) co_return;
-    const Offer offer{.value = to_json(served)};
-    copy_ = std::move(served);
-    const Result<> written = co_await blocking([path = copy_file_, source = choice_.identity, offer] {
-                               return write_local_copy(path, source, offer);
-                             }).result();
+  Task<> store_copy() {
+    if (!is_copy_own_ || options_.copy_file.empty()) co_return;
+    auto write = [path = copy_file_, source = choice_.identity, text = to_json(*copy_), stored = stored_] {
+      return write_sealed_copy(path, source, text, stored);
+    };
+    const Result<std::string> written = co_await blocking(std::move(write)).result();
+    if (written) stored_ = *written;
+    const bool is_exposed = written && !stored_.starts_with(kSecretStart) && !has_no_document(*copy_);
+    if (is_exposed && centre_.decrypts_secrets() && !options_.is_optional && !std::exchange(has_warned_, true)) {
+      log::warning("secrets that the server decrypts are in plain text in the copy; set SKERRY_SECRET_KEY_FILE",
+                   {{"file", copy_file_.string()}});
+    }
     if (std::exchange(is_copy_failing_, !written) || written) co_return;
     log::warning("cannot keep a copy of a configuration for the next start",
                  {{"key", name_of(options_.key)}, {"error", written.error().message()}});
@@ -227,7 +268,13 @@ class CentreLayers final : public FollowedDocument {
   std::vector<bool> is_lost_;
   std::optional<std::vector<CentreLayer>> latest_;
   std::optional<ServedLayers> copy_;
+  /// False while `copy_` is only what the file had at the start. Another instance may since have written a newer one.
+  bool is_copy_own_ = false;
+  /// The form of `copy_` on disk, or empty until it is written.
+  std::string stored_;
   bool is_copy_failing_ = false;
+  bool has_warned_ = false;
+  std::optional<std::vector<std::string>> names_;
   std::string rejection_;
   /// Written before `started_` is set.
   bool had_document_ = false;

@@ -38,10 +38,12 @@ LayerTarget::LayerTarget(const Reader& reader, const SubscriptionOptions& option
       apply_(options.apply),
       schema_(parse_json_value(options.schema).value_or(nullptr)),
       has_fields_(!options.schema.empty() || options.key.group == "grpc" ||
-                  (options.key.group == "default" && options.key.data_id == reader.service)) {}
+                  (options.key.group == "default" && options.key.data_id == reader.service)),
+      is_layer_(options.is_layer) {}
 
 Task<> LayerTarget::apply(std::vector<std::string> layers) {
   Composed composed = co_await compose(layers, schema_, reader_);
+  if (is_layer_) co_return co_await apply_(std::move(composed.document));
   if (has_applied_ && composed.document == applied_) co_return;
   std::vector<std::string> secrets;
   collect_secrets(parse_json_value(composed.document.value_or("")).value_or(nullptr), LooseJson(schema_), secrets);

@@ -23,7 +23,8 @@ class LayerTarget {
   const boost::json::value& schema() const { return schema_; }
   /// False for a text, such as a template.
   bool has_fields() const { return has_fields_; }
-  /// Takes served forms, the weakest first. Does nothing if the result is in effect. One call at a time.
+  /// Takes served forms, the weakest first. Does nothing if the result is in effect, unless
+  /// SubscriptionOptions::is_layer is set. One call at a time.
   Task<> apply(std::vector<std::string> layers);
 
  private:
@@ -31,6 +32,7 @@ class LayerTarget {
   const std::function<Task<>(std::optional<std::string>)> apply_;
   const boost::json::value schema_;
   const bool has_fields_;
+  const bool is_layer_;
   bool has_applied_ = false;
   std::optional<std::string> applied_;
 };

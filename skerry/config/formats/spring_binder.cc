@@ -13,6 +13,7 @@
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/type_mapping.h"
 #include "skerry/config/formats/spring_name.h"
+#include "skerry/config/formats/spring_text.h"
 
 namespace skerry::config::internal {
 namespace {
@@ -197,8 +198,11 @@ class Binder {
 Result<boost::json::value> bind_section(const boost::json::object& section, const boost::json::value& schema,
                                         const boost::json::value& stronger, const ResolveText& resolve) {
   std::vector<Property> properties;
+  const std::string prefix = section.contains(kSpringPrefixKey) ? LooseJson(section.at(kSpringPrefixKey)).text() : "";
   for (const auto& property : section) {
-    properties.push_back({property.key(), split_property_name(property.key()), property.value().get_string()});
+    const std::string_view key = property.key();
+    if (!key.starts_with(prefix)) continue;
+    properties.push_back({key, split_property_name(key.substr(prefix.size())), property.value().get_string()});
     if (properties.back().name.size() < kMaxJsonDepth) continue;
     return fail(Error::invalid_argument("a key has {} parts or more", kMaxJsonDepth));
   }

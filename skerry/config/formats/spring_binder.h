@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Turns a section of a Spring document into the JSON that a schema describes, as Spring Boot's Binder fills a class
-// with
-// @ConfigurationProperties. Properties that match no field are ignored.
+// with @ConfigurationProperties. Properties that match no field are ignored.
 #pragma once
 
 #include <boost/json/value.hpp>

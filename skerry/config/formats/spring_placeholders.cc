@@ -28,6 +28,12 @@ std::size_t find_outside_braces(std::string_view text, char sign) {
 
 }  // namespace
 
+Error unencrypted_reference() {
+  return Error::invalid_argument(
+      "only `skerry ctl config put` replaces ${{secret:...}}; use that, or paste what `skerry ctl config encrypt` "
+      "prints");
+}
+
 Placeholders::Placeholders(const Reader& reader) : reader_(reader) {
   by_uniform_name_["spring.application.name"] = {reader.service, true};
 }
@@ -68,6 +74,7 @@ Result<std::string> Placeholders::replace(std::string_view placeholder, int dept
     bytes_read_ += value->text.size();
     return value->text;
   }
+  if (placeholder.starts_with("secret:")) return fail(unencrypted_reference());
   if (colon != std::string_view::npos) return resolve(placeholder.substr(colon + 1), depth);
   return fail(Error::invalid_argument("${{{0}}} has no value; set it, or write ${{{0}:DEFAULT}}", *name));
 }

@@ -15,6 +15,9 @@
 
 namespace skerry::config::internal {
 
+/// For a ${secret:...} that has reached a service.
+Error unencrypted_reference();
+
 class Placeholders {
  public:
   /// `reader` must outlive this object.

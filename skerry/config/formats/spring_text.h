@@ -16,6 +16,10 @@ namespace skerry::config::internal {
 
 inline constexpr std::string_view kSpringMark = "# skerry: spring";
 inline constexpr std::string_view kSpringField = "$spring";
+/// In a section with this key, the settings are below the prefix that it names. The rest is there for placeholders.
+inline constexpr std::string_view kSpringPrefixKey = "$prefix";
+
+inline bool is_spring_form(std::string_view served) { return served.starts_with(R"({"$spring")"); }
 
 /// Whether it is YAML or properties with kSpringMark among its leading comments.
 bool has_spring_mark(const Document& document);

@@ -48,6 +48,7 @@ class Centre {
   std::chrono::milliseconds poll_interval() const { return poll_interval_; }
   /// How long a change must stay the same before it counts as complete.
   virtual std::chrono::milliseconds settle_delay() const { return {}; }
+  virtual bool decrypts_secrets() const { return false; }
 
   /// The keys whose documents make up that of `key`, the weakest first. `has_fields` is false for a text.
   virtual std::vector<ConfigKey> layers_of(const ConfigKey& key, bool has_fields, const Reader& reader) const;

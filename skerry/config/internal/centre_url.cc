@@ -33,11 +33,17 @@ Result<ServerUrl> parse_centre_url(std::string_view text) {
   return url;
 }
 
+bool is_plain_name(std::string_view name) {
+  return !name.empty() && http::percent_encode(name) == name && !name.starts_with('.');
+}
+
 Result<> read_name_list(std::string_view what, std::string_view text, std::vector<std::string>& names) {
   while (!text.empty()) {
     const std::string_view name = trim(take_until(text, ','));
     if (name.empty() || std::ranges::count(names, name) > 0) continue;
-    if (http::percent_encode(name) != name || name.starts_with('.') || names.size() == kMaxListedNames) {
+    std::string_view id = name;
+    const bool has_bad_group = what == "shared" && id.contains('/') && !is_plain_name(take_until(id, '/'));
+    if (has_bad_group || !is_plain_name(id) || names.size() == kMaxListedNames) {
       return fail(Error::invalid_argument(
           "{}: expected up to {} names of letters, digits and -_. with commas between them", what, kMaxListedNames));
     }

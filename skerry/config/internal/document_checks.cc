@@ -18,13 +18,19 @@ std::optional<Format> format_by_extension(std::string_view name) {
 }
 
 Result<std::string> prepare_document(Document& document, const boost::json::value& schema, bool is_spring) {
+  // A centre has made this from many documents.
+  if (document.format == Format::kJson && is_spring_form(document.text)) {
+    if (document.text.size() > kMaxYamlBytes) {
+      return fail(Error::invalid_argument("the properties have more than {} bytes; remove some", kMaxYamlBytes));
+    }
+    if (const auto parsed = parse_json_value(document.text); !parsed) return fail(parsed.error());
+    return document.text;
+  }
   is_spring = is_spring && document.format != Format::kText;
   Result<Document> normal = normalize(document, is_spring);
   if (!normal) return fail(normal.error());
   document = *std::move(normal);
-  const bool is_converted =
-      document.format == Format::kJson && document.text.starts_with(fmt::format("{{\"{}\"", kSpringField));
-  if (is_spring && !is_converted) return spring_form(document);
+  if (is_spring) return spring_form(document);
   const std::vector<boost::json::value> schemas(schema.is_null() ? 0 : 1, schema);
   return served_form(document, SchemaSet(schemas));
 }

@@ -20,6 +20,7 @@ class FollowedDocument {
 };
 
 /// The references must outlive the result. For both, SubscriptionOptions::copy_file names the folder of the copies.
+/// follow_in_centre() also works without one.
 std::unique_ptr<FollowedDocument> follow_in_etcd(Subscriber& subscriber, const Reader& reader,
                                                  const SubscriptionOptions& options);
 std::unique_ptr<FollowedDocument> follow_in_centre(const CentreChoice& choice, SubscriptionOptions options);

@@ -16,7 +16,7 @@ struct Reader {
   std::string service = {};
   /// In both lists, a later entry overrides an earlier one.
   std::vector<std::string> profiles = {};
-  /// The data ids of the documents that services have in common.
+  /// The documents that services have in common, as DATA_ID or GROUP/DATA_ID.
   std::vector<std::string> shared = {};
   /// Whether all documents count as marked as Spring's.
   bool is_spring = false;
