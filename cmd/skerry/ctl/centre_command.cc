@@ -27,7 +27,7 @@ std::string_view etcd_feature(const ConfigArguments& arguments) {
   if (action >= kGrayStart && action <= kGrayAbort) return "gray releases; those of Nacos are managed in its console";
   if (action == kSchema) return "schemas; each service checks a document when it reads it";
   if (action == kStatus || arguments.wait)
-    return "reports of instances (status, --wait); see `skerry ctl status` or the metric skerry_config_stale";
+    return "reports of instances (status, --wait); see their logs or the metric skerry_config_stale";
   if (action == kHistory || action == kRollback || action == kPurge || arguments.version ||
       (action == kDiff && arguments.file.empty())) {
     return "history; use the centre's own, or keep the documents in version control";
@@ -130,19 +130,22 @@ class CentreCommand {
         names.push_back(name);
         continue;
       }
-      CentreDocument stored = co_await current(key);
-      if (stored.name.empty()) continue;
-      if (arguments_.action == ConfigAction::kExport) {
-        if (Result<std::string> valid = check(stored.document); !valid)
-          co_await std::move(valid).error().annotate(name);
-        archive.documents.push_back(
-            {key.namespace_, key.group, key.data_id, stored.document.format, stored.document.text, {}});
-        continue;
+      config::internal::CentreLayer found = co_await choice_.centre->read(key);
+      for (CentreDocument& stored : found) {
+        if (arguments_.action == ConfigAction::kExport) {
+          if (Result<std::string> valid = check(stored.document); !valid)
+            co_await std::move(valid).error().annotate(name);
+          const bool needs_extension = found.size() > 1 && config::internal::format_by_extension(stored.name);
+          const std::string id = key.data_id + (needs_extension ? stored.name.substr(stored.name.rfind('.')) : "");
+          archive.documents.push_back(
+              {key.namespace_, key.group, id, stored.document.format, stored.document.text, {}});
+          continue;
+        }
+        Result<std::string> text = keys_.reencrypt(stored.document.text);
+        if (!text) co_await std::move(text).error().annotate("keep the old keys: " + name);
+        if (std::exchange(stored.document.text, *text) != *text)
+          names.push_back(co_await choice_.centre->write(key, stored));
       }
-      Result<std::string> text = keys_.reencrypt(stored.document.text);
-      if (!text) co_await std::move(text).error().annotate("keep the old keys: " + name);
-      if (std::exchange(stored.document.text, *text) != *text)
-        names.push_back(co_await choice_.centre->write(key, stored));
     }
     std::string lines;
     for (const std::string& name : names) lines += platform::one_line(name) + '\n';
