@@ -260,6 +260,7 @@ CLI::App* add_dashboard_command(CLI::App& app, DashboardCommand& options) {
   command->add_option("--etcd", options.etcd, "URL of the registry; default: platform.etcd, else http://127.0.0.1:2379")
       ->envname("SKERRY_ETCD");
   add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
+  add_registry_option(*command, options.registry);
   command->add_option("--kafka", options.kafka, "host:port of the event broker; default: platform.kafka, else none")
       ->envname("SKERRY_KAFKA");
   command->add_option("--collector", options.collector, "URL of the collector's query port")->capture_default_str();

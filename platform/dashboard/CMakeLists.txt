@@ -12,7 +12,7 @@ add_custom_command(OUTPUT ${built_in_page}
 
 # What every API group builds on.
 skerry_library(platform_dashboard_api
-  SRCS api_group.cc etcd_registry.cc api/query_proxy.cc api/registry_view.cc api/response.cc
+  SRCS api_group.cc directory_registry.cc etcd_registry.cc api/query_proxy.cc api/registry_view.cc api/response.cc
   DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http)
 
 skerry_library(dashboard_frame

@@ -49,6 +49,11 @@ struct Dashboard::Parts {
     routes.use(record_changes(changes));
     routes.get("/api/{rest...}",
                [](http::Request request) -> Task<http::Response> { co_return http::not_found(request); });
+    if (options.etcd == nullptr) {
+      routes.get("/api/config/{rest...}", [](http::Request) -> Task<http::Response> {
+        co_return Error::failed_precondition("the configuration is not in etcd; use its centre or `skerry ctl config`");
+      });
+    }
     for (const std::shared_ptr<ApiGroup>& group : groups) group->add_routes(routes);
   }
 

@@ -133,7 +133,7 @@ void adapt_address(Plan& plan, const std::string& place, json::value& written) {
 
 void adapt_addresses_below(Plan& plan, const std::string& place, json::value& value) {
   constexpr std::string_view kAddressKeys =
-      " addresses amqp api_url brokers database etcd kafka otlp proxy_url redis registry smarthost url ";
+      " addresses amqp api_url brokers config database etcd kafka otlp proxy_url redis registry smarthost url ";
   for (std::size_t i = 0; value.is_array() && i < value.get_array().size(); ++i) {
     adapt_addresses_below(plan, fmt::format("{}[{}]", place, i), value.get_array()[i]);
   }

@@ -29,6 +29,14 @@ constexpr Credential kCredentials[] = {{"SKERRY_ETCD_USER", "etcd"},          {"
                                        {"NACOS_USERNAME", "registry"},        {"NACOS_PASSWORD", "registry"},
                                        {"EUREKA_USERNAME", "registry"},       {"EUREKA_PASSWORD", "registry"},
                                        {"OTEL_EXPORTER_OTLP_HEADERS", "otlp"}};
+// With the start of the URLs in platform.config that use them.
+constexpr Credential kCentreVariables[] = {{"CONSUL_HTTP_TOKEN", "consul"},
+                                           {"CONSUL_HTTP_TOKEN_FILE", "consul"},
+                                           {"NACOS_USERNAME", "nacos"},
+                                           {"NACOS_PASSWORD", "nacos"},
+                                           {"SPRING_CLOUD_CONFIG_USERNAME", "spring"},
+                                           {"SPRING_CLOUD_CONFIG_PASSWORD", "spring"},
+                                           {"SKERRY_PROFILES", ""}};
 
 Result<> check_etcd_url(const std::string& url) {
   if (url.contains('@')) {
@@ -98,6 +106,10 @@ void warn_of_missing_credentials(Plan& plan) {
     if (plan.shared_env.contains(name) || plan.text_at(fmt::format("/platform/{}", key)).empty()) continue;
     if (!is_set_here(name) && !any_service_has(name)) continue;
     plan.warnings.insert(fmt::format("the gateway and the collector do not get {0}; pass it with --env {0}", name));
+  }
+  for (const auto& [name, scheme] : kCentreVariables) {
+    if (!plan.text_at("/platform/config").starts_with(scheme) || !is_set_here(name) || any_service_has(name)) continue;
+    plan.warnings.insert(fmt::format("the services do not get {0}; pass it with --env {0}", name));
   }
   if ((is_set_here("SKERRY_SECRET_KEY_FILE") || is_set_here("SKERRY_SECRET_KEYS")) &&
       !any_service_has("SKERRY_SECRET_KEY_FILE") && !any_service_has("SKERRY_SECRET_KEYS")) {

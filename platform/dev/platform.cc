@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dev/platform.h"
 
+#include "platform/dashboard/directory_registry.h"
 #include "platform/dashboard/etcd_registry.h"
 #include "platform/gateway/admin.h"
 #include "platform/hosting/drain_timeout.h"
@@ -17,6 +18,7 @@
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
+#include "skerry/config/internal/centre_url.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/port_in_use.h"
@@ -61,21 +63,6 @@ Task<T> naming(std::string what, Task<T> task) {
   Result<T> result = co_await std::move(task).result();
   if (!result) co_await cannot_start(what, std::move(result).error());
   if constexpr (!std::is_void_v<T>) co_return *std::move(result);
-}
-
-Task<std::vector<dashboard::RegistryEntry>> directory_entries_of(std::shared_ptr<discovery::Directory> directory) {
-  std::vector<dashboard::RegistryEntry> entries;
-  for (const std::string& service : directory->services()) {
-    const auto endpoints = directory->endpoints(service).get();
-    for (const auto& endpoint : endpoints->all()) {
-      entries.push_back({discovery::instance_key(endpoint->instance()), to_json(endpoint->instance())});
-    }
-  }
-  co_return entries;
-}
-
-dashboard::ReadRegistry read_directory(std::shared_ptr<discovery::Directory> directory) {
-  return [directory = std::move(directory)] { return directory_entries_of(directory); };
 }
 
 // The instances of a `skerry dev` that was killed died with it, but their entries last until their leases expire, and
@@ -205,8 +192,11 @@ Task<> Platform::open_gateway() {
   base.upstream_tls = options_.service_tls;
   base.settings = options_.gateway_settings;
   base.settings.set(make_event_sink(broker_));
-  gateway_ = co_await gateway::LiveGateway::make(
-      {.file = options_.project_file, .section = options_.gateway, .base = base, .directory = directory_});
+  gateway_ = co_await gateway::LiveGateway::make({.file = options_.project_file,
+                                                  .section = options_.gateway,
+                                                  .base = base,
+                                                  .directory = directory_,
+                                                  .centre = options_.config.value_or("")});
   const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
@@ -215,9 +205,9 @@ Task<> Platform::open_gateway() {
 Task<> Platform::open_dashboard() {
   dashboard::DashboardOptions options = options_.dashboard;
   options.page_directory = options_.page;
-  options.read_registry = options_.registry ? read_directory(directory_) : dashboard::read_etcd(registry_);
+  options.read_registry = options_.registry ? dashboard::read_directory(directory_) : dashboard::read_etcd(registry_);
   options.trace_query = endpoints_.trace_query;
-  options.etcd = registry_;
+  if (!config::internal::is_other_centre(options_.config.value_or(""))) options.etcd = registry_;
   options.service_tls = options_.service_tls;
   options.kafka = endpoints_.kafka;
   options.gateway = endpoints_.gateway;

@@ -16,12 +16,14 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/json.h"
+#include "skerry/config/internal/followed_document.h"
 #include "skerry/config/internal/local_copy.h"
 #include "skerry/config/registry_source.h"
 #include "skerry/config/secrets.h"
 #include "skerry/config/yaml.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/resolver.h"
+#include "skerry/process/options.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -48,9 +50,21 @@ std::map<std::string, std::string> signatures_of(const std::set<std::string>& fi
   return signatures;
 }
 
-bool needs_registry(const GatewayOptions& settings) {
-  return settings.settings.get<RegistryConfigKeys>().registry_config ||
+bool follows_etcd(const GatewayOptions& settings, std::string_view centre) {
+  return settings.settings.get<RegistryConfigKeys>().registry_config && !config::internal::is_other_centre(centre);
+}
+
+bool needs_registry(const GatewayOptions& settings, std::string_view centre) {
+  return follows_etcd(settings, centre) ||
          std::ranges::any_of(settings.routes, [](const Route& route) { return !route.service.empty(); });
+}
+
+Result<boost::json::value> parse_followed_document(const std::optional<std::string>& text) {
+  // The ciphertext, which any reader of the registry knows, must not serve as a credential.
+  if (text && config::has_secret(*text)) {
+    return fail(Error::invalid_argument("the gateway does not decrypt secrets; keep them in the project file"));
+  }
+  return config::parse_yaml_as_strings(text.value_or(""));
 }
 
 /// Notices services that only a feature names, such as a mirror or an identity provider.
@@ -93,6 +107,13 @@ Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions option
     live->registry_ = Document{"registry"};
     live->configured_.set(false);
   }
+  if (live->registry_ && config::internal::is_other_centre(live->options_.centre)) {
+    auto choice = config::internal::choose_centre(live->options_.centre, "gateway", process_variable);
+    if (!choice) return fail(std::move(choice).error().annotate("the configuration centre"));
+    // The document has no layers, and its placeholders must not reach the gateway's environment.
+    choice->reader = {};
+    live->centre_ = std::make_shared<config::internal::CentreChoice>(*std::move(choice));
+  }
   live->report();
   return live;
 }
@@ -104,8 +125,8 @@ Task<> LiveGateway::run() {
 Task<> LiveGateway::follow(Scope* scope) {
   scope->go([this] { return watch_file(); });
   scope->go([this] { return watch_references(); });
-  if (registry_) scope->go([this] { return watch_registry(); });
-  if (registry_ && !options_.copy_file.empty()) scope->go([this] { return fall_back_on_copy(); });
+  if (registry_) scope->go([this] { return centre_ ? watch_centre() : watch_registry(); });
+  if (registry_ && !centre_ && !options_.copy_file.empty()) scope->go([this] { return fall_back_on_copy(); });
   while (true) {
     for (const Route& route : settings_.routes) {
       if (!route.pattern().empty() || !rest_paths_.try_emplace(route.service).second) continue;
@@ -115,6 +136,7 @@ Task<> LiveGateway::follow(Scope* scope) {
     changed_.reset();
     co_await take(&file_);
     if (registry_) co_await take(&*registry_);
+    if (registry_ && !registry_->incoming) taken_.set();
     report();
   }
 }
@@ -159,16 +181,44 @@ Task<> LiveGateway::watch_registry() {
   const config::ConfigKey key = settings_.settings.get<RegistryConfigKeys>().registry_config->key;
   config::RegistrySource source(options_.base.registry, key, [this](const std::optional<std::string>& text) {
     has_registry_answered_ = true;
-    registry_->incoming = config::parse_yaml_as_strings(text.value_or(""));
-    // The ciphertext, which any reader of the registry knows, must not serve as a credential.
-    if (text && config::has_secret(*text)) {
-      registry_->incoming =
-          fail(Error::invalid_argument("the gateway does not decrypt secrets; keep them in the project file"));
-    }
+    registry_->incoming = parse_followed_document(text);
     changed_.set();
   });
   Result<> ended = co_await source.run().result();
   if (!ended) co_await std::move(ended).error().annotate("cannot read " + key.path() + " from the registry");
+}
+
+Task<> LiveGateway::watch_centre() {
+  config::SubscriptionOptions options;
+  options.key = settings_.settings.get<RegistryConfigKeys>().registry_config->key;
+  options.apply = [this](std::optional<std::string> text) { return offer_from_centre(std::move(text)); };
+  options.on_rejected = [this](const std::string& reason) {
+    if (reason == registry_->refusal) return;
+    registry_->incoming = fail(Error(Code::kInvalidArgument, reason));
+    changed_.set();
+  };
+  if (!options_.copy_file.empty()) options.copy_file = options_.copy_file + ".d";
+  options.copies_absence = true;
+  options.is_layer = true;
+  const auto document = config::internal::follow_in_centre(*centre_, std::move(options));
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go([this] { return centre_->centre->run(); });
+    co_await document->run();
+  });
+}
+
+Task<> LiveGateway::offer_from_centre(std::optional<std::string> text) {
+  const boost::json::value version = co_await parse_followed_document(text);
+  const bool is_applied = *configured_.get() && registry_->refusal.empty() && registry_->applied == version;
+  const bool is_refused = registry_->candidate && *registry_->candidate == version;
+  if (registry_->incoming || (!is_applied && !is_refused)) {
+    registry_->incoming = Result<boost::json::value>(version);
+    taken_.reset();
+    changed_.set();
+    co_await taken_.wait();
+  }
+  // A change of the file can make the version valid, and this code has it offered again.
+  if (!registry_->refusal.empty()) co_await Error(Code::kFailedPrecondition, registry_->refusal);
 }
 
 Task<> LiveGateway::fall_back_on_copy() {
@@ -276,13 +326,16 @@ Task<> LiveGateway::publish(GatewayOptions settings) {
 }
 
 Result<> LiveGateway::check_registry(const GatewayOptions& settings) const {
-  if (options_.base.registry || !needs_registry(settings)) return {};
-  if (options_.directory->registry() && !settings.settings.get<RegistryConfigKeys>().registry_config) return {};
-  return fail(Error::invalid_argument("routes to services and registry_config need a registry; set --etcd"));
+  if (options_.base.registry || !needs_registry(settings, options_.centre)) return {};
+  if (follows_etcd(settings, options_.centre)) {
+    return fail(Error::invalid_argument("registry_config needs a configuration centre; set --etcd or platform.config"));
+  }
+  if (options_.directory->registry()) return {};
+  return fail(Error::invalid_argument("routes to services need a registry; set --etcd or --registry"));
 }
 
 void LiveGateway::report() {
-  if (needs_registry(settings_)) uses_services_->set();
+  if (registry_ || needs_registry(settings_, options_.centre)) uses_services_->set();
   std::vector<MechanismState> states;
   const auto add = [&](const Document& document, std::string state, std::string reason) {
     const bool is_refused = !document.refusal.empty();

@@ -19,6 +19,9 @@
 
 namespace skerry {
 class Scope;
+namespace config::internal {
+struct CentreChoice;
+}
 namespace discovery {
 class Directory;
 }
@@ -39,6 +42,8 @@ struct LiveGatewayOptions {
   /// Where to keep the registry's document for a start during an outage, if anywhere, and the registry's URL.
   std::string copy_file = {};
   std::string copy_source = {};
+  /// The URL of the configuration centre that holds the document. Empty for `base.registry`.
+  std::string centre = {};
 };
 
 class LiveGateway {
@@ -74,6 +79,8 @@ class LiveGateway {
   Task<> watch_file();
   Task<> watch_references();
   Task<> watch_registry();
+  Task<> watch_centre();
+  Task<> offer_from_centre(std::optional<std::string> text);
   Task<> fall_back_on_copy();
   Task<> save_copy();
   Task<> watch_rest_paths(std::string service);
@@ -97,7 +104,10 @@ class LiveGateway {
   std::map<std::string, std::string> references_;
   std::optional<Document> registry_;
   bool has_registry_answered_ = false;
+  /// Null unless the document is in a centre other than etcd.
+  std::shared_ptr<const config::internal::CentreChoice> centre_;
   Event changed_;
+  Event taken_;
   const std::shared_ptr<Event> uses_services_ = std::make_shared<Event>();
   const Live<bool> configured_{true};
   const Live<std::vector<MechanismState>> states_{std::vector<MechanismState>()};

@@ -136,10 +136,11 @@ void read_services(const SettingValue& root, const boost::json::value& typed, bo
 }
 
 /// What a standalone server needs of the section `platform`.
-SettingValue without_engines(const SettingValue& platform) {
+SettingValue without_engines(const SettingValue& platform, bool needs_centre) {
   if (!platform.is_mapping()) return platform;
   boost::json::value keys = platform.with(References::kVerbatim).json();
-  for (const char* key : {"kafka", "database", "redis", "amqp", "otlp", "config"}) keys.get_object().erase(key);
+  for (const char* key : {"kafka", "database", "redis", "amqp", "otlp"}) keys.get_object().erase(key);
+  if (!needs_centre) keys.get_object().erase("config");
   return platform.holding(keys);
 }
 
@@ -176,7 +177,9 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
   project.mtls = read_mtls_settings(root);
   if (is_whole || use == ProjectUse::kTriggers) project.triggers = read_triggers(root["triggers"]);
   if (use == ProjectUse::kTriggers) return project;
-  read_setting(is_whole ? root["platform"] : without_engines(root["platform"]), project.platform);
+  const bool needs_centre =
+      use == ProjectUse::kGateway && root["gateway"].is_mapping() && root["gateway"]["registry_config"].is_set();
+  read_setting(is_whole ? root["platform"] : without_engines(root["platform"], needs_centre), project.platform);
   if (is_whole) read_setting(root["platform"]["broker"], project.broker);
   if (const SettingValue section = root["gateway"]; use != ProjectUse::kCollector) {
     gateway::check_section(section);

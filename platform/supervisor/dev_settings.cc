@@ -134,6 +134,11 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
 
   PlatformEntry& platform = settings.project.platform;
   if (options.etcd) platform.etcd = options.etcd;
+  // The supervisor keeps its own list of instances in the embedded one.
+  if (platform.etcd == "none") platform.etcd.reset();
+  if (const std::string centre = variable_in(inherited, "SKERRY_CONFIG"); !platform.config && !centre.empty()) {
+    platform.config = absolute_registry_url(centre, {});
+  }
   if (!options.registry.empty()) platform.registry = absolute_registry_url(options.registry, {});
   if (platform.registry == "") platform.registry.reset();
   if (options.kafka) platform.kafka = options.kafka;

@@ -4,12 +4,16 @@
 #include <utility>
 
 #include "platform/dashboard/dashboard.h"
+#include "platform/dashboard/directory_registry.h"
 #include "platform/dashboard/find_page.h"
 #include "platform/hosting/port_access.h"
+#include "platform/hosting/registry_access.h"
 #include "platform/hosting/server_process.h"
 #include "platform/hosting/this_program.h"
 #include "platform/operations/operation_groups.h"
 #include "platform/project/project_file.h"
+#include "skerry/async/race.h"
+#include "skerry/config/internal/centre_url.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/kafka/properties.h"
 
@@ -19,8 +23,8 @@ namespace {
 using platform::dashboard::Dashboard;
 using platform::dashboard::DashboardOptions;
 
-// Uses no network: the clients connect with their first call.
-Task<DashboardOptions> dashboard_options(DashboardCommand command) {
+// Uses no network: the clients connect with their first call. Sets `directory` for a registry other than etcd.
+Task<DashboardOptions> dashboard_options(DashboardCommand command, std::shared_ptr<discovery::Directory>* directory) {
   platform::ProjectFile project;
   if (!command.project_file.empty()) project = co_await platform::read_project_file(command.project_file);
   etcd::ConnectOptions registry;
@@ -29,8 +33,21 @@ Task<DashboardOptions> dashboard_options(DashboardCommand command) {
   registry.user = process_variable("SKERRY_ETCD_USER").value_or("");
   DashboardOptions options;
   options.page_directory = platform::dashboard::find_page(platform::this_program());
-  options.etcd = co_await etcd::connect(std::move(registry));
-  options.read_registry = platform::dashboard::read_etcd(options.etcd);
+  if (registry.endpoints.front() != kNone) options.etcd = co_await etcd::connect(registry);
+  if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
+  if (!command.registry.empty()) {
+    const std::shared_ptr<discovery::Registry> instances = co_await platform::open_instance_registry(
+        command.registry, {.etcd = options.etcd, .etcd_tls = registry.tls, .etcd_user = registry.user});
+    *directory = std::make_shared<discovery::Directory>(
+        instances, discovery::DirectoryOptions{.on_connection = platform::log_registry_outages(command.registry)});
+    options.read_registry = platform::dashboard::read_directory(*directory);
+  } else if (options.etcd) {
+    options.read_registry = platform::dashboard::read_etcd(options.etcd);
+  } else {
+    co_return Error::invalid_argument("the dashboard needs a registry; set --etcd or --registry");
+  }
+  const std::string centre = process_variable("SKERRY_CONFIG").value_or(project.platform.config.value_or(""));
+  if (config::internal::is_other_centre(centre)) options.etcd = nullptr;
   options.trace_query = command.collector;
   options.query_token = co_await platform::token_in_variable(platform::kQueryTokenVariable);
   options.kafka = command.kafka.empty() ? project.platform.kafka.value_or("") : command.kafka;
@@ -49,7 +66,8 @@ Task<DashboardOptions> dashboard_options(DashboardCommand command) {
 }
 
 Task<> serve_dashboard(DashboardCommand command, platform::ServerProcess* process) {
-  DashboardOptions options = co_await dashboard_options(command);
+  std::shared_ptr<discovery::Directory> directory;
+  DashboardOptions options = co_await dashboard_options(command, &directory);
   const net::Address address = co_await platform::address_of(command.listen);
   const bool is_exposed = !address.is_loopback() || !command.allowed_hosts.empty();
   const platform::PortToken access =
@@ -60,7 +78,10 @@ Task<> serve_dashboard(DashboardCommand command, platform::ServerProcess* proces
   if (listening) {
     process->announce(fmt::format("dashboard {}://{}{}", command.tls.cert.empty() ? "http" : "https",
                                   listening->to_string(), access.token.empty() ? "" : ", token in " + access.source));
-    co_await process->stop_requested();
+    Task<> serving = process->stop_requested();
+    if (directory != nullptr) serving = race(std::move(serving), directory->run());
+    const Result<> ended = co_await std::move(serving).result();
+    if (!ended) listening = fail(ended.error());
   }
   co_await dashboard->stop(platform::kServerGrace);
   co_await std::move(listening);

@@ -16,6 +16,8 @@ struct DashboardCommand : ServerCommand {
   /// Empty: platform.etcd of the file, or else the local default.
   std::string etcd = {};
   EtcdTlsFiles etcd_tls = {};
+  /// Empty: platform.registry of the file, or else `etcd`.
+  std::string registry = {};
   /// Empty: platform.kafka of the file, or else no broker.
   std::string kafka = {};
   /// The URL of the collector's query port.

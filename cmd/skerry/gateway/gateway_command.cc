@@ -81,6 +81,8 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile p
   options.zone = command.zone;
   if (!command.registry_cache.empty()) options.copy_file = command.registry_cache + ".gateway";
   options.copy_source = command.etcd;
+  options.centre = process_variable("SKERRY_CONFIG").value_or("");
+  if (options.centre.empty()) options.centre = project.platform.config.value_or("");
   if (!command.kafka.empty() && command.kafka != "none") {
     const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
     options.base.settings.set(platform::make_event_sink(Live(broker)));

@@ -329,6 +329,20 @@ triggers: [{name: t, topic: t, url: 'http://localhost:3000/t'}]""" + self.LOCAL_
             "RoleBinding", "skerry-discovery-default")
         self.assertEqual((binding["metadata"]["namespace"], binding["subjects"][0]["namespace"]), ("other", "default"))
 
+    def test_another_centre_is_checked_and_needs_no_etcd(self) -> None:
+        text = ("platform: {etcd: none, registry: 'nacos://nacos', config: '%s'}\n"
+                "gateway: {registry_config: true}\nservices: [{name: a, program: x}]")
+        deployed = self.deploy(text % "spring://config", SPRING_CLOUD_CONFIG_PASSWORD="hunter2")
+        self.assertIsNone(deployed.find("StatefulSet", "skerry-etcd"))
+        self.assertIn("pass it with --env SPRING_CLOUD_CONFIG_PASSWORD", deployed.done.stderr)
+        for name in ("a", "skerry-gateway"):
+            found = deployed.environment("Deployment", name)
+            self.assertEqual((found["SKERRY_ETCD"], found["SKERRY_CONFIG"]), ("none", "spring://config"))
+        for url, advice in (("spring://me:hunter2@config", "credentials"), ("spring://localhost", "loopback")):
+            done = self.deploy(text % url).done
+            self.assertRegex(done.stderr, f"platform.config.*{advice}")
+            self.assertNotIn("hunter2", done.stdout + done.stderr)
+
     def run_container(self, deployed: Deployed, kind: str, name: str, program: str) -> standalone.Program:
         """Runs the container as a process: its paths in a folder, its ports and the cluster's names on loopback."""
         folder = self.folder / name
