@@ -115,6 +115,147 @@ class OnCentre(centres.ProbeTest):
         self.assertIn("ENC(v1.", copies)
         self.assertNotRegex(copies + probe.output(), "hunter|weak-one")
 
+    @only("files", *SERVERS)
+    def test_the_copy_is_encrypted_and_follows_a_rotation_of_the_key(self) -> None:
+        keys, old, new = self.folder / "keys", self.ctl("keygen"), self.ctl("keygen")
+        keys.write_text(old)
+        self.put(self.name, "password: hunter2")
+        probe = self.instance(SKERRY_SECRET_KEY_FILE=str(keys))
+        copy, = self.folder.glob(".skerry/*/config-cache/*default*")
+        before = copy.read_text()
+        self.assertNotIn("hunter2", before)
+        keys.write_text(new + old)
+        probe.wait_until("the copy has the new key", lambda: copy.read_text() != before)
+        self.put(self.name, "limit: 0")
+        self.has(self.instance(SKERRY_SECRET_KEYS=new), password="hunter2")
+        keyless = self.start(binary("config-probe"), **self.variables | {"SKERRY_REQUIRE_CONFIG": "false"})
+        keyless.wait_for("(?s)needs the key.*waiting for a usable configuration")
+
+    @only("files", "spring")
+    def test_a_reference_to_a_secret_does_not_become_the_password(self) -> None:
+        probe = self.instance()
+        (self.centre.files / f"{self.name}.yaml").write_text("password: ${secret:MAIL_PASSWORD}")
+        probe.wait_for("only `skerry ctl config put` replaces")
+        self.has(probe, password="")
+
+    @only("files")
+    def test_a_file_that_its_writer_leaves_empty_changes_nothing(self) -> None:
+        (self.centre.files / f"{self.shared}.yaml").touch()
+        self.put(self.name, "limit: 2")
+        probe = self.instance()
+        file = self.centre.files / f"{self.name}.yaml"
+        probe.wait_for(f"following the configuration centre.*{self.shared}.yaml, .*{file.name}")
+        file.write_text("")
+        probe.wait_for("has become empty")
+        self.has(probe, limit=2)
+        self.has(self.instance(), limit=2)
+        file.write_text("# nothing")
+        self.gets(probe, limit=1)
+
+    @only("files")
+    def test_files_stay_readable_and_two_of_one_name_are_both_exported(self) -> None:
+        self.folder.chmod(0o750)
+        self.variables["SKERRY_CONFIG"] = f"file:{self.folder}"
+        self.put("a.yaml", "a: 1")
+        self.put("a.properties", "a=2", "properties")
+        (self.folder / "a.yaml").chmod(0o604)
+        self.put("a.yaml", "a: 3")
+        self.assertEqual([path.stat().st_mode & 0o777 for path in sorted(self.folder.glob("a.*"))], [0o640, 0o604])
+        self.assertEqual([it["data_id"] for it in json.loads(self.ctl("export"))["documents"]],
+                         ["a.yaml", "a.properties"])
+
+    @only("etcd", "files", "consul", *NACOS)
+    def test_a_shared_document_may_be_in_another_group(self) -> None:
+        self.put(f"COMMON/{self.shared}", "limit: 2")
+        self.has(self.instance(SKERRY_CONFIG=f"{self.centre.url}&shared=COMMON/{self.shared}"), limit=2)
+
+    @only("files", *SERVERS)
+    def test_the_gateway_follows_its_document_without_etcd(self) -> None:
+        def publish(body: str, key: str = "routes") -> None:
+            self.put(f"{self.name}.yaml", f"{key}: [{{path_prefix: /, respond: {{body: '{body}'}}}}]")
+
+        def says(gateway: Program, body: bytes) -> None:
+            gateway.wait_until(str(body), lambda: gateway.ready() and gateway.get("/").body == body)
+
+        (self.folder / "skerry.yaml").write_text(json.dumps({"platform": {"config": self.centre.url}, "gateway": {
+            "registry_config": {"group": "default", "data_id": f"{self.name}.yaml"}}}))
+        command = ("gateway", "skerry.yaml", "--registry-cache", "cache")
+        self.variables |= {"SKERRY_SECRET_KEYS": self.ctl("keygen"), "WORD": "hunter2"}
+        variables = self.variables | {"SKERRY_CONFIG": ""}
+        publish("one")
+        gateway = self.server(*command, **variables)
+        says(gateway, b"one")
+        for body, key in (("${secret:WORD}", "routes"), ("${WORD}", "# skerry: spring\nroutes"), ("two", "rutes")):
+            publish("one")
+            self.wait_for_gauge(gateway, 'gateway_config_valid.*"registry"', 1)
+            publish(body, key)
+            self.wait_for_gauge(gateway, 'gateway_config_valid.*"registry"', 0)
+            says(gateway, b"one")
+        says(self.server(*command, **variables), b"one")
+        publish("two")
+        says(gateway, b"two")
+        self.assertEqual(gateway.stop(), 0)
+
+    @only("consul", "rnacos")
+    def test_a_system_runs_without_etcd_and_alerts_on_a_stale_configuration(self) -> None:
+        self.variables["SKERRY_REGISTRY"] = self.centre.url.partition("?")[0]
+        self.put(self.name, "limit: 2")
+        self.put(f"skerry/{self.name}", f"routes: [{{path_prefix: /config, service: {self.name}}}]")
+        (self.folder / "skerry.yaml").write_text(json.dumps({
+            "gateway": {"registry_config": {"data_id": self.name}},
+            "telemetry": {"metrics": {"scrape": {"interval": "1s"}},
+                          "alerts": {"evaluation_interval": "1s", "generated_rules": {"platform": True}}}}))
+        self.instance()
+        gateway = self.server("gateway", "skerry.yaml", **self.variables)
+        gateway.wait_until("the route works", lambda: b'"limit":2' in gateway.get("/config").body)
+        query = running.free_address()
+        collector = self.server("collector", "skerry.yaml", "--listen-http", "127.0.0.1:0", "--listen-query", query,
+                                **self.variables)
+        dashboard = self.server("dashboard", "--collector", f"http://{query}", **self.variables)
+        dashboard.wait_until("it is listed", lambda: self.name in dashboard.get("/api/registry/services").body.decode())
+        self.assertIn(b"not in etcd", dashboard.get("/api/config/documents").body)
+        self.put(self.name, "limit: 0")
+        summary = f"{self.name} keeps its last settings: public/default/{self.name} is rejected".encode()
+        collector.wait_until("the alert", lambda: (
+            summary in running.request(f"http://{query}", "GET", "/api/v1/alerts").body), interval=0.5)
+        self.assertEqual(dashboard.stop(), 0)
+
+    @only("consul")
+    def test_a_document_that_the_token_may_not_read_is_not_taken_for_deleted(self) -> None:
+        self.put(self.shared, "zip: a")
+        self.put(self.name, "limit: 2")
+        self.instance().stop()
+        rules = f'key_prefix "config/" {{ policy = "read" }}\nkey "config/{self.name}.yaml" {{ policy = "deny" }}'
+        self.centre.registry.put(0, "/v1/acl/policy", {"Name": self.name, "Rules": rules})
+        token = self.centre.registry.put(0, "/v1/acl/token", {"Policies": [{"Name": self.name}]}).json["SecretID"]
+        probe = self.instance(CONSUL_HTTP_TOKEN=token)
+        self.has(probe, limit=2)
+        self.reports(probe, "unreadable")
+
+    @only("spring")
+    def test_a_server_without_the_repository_is_passed_over(self) -> None:
+        self.put(self.name, "limit: 2")
+        (self.centre.files / self.name).write_text("hello")
+        empty = self.instance(PROBE_WITHOUT_CONFIG="1").admin.removeprefix("http://")
+        probe = self.instance(SKERRY_CONFIG=f"spring://{empty},127.0.0.1:{self.centre.port}")
+        self.has(probe, limit=2)
+        self.assertEqual(probe.get("/banner").body, b"hello")
+
+    @only("spring")
+    def test_runtime_settings_see_the_other_properties_of_a_large_answer(self) -> None:
+        others = "".join(f"messages.checkout.error{n}={'x' * 60}\n" for n in range(5000))
+        (self.centre.files / f"{self.name}.properties").write_text(
+            others + "limit=2\nskerry.runtime.max-body-bytes=${limit:100}")
+        probe = self.instance()
+        self.has(probe, limit=2)
+        probe.wait_until("the limit", lambda: running.request(probe.url, "POST", "/work", "123").status == 413)
+
+    @only("spring")
+    def test_a_service_config_keeps_its_entry_for_all_methods(self) -> None:
+        self.put(self.shared, "skerry.grpc.user.methodConfig: [{name: [{}], timeout: 1s}, {name: [{service: a}]}]")
+        section, = json.loads(self.ctl("get", "grpc/user"))["$spring"]
+        self.assertEqual([section[f"skerry.grpc.user.methodConfig[{n}].name[0].service"] for n in (0, 1)], ["", "a"])
+
     def test_texts_and_the_runtime_document(self) -> None:
         probe = self.instance()
         if KIND == "spring":
@@ -298,6 +439,7 @@ class OnCentre(centres.ProbeTest):
         self.variables["SKERRY_CONFIG"] += "&label=release/next"
         probe = self.instance()
         self.has(probe, password="opened")
+        probe.wait_for("in plain text in the copy; set SKERRY_SECRET_KEY_FILE")
         self.assertIn("opened", self.ctl("get", self.name))
         self.assertIn("read-only", self.ctl("put", self.name, "-", "--format", "yaml", stdin="a: 1", fails=True))
         self.put(f"release/next/{self.name}", "password: '{cipher}00'")
