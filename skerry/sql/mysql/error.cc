@@ -41,14 +41,17 @@ constexpr auto kKnownErrors = std::to_array<KnownError>({
     {1366, Code::kInvalidArgument},                                // incorrect value
     {1390, Code::kResourceExhausted},                              // too many parameters
     {1411, Code::kInvalidArgument},                                // incorrect value
+    {1412, Code::kAborted},                                        // the table is newer than the snapshot
     {1461, Code::kResourceExhausted, "; raise it on the server"},  // prepared statements
     {1525, Code::kInvalidArgument},                                // incorrect value
     {1586, Code::kAlreadyExists},
+    {1615, Code::kAborted},             // the statement must be prepared again
     {1644, Code::kFailedPrecondition},  // SIGNAL
     {1820, Code::kUnauthenticated},     // expired password
     {1862, Code::kUnauthenticated},     // expired password
     {1969, Code::kDeadlineExceeded},    // max_statement_time
     {3024, Code::kDeadlineExceeded},    // max_execution_time
+    {3032, Code::kUnavailable},         // offline_mode
     {3058, Code::kAborted},             // deadlock of named locks
     {3118, Code::kUnauthenticated},     // locked account
     {3159, Code::kUnauthenticated, "; remove ssl-mode=disabled"},
@@ -111,6 +114,13 @@ bool is_conflict(const Error& error) { return error.code() == Code::kAborted && 
 bool says_read_only(const Error& error) {
   const std::string_view number = error.detail("mysql");
   return number == "1836" || (number == "1290" && error.code() == Code::kUnavailable);
+}
+
+bool says_too_many_statements(const Error& error) { return error.detail("mysql") == "1461"; }
+
+// A parameter may still have the character set that its column had.
+bool may_be_stale(const Error& error) {
+  return error.code() == Code::kInvalidArgument || error.detail("mysql") == "1615";
 }
 
 // MariaDB's KILL, and MySQL's wait_timeout.

@@ -16,6 +16,9 @@ Error malformed_reply();
 /// A deadlock or a like conflict, after which another attempt may succeed.
 bool is_conflict(const Error& error);
 bool says_read_only(const Error& error);
+bool says_too_many_statements(const Error& error);
+/// Whether the statement may work once it is prepared again.
+bool may_be_stale(const Error& error);
 /// The server closes the connection after this error, which says nothing about the fate of a commit.
 bool ends_connection(const Error& error);
 

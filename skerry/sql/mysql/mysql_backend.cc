@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The MySQL backend, and the function by which skerry::sql finds it.
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/mysql/migration.h"
 #include "skerry/sql/mysql/mysql_connector.h"
@@ -29,6 +30,12 @@ class MysqlBackend final : public PooledBackend {
 };
 
 Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
+  if (const std::string& zone = options.postgres.time_zone; !zone.empty() && zone != "UTC" && zone != "+00:00") {
+    co_await report_hazard(options.strict,
+                           fmt::format("with the time zone {}, MySQL shifts each Timestamp against now() and in "
+                                       "timestamp columns; remove PostgresOptions::time_zone",
+                                       zone));
+  }
   auto backend = std::make_unique<MysqlBackend>(co_await make_connector(std::move(options), Role::kPrimary));
   co_await backend->connect();
   co_return std::move(backend);

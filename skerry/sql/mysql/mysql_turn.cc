@@ -51,7 +51,8 @@ Error MysqlTurn::record_failure(Error error) {
 SessionMode MysqlTurn::mode(bool autocommits) const {
   const Isolation strict = options_.read_only ? Isolation::kRepeatableRead : Isolation::kSerializable;
   return {autocommits, options_.read_only,
-          options_.isolation == Isolation::kReadCommitted ? Isolation::kReadCommitted : strict};
+          options_.isolation == Isolation::kReadCommitted ? Isolation::kReadCommitted : strict,
+          autocommits && !autocommits_};
 }
 
 Result<> MysqlTurn::check_session() {
@@ -114,7 +115,10 @@ Task<Answer> MysqlTurn::execute(StatementPtr statement, std::span<const Value> a
   co_await session_.add(statement, arguments);
   const Result<> done = co_await session_.exchange(timeout.value_or(timeout_)).result();
   if (!done) co_await fail_with_key_columns(done.error());
-  co_return Answer{std::move(session_.replies().back().result())};
+  Answer answer{std::move(session_.replies().back().result())};
+  if (session_.replies().back().has_warnings() && session_.needs_conversion_check(statement->text))
+    co_await session_.check_conversions(timeout.value_or(timeout_));
+  co_return answer;
 }
 
 Task<Answer> MysqlTurn::execute_alone(StatementPtr statement, const Call* call, bool reads) {
@@ -165,9 +169,10 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* 
   const StatementText& text = statement->text;
   const bool reads = text.kind == StatementKind::kRead && check != nullptr;
   const bool writes = !reads && (text.kind == StatementKind::kRead || text.kind == StatementKind::kWrite);
-  // If the statement committed by itself, a timeout would leave the outcome unknown, and a procedure could stop
-  // halfway.
-  if (writes && (check != nullptr || call->timeout || text.operation == "CALL")) {
+  // If the statement committed by itself, a timeout would leave the outcome unknown, a procedure could stop
+  // halfway, and a check would come too late.
+  if (writes &&
+      (check != nullptr || call->timeout || text.operation == "CALL" || session_.needs_conversion_check(text))) {
     co_return co_await run_body([&](Transaction&) -> Task<> {
       Answer answer = co_await run(call->sql, call->arguments, call->timeout);
       if (check != nullptr) co_await check(answer.rows);

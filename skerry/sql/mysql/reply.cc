@@ -66,6 +66,7 @@ void Reply::take_ok(FieldReader& fields) {
   result_.changes = static_cast<std::int64_t>(fields.length());
   fields.length();  // the generated key
   if ((fields.integer(2) & kMoreResults) == 0) expected_ = Part::kNothing;
+  has_warnings_ |= fields.integer(2) != 0;
   if (const std::size_t at = fields.rest().find(kMatched); at != std::string_view::npos) {
     std::string_view rest = fields.rest().substr(at + kMatched.size());
     result_.changes = parse_number(take_until(rest, ' ')).value_or(result_.changes);
@@ -87,7 +88,8 @@ void Reply::take_column(FieldReader& fields) {
 }
 
 void Reply::take_eof(FieldReader& fields) {
-  fields.bytes(3);  // the marker and the number of warnings
+  fields.bytes(1);
+  has_warnings_ |= fields.integer(2) != 0;
   const std::uint64_t status = fields.integer(2);
   // The flag may also stem from a cursor inside a procedure.
   statement_->has_open_cursor &= (status & (kCursorExists | kLastRowSent)) == kCursorExists;

@@ -19,6 +19,8 @@ struct KnownStatement {
   /// The turn that prepared it, and the types that the server inferred then.
   std::uint64_t prepared_in = 0;
   std::vector<ColumnType> parameters = {};
+  /// For each argument, the alternative of Value that it has had since then, or zero.
+  std::vector<std::size_t> argument_kinds = {};
   Columns names = nullptr;
   std::vector<ColumnType> types = {};
   bool has_open_cursor = false;
@@ -39,6 +41,7 @@ class Reply {
 
   bool is_complete() const { return expected_ == Part::kNothing; }
   const std::optional<Error>& error() const { return error_; }
+  bool has_warnings() const { return has_warnings_; }
   StatementResult& result() { return result_; }
   const StatementPtr& statement() const { return statement_; }
 
@@ -56,6 +59,7 @@ class Reply {
   StatementPtr statement_;
   std::size_t max_rows_;
   bool keeps_rows_ = true;
+  bool has_warnings_ = false;
   std::uint64_t definitions_left_ = 0;
   std::size_t next_parameter_ = 0;
   // Set once a name differs from that of the statement's last result.

@@ -24,8 +24,11 @@ namespace {
 // The server stops reading while its replies are unread, so queued commands must fit into the sockets' buffers.
 constexpr std::size_t kMaxQueuedBytes = 16 * 1024;
 constexpr std::size_t kMaxOwnRows = 1'000;
+// A parameter takes 500 bytes on the server, and each length of a list is a statement of its own.
+constexpr std::size_t kMaxCachedParameters = 10'000;
 // A load balancer may lead the connection for KILL to another server.
 constexpr int kKillAttempts = 4;
+constexpr int kIncorrectValue = 1292;
 
 // Names and `||` mean what they do on the other engines, and a value that does not fit is an error. Errors and counts
 // are read from English messages.
@@ -48,6 +51,9 @@ Result<> check_arguments(const KnownStatement& statement, std::span<const Value>
   if (text.arguments != arguments.size() || statement.parameters.size() != text.order.size())
     return fail(Error::internal("got {} arguments for {} SQL parameters: {}", arguments.size(),
                                 text.arguments != arguments.size() ? text.arguments : statement.parameters.size(),
+                                text.summary));
+  if (text.has_parameter_in_values_table)
+    return fail(Error::internal("MariaDB loses the arguments of VALUES as a table; write `select ?` instead: {}",
                                 text.summary));
   for (const Value& argument : arguments) {
     if (const auto* real = std::get_if<double>(&argument); real != nullptr && !std::isfinite(*real))
@@ -118,7 +124,8 @@ Task<> Session::configure() {
                        hex_encode(zone.empty() || zone == "UTC" ? "+00:00" : zone), kMysqlCollation));
   add_command(Command::kQuery,
               "select connection_id() as id, concat_ws(':', @@hostname, @@port, @@server_id) as server, "
-              "@@max_allowed_packet as max_payload, concat(@@read_only) not in ('0', 'OFF') as is_read_only",
+              "@@max_allowed_packet as max_payload, "
+              "concat(@@read_only) not in ('0', 'OFF') or @@innodb_read_only as is_read_only",
               unnamed_);
   co_await exchange(options_.postgres.connect_timeout);
   const std::vector<Row>& rows = replies_.back().result().rows;
@@ -170,11 +177,22 @@ StatementPtr Session::statement(std::string_view sql) {
     statements_.touch(found);
     return found->value;
   }
-  if (statements_.size() >= kMaxPreparedStatements) {
-    close(statements_.begin()->value);
-    statements_.erase(statements_.begin());
-  }
-  return statements_.insert(std::string(sql), std::make_shared<KnownStatement>(scan_statement(sql)))->value;
+  auto added = std::make_shared<KnownStatement>(scan_statement(sql));
+  make_room_for(added->text);
+  return statements_.insert(std::string(sql), std::move(added))->value;
+}
+
+void Session::make_room_for(const StatementText& next) {
+  std::size_t parameters = next.order.size();
+  for (const auto& entry : statements_) parameters += entry.value->text.order.size();
+  statements_.erase_if([&](const std::string&, const StatementPtr& known) {
+    const std::size_t own = known->text.order.size();
+    const bool is_too_large = parameters > kMaxCachedParameters && own > kMaxCachedParameters / kMaxPreparedStatements;
+    if (!is_too_large && statements_.size() < kMaxPreparedStatements) return false;
+    parameters -= own;
+    close(known);
+    return true;
+  });
 }
 
 StatementPtr Session::cursor(std::string_view sql) {
@@ -196,7 +214,10 @@ bool Session::is_prepared_for(const KnownStatement& statement, std::span<const V
   const auto passes = [&](const ColumnType& parameter, std::size_t index) {
     return index < arguments.size() && passes_unchanged(parameter.type, arguments[index]);
   };
-  return statement.id != 0 &&
+  const auto fits = [](std::size_t kind, const Value& value) {
+    return kind == 0 || value.index() == 0 || value.index() == kind;
+  };
+  return statement.id != 0 && (is_mariadb_ || std::ranges::equal(statement.argument_kinds, arguments, fits)) &&
          (statement.prepared_in == turn_ || std::ranges::equal(statement.parameters, statement.text.order, passes));
 }
 
@@ -204,6 +225,12 @@ Task<> Session::prepare(StatementPtr statement, Timeout timeout) {
   if (!statement->text.needs_preparation()) co_return;
   if (statement->id != 0) close(statement);
   statement->prepared_in = turn_;
+  statement->argument_kinds.clear();
+  add_command(Command::kPrepare, statement->text.sql, statement);
+  Result<> prepared = co_await exchange(timeout).result();
+  if (prepared || !says_too_many_statements(prepared.error())) co_return co_await std::move(prepared);
+  for (const auto& entry : statements_) close(entry.value);
+  output_ = std::exchange(closings_, {});
   add_command(Command::kPrepare, statement->text.sql, statement);
   co_await exchange(timeout);
 }
@@ -220,6 +247,10 @@ Result<> Session::add(const StatementPtr& statement, std::span<const Value> argu
   if (valid && statement->id == 0) {
     add_command(Command::kQuery, statement->text.sql, statement);
   } else if (valid) {
+    statement->argument_kinds.resize(arguments.size());
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+      if (arguments[i].index() != 0) statement->argument_kinds[i] = arguments[i].index();
+    }
     payload_.clear();
     append_execute(payload_, statement->id, statement->has_open_cursor, arguments, statement->text.order);
     append_packets(output_, payload_);
@@ -269,10 +300,23 @@ Task<> Session::exchange(Timeout timeout) {
   co_await std::move(read);
   for (const Reply& reply : replies_) {
     if (!reply.error()) continue;
-    // A parameter may still have the character set that its column had.
-    if (reply.error()->code() == Code::kInvalidArgument) close(reply.statement());
+    if (may_be_stale(*reply.error())) close(reply.statement());
     co_await *reply.error();
   }
+}
+
+Task<> Session::check_conversions(Timeout timeout) {
+  add_command(Command::kQuery, "show warnings limit 20", unnamed_);
+  co_await exchange(timeout);
+  const bool has_guessed = std::ranges::any_of(replies_.back().result().rows, [](const Row& warning) {
+    return warning.get<std::string>("level") == "Warning" && warning.get<int>("code") == kIncorrectValue;
+  });
+  if (!has_guessed) co_return;
+  co_await Error::invalid_argument(
+      "a text is not a valid number or time; give each argument the type of its column (MySQL warning {})",
+      kIncorrectValue)
+      .with_detail("mysql", std::to_string(kIncorrectValue))
+      .with_detail("sqlstate", "22007");
 }
 
 Task<> Session::flush() {
@@ -348,11 +392,11 @@ Task<> Session::start(SessionMode mode, Timeout timeout) {
     add_text(fmt::format("set session transaction isolation level {}, read {}",
                          kLevels[std::to_underlying(*mode.isolation)], mode.read_only ? "only" : "write"));
   }
-  if (!mode_ || mode_->autocommits != mode.autocommits) {
+  if (!mode_ || mode_->autocommits != mode.autocommits || mode_->may_idle != mode.may_idle) {
     // MySQL has no timeout for idle transactions, and MariaDB's spares a session that holds only a named lock.
     const auto idle = std::chrono::ceil<std::chrono::seconds>(options_.postgres.idle_transaction_timeout).count();
     add_text(fmt::format("set autocommit = {}, wait_timeout = {}", mode.autocommits,
-                         mode.autocommits || idle <= 0 ? "default" : std::to_string(idle)));
+                         mode.may_idle || idle <= 0 ? "default" : std::to_string(idle)));
   }
   if (has_queue()) {
     mode_.reset();

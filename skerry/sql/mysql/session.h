@@ -22,6 +22,8 @@ struct SessionMode {
   bool read_only = false;
   /// Any level will do if it is not set.
   std::optional<Isolation> isolation;
+  /// False if the session can hold locks between its statements.
+  bool may_idle = true;
 };
 
 class Session final : public PooledSession {
@@ -48,7 +50,7 @@ class Session final : public PooledSession {
   void close(const StatementPtr& statement);
   /// MySQL 8 keeps the types of the parameters when a column is altered, and converts without a word: "01234" arrives
   /// in a text column as 1234. So a statement of an earlier turn serves only arguments that those types leave
-  /// unchanged.
+  /// unchanged. The server also keeps the type of an earlier argument: after a number, "abc" arrives as 0.
   bool is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const;
   /// Precondition: nothing is queued.
   Task<> prepare(StatementPtr statement, Timeout timeout);
@@ -64,6 +66,13 @@ class Session final : public PooledSession {
   Task<> exchange(Timeout timeout);
   /// Those of the last exchange.
   std::span<Reply> replies() { return replies_; }
+  /// Whether the server only warns of an argument that it cannot convert, so that `token = ?` is true for 0 and nearly
+  /// any token.
+  bool needs_conversion_check(const StatementText& text) const {
+    return text.arguments > 0 && (text.kind == StatementKind::kRead || (is_mariadb_ && text.operation == "DELETE"));
+  }
+  /// Fails if the last statement has left such a warning.
+  Task<> check_conversions(Timeout timeout);
   /// Prepares and runs a statement of the engine's own.
   Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
 
@@ -77,6 +86,7 @@ class Session final : public PooledSession {
   Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
   Task<> log_in();
   Task<> configure();
+  void make_room_for(const StatementText& next);
   void add_command(Command command, std::string_view body, StatementPtr statement);
   Task<> flush();
   Task<> receive();

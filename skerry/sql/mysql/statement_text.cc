@@ -2,6 +2,7 @@
 #include "skerry/sql/mysql/statement_text.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/tokens.h"
@@ -37,6 +38,21 @@ std::string find_table(std::span<const Token> tokens) {
   return tokens.end() - at > 2 && at[1].text == "." ? at->name() + '.' + at[2].name() : at->name();
 }
 
+bool has_parameter_in_values_table(std::span<const Token> tokens) {
+  std::optional<int> table_depth;
+  for (std::size_t i = 0; i < tokens.size(); ++i) {
+    const Token& token = tokens[i];
+    if (token.is({"VALUES"}) && (i == 0 || tokens[i - 1].is({"(", "UNION", "ALL", "EXCEPT", "INTERSECT"}))) {
+      table_depth = token.depth;
+    } else if (token.depth < table_depth || (token.depth == table_depth && !token.is({"(", ")", ","}))) {
+      table_depth.reset();
+    } else if (token.depth - 1 == table_depth && (token.text[0] == '?' || token.is_native_placeholder())) {
+      return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
 
 StatementText scan_statement(std::string_view sql) {
@@ -44,6 +60,7 @@ StatementText scan_statement(std::string_view sql) {
   // Only SQLite's named placeholders can be in doubt.
   const std::vector<Placeholder> placeholders = *find_placeholders(tokens, Engine::kMysql);
   StatementText out;
+  out.has_parameter_in_values_table = has_parameter_in_values_table(tokens);
   Rewriter rewriter(sql);
   for (const Placeholder& placeholder : placeholders) {
     if (placeholder.number == 0) continue;  // the server refuses it
@@ -54,6 +71,11 @@ StatementText scan_statement(std::string_view sql) {
   out.sql = std::move(rewriter).finish();
   auto operation = std::ranges::find_if(tokens, &Token::is_word);
   if (operation == tokens.end()) return out;
+  // MariaDB's SET STATEMENT ... FOR is a prefix.
+  if (operation->is({"SET"}) && tokens.end() - operation > 2 && operation[1].is({"STATEMENT"})) {
+    const auto last = std::find_if(operation, tokens.end(), [](const Token& token) { return token.is({"FOR"}); });
+    if (tokens.end() - last > 1) operation = last + 1;
+  }
   if (operation->is({"WITH"})) {
     const auto main = std::find_if(operation, tokens.end(), [&](const Token& token) {
       return token.depth == operation->depth && (token.is_write() || token.is({"SELECT"}));

@@ -29,6 +29,9 @@ struct StatementText {
   std::string operation;
   std::string table;
   std::string summary;
+  /// As in `from (values (?))`, where MariaDB reads the argument as an empty string. The rows of an INSERT do not
+  /// count.
+  bool has_parameter_in_values_table = false;
 
   /// Some of the others cannot be prepared.
   bool needs_preparation() const {

@@ -212,5 +212,82 @@ TEST_F(Mysql, the_sample_of_the_guide_runs) {
   });
 }
 
+TEST_F(Mysql, an_argument_does_not_pass_through_the_type_of_an_earlier_one) {
+  options_.postgres.max_connections = 1;
+  with_counter([](Database& db) -> Task<> {
+    const char* rename = "update t set k = ?";
+    const char* count = "select count(*) from t where k = ?";
+    co_await db.execute(rename, 0);
+    co_await expect_equal(db.exactly_one<int>(count, 0), 1);
+    co_await expect_equal(db.exactly_one<int>(count, "other"), 0);
+    co_await db.execute(rename, "007");
+    co_await expect_equal(db.exactly_one<std::string>("select k from t"), "007");
+    const std::vector<Value> all = values(1.5, nullptr, INT64_MAX, "007");
+    std::vector<Statement> batch;
+    for (const Value& value : all) batch.push_back({"select ?", {value}});
+    const auto results = co_await db.batch(batch);
+    for (std::size_t i = 0; i < all.size(); ++i) EXPECT_TRUE(results[i].rows.at(0).values()[0] == all[i]) << i;
+  });
+}
+
+TEST_F(Mysql, a_statement_fails_if_the_server_cannot_convert_a_value) {
+  with_counter([](Database& db) -> Task<> {
+    co_await expect_error_with("INVALID_ARGUMENT", db.query("select * from t where k = ?", 0));
+    co_await expect_error_with("INVALID_ARGUMENT", db.execute("delete from t where k = ?", 0));
+    co_await expect_error_with("INVALID_ARGUMENT", db.query("select * from t where v = ?", "0abc"));
+    co_await expect_error_with("INVALID_ARGUMENT", db.query("select now() < ?", Timestamp::max()));
+    co_await expect_error_with("INTERNAL", db.execute("delete from t where k not in (values (?))", "n"));
+    co_await expect_equal(db.exactly_one<bool>("select 1 / v is null from t where v = ?", "0"), true);
+  });
+}
+
+TEST_F(Mysql, long_lists_do_not_pile_up_on_the_server) {
+  options_.postgres.max_connections = 1;
+  with_counter([](Database& db) -> Task<> {
+    for (std::size_t i = 0; i < 5; ++i) co_await db.query("select k from t where v in (?)", std::vector(6'000 + i, 1));
+    const auto counts = co_await db.query("show status where variable_name in ('Com_stmt_close', 'Com_stmt_prepare')");
+    const auto count = [&](std::size_t row) { return std::stoi(counts.at(row).get<std::string>("value").value()); };
+    EXPECT_EQ(count(1) - count(0), 2);  // the last list, and SHOW
+  });
+}
+
+TEST_F(Mysql, a_connection_gives_up_its_statements_when_the_server_has_too_many) {
+  options_.postgres.max_connections = 1;
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("set global max_prepared_stmt_count = 30");
+    for (int i = 0; i < 40; ++i) co_await expect_error_with("success", db.query(fmt::format("select {}", i)));
+    co_await db.execute("set global max_prepared_stmt_count = default");
+  });
+}
+
+TEST_F(Mysql, a_time_zone_that_would_shift_timestamps_is_a_hazard) {
+  with_database([this](Database&) -> Task<> {
+    options_.strict = true;
+    options_.postgres.time_zone = "+08:00";
+    co_await expect_error_with("shifts each Timestamp", open(url_));
+  });
+}
+
+TEST_F(Mysql, a_stream_that_is_cancelled_or_times_out_frees_its_connection) {
+  options_.postgres.max_connections = 1;
+  with_counter([](Database& db) -> Task<> {
+    Event never;
+    for (const bool inside : {false, true}) {
+      co_await expect_error_with("CANCELLED", with_scope([&](Scope& scope) -> Task<> {
+                                   const auto read = [&](Executor& from) {
+                                     return from.stream<int>("select v from t union select 1", [&](int) -> Task<> {
+                                       scope.cancel();
+                                       co_await never.wait();
+                                     });
+                                   };
+                                   co_await (inside ? db.transaction(read) : read(db));
+                                 }));
+    }
+    co_await expect_error_with("DEADLINE_EXCEEDED", db.stream<int>(Query("select sleep(600) from t").timeout(20ms),
+                                                                   [](int) -> Task<> { co_return; }));
+    co_await db.execute("drop table t");
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql

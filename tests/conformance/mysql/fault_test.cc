@@ -164,5 +164,16 @@ TEST_F(Mysql, writes_follow_the_host_that_is_up_and_writable) {
   });
 }
 
+TEST_F(Mysql, a_snapshot_that_is_older_than_its_table_is_retried) {
+  with_counter([](Database& db) -> Task<> {
+    const TransactionOptions options{.read_only = true};
+    co_await db.transaction(options, [&](Transaction& tx) -> Task<> {
+      co_await tx.query("select * from skerry_migrations");
+      if (db.stats().retries == 0) co_await db.execute("alter table t add w int, algorithm = copy");
+      co_await counter(tx);
+    });
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql
