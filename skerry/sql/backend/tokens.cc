@@ -115,19 +115,6 @@ std::size_t mysql_token_length(std::string_view text) {
   return starts_word(text[0]) ? run_length(text, continues_word) : 1;
 }
 
-std::string_view take_token(std::string_view& sql, Engine engine) {
-  // Indexed by Engine.
-  constexpr std::array kLengths{sqlite_token_length, postgres_token_length, mysql_token_length};
-  const std::string_view text = sql.substr(0, kLengths[std::to_underlying(engine)](sql));
-  sql.remove_prefix(text.size());
-  return text;
-}
-
-bool is_space_or_comment(std::string_view text, Engine engine) {
-  if (engine == Engine::kMysql && (text[0] == '#' || starts_executable_comment(text))) return text[0] == '#';
-  return static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*");
-}
-
 std::optional<std::size_t> written_number(const Token& token) {
   return parse_number<std::size_t>(token.text.substr(1, run_length(token.text, is_digit) - 1));
 }
@@ -158,6 +145,19 @@ Result<> use_written_numbers(std::span<const Token> tokens, std::vector<Placehol
 }
 
 }  // namespace
+
+std::string_view take_token(std::string_view& sql, Engine engine) {
+  // Indexed by Engine.
+  constexpr std::array kLengths{sqlite_token_length, postgres_token_length, mysql_token_length};
+  const std::string_view text = sql.substr(0, kLengths[std::to_underlying(engine)](sql));
+  sql.remove_prefix(text.size());
+  return text;
+}
+
+bool is_space_or_comment(std::string_view text, Engine engine) {
+  if (engine == Engine::kMysql && (text[0] == '#' || starts_executable_comment(text))) return text[0] == '#';
+  return static_cast<unsigned char>(text[0]) <= ' ' || text.starts_with("--") || text.starts_with("/*");
+}
 
 bool continues_word(char c) { return continues_tag(c) || c == '$'; }
 

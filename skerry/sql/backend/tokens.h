@@ -36,6 +36,9 @@ struct Token {
 
 /// Leaves out white space and comments. The tokens point into `sql`.
 std::vector<Token> tokenize(std::string_view sql, Engine engine);
+/// Removes and returns the next token, comment or white space. Precondition: `sql` is not empty.
+std::string_view take_token(std::string_view& sql, Engine engine);
+bool is_space_or_comment(std::string_view text, Engine engine);
 /// Whether the first token is this keyword, in upper case. It does not read the rest.
 bool starts_with_keyword(std::string_view sql, Engine engine, std::string_view keyword);
 

@@ -176,6 +176,7 @@ Result<> add_file_steps(Engine engine, std::span<const MigrationFile> files, std
           Error::invalid_argument("{} needs a higher version than the program's {}", file->name, steps.back().title()));
     }
     steps.push_back({version, file->name, {}, true});
+    steps.back().is_first_file = version == versions.begin()->first;
     const Result<std::string> text = decode_saved_text(file->content);
     Result<> read = text ? read_sections(*text, engine, steps.back()) : fail(text.error());
     if (read && file->name.starts_with('V')) read = check_no_flyway_variable(steps.back().script, engine);

@@ -19,6 +19,7 @@ struct MigrationStep {
   std::string script;
   bool is_file = false;
   bool forbids_transaction = false;
+  bool is_first_file = false;
 
   std::int64_t checksum() const;
   /// Also true if the script has moved from the program to a file since it was applied.

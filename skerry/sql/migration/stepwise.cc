@@ -103,18 +103,13 @@ Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatem
 
 }  // namespace
 
-Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress) {
+Result<> check_progress(std::span<const ScriptStatement> statements, Progress progress) {
   const auto done = statements.first(std::min<std::size_t>(progress.statements, statements.size()));
-  if (statements_checksum(done) != progress.checksum) {
-    co_await Error::failed_precondition(
-        "its statements up to number {} were changed after they had been applied; restore them, or finish it by hand "
-        "and pass its version to --migration-baseline",
-        progress.statements);
-  }
-  for (const ScriptStatement& statement : done) {
-    if (statement.is_setting) co_await session.script(statement.sql);
-  }
-  if (session.engine() == Engine::kPostgres) co_await check_lost_temporaries(session, statements, done.size());
+  if (statements_checksum(done) == progress.checksum) return {};
+  return fail(Error::failed_precondition(
+      "its statements up to number {} were changed after they had been applied; restore them, or finish it by hand "
+      "and pass its version to --migration-baseline",
+      progress.statements));
 }
 
 std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress) {
@@ -168,7 +163,12 @@ Task<bool> apply_stepwise(Transaction& session, const MigrationStep* step, std::
   const std::int64_t key = step->version.key();
   const auto stored = co_await session.one<Progress>(fmt::format("select * from {} where version = ?", table), key);
   Progress progress = stored.value_or(Progress());
-  co_await resume_session(session, statements, progress);
+  co_await check_progress(statements, progress);
+  const auto applied_part = statements.first(std::min<std::size_t>(progress.statements, statements.size()));
+  for (const ScriptStatement& statement : applied_part) {
+    if (statement.is_setting) co_await session.script(statement.sql);
+  }
+  co_await check_lost_temporaries(session, statements, applied_part.size());
   while (progress.statements < statements.size()) {
     const std::span<const ScriptStatement> block = take_block(statements, progress);
     // The file may have changed to a role that cannot write to Skerry's tables.

@@ -24,8 +24,8 @@ struct Progress {
 };
 BOOST_DESCRIBE_STRUCT(Progress, (), (statements, checksum))
 
-/// Fails if the applied statements have changed, and repeats the settings among them.
-Task<> resume_session(Transaction& session, std::span<const ScriptStatement> statements, Progress progress);
+/// Fails if the applied statements have changed.
+Result<> check_progress(std::span<const ScriptStatement> statements, Progress progress);
 /// Returns the next statement, or all that are between a BEGIN and its COMMIT, and counts them.
 std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress);
 Error stopped_at(const ScriptStatement& statement, Error cause);

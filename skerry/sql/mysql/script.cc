@@ -10,33 +10,46 @@
 namespace skerry::sql::internal::mysql {
 namespace {
 
+// In a migration, double quotes may enclose a string. Turns its \" into "", which ends it in neither meaning.
+void respell_escaped_quotes(std::string& text, std::size_t opening) {
+  for (std::size_t i = opening + 1; i + 1 < text.size(); ++i) {
+    if (text[i] != '\\' && text[i] != '"') continue;
+    if (text[i + 1] == '"') {
+      text[i] = '"';
+    } else if (text[i] == '"') {
+      return;
+    }
+    ++i;
+  }
+}
+
 // Blanks the DELIMITER lines and puts a semicolon in place of each delimiter. Returns the semicolons that were there.
-std::set<const char*> remove_delimiters(std::string& text) {
+std::set<const char*> remove_delimiters(std::string& text, bool is_migration) {
   std::set<const char*> inner;
-  const std::string original = text;
-  std::string_view delimiter = ";";
+  std::string delimiter = ";";
   bool starts_statement = true;
-  std::size_t done = 0;
-  for (const Token& token : tokenize(original, Engine::kMysql)) {
-    const auto at = static_cast<std::size_t>(token.text.data() - original.data());
-    if (at + token.text.size() <= done) continue;
-    std::string_view rest = std::string_view(original).substr(at);
+  for (std::string_view rest = text; !rest.empty();) {
+    const std::string_view here = rest;
+    const std::size_t at = text.size() - here.size();
+    if (is_migration && here[0] == '"') respell_escaped_quotes(text, at);
+    const Token token{take_token(rest, Engine::kMysql)};
+    if (is_space_or_comment(token.text, Engine::kMysql) && !here.starts_with(delimiter)) continue;
     if (std::exchange(starts_statement, false) && token.is({"DELIMITER"})) {
-      const std::string_view line = take_until(rest, '\n');
+      const std::string_view line = here.substr(0, here.find('\n'));
       const std::string_view words = trim(line.substr(token.text.size()), " \t\r");
       if (words.empty()) continue;
       delimiter = words.substr(0, words.find_first_of(" \t"));
-      text.replace(at, line.size(), line.size(), ' ');
-      done = at + line.size();
+      std::fill_n(&text[at], line.size(), ' ');
       starts_statement = true;
     } else if (!std::string_view("'\"`").contains(token.text[0])) {
       // It may start inside a word, as in END$$.
-      const std::size_t found = rest.substr(0, token.text.size() + delimiter.size() - 1).find(delimiter);
+      const std::size_t found = here.substr(0, token.text.size() + delimiter.size() - 1).find(delimiter);
       starts_statement = found != std::string_view::npos;
       if (starts_statement) {
-        text.replace(at + found, delimiter.size(), delimiter.size(), ' ')[at + found] = ';';
-        done = at + found + delimiter.size();
-      } else if (token.text == ";" && rest.size() > 1) {
+        std::fill_n(&text[at + found], delimiter.size(), ' ');
+        text[at + found] = ';';
+        rest = here.substr(found + delimiter.size());
+      } else if (token.text == ";" && !rest.empty()) {
         inner.insert(&text[at]);
       }
     }
@@ -45,8 +58,8 @@ std::set<const char*> remove_delimiters(std::string& text) {
 }
 
 // The text ends with a semicolon. Those that end no statement get a positive depth.
-std::vector<Token> script_tokens(std::string& text) {
-  const std::set<const char*> inner = remove_delimiters(text);
+std::vector<Token> script_tokens(std::string& text, bool is_migration) {
+  const std::set<const char*> inner = remove_delimiters(text, is_migration);
   std::vector<Token> tokens = tokenize(text, Engine::kMysql);
   enum class Place : std::uint8_t { kStart, kHead, kProgram, kOther };
   Place place = Place::kStart;
@@ -81,7 +94,7 @@ std::vector<std::string> split_statements(std::string_view script) {
   std::string text = std::string(script) + "\n;";
   std::vector<std::string> statements;
   const char* start = nullptr;
-  for (const Token& token : script_tokens(text)) {
+  for (const Token& token : script_tokens(text, false)) {
     if (token.text != ";" || token.depth > 0) {
       if (start == nullptr) start = token.text.data();
     } else if (start != nullptr) {
@@ -94,12 +107,19 @@ std::vector<std::string> split_statements(std::string_view script) {
 
 Result<std::vector<ScriptStatement>> split_migration(std::string_view script) {
   std::string text = std::string(script) + "\n;";
-  const std::vector<Token> tokens = script_tokens(text);
+  const std::vector<Token> tokens = script_tokens(text, true);
   auto all = split_tokens(text, tokens, Engine::kMysql);
   if (!all) return all;
   std::vector<ScriptStatement> statements;
   for (ScriptStatement& statement : *all) {
     const StatementText scanned = scan_statement(statement.sql);
+    if ((scanned.operation == "SET" && statement.sql.contains("GTID_PURGED")) ||
+        (scanned.operation == "CREATE" && scanned.table == "skerry_migrations")) {
+      return fail(
+          Error::invalid_argument("line {}: the dump has the state of its server or of Skerry; make it with "
+                                  "--set-gtid-purged=OFF, and name only your own tables",
+                                  statement.line));
+    }
     // With tables locked, the progress could not be recorded.
     if (scanned.operation == "LOCK" || scanned.operation == "UNLOCK") continue;
     statement.is_setting =

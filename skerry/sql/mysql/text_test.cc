@@ -35,18 +35,38 @@ TEST(MysqlStatement, numbered_parameters_repeat_their_arguments) {
   EXPECT_EQ(text.order, (std::vector<std::size_t>{1, 0, 1, 2}));
   EXPECT_EQ(text.summary, "UPDATE a?");
   EXPECT_EQ(scan_statement("/*!80000 commit */").kind, StatementKind::kControl);
+  EXPECT_EQ(scan_statement("set statement a = 1 for update t set v = 1").kind, StatementKind::kWrite);
+}
+
+TEST(MysqlStatement, a_parameter_in_values_as_a_table_is_noticed) {
+  for (const char* sql : {"values (?)", "delete from t where k not in (values ('a'), ($1))"})
+    EXPECT_TRUE(scan_statement(sql).has_parameter_in_values_table) << sql;
+  for (const char* sql : {"insert into t values (?) on duplicate key update v = coalesce(values(v), ?, abs(?))",
+                          "values row(?)", "select 1 in (values (cast(? as char(9)))), ((?))"})
+    EXPECT_FALSE(scan_statement(sql).has_parameter_in_values_table) << sql;
 }
 
 TEST(MysqlScript, a_stored_program_is_one_statement_with_any_delimiter) {
   const std::string program =
       "create procedure p() begin if 1 then begin end; select case when 1 then '$$;' end; end if; END";
   for (const char* form : {"{}; do 1", "DELIMITER $$\r\n{}$$\r\ndelimiter ;\r\ndo 1;", "delimiter ;;\n{};;do 1;;",
-                           "delimiter //\n{}//\ndo 1//"}) {
+                           "delimiter //\n{}//\ndo 1//", "delimiter #\n{}#do 1#"}) {
     const std::vector<std::string> statements = split_statements(fmt::format(fmt::runtime(form), program));
     ASSERT_EQ(statements.size(), 2U) << form;
     EXPECT_EQ(statements[0], program);
   }
   EXPECT_EQ(split_statements("create table event (begin int, delimiter int); do 1").size(), 2U);
+}
+
+TEST(MysqlScript, a_migration_may_escape_a_double_quote) {
+  const auto statements = split_migration(R"(do "a""5\"; b\\", '\"'; do "")").value();
+  ASSERT_EQ(statements.size(), 2U);
+  EXPECT_EQ(statements[0].sql, R"(do "a""5""; b\\", '\"')");
+}
+
+TEST(MysqlScript, a_dump_with_the_state_of_its_source_is_refused) {
+  EXPECT_FALSE(split_migration("SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ ''"));
+  EXPECT_FALSE(split_migration("CREATE TABLE `skerry_migrations` (version int)"));
 }
 
 TEST(Upsert, changes_only_what_mysql_needs_and_can_express) {

@@ -75,5 +75,58 @@ DELIMITER ;
   });
 }
 
+TEST_F(Mysql, a_dump_does_not_empty_the_database_that_it_was_made_of) {
+  with_counter([this](Database& db) -> Task<> {
+    for (const char* drop :
+         {"DROP TABLE IF EXISTS `t`", "drop table if exists u, `{}`.t", "/*!40000 DROP DATABASE IF EXISTS `{}`*/"}) {
+      const std::string dump = fmt::format(fmt::runtime(drop), options_.schema) + "; create table t (n int)";
+      co_await expect_error_with("--migration-baseline", db.migrate(second_migration(dump)));
+    }
+    co_await expect_equal(counter(db), 0);
+    const MigrationSet meant =
+        MigrationSet::from_files({{"2_x.sql", "drop table if exists u; create table u (n int); drop table if exists u"},
+                                  {"3_x.sql", "drop table if exists t"}});
+    co_await db.migrate(meant);
+  });
+}
+
+TEST_F(Mysql, a_migration_continues_with_the_values_that_its_variables_had) {
+  with_counter([](Database& db) -> Task<> {
+    const std::string start = R"(
+      create table u (id serial, s text);
+      select k, 1.50, 1e0 / 4, x'ff', '😀' into @k, @d, @`a b`, @b, @s from t;
+      set @old = (select v from t);
+      update t set v = 5;
+      insert into u (s) values ('');
+      set @id = last_insert_id();
+      insert into u (s) values ('');)";
+    const std::string end = "update u set s = concat_ws(' ', @k, @d, @`a b`, hex(@b), @s, @old, @id, last_insert_id())";
+    co_await expect_error_with("stopped at line 9", db.migrate(second_migration(start + "\nwrong;" + end)));
+    co_await db.migrate(second_migration(start + end));
+    co_await expect_equal(db.exactly_one<std::string>("select max(s) from u"), "n 1.50 0.25 FF 😀 0 1 2");
+    co_await expect_equal(db.exactly_one<int>("select count(*) from skerry_migration_variables"), 0);
+  });
+}
+
+TEST_F(Mysql, a_migration_continues_after_it_has_dropped_what_it_had_read) {
+  with_counter([](Database& db) -> Task<> {
+    const std::string start =
+        "set @n = (select count(*) from t); set @q = 'delete from t'; prepare s from @q; execute s; deallocate prepare "
+        "s; drop table t; set foreign_key_checks = 0; set @q = 'create table u as select @n + @@foreign_key_checks as "
+        "n'; prepare s from @q;";
+    co_await expect_error_with("stopped at", db.migrate(second_migration(start + "wrong")));
+    co_await db.migrate(second_migration(start + "execute s"));
+    co_await expect_equal(db.exactly_one<int>("select n from u"), 1);
+  });
+}
+
+TEST_F(Mysql, a_frozen_migration_loses_its_lock_like_a_transaction) {
+  options_.postgres.idle_transaction_timeout = 77s;
+  with_counter([](Database& db) -> Task<> {
+    co_await db.migrate(second_migration("update t set v = @@wait_timeout"));
+    co_await expect_equal(counter(db), 77);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql
