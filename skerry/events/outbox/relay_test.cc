@@ -359,7 +359,9 @@ TEST_F(OutboxRelayTest, holder_with_a_slow_key_relays_the_rows_of_other_processe
 
 class OutboxOnPostgres : public OutboxRelayTest {
  protected:
-  OutboxOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+  OutboxOnPostgres() {
+    if (sql::TestDatabases::configured_engine() != sql::Engine::kMysql) databases_.use(sql::Engine::kPostgres);
+  }
 
   /// Publishes "0" with the key "k", and commits it after meanwhile() has ended.
   static Task<> publish_slowly(OutboxUser& user, std::function<Task<>()> meanwhile) {
@@ -399,11 +401,29 @@ TEST_F(OutboxOnPostgres, publisher_waits_for_an_uncommitted_event_with_its_key) 
     co_await with_scope([&](Scope& scope) -> Task<> {
       co_await publish_slowly(first, [&]() -> Task<> {
         scope.go([&] { return second.publish("1", "k"); });
-        co_await eventually([&] { return sql::is_any_transaction_waiting(*first.database); });
+        co_await eventually([&] {
+          if (first.database->engine() == sql::Engine::kPostgres)
+            return sql::is_any_transaction_waiting(*first.database);
+          return first.database->exactly_one<bool>(
+              "select count(*) > 0 from information_schema.processlist where info like 'select id from "
+              "skerry_outbox_lock%'");
+        });
       });
     });
     co_await relaying(second, kafka, [&] { return until_empty(second); });
     EXPECT_EQ(kafka.texts("k"), numbers(2));
+  });
+}
+
+TEST_F(OutboxOnPostgres, an_uncommitted_scheduled_event_delays_no_other) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    RecordingKafka kafka;
+    co_await user.publish("due", "k", {.delay = std::chrono::milliseconds(0)});
+    co_await user.database->transaction({.attempts = 1}, [&](sql::Transaction& tx) -> Task<> {
+      co_await user.outbox->publish(tx, testing::StringValue(), "other", {.delay = std::chrono::hours(24)});
+      co_await relaying(user, kafka, [&] { return eventually([&] { return !kafka.records.empty(); }); });
+    });
   });
 }
 

@@ -55,10 +55,22 @@ Task<std::vector<ScheduledRow>> take_due_rows(sql::Transaction& tx, std::int64_t
         "where due_at <= ? order by due_at, position limit ?) returning due_at, position, name, topic, record",
         now, now, kMaxReleasedEvents);
   }
-  auto rows = co_await tx.query<ScheduledRow>(
-      "select due_at, position, cast(name as char) as name, topic, record from skerry_scheduled where due_at <= ? "
-      "order by due_at, position limit ? for update",
-      now, kMaxReleasedEvents);
+  // Locking a range would wait for any open transaction that has scheduled the event after it.
+  const auto due = co_await tx.query<std::int64_t>(
+      "select position from skerry_scheduled where due_at <= ? order by due_at, position limit ?", now,
+      kMaxReleasedEvents);
+  std::vector<sql::Statement> locks;
+  for (const std::int64_t position : due) {
+    locks.push_back(
+        {"select due_at, position, cast(name as char) as name, topic, record from skerry_scheduled where position = ? "
+         "and due_at <= ? for update",
+         sql::values(position, now)});
+  }
+  const std::vector<sql::StatementResult> locked = co_await tx.batch(std::move(locks));
+  std::vector<ScheduledRow> rows;
+  for (const sql::StatementResult& one : locked) {
+    if (!one.rows.empty()) rows.push_back(co_await one.rows.front().as<ScheduledRow>());
+  }
   std::vector<std::vector<sql::Value>> positions;
   for (const ScheduledRow& row : rows) positions.push_back(sql::values(row.position));
   co_await tx.execute_each("delete from skerry_scheduled where position = ?", std::move(positions));

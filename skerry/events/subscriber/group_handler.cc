@@ -197,7 +197,7 @@ Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEv
   if (!step) {
     // If this write fails, only the write is retried, not the handler.
     co_await write_dead_letter(delivery, &handling);
-    step = done(delivery, Fate::kDead, handling.take_released());
+    step = done(delivery, Fate::kDead, co_await handling.take_released());
   } else {
     const bool ran = handling.fate() == Fate::kHandled || handling.fate() == Fate::kReplayed;
     if (redriven ? is_held_copy(delivery.record) : ran && !delivery.replay.empty()) co_await resolve_letter(delivery);
@@ -275,7 +275,7 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   if (!failure) {
     span.set(kOutcomeAttribute, fate_name(handling.fate()));
     if (handling.gave_up_gap()) parts_.metrics->gaps.with({delivery.record.topic, parts_.group}).increment();
-    co_return done(delivery, handling.fate(), handling.take_released());
+    co_return done(delivery, handling.fate(), co_await handling.take_released());
   }
   span.fail(failure->error);
   if (!failure->at_once && failure->error.code() == Code::kUnavailable) {

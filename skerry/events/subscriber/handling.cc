@@ -56,6 +56,7 @@ Task<> Handling::enter_order(sql::Transaction& tx) const {
   if (!progress_.claimed) {
     progress_.gave_up_gap = false;
     progress_.released.reset();
+    progress_.has_deferred_release = false;
   }
   if (ordered()) progress_.position = co_await parts_.store->ordering.lock_position(tx, aggregate());
 }
@@ -108,12 +109,22 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
     co_await store.ordering.set_position(tx, aggregate(), advanced(parts_.options.ordering, position, event_));
     co_await unpark(tx);
     if (parts_.options.ordering == Ordering::kBySequence) {
-      progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
+      // MySQL would lock the gap where it finds nothing, so no event could be parked while any handler runs.
+      progress_.has_deferred_release = tx.engine() == sql::Engine::kMysql;
+      if (!progress_.has_deferred_release)
+        progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
     }
   }
   const Delivery& delivery = parts_.delivery;
   if (delivery.suspect || delivery.attempts > 0 || delivery.obstacles > 0)
     co_await store.attempts.forget(tx, position_);
+}
+
+Task<std::optional<kafka::Record>> Handling::take_released() {
+  if (!std::exchange(progress_.has_deferred_release, false)) co_return std::exchange(progress_.released, std::nullopt);
+  auto next =
+      co_await parts_.store->ordering.parked(parts_.store->database, aggregate(), *event_.sequence + 1).result();
+  co_return std::move(next).value_or(std::nullopt);  // after a failure, the next sweep finds it
 }
 
 Task<bool> Handling::claim(sql::Transaction& tx) const {

@@ -110,7 +110,7 @@ class Handling final : public HandledEvent {
   /// True if the gap before the event was skipped.
   bool gave_up_gap() const { return progress_.gave_up_gap; }
   /// The parked event that is due now that this one is done.
-  std::optional<kafka::Record> take_released() { return std::exchange(progress_.released, std::nullopt); }
+  Task<std::optional<kafka::Record>> take_released();
 
  private:
   /// A transaction's results. Valid only once the transaction is durable.
@@ -120,6 +120,7 @@ class Handling final : public HandledEvent {
     bool claimed = false;
     bool gave_up_gap = false;
     std::optional<kafka::Record> released;
+    bool has_deferred_release = false;
   };
 
   bool ordered() const;

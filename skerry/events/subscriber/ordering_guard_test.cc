@@ -163,7 +163,9 @@ TEST_F(OrderingGuardTest, migration_marks_existing_positions_as_recent) {
 
 class SubscriberOnPostgres : public testing::EventsTest {
  protected:
-  SubscriberOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+  SubscriberOnPostgres() {
+    if (sql::TestDatabases::configured_engine() != sql::Engine::kMysql) databases_.use(sql::Engine::kPostgres);
+  }
 };
 
 TEST_F(SubscriberOnPostgres, members_take_turns_on_a_new_aggregate_at_any_isolation) {
@@ -218,6 +220,21 @@ TEST_F(SubscriberOnPostgres, holds_a_key_that_is_too_long_for_an_index) {
     });
     const bool held = co_await bench.store.held_keys.is_held(bench.database, "orders", key);
     EXPECT_TRUE(held);
+  });
+}
+
+TEST_F(SubscriberOnPostgres, a_running_handler_keeps_no_event_from_being_parked) {
+  run([](Bench& bench) -> Task<> {
+    int runs = 0;
+    bench.options.ordering = Ordering::kBySequence;
+    bench.on<testing::StringValue>([&](testing::StringValue, EventContext, sql::Transaction&) -> Task<> {
+      ++runs;
+      co_await bench.database.transaction(
+          [&](sql::Transaction& tx) { return bench.store.ordering.park(tx, kOrder, 5, record(9)); });
+    });
+    bench.publish("first", "o-2", {.sequence = 1});
+    co_await bench.with_member([&] { return bench.until_all_committed(); });
+    EXPECT_EQ(runs, 1);
   });
 }
 

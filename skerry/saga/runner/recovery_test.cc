@@ -328,7 +328,9 @@ TEST_F(RunnerRecovery, saga_that_is_cancelled_while_it_has_no_runner_still_ends)
 
 class SagasOnPostgres : public RunnerRecovery {
  protected:
-  SagasOnPostgres() { databases_.use(sql::Engine::kPostgres); }
+  SagasOnPostgres() {
+    if (sql::TestDatabases::configured_engine() != sql::Engine::kMysql) databases_.use(sql::Engine::kPostgres);
+  }
 };
 
 TEST_F(SagasOnPostgres, idle_instance_runs_the_sagas_that_a_busy_instance_started) {

@@ -43,6 +43,7 @@ create index skerry_saga_by_age on skerry_saga (created_ms);
 constexpr const char* kMysqlSagaIndexes = R"(
 create index skerry_saga_due on skerry_saga (definition, version, due_ms);
 create index skerry_saga_leased on skerry_saga (owner, lease_until_ms);
+create index skerry_saga_open on skerry_saga (state, definition, version, created_ms);
 create index skerry_saga_by_state on skerry_saga (state, changed_ms);
 create index skerry_saga_by_age on skerry_saga (created_ms);
 )";

@@ -20,6 +20,9 @@ OTHER_DIALECT = (
     "QueryTest.a_stream_passes*", "QueryTest.*an_endless_stream", "QueryTest.a_cancelled_stream*",
     # A migration is not rolled back, has other settings, and has no ledger of an earlier release.
     "MigrationSetTest.a_failed_file*", "MigrationSetTest.temporary_tables*", "MigrationSetTest.a_released_ledger*")
+# The other cases of these suites need only a server.
+ONLY_POSTGRES = ("SubscriberOnPostgres.handler_that_loses*", "SagasOnPostgres.saga_continues*",
+                 "SagasOnPostgres.leases_follow*")
 
 
 class OnMysql(unittest.TestCase):
@@ -33,7 +36,7 @@ class OnMysql(unittest.TestCase):
     def run_suite(self, program: str, cases: str, **variables: str) -> None:
         done = subprocess.run(
             [running.EndToEnd.binaries / program, "--gtest_brief=1",
-             f"--gtest_filter={cases}-*OnPostgres.*:{':'.join(OTHER_DIALECT)}"],
+             f"--gtest_filter={cases}-{':'.join(OTHER_DIALECT + ONLY_POSTGRES)}"],
             env=os.environ | {"SKERRY_TEST_ENGINE": self.server.url} | variables, stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT, text=True, errors="replace", timeout=900, check=False)
         self.assertEqual(done.returncode, 0, done.stdout)
@@ -51,7 +54,7 @@ class OnMysql(unittest.TestCase):
         self.run_suite("events_test", "InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.*")
 
     def test_sagas(self) -> None:
-        self.run_suite("saga_test", "Runner*:SagaAdmin.*:SagaBarrier.*:SagaCrash.*:SagaGuide.*:SagaTable.*")
+        self.run_suite("saga_test", "Runner*:SagaAdmin.*:SagaBarrier.*:SagaCrash.*:SagaGuide.*:SagaTable.*:Sagas*")
 
     def test_jobs(self) -> None:
         self.run_suite("schedule_test", "SchedulerTest.*")
