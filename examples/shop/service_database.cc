@@ -25,7 +25,7 @@ std::string for_mysql(std::string sqlite_script) {
   return sqlite_script;
 }
 
-Migration migration(int version, std::string name, std::string sqlite_script) {
+Migration migration(int version, std::string name, const std::string& sqlite_script) {
   // Applied migrations must not change, so neither may this list. The collation sorts keys by bytes, as SQLite does.
   constexpr std::pair<std::string_view, std::string_view> kReplacements[] = {{" integer ", " bigint "},
                                                                              {" blob ", " bytea "},

@@ -22,7 +22,7 @@
 namespace shop {
 
 /// Makes a migration for all engines from a script that needs only other type names and table options on PostgreSQL.
-skerry::sql::Migration migration(int version, std::string name, std::string sqlite_script);
+skerry::sql::Migration migration(int version, std::string name, const std::string& sqlite_script);
 /// The script with MySQL's types, foreign keys and indexes.
 std::string for_mysql(std::string sqlite_script);
 

@@ -29,7 +29,7 @@ skerry_library(platform_gateway
        sampling_threshold.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::telemetry
-  PRIVATE_DEPS skerry::auth skerry::config_centres skerry::grpc skerry::grpc_services skerry::redis
+  PRIVATE_DEPS skerry::auth skerry::config_centres skerry::grpc skerry::grpc_services skerry::process skerry::redis
                skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc

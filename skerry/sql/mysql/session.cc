@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/mysql/session.h"
 
+#include <boost/describe/class.hpp>
 #include <poll.h>
 
 #include <array>
