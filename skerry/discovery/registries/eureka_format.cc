@@ -42,8 +42,7 @@ EurekaEntry read_eureka_entry(LooseJson json) {
   flat.erase("@class");
   const bool is_secure = json["securePort"]["@enabled"].text() == "true";
   if (is_secure) flat["secure"] = "true";
-  instance.address =
-      net::HostPort{host, json[is_secure ? "securePort" : "port"]["$"].number<std::uint16_t>(0)}.to_string();
+  instance.address = listed_address({host, json[is_secure ? "securePort" : "port"]["$"].number<std::uint16_t>(0)});
   instance.service = take_text(flat, "skerry_service", lower_case(json["app"].text()));
   instance.zone = cloud["availability-zone"].text();
   instance.weight = std::min(parse_number<std::uint32_t>(take_text(flat, "weight")).value_or(1), kMaxWeight);
@@ -89,7 +88,7 @@ Result<std::string> eureka_registration(const Instance& instance, std::chrono::m
   if (Result<Instance> valid = parse_instance(instance_key(instance), to_json(instance)); !valid)
     return fail(valid.error());
   using boost::json::object;
-  const net::HostPort address = *net::HostPort::parse(instance.address);
+  const net::HostPort address = registered_address(instance);
   const TextMap own{{"skerry_service", instance.service == lower_case(instance.service) ? "" : instance.service},
                     {"skerry_persistent", instance.status.persistent ? "true" : ""},
                     {"weight", std::to_string(instance.weight)}};

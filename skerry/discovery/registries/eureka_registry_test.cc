@@ -76,6 +76,12 @@ class OnEureka : public ::testing::Test {
   sim::Simulation simulation_;
 };
 
+TEST(EurekaFormat, an_ipv6_host_is_registered_in_brackets) {
+  const std::string sent = *eureka_registration({.id = "a", .service = "order", .address = "[::1]:80"}, 30s, 1);
+  EXPECT_TRUE(sent.contains(R"("hostName":"[::1]")"));
+  EXPECT_EQ(parse_eureka_entry(sent)->instance.address, "[::1]:80");
+}
+
 TEST_F(OnEureka, deltas_suffice_until_the_checksum_differs_or_minutes_have_passed) {
   EXPECT_TRUE(run([&]() -> Task<> {
     delta_ = applications(in_eureka("b") + "," + in_eureka("c", "STARTING"), "STARTING_1_UP_2_");

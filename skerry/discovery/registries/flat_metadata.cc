@@ -18,6 +18,16 @@ bool fits_xml(const std::string& key, const std::string& value) {
 
 }  // namespace
 
+net::HostPort registered_address(const Instance& instance) {
+  net::HostPort address = *net::HostPort::parse(instance.address);
+  if (instance.address.starts_with('[')) address.host = '[' + address.host + ']';
+  return address;
+}
+
+std::string listed_address(const net::HostPort& registered) {
+  return net::HostPort{std::string(trim(registered.host, "[]")), registered.port}.to_string();
+}
+
 std::string take_text(TextMap& texts, const std::string& key, std::string fallback) {
   auto pair = texts.extract(key);
   return pair ? std::move(pair.mapped()) : std::move(fallback);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "skerry/discovery/instance.h"
+#include "skerry/net/address.h"
 
 namespace skerry::discovery {
 
@@ -17,6 +18,11 @@ using TextMap = std::map<std::string, std::string>;
 TextMap flat_metadata(const Instance& instance, TextMap flat, bool for_xml);
 /// Sets the fields that `flat` has.
 void read_flat_metadata(TextMap flat, Instance& instance);
+
+/// Spring puts a registered host into a URL as it is, so one of IPv6 is registered in brackets.
+net::HostPort registered_address(const Instance& instance);
+/// Takes a host with or without those brackets.
+std::string listed_address(const net::HostPort& registered);
 
 /// Removes a key and returns its value.
 std::string take_text(TextMap& texts, const std::string& key, std::string fallback = {});

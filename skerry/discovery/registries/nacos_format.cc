@@ -75,7 +75,7 @@ Result<NacosEntry> nacos_entry(const Instance& instance, const nacos::Settings& 
     weight = parse_weight(set->second).value_or(weight);
   }
   if (overrides.contains(setting_key(Setting::kDrain, name_of(instance)))) weight = 0;
-  NacosEntry entry{.host = {.address = *net::HostPort::parse(instance.address),
+  NacosEntry entry{.host = {.address = registered_address(instance),
                             .cluster = settings.cluster,
                             .weight = static_cast<double>(weight),
                             .metadata = flat_metadata(instance, {}, false)}};
@@ -95,7 +95,7 @@ std::optional<nacos::DocumentName> nacos_overflow_name(const nacos::Host& host, 
 
 Instance nacos_instance(const std::string& service, const nacos::Host& host, const std::string& overflow,
                         double scale) {
-  Instance instance{.id = host.address.to_string(), .service = service, .address = host.address.to_string()};
+  Instance instance{.id = listed_address(host.address), .service = service, .address = listed_address(host.address)};
   const double weight = own_weight(host) * scale;
   instance.weight = weight > 0 ? static_cast<std::uint32_t>(std::clamp<double>(std::round(weight), 1, kMaxWeight)) : 0;
   if (host.cluster != "DEFAULT") instance.zone = host.cluster;

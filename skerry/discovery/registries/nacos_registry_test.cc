@@ -227,6 +227,36 @@ TEST_F(OnNacos, a_name_with_capitals_or_dots_is_called_in_the_form_of_a_host_and
   });
 }
 
+TEST_F(OnNacos, callers_follow_a_service_that_is_replaced_under_another_spelling_and_back) {
+  run([&]() -> Task<> {
+    const Instance java{.id = "java", .service = "userService", .address = "java:1"};
+    const Instance native{.id = "native", .service = "userservice", .address = "native:1"};
+    co_await registry_->add(java);
+    co_await sleep(3s);
+    called("userservice");
+    co_await sleep(1s);
+    EXPECT_EQ(called("userservice"), "java=1 ");
+    co_await registry_->add(native);
+    co_await sleep(1s);
+    EXPECT_EQ(called("userservice"), "native=1 ");
+    co_await registry_->remove(name_of(native));
+    co_await sleep(1s);
+    EXPECT_EQ(called("userservice"), "java=1 ");
+  });
+}
+
+TEST_F(OnNacos, an_ipv6_host_is_registered_in_brackets_and_read_with_or_without) {
+  entry_.address = "[::1]:80";
+  instance_.set(entry_);
+  run([&]() -> Task<> {
+    EXPECT_EQ(nacos::LooseJson(administer("ServiceQueryRequest")["serviceInfo"]["hosts"].value().at(0))["ip"].text(),
+              "[::1]");
+    administer("InstanceRequest", R"("ip":"::1","port":81)");
+    co_await sleep(1s);
+    EXPECT_EQ(called(), "[::1]:81=1 a=1 ");
+  });
+}
+
 TEST_F(OnNacos, a_persistent_instance_moves_to_its_new_address_and_leaves) {
   run([&]() -> Task<> {
     Instance legacy{.id = "x", .service = "legacy", .address = "old:1"};

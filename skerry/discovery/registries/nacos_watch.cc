@@ -120,7 +120,6 @@ void NacosWatch::report(const nacos::ServiceHosts& service) {
 void NacosWatch::take_service(nacos::ServiceHosts service) {
   nacos::ServiceHosts& known = services_[service.name];
   known = std::move(service);
-  if (!known.hosts.empty()) spellings_.try_emplace(known.name, known.name);
   report(known);
 }
 
@@ -130,26 +129,33 @@ Task<> NacosWatch::read_catalog(nacos::Session& session) {
   catalog_ = co_await nacos::list_services(session);
 }
 
+void NacosWatch::set_spelling(const std::string& service, const std::string& spelling) {
+  const std::string former = std::exchange(spellings_.try_emplace(service, service).first->second, spelling);
+  if (former != spelling && !settings_.empty()) report_settings();
+}
+
+// The choice is never final, because a service may be replaced by one that spells its name differently.
 Task<nacos::ServiceHosts> NacosWatch::subscribe_in_any_spelling(nacos::Session& session, std::string service) {
-  if (spellings_.contains(service)) co_return co_await nacos::subscribe(session, spellings_[service]);
-  nacos::ServiceHosts exact = co_await nacos::subscribe(session, service);
-  if (!exact.hosts.empty()) co_return exact;
+  nacos::ServiceHosts listed = co_await nacos::subscribe(session, service);
+  if (!listed.hosts.empty()) set_spelling(service, service);
+  const std::string known = spellings_.contains(service) ? spellings_[service] : service;
+  if (known != service) listed = co_await nacos::subscribe(session, known);
+  if (!listed.hosts.empty()) co_return listed;
   // A user may have the right to read a service but not to list them all.
   (void)co_await read_catalog(session).result();
   for (const std::string& other : catalog_) {
-    if (other == service || callable_name(other) != service) continue;
+    if (other == service || other == known || callable_name(other) != service) continue;
     nacos::ServiceHosts alike = co_await nacos::subscribe(session, other);
     if (alike.hosts.empty()) continue;
-    spellings_[service] = other;
-    if (!settings_.empty()) report_settings();
+    set_spelling(service, other);
     co_return alike;
   }
-  co_return exact;
+  co_return listed;
 }
 
 Task<> NacosWatch::subscribe_to(nacos::Session& session, std::string service) {
   Result<nacos::ServiceHosts> listed = co_await subscribe_in_any_spelling(session, service).result();
-  const bool is_unknown = listed && listed->hosts.empty() && !spellings_.contains(service);
+  const bool is_empty = listed && listed->hosts.empty();
   if (!listed) {
     // Only the text tells a missing right, which may concern this service alone, from a refused login.
     const bool lacks_right = listed.error().message().contains("authorization failed");
@@ -158,19 +164,26 @@ Task<> NacosWatch::subscribe_to(nacos::Session& session, std::string service) {
     listed = services_[service];
   }
   listed->name = service;
-  renew_at_[service] = steady_now() + (is_unknown ? kSpellingInterval : kSubscriptionInterval);
+  renew_at_[service] = steady_now() + (is_empty ? kSpellingInterval : kSubscriptionInterval);
   take_service(*std::move(listed));
 }
 
 void NacosWatch::take_push(const std::string& name, nacos::ServiceHosts service) {
   if (!renew_at_.contains(name)) return;
-  if (service.version >= services_[name].version) {
-    service.name = name;
-    take_service(std::move(service));
-  } else {
+  const nacos::ServiceHosts& known = services_[name];
+  if (service.name != (spellings_.contains(name) ? spellings_[name] : name)) {
+    if (service.hosts.empty() || (service.name != name && !known.hosts.empty())) return;
+    set_spelling(name, service.name);
+  } else if (service.version < known.version) {
     // Either the push is late or the server's clock was set back.
     renew_at_[name] = std::min(renew_at_[name], steady_now() + kCatalogInterval);
+    return;
+  } else if (service.hosts.empty() && !known.hosts.empty()) {
+    // Another spelling may have instances.
+    renew_at_[name] = steady_now();
   }
+  service.name = name;
+  take_service(std::move(service));
 }
 
 Task<> NacosWatch::take_pushes(nacos::Session& session) {
@@ -178,10 +191,8 @@ Task<> NacosWatch::take_pushes(nacos::Session& session) {
   for (const nacos::Envelope& push : pushes) {
     const nacos::ServiceHosts service = co_await nacos::service_in(push);
     const std::string called = callable_name(service.name);
-    if (called != service.name && spellings_.contains(called) && spellings_[called] == service.name)
-      take_push(called, service);
-    if (!spellings_.contains(service.name) || spellings_[service.name] == service.name)
-      take_push(service.name, service);
+    if (called != service.name) take_push(called, service);
+    take_push(service.name, service);
   }
 }
 
@@ -210,11 +221,11 @@ Task<> NacosWatch::follow_services(nacos::Session& session) {
       spellings_.erase(name);
       if (renew_at_.erase(name) > 0) (void)co_await nacos::unsubscribe(session, name).result();
     }
+    co_await take_pushes(session);
     for (const std::string& name : wanted) {
       if (!renew_at_.contains(name) || renew_at_[name] <= steady_now()) co_await subscribe_to(session, name);
       co_await take_pushes(session);
     }
-    co_await take_pushes(session);
     has_listed_ = true;
     watcher_.on_connection({});
     follow_overflows();

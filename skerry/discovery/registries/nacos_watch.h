@@ -32,6 +32,7 @@ class NacosWatch {
   Task<nacos::ServiceHosts> subscribe_in_any_spelling(nacos::Session& session, std::string service);
   void take_push(const std::string& name, nacos::ServiceHosts service);
   void report_settings();
+  void set_spelling(const std::string& service, const std::string& spelling);
   Task<> take_pushes(nacos::Session& session);
   void take_service(nacos::ServiceHosts service);
   void report(const nacos::ServiceHosts& service);
