@@ -52,6 +52,12 @@ TEST(Compose, reads_only_a_marked_document_as_springs) {
   EXPECT_EQ(served_yaml("a: on\n---\n", false), R"({"a":"on"})");
 }
 
+TEST(Compose, reads_an_unquoted_on_or_off_as_an_enumerator) {
+  const boost::json::value schema = *parse_schema(R"({"properties": {"mode": {"enum": ["on", "off", "auto"]}}})");
+  EXPECT_EQ(composed({served_yaml("mode: OFF")}, schema), R"({"mode":"off"})");
+  EXPECT_EQ(composed({served_yaml("mode: on")}, schema), R"({"mode":"on"})");
+}
+
 TEST(Compose, names_the_line_of_a_mistake_in_any_section) {
   EXPECT_TRUE(served_yaml("a: 1\n---\nb: 1\nb: 2").starts_with("line 4,"));
   EXPECT_TRUE(served_yaml("a: 1\nb: caf\xe9").starts_with("line 2:"));

@@ -75,8 +75,12 @@ std::optional<boost::json::value> java_integer(std::string_view word) {
 boost::json::value convert_scalar(std::string_view text, LooseJson schema) {
   const std::string type = schema_type(schema);
   const std::string word = lower_case(trim_start(trim(text), "+"));
-  for (const boost::json::value& choice : schema["enum"].items()) {
-    if (uniform_name(LooseJson(choice).text()) == uniform_name(text)) return choice;
+  // YAML 1.1 has made a boolean of an unquoted `on` or `off`.
+  const std::string_view as_switch = word == "true" ? "on" : word == "false" ? "off" : text;
+  for (const std::string_view name : {text, as_switch}) {
+    for (const boost::json::value& choice : schema["enum"].items()) {
+      if (uniform_name(LooseJson(choice).text()) == uniform_name(name)) return choice;
+    }
   }
   if (schema["pattern"].text().contains(skerry::internal::StandardMapping<std::chrono::seconds>::kPattern)) {
     return word.empty() ? boost::json::value() : boost::json::value(with_duration_units(word));

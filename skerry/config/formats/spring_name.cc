@@ -5,13 +5,29 @@
 #include "skerry/base/internal/text.h"
 
 namespace skerry::config::internal {
+namespace {
+
+// Brackets nest, as in a key that is a regular expression.
+std::string_view take_bracketed(std::string_view& name) {
+  std::size_t end = 1;
+  for (int open = 1; end < name.size(); ++end) {
+    if (name[end] == '[') ++open;
+    if (name[end] == ']') --open;
+    if (open == 0) break;
+  }
+  const std::string_view inner = name.substr(1, end - 1);
+  name.remove_prefix(end < name.size() ? end + 1 : end);
+  return inner;
+}
+
+}  // namespace
 
 std::vector<NameElement> split_property_name(std::string_view name) {
   std::vector<NameElement> elements;
   while (!name.empty()) {
     NameElement element;
     if (name.starts_with('[')) {
-      element.text = element.uniform = take_until(name, ']').substr(1);
+      element.text = element.uniform = take_bracketed(name);
       element.is_index = parse_number<std::size_t>(element.text).has_value();
     } else {
       const std::string_view written = name.substr(0, name.find_first_of(".[", 1));
