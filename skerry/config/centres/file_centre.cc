@@ -29,6 +29,13 @@ Result<CentreLayer> read_files(const fs::path& folder, const std::string& path) 
     std::error_code error;
     const fs::file_status status = fs::status(name, error);
     if (status.type() == fs::file_type::none) return fail(system_error(error.value(), name));
+    // Neither is a deletion: a link's volume may be away, and Docker makes a folder when it mounts a missing file.
+    if (!fs::exists(status) && fs::is_symlink(name, error)) {
+      return fail(Error::unavailable("{} is a link to a missing file; restore that, or delete the link", name));
+    }
+    if (fs::is_directory(status) && format_by_extension(name)) {
+      return fail(Error::unavailable("{} is a folder; check what is mounted there", name));
+    }
     if (!fs::is_regular_file(status)) continue;
     Result<std::string> text = read_small_file(name, kMaxDocumentBytes);
     if (!text && text.error().code() == Code::kNotFound) continue;

@@ -53,6 +53,7 @@ Task<HttpReply> HttpServers::exchange(net::HostPort server, http::RequestHead he
 Task<HttpReply> HttpServers::call(http::RequestHead head, std::string body, std::chrono::milliseconds hold,
                                   Absence absence) {
   const std::size_t first = current_;
+  std::optional<Error> refusal;
   for (std::size_t tried = 0;; ++tried) {
     const std::size_t server = (first + tried) % servers_.size();
     Result<HttpReply> reply = co_await with_timeout(timeout_ + hold, exchange(servers_[server], head, body)).result();
@@ -64,9 +65,10 @@ Task<HttpReply> HttpServers::call(http::RequestHead head, std::string body, std:
       current_ = server;
       co_return *std::move(reply);
     }
-    if (tried + 1 == servers_.size() || reply.error().code() == Code::kPermissionDenied) {
-      co_return std::move(reply).error().annotate(servers_[server].to_string());
-    }
+    const Error error = std::move(reply).error().annotate(servers_[server].to_string());
+    // One server alone can refuse a valid login, as while the password is being changed.
+    if (error.code() == Code::kPermissionDenied) refusal = error;
+    if (tried + 1 == servers_.size()) co_return refusal.value_or(error);
   }
 }
 

@@ -10,6 +10,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/config/follow/layer_target.h"
 #include "skerry/config/follow/sealed_copy.h"
 #include "skerry/config/formats/spring_placeholders.h"
@@ -178,7 +179,9 @@ class CentreLayers final : public FollowedDocument {
 
   // A writer that fails, or that finds the disk full, leaves an empty file in place of the settings.
   Result<> check_not_emptied(std::size_t layer, const CentreDocument& found, const std::string& served) const {
-    if (!found.document.text.empty() || !copy_ || found.document.format == Format::kText) return {};
+    // The gateway parses its document itself, so there even a text holds settings.
+    const bool is_plain_text = found.document.format == Format::kText && !options_.is_layer;
+    if (!trim(found.document.text, " \t\r\n").empty() || !copy_ || is_plain_text) return {};
     const std::vector<std::string>& before = (*copy_)[layer];
     if (before.size() < (*latest_)[layer].size() || std::ranges::count(before, served) > 0) return {};
     return fail(Error::invalid_argument("{} has become empty; if that is meant, delete it or leave a comment in it",

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/config/follow/sealed_copy.h"
 
+#include <cstdlib>
+
 #include "skerry/config/internal/local_copy.h"
 #include "skerry/config/secrets.h"
 
@@ -24,6 +26,11 @@ Result<std::string> write_sealed_copy(const std::filesystem::path& path, const s
   // A key file may be empty while it is being replaced.
   if (stored.starts_with(kSecretStart) && (keys->empty() || keys->reencrypt(stored).value_or("") == stored))
     return stored;
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the library never sets a variable
+  const char* const key_file = std::getenv("SKERRY_SECRET_KEY_FILE");
+  if (keys->empty() && key_file != nullptr && *key_file != '\0') {
+    return fail(Error::failed_precondition("SKERRY_SECRET_KEY_FILE has no key; add one, or unset that variable"));
+  }
   // Without a string there is no document, and a lost key must not make it look as if there had been one.
   Result<std::string> next = keys->empty() || !text.contains('"') ? Result<std::string>(text) : keys->encrypt(text);
   if (!next || *next == stored) return next;

@@ -153,6 +153,55 @@ class OnCentre(centres.ProbeTest):
         self.gets(probe, limit=1)
 
     @only("files")
+    def test_a_blank_file_a_broken_link_or_a_folder_in_its_place_changes_nothing(self) -> None:
+        target = self.folder / "target"
+        target.write_text("limit: 2")
+        (self.centre.files / f"{self.name}.yaml").symlink_to(target)
+        self.addCleanup((self.centre.files / f"{self.name}.yaml").unlink)
+        probe = self.instance()
+        target.write_text("\n")
+        probe.wait_for("has become empty")
+        target.unlink()
+        probe.wait_for("is a link to a missing file")
+        target.mkdir()
+        self.assertIn("is a folder", self.ctl("get", self.name, fails=True))
+        self.has(probe, limit=2)
+
+    @only("files", "spring")
+    def test_the_gateway_keeps_its_routes_when_their_text_becomes_empty(self) -> None:
+        file = self.centre.files / self.name
+        file.write_text("routes: [{path_prefix: /, respond: {body: one}}]")
+        (self.folder / "skerry.yaml").write_text(json.dumps({
+            "gateway": {"registry_config": {"group": "default", "data_id": self.name}}}))
+        gateway = self.server("gateway", "skerry.yaml", **self.variables)
+        gateway.wait_until("it is ready", gateway.ready)
+        file.write_text("")
+        gateway.wait_for("has become empty")
+        self.assertEqual(gateway.get("/").body, b"one")
+
+    @only("files")
+    def test_a_change_while_the_key_file_is_empty_is_not_copied_in_plain_text(self) -> None:
+        keys = self.folder / "keys"
+        keys.write_text(self.ctl("keygen"))
+        self.put(self.name, "limit: 2")
+        probe = self.instance(SKERRY_SECRET_KEY_FILE=str(keys))
+        copy, = self.folder.glob(".skerry/*/config-cache/*default*")
+        before = copy.read_text()
+        keys.write_text("")
+        self.put(self.name, "password: hunter2")
+        probe.wait_for("cannot keep a copy")
+        keys.write_text(self.ctl("keygen"))
+        probe.wait_until("the copy is new", lambda: copy.read_text() != before)
+        self.assertNotIn("hunter2", copy.read_text())
+
+    @only("consul", "spring")
+    def test_a_server_that_alone_refuses_the_login_is_passed_over(self) -> None:
+        self.put(self.name, "limit: 2")
+        (self.folder / "skerry.yaml").write_text("gateway: {routes: [{path_prefix: /, respond: {status: 401}}]}")
+        refusing = self.server("gateway", "skerry.yaml").url.removeprefix("http://")
+        self.has(self.instance(SKERRY_CONFIG=self.centre.url.replace("//", f"//{refusing},")), limit=2)
+
+    @only("files")
     def test_files_stay_readable_and_two_of_one_name_are_both_exported(self) -> None:
         self.folder.chmod(0o750)
         self.variables["SKERRY_CONFIG"] = f"file:{self.folder}"
