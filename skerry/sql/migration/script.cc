@@ -90,7 +90,7 @@ std::string created_temporary(Tokens tokens) {
       continue;
     for (const Token& token : tokens.subspan(i + 1)) {
       if (!token.is({"TABLE", "VIEW", "SEQUENCE", "IF", "NOT", "EXISTS"}))
-        return std::string(token.is_name() ? token.text : "");
+        return std::string(token.is_name() || token.text[0] == '`' ? token.text : "");
     }
   }
   return {};

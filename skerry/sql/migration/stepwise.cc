@@ -73,12 +73,12 @@ Task<> run_and_count(Transaction& session, std::span<const ScriptStatement> bloc
 }
 
 // Returns the first pending statement that needs the temporary table of statements[0], of which `done` have run.
-const ScriptStatement* pending_use(std::span<const ScriptStatement> statements, std::size_t done) {
+const ScriptStatement* pending_use(std::span<const ScriptStatement> statements, std::size_t done, Engine engine) {
   const std::string name = Token{statements[0].temporary}.name();
   const auto is_table = [&name](const Token& token) { return equals_ignoring_case(token.name(), name); };
   for (std::size_t i = 1; i < statements.size(); ++i) {
     if (statements[i].temporary == statements[0].temporary) break;
-    const std::vector<Token> tokens = tokenize(statements[i].sql, Engine::kPostgres);
+    const std::vector<Token> tokens = tokenize(statements[i].sql, engine);
     if (std::ranges::none_of(tokens, is_table)) continue;
     if (i >= done) return &statements[i];
     if (tokens[0].is({"DROP"})) break;
@@ -86,13 +86,20 @@ const ScriptStatement* pending_use(std::span<const ScriptStatement> statements, 
   return nullptr;
 }
 
-// A statement fails by itself if its temporary table is gone, unless that table was hiding a permanent one.
+Task<bool> has_permanent_table(Transaction& session, const std::string& written) {
+  if (session.engine() == Engine::kMysql) return has_own_table(session, Token{written}.name());
+  return session.exactly_one<bool>("select to_regclass(?) is not null", written);
+}
+
+}  // namespace
+
 Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatement> statements, std::size_t done) {
   for (std::size_t i = 0; i < done; ++i) {
     const std::string& name = statements[i].temporary;
-    const ScriptStatement* use = name.empty() ? nullptr : pending_use(statements.subspan(i), done - i);
+    const ScriptStatement* use =
+        name.empty() ? nullptr : pending_use(statements.subspan(i), done - i, session.engine());
     if (use == nullptr) continue;
-    const bool has_namesake = co_await session.exactly_one<bool>("select to_regclass(?) is not null", name);
+    const bool has_namesake = co_await has_permanent_table(session, name);
     if (!has_namesake) continue;
     co_await Error::failed_precondition(
         "the temporary table {} ended with the last attempt, so line {} would use the permanent one; create it again "
@@ -100,8 +107,6 @@ Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatem
         name, use->line, statements[done].line);
   }
 }
-
-}  // namespace
 
 Result<> check_progress(std::span<const ScriptStatement> statements, Progress progress) {
   const auto done = statements.first(std::min<std::size_t>(progress.statements, statements.size()));

@@ -29,6 +29,8 @@ Result<> check_progress(std::span<const ScriptStatement> statements, Progress pr
 /// Returns the next statement, or all that are between a BEGIN and its COMMIT, and counts them.
 std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress);
 Error stopped_at(const ScriptStatement& statement, Error cause);
+/// A statement fails by itself if its temporary table is gone, unless that table was hiding a permanent one.
+Task<> check_lost_temporaries(Transaction& session, std::span<const ScriptStatement> statements, std::size_t done);
 
 /// The keys of the migrations that have stopped halfway.
 Task<std::vector<std::int64_t>> partial_migrations(Executor& db);

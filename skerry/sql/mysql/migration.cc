@@ -73,6 +73,8 @@ class MigrationRun {
     if (is_first_file && progress_.statements == 0 && next_statement_ == "pending")
       co_await check_nothing_is_replaced(session_, statements_);
     co_await record_.restore(progress_.statements);
+    co_await check_lost_temporaries(session_, statements_,
+                                    std::min<std::size_t>(progress_.statements, statements_.size()));
     while (progress_.statements < statements_.size()) {
       Progress after = progress_;
       const std::span<const ScriptStatement> block = take_block(statements_, after);

@@ -88,6 +88,31 @@ std::vector<Token> script_tokens(std::string& text, bool is_migration) {
   return tokens;
 }
 
+bool mentions(std::span<const Token> tokens, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(tokens, [words](const Token& token) { return token.is(words); });
+}
+
+// What a dump has between LOCK TABLES and UNLOCK TABLES, where the lock only saves time.
+bool only_loads_rows(const StatementText& text, std::span<const Token> tokens) {
+  if (text.operation == "ALTER") return mentions(tokens, {"KEYS"});
+  return (text.operation == "INSERT" || text.operation == "REPLACE" || text.operation == "SET") &&
+         !mentions(tokens, {"SELECT", "TABLE"});
+}
+
+// Returns why a migration cannot have the statement, or nothing.
+std::string_view obstacle_in(const StatementText& text, std::span<const Token> tokens, bool has_locked_tables) {
+  if ((text.operation == "SET" && mentions(tokens, {"GTID_PURGED", "MYSQLDUMP_TEMP_LOG_BIN"})) ||
+      (text.operation == "CREATE" && text.table == "skerry_migrations"))
+    return "the dump has the state of its server or of Skerry; make it with --set-gtid-purged=OFF, and name only your "
+           "own tables";
+  if (text.operation == "SET" && mentions(tokens, {"SQL_LOG_BIN"}))
+    return "sql_log_bin would hide the migration's progress from the replicas, which stops them; remove it";
+  if (has_locked_tables && !only_loads_rows(text, tokens))
+    return "a migration cannot hold LOCK TABLES for this statement; use BEGIN and COMMIT instead, or remove the lock "
+           "and stop the writers first";
+  return {};
+}
+
 }  // namespace
 
 std::vector<std::string> split_statements(std::string_view script) {
@@ -111,17 +136,19 @@ Result<std::vector<ScriptStatement>> split_migration(std::string_view script) {
   auto all = split_tokens(text, tokens, Engine::kMysql);
   if (!all) return all;
   std::vector<ScriptStatement> statements;
+  bool has_locked_tables = false;
   for (ScriptStatement& statement : *all) {
     const StatementText scanned = scan_statement(statement.sql);
-    if ((scanned.operation == "SET" && statement.sql.contains("GTID_PURGED")) ||
-        (scanned.operation == "CREATE" && scanned.table == "skerry_migrations")) {
-      return fail(
-          Error::invalid_argument("line {}: the dump has the state of its server or of Skerry; make it with "
-                                  "--set-gtid-purged=OFF, and name only your own tables",
-                                  statement.line));
-    }
     // With tables locked, the progress could not be recorded.
-    if (scanned.operation == "LOCK" || scanned.operation == "UNLOCK") continue;
+    if (scanned.operation == "LOCK" || scanned.operation == "UNLOCK") {
+      has_locked_tables = scanned.operation == "LOCK";
+      continue;
+    }
+    const std::vector<Token> words = tokenize(statement.sql, Engine::kMysql);
+    if (const std::string_view obstacle = obstacle_in(scanned, words, has_locked_tables); !obstacle.empty())
+      return fail(Error::invalid_argument("line {}: {}", statement.line, obstacle));
+    // These describe the last statement, which must not be the one that records the progress.
+    if (mentions(words, {"ROW_COUNT", "FOUND_ROWS"})) statement.continues_block = true;
     statement.is_setting =
         scanned.kind == StatementKind::kSetting || scanned.operation == "SET" || scanned.operation == "USE";
     statement.needs_no_transaction = scanned.kind == StatementKind::kDefinition || scanned.operation == "CALL";

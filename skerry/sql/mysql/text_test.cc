@@ -69,6 +69,15 @@ TEST(MysqlScript, a_dump_with_the_state_of_its_source_is_refused) {
   EXPECT_FALSE(split_migration("CREATE TABLE `skerry_migrations` (version int)"));
 }
 
+TEST(MysqlScript, a_migration_cannot_rely_on_table_locks_or_leave_the_binary_log) {
+  for (const char* sql :
+       {"insert into b select * from a", "delete from a", "drop trigger g", "alter table a rename c"}) {
+    EXPECT_FALSE(split_migration(fmt::format("lock tables a write, b write; {}; unlock tables", sql))) << sql;
+    EXPECT_TRUE(split_migration(fmt::format("lock tables a write; insert into a values (1); unlock tables; {}", sql)));
+  }
+  EXPECT_FALSE(split_migration("set @@session.sql_log_bin = 0"));
+}
+
 TEST(Upsert, changes_only_what_mysql_needs_and_can_express) {
   const auto db = Database::create({.url = "mysql://"});
   const char* update = "insert into t values (1) on conflict (k) do update set v = t.v + excluded.v, w = 'excluded.w'";

@@ -120,6 +120,24 @@ TEST_F(Mysql, a_migration_continues_after_it_has_dropped_what_it_had_read) {
   });
 }
 
+TEST_F(Mysql, a_migration_does_not_take_a_permanent_table_for_its_lost_temporary_one) {
+  with_counter([](Database& db) -> Task<> {
+    const std::string create = "create temporary table `t` (n int);";
+    co_await expect_error_with("stopped at", db.migrate(second_migration(create + "wrong; drop table t")));
+    co_await expect_error_with("would use the permanent one", db.migrate(second_migration(create + "drop table t")));
+    co_await db.migrate(second_migration(create + create + "drop table t"));
+    co_await expect_equal(counter(db), 0);
+  });
+}
+
+TEST_F(Mysql, a_migration_sees_the_row_count_of_its_own_last_statement) {
+  with_counter([](Database& db) -> Task<> {
+    co_await db.migrate(
+        second_migration("insert into t values ('a', 0), ('b', 0); set @n = row_count(); update t set v = @n"));
+    co_await expect_equal(counter(db), 2);
+  });
+}
+
 TEST_F(Mysql, a_frozen_migration_loses_its_lock_like_a_transaction) {
   options_.postgres.idle_transaction_timeout = 77s;
   with_counter([](Database& db) -> Task<> {
