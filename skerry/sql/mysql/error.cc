@@ -56,6 +56,7 @@ constexpr auto kKnownErrors = std::to_array<KnownError>({
     {3118, Code::kUnauthenticated},     // locked account
     {3159, Code::kUnauthenticated, "; remove ssl-mode=disabled"},
     {3572, Code::kUnavailable},         // NOWAIT
+    {3675, Code::kResourceExhausted},   // full disk
     {3819, Code::kFailedPrecondition},  // CHECK
     {3854, Code::kInvalidArgument},     // invalid UTF-8
     {3988, Code::kInvalidArgument},     // text outside the column's character set
@@ -95,6 +96,8 @@ Error server_error(std::string_view packet) {
   if (known.code == Code::kAlreadyExists || known.code == Code::kInvalidArgument)
     message = without_value(std::move(message));
   if (number == 1836 || (number == 1290 && message.contains("read-only"))) known.code = Code::kUnavailable;
+  if (known.code == Code::kInternal && sqlstate == "HY000" && message.contains("No space left on device"))
+    known.code = Code::kResourceExhausted;
   Error error = Error::make(known.code, "{} (MySQL error {}){}", message, number, known.advice)
                     .with_detail("mysql", std::to_string(number))
                     .with_detail("sqlstate", std::string(sqlstate));
@@ -123,10 +126,11 @@ bool may_be_stale(const Error& error) {
   return error.code() == Code::kInvalidArgument || error.detail("mysql") == "1615";
 }
 
-// MariaDB's KILL, and MySQL's wait_timeout.
+// MariaDB's KILL, MySQL's wait_timeout, and a failed binary log, which stops MySQL in the middle of a commit.
 bool ends_connection(const Error& error) {
   return error.detail("sqlstate") == "08S01" || error.detail("mysql") == "1927" ||
-         (error.detail("mysql") == "4031" && error.message().contains("inactivity"));
+         (error.detail("mysql") == "4031" && error.message().contains("inactivity")) ||
+         (error.detail("mysql") == "1598" && error.message().contains("ABORT_SERVER"));
 }
 
 }  // namespace skerry::sql::internal::mysql

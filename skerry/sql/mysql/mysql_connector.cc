@@ -52,8 +52,7 @@ class MysqlConnector final : public Connector {
   }
 
   Task<> check_primary(PooledSession& session) override {
-    if (static_cast<Session&>(session).is_read_only_server())
-      co_await Error::unavailable("MySQL at {}:{} is read-only", session.host().name, session.host().port);
+    co_await static_cast<Session&>(session).require_writable_server();
   }
 
   const std::shared_ptr<net::TlsClient> primary_tls_, replica_tls_;

@@ -36,8 +36,8 @@ Error MysqlTurn::record_failure(Error error) {
     if (!sent_alone_) retry_reason_ = RetryReason::kLostConnection;
   } else if (is_conflict(error)) {
     retry_reason_ = RetryReason::kConflict;
-  } else if (says_read_only(error) && !options_.read_only) {
-    session_.retire();  // the server has been demoted
+  } else if (session_.is_demoted() || (says_read_only(error) && !options_.read_only)) {
+    session_.retire();
     retry_reason_ = RetryReason::kReadOnlyServer;
   } else if (says_object_exists(error) && !has_written_) {
     return error;  // there is nothing to roll back

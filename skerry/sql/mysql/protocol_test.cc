@@ -44,6 +44,12 @@ TEST(MysqlError, a_message_has_the_key_and_no_value) {
   EXPECT_EQ(error.detail("constraint"), "users.email");
 }
 
+TEST(MysqlError, a_full_disk_is_no_programming_mistake) {
+  EXPECT_EQ(server_error("\xff\3\0#HY000Error writing file (OS errno 28 - No space left on device)"s).code(),
+            Code::kResourceExhausted);
+  EXPECT_TRUE(ends_connection(server_error("\xff\x3e\6#HY000'binlog_error_action' is set to 'ABORT_SERVER'")));
+}
+
 Result<Greeting> greeting_of(const std::string& version) {
   return read_greeting("\n" + version + '\0' + std::string(43, 'n') + "\0caching_sha2_password\0"s);
 }

@@ -36,7 +36,11 @@ constexpr const char* kSessionSettings =
     "set sql_mode = concat('ANSI_QUOTES,PIPES_AS_CONCAT,STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,', "
     "'ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
     "if(locate('ONLY_FULL_GROUP_BY', @@sql_mode), ',ONLY_FULL_GROUP_BY', '')), "
-    "lc_messages = 'en_US', completion_type = 0";
+    "lc_messages = 'en_US', completion_type = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615";
+
+constexpr const char* kIsReadOnly = "concat(@@read_only) not in ('0', 'OFF') or @@innodb_read_only";
+// The highest max_connections.
+constexpr std::size_t kMaxServerSessions = 100'000;
 
 struct ServerFacts {
   std::int64_t id = 0;
@@ -60,6 +64,15 @@ Result<> check_arguments(const KnownStatement& statement, std::span<const Value>
       return fail(Error::invalid_argument("MySQL has no infinite numbers and no NaN"));
   }
   return {};
+}
+
+bool is_committing(std::span<const Row> processes, std::int64_t id) {
+  constexpr std::array kStates{"handler commit", "query end", "semi-sync", "binlog", "free space"};
+  const auto own = std::ranges::find_if(processes, [id](const Row& row) { return row.get<std::int64_t>("id") == id; });
+  if (own == processes.end()) return false;
+  const std::string state = own->get<std::string>("state").value_or("");
+  return own->get<std::string>("info") == "commit" || state == "Commit" ||
+         std::ranges::any_of(kStates, [&state](const char* part) { return state.contains(part); });
 }
 
 }  // namespace
@@ -123,9 +136,9 @@ Task<> Session::configure() {
   add_text(fmt::format("{}, time_zone = _utf8mb4 x'{}', names utf8mb4 collate {}", kSessionSettings,
                        hex_encode(zone.empty() || zone == "UTC" ? "+00:00" : zone), kMysqlCollation));
   add_command(Command::kQuery,
-              "select connection_id() as id, concat_ws(':', @@hostname, @@port, @@server_id) as server, "
-              "@@max_allowed_packet as max_payload, "
-              "concat(@@read_only) not in ('0', 'OFF') or @@innodb_read_only as is_read_only",
+              fmt::format("select connection_id() as id, concat_ws(':', @@hostname, @@port, @@server_id) as server, "
+                          "@@max_allowed_packet as max_payload, {} as is_read_only",
+                          kIsReadOnly),
               unnamed_);
   co_await exchange(options_.postgres.connect_timeout);
   const std::vector<Row>& rows = replies_.back().result().rows;
@@ -148,6 +161,12 @@ Task<> Session::use_database(bool may_create) {
   add_text(fmt::format("create database if not exists {} collate {}", quote_identifier(database()), kMysqlCollation));
   add_command(Command::kUse, database(), unnamed_);
   co_await exchange(options_.postgres.connect_timeout);
+}
+
+Result<> Session::require_writable_server() {
+  if (is_read_only_server_) return fail(Error::unavailable("MySQL at {}:{} is read-only", host_.name, host_.port));
+  seen_writable_at_ = steady_now();
+  return {};
 }
 
 Error Session::lose(Error cause) {
@@ -387,6 +406,13 @@ Task<> Session::start(SessionMode mode, Timeout timeout) {
   // Indexed by Isolation.
   constexpr std::array kLevels{"read committed", "repeatable read", "serializable"};
   ++turn_;
+  if (seen_writable_at_ && steady_now() - *seen_writable_at_ >= options_.postgres.health_check_interval) {
+    add_command(Command::kQuery, fmt::format("select {}", kIsReadOnly), unnamed_);
+    co_await exchange(timeout);
+    const std::vector<Row>& rows = replies_.back().result().rows;
+    is_read_only_server_ = !rows.empty() && rows[0].as<int>() == 1;
+    co_await require_writable_server();
+  }
   if (!mode.isolation) mode.isolation = mode_ ? mode_->isolation : options_.postgres.isolation;
   if (!mode_ || mode_->isolation != mode.isolation || mode_->read_only != mode.read_only) {
     add_text(fmt::format("set session transaction isolation level {}, read {}",
@@ -450,6 +476,13 @@ Task<> Session::kill() {
     const std::unique_ptr<Session> other = co_await open(host_, options_, tls_);
     if (lost_ || watch_.is_ready(POLLRDHUP)) co_return;
     if (other->server_ != server_ || other->id_ <= id_) continue;
+    // KILL undoes no commit, and makes the whole server abort if the commit waits for space for the binary log.
+    // Unlike information_schema, SHOW works on a full disk.
+    other->add_text("show processlist");
+    other->queue_.back() = Reply(Command::kQuery, other->unnamed_, kMaxServerSessions);
+    co_await other->exchange(options_.postgres.connect_timeout);
+    if (is_committing(other->replies_.back().result().rows, id_))
+      co_await Error::unavailable("it is committing; check the server's disk and its replicas");
     other->add_text(fmt::format("kill {}", id_));
     co_return co_await other->exchange(options_.postgres.connect_timeout);
   }

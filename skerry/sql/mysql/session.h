@@ -40,8 +40,10 @@ class Session final : public PooledSession {
   bool in_transaction() const override { return in_transaction_; }
   std::string_view database() const override { return host_.keywords.at("dbname"); }
   std::string_view system_name() const override { return is_mariadb_ ? "mariadb" : "mysql"; }
-  /// As it was at the login.
-  bool is_read_only_server() const { return is_read_only_server_; }
+  /// Fails if the server is read-only. From then on, start() looks again now and then, because a demoted server keeps
+  /// its connections and answers reads with old data.
+  Result<> require_writable_server();
+  bool is_demoted() const { return seen_writable_at_ && is_read_only_server_; }
 
   /// Looks the statement up in the cache.
   StatementPtr statement(std::string_view sql);
@@ -109,6 +111,7 @@ class Session final : public PooledSession {
   // Stands for the commands that have no statement.
   const StatementPtr unnamed_ = std::make_shared<KnownStatement>();
   std::optional<SessionMode> mode_;
+  std::optional<std::chrono::steady_clock::time_point> seen_writable_at_;
   std::uint64_t turn_ = 0;
   // Zero until the login is complete.
   std::int64_t id_ = 0;

@@ -164,6 +164,59 @@ TEST_F(Mysql, writes_follow_the_host_that_is_up_and_writable) {
   });
 }
 
+TEST_F(Mysql, a_service_that_only_reads_leaves_a_demoted_host) {
+  with_counter([this](Database& first) -> Task<> {
+    const auto second = co_await open(second_server());
+    co_await create_counter(*second);
+    const std::string user = new_user();
+    co_await create_user(first, user);
+    const std::string credentials = co_await create_user(*second, user);
+    options_.postgres.health_check_interval = 0ms;
+    const auto db =
+        co_await open(fmt::format("mysql://{}@{},{}", credentials, address_of(second_server()), address_of(url_)));
+    co_await first.transaction(increment);
+    co_await expect_equal(counter(*db), 0);
+    co_await second->execute("set global read_only = 1");
+    co_await expect_equal(counter(*db), 1);
+    co_await second->execute("set global read_only = 0");
+  });
+}
+
+// A missing replica holds up the commit here. If a full disk did, KILL would stop the server.
+TEST_F(Mysql, an_abandoned_commit_is_not_killed) {
+  with_counter([this](Database& db) -> Task<> {
+    co_await db.execute(is_mariadb() ? "set global rpl_semi_sync_master_wait_point = after_sync"
+                                     : "install plugin rpl_semi_sync_source soname 'semisync_source.so'");
+    const std::string set = fmt::format("set global rpl_semi_sync_{}_", is_mariadb() ? "master" : "source");
+    co_await db.execute(set + "timeout = 60000");
+    const std::string waits = "select count(*) from information_schema.processlist where state like '%semi-sync ACK%'";
+    const TransactionOptions brief{.statement_timeout = 2s};  // a cancelled transaction still awaits its commit
+    for (int before = 0; before < 2; ++before) {
+      co_await db.execute(set + "enabled = 1");
+      const auto write = [&]() -> Task<> {
+        if (before == 0) co_return co_await db.transaction(brief, increment);
+        co_await db.execute("update t set v = v + 1");
+      };
+      co_await race(write(), until_true(db, waits));
+      while (db.stats().connections > db.stats().idle_connections) co_await sleep(5ms);
+      co_await expect_equal(db.exactly_one<int>(waits + " and command <> 'Killed'"), 1);
+      co_await expect_equal(counter(db), before);
+      co_await db.execute(set + "enabled = 0");
+      co_await until_true(db, fmt::format("select v > {} from t", before));
+    }
+  });
+}
+
+TEST_F(Mysql, the_servers_defaults_do_not_change_a_result) {
+  with_database([this](Database& admin) -> Task<> {
+    co_await admin.execute("set global sql_select_limit = 1, global sql_auto_is_null = 1");
+    const auto db = co_await open(url_);
+    co_await admin.execute("set global sql_select_limit = default, global sql_auto_is_null = default");
+    const std::vector<int> both{0, 2};
+    co_await expect_equal(db->query<int>("select @@sql_auto_is_null union all select 2"), both);
+  });
+}
+
 TEST_F(Mysql, a_snapshot_that_is_older_than_its_table_is_retried) {
   with_counter([](Database& db) -> Task<> {
     const TransactionOptions options{.read_only = true};

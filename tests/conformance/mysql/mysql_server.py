@@ -30,17 +30,18 @@ SETTINGS = ("--bind-address=127.0.0.1", "--skip-name-resolve", "--innodb-buffer-
             "--performance-schema=OFF", "--innodb-flush-log-at-trx-commit=2", "--innodb-flush-method=nosync",
             "--innodb-file-per-table=OFF", "--max-allowed-packet=20M", "--character-set-server=latin1",
             "--collation-server=latin1_swedish_ci", "--sql-mode=", "--default-time-zone=+08:00")
-OWN_SETTINGS = {"mysql": ("--mysqlx=OFF", "--skip-log-bin", "--mysql-native-password=ON",
+OWN_SETTINGS = {"mysql": ("--mysqlx=OFF", "--mysql-native-password=ON",
                           "--cte-max-recursion-depth=20000000"),
                 "mariadb": ("--debug-no-sync", "--max-recursive-iterations=20000000")}
 
 
 class MysqlServer:
-    def __init__(self, kind: str, has_tls: bool = True) -> None:
+    def __init__(self, kind: str, has_tls: bool = True, has_binary_log: bool = False) -> None:
         if not all(program.exists() for program in PROGRAMS[kind]):
             raise unittest.SkipTest("run ./dev conformance mysql")  # tidy: allow(skip) the servers are fetched there
         self.kind = kind
         self.has_tls = has_tls
+        self.logging = ["--log-bin=binlog", "--sync-binlog=0"] if has_binary_log else ["--skip-log-bin"]
         self.password = secrets.token_hex(12)
         self.port = processes.free_ports(1)[0]
         self.url = f"{kind}://shop:{self.password}@127.0.0.1:{self.port}"
@@ -72,7 +73,7 @@ class MysqlServer:
         tls = [f"--ssl-{name}={self.folder}/tls.{ending}" for name, ending in files.items()]
         self.process = processes.Process(
             [PROGRAMS[self.kind][0], *self.basics, f"--port={self.port}", f"--socket={self.folder}/socket",
-             f"--tmpdir={self.folder}", *SETTINGS, *OWN_SETTINGS[self.kind], *flags,
+             f"--tmpdir={self.folder}", *SETTINGS, *OWN_SETTINGS[self.kind], *self.logging, *flags,
              *(tls if self.has_tls else ["--tls-version=" if self.kind == "mysql" else "--skip-ssl"])])
         self.process.wait_for("ready for connections")
 

@@ -31,7 +31,7 @@ class OnMysql(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.server = cls.enterClassContext(MysqlServer(cls.KIND))
+        cls.server = cls.enterClassContext(MysqlServer(cls.KIND, has_binary_log=True))
 
     def run_suite(self, program: str, cases: str, **variables: str) -> None:
         done = subprocess.run(
