@@ -182,6 +182,8 @@ TEST_F(Mysql, a_service_that_only_reads_leaves_a_demoted_host) {
   });
 }
 
+Task<> increment_alone(Database& db) { co_await db.execute("update t set v = v + 1"); }
+
 // A missing replica holds up the commit here. If a full disk did, KILL would stop the server.
 TEST_F(Mysql, an_abandoned_commit_is_not_killed) {
   with_counter([this](Database& db) -> Task<> {
@@ -193,11 +195,11 @@ TEST_F(Mysql, an_abandoned_commit_is_not_killed) {
     const TransactionOptions brief{.statement_timeout = 2s};  // a cancelled transaction still awaits its commit
     for (int before = 0; before < 2; ++before) {
       co_await db.execute(set + "enabled = 1");
-      const auto write = [&]() -> Task<> {
-        if (before == 0) co_return co_await db.transaction(brief, increment);
-        co_await db.execute("update t set v = v + 1");
-      };
-      co_await race(write(), until_true(db, waits));
+      if (before == 0) {
+        co_await race(db.transaction(brief, increment), until_true(db, waits));
+      } else {
+        co_await race(increment_alone(db), until_true(db, waits));
+      }
       while (db.stats().connections > db.stats().idle_connections) co_await sleep(5ms);
       co_await expect_equal(db.exactly_one<int>(waits + " and command <> 'Killed'"), 1);
       co_await expect_equal(counter(db), before);
