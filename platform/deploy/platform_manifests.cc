@@ -102,7 +102,11 @@ void add_gateway(Plan& plan) {
   Pod pod(plan, kGatewayName, plan.image_of("skerry"));
   const std::string file = pod.mount_project(from_pattern("{gateway: $0}", gateway_section(plan)));
   pod.set_shared();
-  if (!plan.at("/gateway/registry_config").is_null()) pod.set("SKERRY_CONFIG", plan.text_at("/platform/config"));
+  if (!plan.at("/gateway/registry_config").is_null()) {
+    const std::string centre = plan.text_at("/platform/config");
+    pod.set("SKERRY_CONFIG", centre);
+    if (centre.contains("bus=amqp")) pod.set_platform("SKERRY_AMQP", "amqp");
+  }
   pod.set_registry();
   pod.set_collector();
   pod.set_kafka();

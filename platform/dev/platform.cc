@@ -19,6 +19,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
+#include "skerry/config/internal/spring_bus.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/port_in_use.h"
@@ -192,11 +193,17 @@ Task<> Platform::open_gateway() {
   base.upstream_tls = options_.service_tls;
   base.settings = options_.gateway_settings;
   base.settings.set(make_event_sink(broker_));
+  // The event broker opens after the gateway.
+  const auto bus = [this] {
+    return config::internal::BusOptions{"", process_variable("SKERRY_AMQP").value_or(options_.dashboard.amqp),
+                                        endpoints_.kafka, options_.kafka_properties};
+  };
   gateway_ = co_await gateway::LiveGateway::make({.file = options_.project_file,
                                                   .section = options_.gateway,
                                                   .base = base,
                                                   .directory = directory_,
-                                                  .centre = options_.config.value_or("")});
+                                                  .centre = options_.config.value_or(""),
+                                                  .bus = bus});
   const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();

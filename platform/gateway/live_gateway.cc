@@ -15,9 +15,11 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/ids.h"
 #include "skerry/base/json.h"
 #include "skerry/config/internal/followed_document.h"
 #include "skerry/config/internal/local_copy.h"
+#include "skerry/config/internal/spring_bus.h"
 #include "skerry/config/registry_source.h"
 #include "skerry/config/secrets.h"
 #include "skerry/config/yaml.h"
@@ -34,6 +36,7 @@ namespace {
 constexpr std::chrono::milliseconds kFilePollInterval{250};
 /// How long a starting gateway waits for the registry before it uses its copy of the document.
 constexpr std::chrono::seconds kCopyDelay{3};
+constexpr std::chrono::seconds kPollIntervalWithoutBus{30};
 
 /// Changes when the file is written, touched or replaced, also behind a symbolic link. Empty for a missing file or a
 /// pipe.
@@ -110,8 +113,6 @@ Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions option
   if (live->registry_ && config::internal::is_other_centre(live->options_.centre)) {
     auto choice = config::internal::choose_centre(live->options_.centre, "gateway", process_variable);
     if (!choice) return fail(std::move(choice).error().annotate("the configuration centre"));
-    // The document has no layers, and its placeholders must not reach the gateway's environment.
-    choice->reader = {};
     live->centre_ = std::make_shared<config::internal::CentreChoice>(*std::move(choice));
   }
   live->report();
@@ -200,11 +201,30 @@ Task<> LiveGateway::watch_centre() {
   if (!options_.copy_file.empty()) options.copy_file = options_.copy_file + ".d";
   options.copies_absence = true;
   options.is_layer = true;
-  const auto document = config::internal::follow_in_centre(*centre_, std::move(options));
+  // The document has no layers, and its placeholders must not reach the gateway's environment.
+  config::internal::CentreChoice choice = *centre_;
+  choice.reader = {};
+  const auto document = config::internal::follow_in_centre(choice, std::move(options));
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([this] { return centre_->centre->run(); });
+    if (!centre_->bus.empty()) scope.go([this] { return listen_to_bus(); });
     co_await document->run();
   });
+}
+
+Task<> LiveGateway::listen_to_bus() {
+  config::internal::BusOptions brokers;
+  if (options_.bus) brokers = options_.bus();
+  brokers.instance = random_id();
+  config::internal::SpringBus bus(*centre_, std::move(brokers));
+  if (bus.check()) co_return co_await bus.run();
+  // The gateway shares the URL with the services, but may be kept away from their broker.
+  log::warning("no valid broker for Spring Cloud Bus, so the gateway polls; set SKERRY_AMQP or --kafka",
+               {{"bus", centre_->bus}});
+  while (true) {
+    co_await sleep(kPollIntervalWithoutBus);
+    centre_->centre->refresh();
+  }
 }
 
 Task<> LiveGateway::offer_from_centre(std::optional<std::string> text) {

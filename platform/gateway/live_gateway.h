@@ -7,6 +7,7 @@
 
 #include <boost/json/value.hpp>
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -20,8 +21,9 @@
 namespace skerry {
 class Scope;
 namespace config::internal {
+struct BusOptions;
 struct CentreChoice;
-}
+}  // namespace config::internal
 namespace discovery {
 class Directory;
 }
@@ -44,6 +46,8 @@ struct LiveGatewayOptions {
   std::string copy_source = {};
   /// The URL of the configuration centre that holds the document. Empty for `base.registry`.
   std::string centre = {};
+  /// The brokers for Spring Cloud Bus. run() calls it if `centre` names a bus.
+  std::function<config::internal::BusOptions()> bus = {};
 };
 
 class LiveGateway {
@@ -80,6 +84,7 @@ class LiveGateway {
   Task<> watch_references();
   Task<> watch_registry();
   Task<> watch_centre();
+  Task<> listen_to_bus();
   Task<> offer_from_centre(std::optional<std::string> text);
   Task<> fall_back_on_copy();
   Task<> save_copy();

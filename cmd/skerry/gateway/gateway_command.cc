@@ -18,6 +18,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/config/internal/spring_bus.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/kafka/properties.h"
@@ -83,10 +84,15 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile p
   options.copy_source = command.etcd;
   options.centre = process_variable("SKERRY_CONFIG").value_or("");
   if (options.centre.empty()) options.centre = project.platform.config.value_or("");
+  config::internal::BusOptions bus;
+  bus.amqp = process_variable("SKERRY_AMQP").value_or("");
   if (!command.kafka.empty() && command.kafka != "none") {
     const kafka::ConnectionOptions broker{command.kafka, "gateway", co_await kafka::load_properties()};
     options.base.settings.set(platform::make_event_sink(Live(broker)));
+    bus.kafka = broker.brokers;
+    bus.kafka_properties = broker.properties;
   }
+  options.bus = [bus] { return bus; };
   options.base.upstream_tls = co_await upstream_tls_of(command, project);
   if (command.etcd != "none" || !command.registry.empty()) {
     const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(command.etcd_tls, command.tls);

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The config server's /actuator/busrefresh reaches a service over Kafka and RabbitMQ."""
+"""The config server's /actuator/busrefresh reaches a service and the gateway over Kafka and RabbitMQ."""
 
 import os
 import subprocess
@@ -34,12 +34,26 @@ class Bus(ProbeTest):
         refresh("to-one", "/probe")
         # Spring has read the acknowledgement, and compares its origin with its own id.
         server.wait_for("In match: probe:default:")
+        self.check_gateway(server.url, f"spring://{server.address}?bus={bus}&profiles=prod", **variables)
         self.current = probe
         document.write_text("app.text: missed")
         interrupt()
         arrives("missed")
         refresh("afterwards", "/probe:**")
         self.assertEqual(probe.stop(), 0)
+
+    def check_gateway(self, server: str, centre: str, **variables: str) -> None:
+        routes = self.folder / "routes.yml"
+        routes.write_text("routes: [{path_prefix: /, respond: {body: first}}]")
+        (self.folder / "skerry.yaml").write_text("gateway: {registry_config: {data_id: routes.yml}}")
+        self.server("gateway", "skerry.yaml", SKERRY_CONFIG=centre).wait_for("so the gateway polls")
+        gateway = self.server("gateway", "skerry.yaml", SKERRY_CONFIG=centre, **variables)
+        gateway.wait_for("listening to Spring Cloud Bus")
+        for name in ("gateway", "gateway:prod"):
+            routes.write_text(f"routes: [{{path_prefix: /, respond: {{body: '{name}'}}}}]")
+            running.request(server, "POST", f"/actuator/busrefresh/{name}", {})
+            gateway.wait_until(name, lambda: gateway.get("/").body == name.encode())
+        self.assertEqual(gateway.stop(), 0)
 
     def test_kafka(self) -> None:
         broker = Broker(self.folder)
