@@ -42,7 +42,8 @@ class ConsulCentre final : public Centre {
     std::vector<ConfigKey> keys;
     for (const ConfigKey& base : layer_keys(key, has_fields, {.shared = reader.shared})) {
       for (ConfigKey& layer : layer_keys(base, false, reader)) {
-        if (layout_ != "files" && layer != base) layer.data_id[base.data_id.size()] = ',';
+        if (layout_ != "files" && layer != base && !format_by_extension(base.data_id))
+          layer.data_id[base.data_id.size()] = ',';
         keys.push_back(std::move(layer));
       }
     }

@@ -19,6 +19,7 @@
 #include "skerry/config/internal/followed_document.h"
 #include "skerry/config/registry/keys.h"
 #include "skerry/config/secrets.h"
+#include "skerry/config/yaml.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/ambient.h"
 #include "skerry/telemetry/log.h"
@@ -170,6 +171,11 @@ class CentreLayers final : public FollowedDocument {
     const bool is_spring = choice_.reader.is_spring && target_.has_fields() && options_.key.group != "grpc";
     Result<std::string> served = prepare_document(found.document, target_.schema(), is_spring);
     if (!served) return fail(Error::invalid_argument("{}: {}", found.name, served.error().message()));
+    // The gateway reads every scalar as text, so the version 007 must not become 7.
+    if (options_.is_layer && found.document.format == Format::kYaml && !is_spring_form(*served)) {
+      const Result<boost::json::value> written = parse_yaml_as_strings(found.document.text);
+      if (written && written->is_object()) served = json_text(*written);
+    }
     // The reference itself would be a password that anybody can guess. Spring's placeholders have their own check.
     if (target_.has_fields() && served->contains("${secret:") && !is_spring_form(*served)) {
       return fail(unencrypted_reference().annotate(found.name));

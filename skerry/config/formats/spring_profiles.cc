@@ -5,6 +5,7 @@
 
 #include "skerry/base/internal/text.h"
 #include "skerry/config/formats/spring_name.h"
+#include "skerry/config/formats/spring_placeholders.h"
 
 namespace skerry::config::internal {
 namespace {
@@ -56,15 +57,34 @@ class ProfileExpression {
   bool is_valid_ = true;
 };
 
+bool is_under(std::string_view key, const std::string& uniform) {
+  return uniform_name(key.substr(0, key.find('['))) == uniform;
+}
+
 // The elements of a list that is written with commas or with indexes.
 std::vector<std::string_view> listed_under(const boost::json::object& section, std::string_view name) {
   const std::string wanted = uniform_name(name);
   std::vector<std::string_view> found;
   for (const auto& property : section) {
-    const std::string_view key = property.key();
-    if (uniform_name(key.substr(0, key.find('['))) != wanted) continue;
+    if (!is_under(property.key(), wanted)) continue;
     for (std::string_view rest = property.value().get_string(); !rest.empty();)
       found.push_back(trim(take_until(rest, ',')));
+  }
+  return found;
+}
+
+// A placeholder without a value stays as it is.
+boost::json::object resolved_under(const boost::json::object& section, std::string_view name, const Reader& reader) {
+  const std::string wanted = uniform_name(name);
+  boost::json::object found;
+  for (const auto& property : section) {
+    if (is_under(property.key(), wanted)) found[property.key()] = property.value();
+  }
+  if (found.empty()) return found;
+  Placeholders placeholders(reader);
+  placeholders.add(section, false);
+  for (auto& property : found) {
+    if (const Result<std::string> text = placeholders.resolve(property.value().get_string())) property.value() = *text;
   }
   return found;
 }
@@ -98,7 +118,8 @@ Result<> check_activations(const boost::json::object& section, const Reader& rea
   if (reader.profiles.empty()) keys.insert(keys.end(), {"spring.profiles.active", "spring.profiles.default"});
   for (const std::string& profile : active) keys.push_back("spring.profiles.group." + profile);
   for (const std::string& key : keys) {
-    for (const std::string_view profile : listed_under(section, key)) {
+    const boost::json::object resolved = resolved_under(section, key, reader);
+    for (const std::string_view profile : listed_under(resolved, key)) {
       if (std::ranges::count(active, profile) > 0) continue;
       return fail(Error::invalid_argument("{}: a document cannot activate the profile {}; add it to SKERRY_PROFILES",
                                           key, profile));

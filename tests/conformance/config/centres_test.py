@@ -245,6 +245,14 @@ class OnCentre(centres.ProbeTest):
         says(gateway, b"two")
         self.assertEqual(gateway.stop(), 0)
 
+    @only("files")
+    def test_the_gateway_reads_unquoted_values_as_they_are_written(self) -> None:
+        self.put(f"skerry/{self.name}", "routes: [{path_prefix: /, respond: {status: 201, body: 007}}]")
+        (self.folder / "skerry.yaml").write_text(json.dumps({"gateway": {"registry_config": {"data_id": self.name}}}))
+        gateway = self.server("gateway", "skerry.yaml", **self.variables)
+        gateway.wait_until("it is ready", gateway.ready)
+        self.assertEqual((gateway.get("/").status, gateway.get("/").body), (201, b"007"))
+
     @only("consul", "rnacos")
     def test_a_system_runs_without_etcd_and_alerts_on_a_stale_configuration(self) -> None:
         self.variables["SKERRY_REGISTRY"] = self.centre.url.partition("?")[0]
@@ -456,6 +464,19 @@ class OnCentre(centres.ProbeTest):
             self.has(probe, ports=[])
             self.centre.registry.put(0, f"/v1/kv/config/{self.name},prod/{key}", value)
             self.gets(probe, ports=[1, 2])
+
+    @only("consul")
+    def test_a_name_with_an_extension_has_profiles_in_every_layout(self) -> None:
+        self.put(f"{self.shared}-prod.yaml", "limit: 2")
+        url = f"{self.centre.url}&layout=yaml&profiles=prod&shared={self.shared}.yaml"
+        self.has(self.instance(SKERRY_CONFIG=url), limit=2)
+
+    @only("files")
+    def test_a_placeholder_that_activates_no_further_profile_is_accepted(self) -> None:
+        self.put(self.name, "# skerry: spring\nlimit: 2\nspring.profiles.include: ${EXTRA:}")
+        self.has(self.instance(SKERRY_REQUIRE_CONFIG="false"), limit=2)
+        self.has(self.instance(EXTRA="a,b", SKERRY_PROFILES="a,b"), limit=2)
+        self.instance(EXTRA="a", SKERRY_DATA="other", SKERRY_REQUIRE_CONFIG="false").wait_for("the profile a;")
 
     @only("fake_nacos")
     def test_a_gray_release_reaches_its_instances_and_no_copy(self) -> None:
