@@ -142,7 +142,7 @@ class CentreCommand {
           continue;
         }
         Result<std::string> text = keys_.reencrypt(stored.document.text);
-        if (!text) co_await std::move(text).error().annotate("keep the old keys: " + name);
+        if (!text) co_await Error(text.error()).annotate("keep the old keys: " + name);
         if (std::exchange(stored.document.text, *text) != *text)
           names.push_back(co_await choice_.centre->write(key, stored));
       }
@@ -199,7 +199,7 @@ class CentreCommand {
 
 Task<> run_centre_command(ConfigArguments arguments, config::KeyRing keys, std::string& output) {
   auto choice = config::internal::choose_centre(arguments.centre, "application", process_variable);
-  if (!choice) co_await std::move(choice).error().annotate("--centre");
+  if (!choice) co_await Error(choice.error()).annotate("--centre");
   CentreCommand command(std::move(arguments), *std::move(choice), std::move(keys), output);
   co_await command.run();
 }
