@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/saga/runner/table.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -62,6 +64,13 @@ constexpr const char* kReleaseLeases =
 Task<std::int64_t> execute_read_committed(sql::Database& database, sql::Statement statement) {
   const auto results = co_await database.batch({.isolation = sql::Isolation::kReadCommitted}, {std::move(statement)});
   co_return results.front().changes;
+}
+
+// When many sagas are open, MySQL would choose a plan that reads the ended ones too.
+std::string select_by_index(const sql::Executor& executor, std::string_view columns, std::string_view index,
+                            std::string_view rest) {
+  const std::string hint = executor.engine() == sql::Engine::kMysql ? fmt::format(" force index ({})", index) : "";
+  return fmt::format("select {} from skerry_saga{} {}", columns, hint, rest);
 }
 
 }  // namespace
@@ -150,9 +159,9 @@ Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& q
 
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query) {
   auto ids = co_await executor.query<std::string>(
-      "select id from skerry_saga where definition = ? and version = ? and due_ms <= ? and (owner is null or owner = "
-      "?) "
-      "order by due_ms limit ?",
+      select_by_index(executor, "id", "skerry_saga_due",
+                      "where definition = ? and version = ? and due_ms <= ? and (owner is null or owner = ?) "
+                      "order by due_ms limit ?"),
       query.definition, query.version, query.now_ms, query.owner, query.limit);
   auto abandoned = co_await executor.query<std::string>(
       "select id from skerry_saga where definition = ? and version = ? and owner is not null and lease_until_ms <= ? "
@@ -165,8 +174,9 @@ Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query) 
 Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery query) {
   using Ms = std::optional<std::int64_t>;
   const auto timer = co_await executor.one<Ms>(
-      "select min(due_ms) from skerry_saga where definition = ? and version = ? and due_ms > ? "
-      "and (owner is null or owner = ?)",
+      select_by_index(executor, "due_ms", "skerry_saga_due",
+                      "where definition = ? and version = ? and due_ms > ? and (owner is null or owner = ?) "
+                      "order by due_ms limit 1"),
       query.definition, query.version, query.now_ms, query.owner);
   const auto lease = co_await executor.one<Ms>(
       "select min(lease_until_ms) from skerry_saga where definition = ? and version = ? and owner is not null "
@@ -215,7 +225,8 @@ Task<bool> release_lease(sql::Database& database, std::string owner, std::string
 
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms) {
   if (database.engine() == sql::Engine::kMysql) {
-    return execute_read_committed(database, {"delete from skerry_saga where state in ('completed', 'cancelled') "
+    return execute_read_committed(database, {"delete /*+ index(skerry_saga skerry_saga_by_state) */ "
+                                             "from skerry_saga where state in ('completed', 'cancelled') "
                                              "and changed_ms < ? order by state, changed_ms limit ?",
                                              sql::values(before_ms, kMaxPurged)});
   }
@@ -235,8 +246,9 @@ Task<std::vector<OpenCount>> count_open(sql::Executor& executor) {
 // The list of states repeats the condition of the index.
 Task<std::vector<SagaRow>> oldest_open(sql::Executor& executor, OpenCount open, std::int64_t limit) {
   return executor.query<SagaRow>(
-      "select * from skerry_saga where state in ('running', 'compensating', 'stuck') and definition = ? and "
-      "version = ? and state = ? order by created_ms limit ?",
+      select_by_index(executor, "*", "skerry_saga_open",
+                      "where state in ('running', 'compensating', 'stuck') and definition = ? and "
+                      "version = ? and state = ? order by created_ms limit ?"),
       std::move(open.definition), open.version, std::move(open.state), limit);
 }
 

@@ -98,6 +98,37 @@ TEST_F(SagaTable, counts_open_sagas) {
   });
 }
 
+// The counters are the server's, and no other test uses it meanwhile.
+Task<std::int64_t> rows_read_on_mysql(sql::Database& db) {
+  if (db.engine() != sql::Engine::kMysql) co_return 0;
+  const auto counters = co_await db.query("show global status like 'Handler_read%'");
+  std::int64_t rows = 0;
+  for (const sql::Row& counter : counters) rows += std::stoll(counter.get<std::string>("value").value());
+  co_return rows;
+}
+
+TEST_F(SagaTable, polls_and_purges_read_a_small_part_of_a_large_table) {
+  with_table([](sql::Database& db) -> Task<> {
+    co_await db.execute(
+        "insert into skerry_saga with recursive n(i) as (select 1 union all select i + 1 from n where i < 20000) "
+        "select 's' || i, 'order', 1, case when i > 14000 then 'running' else 'completed' end, '', '', '', '', '', "
+        "i, i, case when i > 14000 then i end, null, null, 0 from n");
+    if (db.engine() == sql::Engine::kMysql) co_await db.execute("analyze table skerry_saga");
+    const std::int64_t before = co_await rows_read_on_mysql(db);
+    const Strings ids = co_await due(db, 20'000, 1);
+    EXPECT_EQ(ids, Strings{"s14001"});
+    const auto at = co_await next(db, 0);
+    EXPECT_EQ(at, 14'001);
+    const internal::OpenCount running{.definition = "order", .version = 1, .state = "running"};
+    const auto oldest = co_await internal::oldest_open(db, running, 1);
+    EXPECT_EQ(oldest.at(0).id, "s14001");
+    const std::int64_t purged = co_await internal::purge_ended(db, 12'000);
+    EXPECT_EQ(purged, internal::kMaxPurged);
+    const std::int64_t after = co_await rows_read_on_mysql(db);
+    EXPECT_LT(after - before, 4'000);
+  });
+}
+
 TEST_F(SagaTable, poll_queries_use_indexes) {
   databases_.use(sql::Engine::kSqlite);
   with_table([](sql::Database& db) -> Task<> {
