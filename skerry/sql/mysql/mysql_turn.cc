@@ -116,8 +116,7 @@ Task<Answer> MysqlTurn::execute(StatementPtr statement, std::span<const Value> a
   const Result<> done = co_await session_.exchange(timeout.value_or(timeout_)).result();
   if (!done) co_await fail_with_key_columns(done.error());
   Answer answer{std::move(session_.replies().back().result())};
-  if (session_.replies().back().has_warnings() && session_.needs_conversion_check(statement->text))
-    co_await session_.check_conversions(timeout.value_or(timeout_));
+  if (session_.replies().back().has_warnings()) co_await session_.check_warnings(statement, timeout.value_or(timeout_));
   co_return answer;
 }
 

@@ -28,15 +28,16 @@ constexpr std::size_t kMaxOwnRows = 1'000;
 constexpr std::size_t kMaxCachedParameters = 10'000;
 // A load balancer may lead the connection for KILL to another server.
 constexpr int kKillAttempts = 4;
-constexpr int kIncorrectValue = 1292;
+constexpr int kCutAggregate = 1260, kIncorrectValue = 1292, kOversizedValue = 1301;
 
 // Names and `||` mean what they do on the other engines, and a value that does not fit is an error. Errors and counts
-// are read from English messages.
+// are read from English messages. At the last two limits, the server would go on with a part of the result.
 constexpr const char* kSessionSettings =
     "set sql_mode = concat('ANSI_QUOTES,PIPES_AS_CONCAT,STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,', "
     "'ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
     "if(locate('ONLY_FULL_GROUP_BY', @@sql_mode), ',ONLY_FULL_GROUP_BY', '')), "
-    "lc_messages = 'en_US', completion_type = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615";
+    "lc_messages = 'en_US', completion_type = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615, "
+    "group_concat_max_len = 1000000000 /*M! , max_recursive_iterations = 4294967295 */";
 
 constexpr const char* kIsReadOnly = "concat(@@read_only) not in ('0', 'OFF') or @@innodb_read_only";
 // The highest max_connections.
@@ -62,6 +63,30 @@ Result<> check_arguments(const KnownStatement& statement, std::span<const Value>
   for (const Value& argument : arguments) {
     if (const auto* real = std::get_if<double>(&argument); real != nullptr && !std::isfinite(*real))
       return fail(Error::invalid_argument("MySQL has no infinite numbers and no NaN"));
+  }
+  return {};
+}
+
+Result<> refuse_wrong_result(std::span<const Row> warnings, bool checks_conversions) {
+  for (const Row& warning : warnings) {
+    if (warning.get<std::string>("level") != "Warning") continue;
+    const int code = warning.get<int>("code").value_or(0);
+    if (code == kCutAggregate || code == kOversizedValue) {
+      return fail(
+          Error::resource_exhausted(
+              "a computed value is too long; shorten it or raise the server's max_allowed_packet (MySQL warning {})",
+              code)
+              .with_detail("mysql", std::to_string(code))
+              .with_detail("sqlstate", "HY000"));
+    }
+    if (code == kIncorrectValue && checks_conversions) {
+      return fail(
+          Error::invalid_argument(
+              "a text is not a valid number or time; give each argument the type of its column (MySQL warning {})",
+              code)
+              .with_detail("mysql", std::to_string(code))
+              .with_detail("sqlstate", "22007"));
+    }
   }
   return {};
 }
@@ -324,18 +349,12 @@ Task<> Session::exchange(Timeout timeout) {
   }
 }
 
-Task<> Session::check_conversions(Timeout timeout) {
+Task<> Session::check_warnings(StatementPtr statement, Timeout timeout) {
+  const bool checks_conversions = needs_conversion_check(statement->text);
+  if (!checks_conversions && statement->text.kind != StatementKind::kRead) co_return;
   add_command(Command::kQuery, "show warnings limit 20", unnamed_);
   co_await exchange(timeout);
-  const bool has_guessed = std::ranges::any_of(replies_.back().result().rows, [](const Row& warning) {
-    return warning.get<std::string>("level") == "Warning" && warning.get<int>("code") == kIncorrectValue;
-  });
-  if (!has_guessed) co_return;
-  co_await Error::invalid_argument(
-      "a text is not a valid number or time; give each argument the type of its column (MySQL warning {})",
-      kIncorrectValue)
-      .with_detail("mysql", std::to_string(kIncorrectValue))
-      .with_detail("sqlstate", "22007");
+  co_await refuse_wrong_result(replies_.back().result().rows, checks_conversions);
 }
 
 Task<> Session::flush() {

@@ -73,8 +73,8 @@ class Session final : public PooledSession {
   bool needs_conversion_check(const StatementText& text) const {
     return text.arguments > 0 && (text.kind == StatementKind::kRead || (is_mariadb_ && text.operation == "DELETE"));
   }
-  /// Fails if the last statement has left such a warning.
-  Task<> check_conversions(Timeout timeout);
+  /// Fails if the last statement has left such a warning, or one that it has cut a value.
+  Task<> check_warnings(StatementPtr statement, Timeout timeout);
   /// Prepares and runs a statement of the engine's own.
   Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
 

@@ -241,6 +241,28 @@ TEST_F(Mysql, a_statement_fails_if_the_server_cannot_convert_a_value) {
   });
 }
 
+TEST_F(Mysql, a_large_result_is_whole_or_an_error) {
+  with_counter([this](Database& db) -> Task<> {
+    const std::string numbers = "with recursive n(i) as (select 2999 union all select i - 1 from n where i > 0) ";
+    co_await expect_equal(db.execute("delete from t where v not in (" + numbers + "select i from n)"), 0);
+    const std::string join = numbers + "select group_concat(repeat('x', ?) separator '') from n";
+    const auto joined = co_await db.exactly_one<std::string>(join, 500);
+    EXPECT_EQ(joined.size(), 1'500'000U);
+    co_await expect_equal(
+        db.exactly_one<std::string>("select * from (select group_concat(k) a from t group by v) g order by a"), "n");
+    if (is_mariadb()) co_await expect_error_with("max_allowed_packet", db.query(join, 8'000));
+    co_await expect_error_with("max_allowed_packet", db.query("select repeat(k, 30000000) from t"));
+  });
+}
+
+TEST_F(Mysql, a_statement_takes_as_many_arguments_as_the_protocol_allows) {
+  with_counter([](Database& db) -> Task<> {
+    const char* count = "select count(*) from t where k not in (?)";
+    co_await expect_equal(db.exactly_one<int>(count, std::vector<std::string>(65'535)), 1);
+    co_await expect_error_with("RESOURCE_EXHAUSTED", db.query(count, std::vector<std::string>(65'536)));
+  });
+}
+
 TEST_F(Mysql, long_lists_do_not_pile_up_on_the_server) {
   options_.postgres.max_connections = 1;
   with_counter([](Database& db) -> Task<> {

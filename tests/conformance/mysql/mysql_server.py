@@ -32,7 +32,7 @@ SETTINGS = ("--bind-address=127.0.0.1", "--skip-name-resolve", "--innodb-buffer-
             "--collation-server=latin1_swedish_ci", "--sql-mode=", "--default-time-zone=+08:00")
 OWN_SETTINGS = {"mysql": ("--mysqlx=OFF", "--mysql-native-password=ON",
                           "--cte-max-recursion-depth=20000000"),
-                "mariadb": ("--debug-no-sync", "--max-recursive-iterations=20000000")}
+                "mariadb": ("--debug-no-sync",)}
 
 
 class MysqlServer:
