@@ -7,6 +7,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/discovery/directory.h"
+#include "skerry/discovery/internal/settings.h"
 #include "skerry/nacos/testing/fake_server.h"
 #include "skerry/sim/simulation.h"
 #include "skerry/testing/certificate_authority.h"
