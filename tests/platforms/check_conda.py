@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """./dev in a clone of the last commit, for a user without root on a system without a compiler."""
 
+import contextlib
 import unittest
 
 import roots
@@ -9,6 +10,22 @@ from roots import ROOT, Root, run
 
 USER = "1000:1000"
 IN_CLONE = "export HOME=/home/user NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt; cd ~/skerry; "
+
+
+@contextlib.contextmanager
+def clone_of_a_user():
+    with roots.with_micromamba("bookworm") as root:
+        run("git", "clone", ROOT, root.path / "home/user/skerry")
+        root.run("chown", "-R", USER, "/home/user")
+        yield root
+
+
+def check_library(root: Root, compiler: str) -> None:
+    """grpc_conformance_test links grpc++ and Abseil beside Skerry."""
+    root.run("bash", "-ec", f"{IN_CLONE}SKERRY_CXX={compiler} ./dev test --quick ^grpc_conformance_test;"
+             "source build/toolchain/activate; ninja -C build/quick -j$(nproc) skerry/all;"
+             "ctest --test-dir build/quick/skerry -j$(nproc) --output-on-failure --no-tests=error"
+             " --exclude-regex '[.]postgres$'", user=USER)
 
 
 class Conda(unittest.TestCase):
@@ -21,10 +38,10 @@ class Conda(unittest.TestCase):
             self.assertIn(b"/assets/", request(endpoints_of(root)["dashboard"], "GET", "/").body)
 
     def test_the_shop_runs_and_the_tests_of_the_library_pass(self) -> None:
-        with roots.with_micromamba("bookworm") as root:
-            run("git", "clone", ROOT, root.path / "home/user/skerry")
-            root.run("chown", "-R", USER, "/home/user")
+        with clone_of_a_user() as root:
             self.check(root)
-            root.run("bash", "-ec", IN_CLONE + "./dev test --quick ^base_test; source build/toolchain/activate;"
-                     "ninja -C build/quick -j$(nproc) skerry/all; ctest --test-dir build/quick/skerry -j$(nproc)"
-                     " --output-on-failure --no-tests=error --exclude-regex '[.]postgres$'", user=USER)
+            check_library(root, "clang++")
+
+    def test_gcc_passes_the_tests_of_the_library(self) -> None:
+        with clone_of_a_user() as root:
+            check_library(root, "g++")
