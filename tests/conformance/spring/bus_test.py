@@ -52,7 +52,7 @@ class Bus(ProbeTest):
         for name in ("gateway", "gateway:prod"):
             routes.write_text(f"routes: [{{path_prefix: /, respond: {{body: '{name}'}}}}]")
             running.request(server, "POST", f"/actuator/busrefresh/{name}", {})
-            gateway.wait_until(name, lambda: gateway.get("/").body == name.encode())
+            gateway.wait_until(name, lambda name=name: gateway.get("/").body == name.encode())
         self.assertEqual(gateway.stop(), 0)
 
     def test_kafka(self) -> None:
