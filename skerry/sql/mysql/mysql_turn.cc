@@ -140,7 +140,7 @@ Task<> MysqlTurn::collect(std::vector<StatementResult>* results) {
   if (!session_.has_queue()) co_return;
   const Result<> done = co_await session_.exchange(timeout_).result();
   if (!done) co_await fail_with_key_columns(done.error());
-  for (Reply& reply : session_.replies()) results->push_back(std::move(reply.result()));
+  co_await session_.take_results(*results);
 }
 
 // What could commit must not be on its way when an earlier statement fails.
@@ -157,6 +157,7 @@ Task<std::vector<StatementResult>> MysqlTurn::execute_all(std::span<const Statem
     co_await admit(text);
     if (!is_prepared) co_await session_.prepare(statement, timeout_);
     co_await session_.add(statement, next.arguments);
+    if (session_.needs_conversion_check(text)) session_.add_warnings_query();
   }
   co_await collect(&results);
   co_return results;

@@ -350,10 +350,30 @@ Task<> Session::exchange(Timeout timeout) {
   }
 }
 
+// It leaves payload_ alone, by which exchange() knows the size of the statement.
+void Session::add_warnings_query() {
+  append_packets(output_, static_cast<char>(Command::kQuery) + std::string("show warnings limit 20"));
+  queue_.emplace_back(Command::kQuery, unnamed_, kMaxOwnRows);
+}
+
+Result<> Session::take_results(std::vector<StatementResult>& results) {
+  // MariaDB may still show the warnings of an earlier statement.
+  bool has_warnings = false;
+  for (Reply& reply : replies_) {
+    if (reply.statement() != unnamed_) {
+      has_warnings = reply.has_warnings();
+      results.push_back(std::move(reply.result()));
+    } else if (has_warnings) {
+      if (Result<> right = refuse_wrong_result(reply.result().rows, true); !right) return right;
+    }
+  }
+  return {};
+}
+
 Task<> Session::check_warnings(StatementPtr statement, Timeout timeout) {
   const bool checks_conversions = needs_conversion_check(statement->text);
   if (!checks_conversions && statement->text.kind != StatementKind::kRead) co_return;
-  add_command(Command::kQuery, "show warnings limit 20", unnamed_);
+  add_warnings_query();
   co_await exchange(timeout);
   co_await refuse_wrong_result(replies_.back().result().rows, checks_conversions);
 }

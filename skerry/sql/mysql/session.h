@@ -75,6 +75,10 @@ class Session final : public PooledSession {
   }
   /// Fails if the last statement has left such a warning, or one that it has cut a value.
   Task<> check_warnings(StatementPtr statement, Timeout timeout);
+  /// For a statement in a batch, whose warnings the next one would replace: queues the query for them.
+  void add_warnings_query();
+  /// Appends the results of the last exchange, and checks the warnings that were queried.
+  Result<> take_results(std::vector<StatementResult>& results);
   /// Prepares and runs a statement of the engine's own.
   Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
 

@@ -241,6 +241,20 @@ TEST_F(Mysql, a_statement_fails_if_the_server_cannot_convert_a_value) {
   });
 }
 
+TEST_F(Mysql, a_batch_fails_if_the_server_cannot_convert_a_value) {
+  with_counter([](Database& db) -> Task<> {
+    for (const char* sql : {"select * from t where k = ?", "delete from t where k = ?"}) {
+      const Statement count{"select count(*) from t where v >= ?", values(0)};
+      std::vector<Statement> batch{count, {sql, values(0)}, count};
+      co_await expect_error_with("INVALID_ARGUMENT", db.batch(batch));
+      batch[1].arguments = values("other");
+      const std::vector<StatementResult> results = co_await db.batch(batch);
+      EXPECT_EQ(results.size(), 3U);
+      EXPECT_EQ(results.back().rows.at(0).as<int>(), 1);
+    }
+  });
+}
+
 TEST_F(Mysql, a_large_result_is_whole_or_an_error) {
   with_counter([this](Database& db) -> Task<> {
     const std::string numbers = "with recursive n(i) as (select 2999 union all select i - 1 from n where i > 0) ";
