@@ -2,6 +2,7 @@
 #include "skerry/net/internal/system_trust.h"
 
 #include <gtest/gtest.h>
+#include <openssl/ssl.h>
 #include <openssl/x509.h>
 
 #include <cstdlib>
@@ -9,6 +10,8 @@
 #include <fstream>
 
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/net/testing/tls_pair.h"
+#include "skerry/net/tls/context.h"
 
 namespace skerry::net::internal {
 namespace {
@@ -47,6 +50,17 @@ TEST_F(SystemTrust, adds_nobody_to_those_whom_the_environment_names) {
     ::setenv(variable, "/missing", 1);
     EXPECT_EQ(fallback_ca_file(root_), "");
     ::unsetenv(variable);
+  }
+}
+
+TEST_F(SystemTrust, is_not_loaded_for_a_client_that_accepts_any_server) {
+  const std::string bundle = directory_.path("bundle.pem");
+  std::ofstream(bundle) << skerry::testing::CertificateAuthority().certificate();
+  ::setenv("SSL_CERT_FILE", bundle.c_str(), 1);
+  for (const bool accepts_any : {false, true}) {
+    const Result<ContextPtr> context = make_client_context({.accept_any_server = accepts_any});
+    ASSERT_TRUE(context);
+    EXPECT_EQ(sk_X509_OBJECT_num(X509_STORE_get0_objects(SSL_CTX_get_cert_store(context->get()))), accepts_any ? 0 : 1);
   }
 }
 // NOLINTEND(concurrency-mt-unsafe)

@@ -52,7 +52,7 @@ struct Peer {
 int check_certificate(int accepted, X509_STORE_CTX* verification) {
   auto* connection = static_cast<SSL*>(X509_STORE_CTX_get_ex_data(verification, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto* peer = static_cast<Peer*>(SSL_get_app_data(connection));
-  if (accepted != 1) peer->refusal = refusal_of(verification, peer->host);
+  if (accepted != 1 && !peer->context->options.accept_any_server) peer->refusal = refusal_of(verification, peer->host);
   return accepted;
 }
 

@@ -337,6 +337,8 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
   Result<ContextPtr> made = new_context(TLS_client_method(), options.min_version);
   if (!made) return made;
   SSL_CTX* context = made->get();
+  // Parsing the system's authorities stalls a worker. They serve to verify a server, or to complete the client's chain.
+  if (options.ca.empty() && options.accept_any_server && options.certificate.chain.empty()) return made;
   if (options.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
     // As with the default paths, a file that cannot be read shows when a peer is not trusted.

@@ -149,8 +149,8 @@ TEST_F(TlsRenewal, an_expired_certificate_neither_replaces_nor_hides_a_valid_one
     const telemetry::AttachTelemetry attached(telemetry_);
     MovedClock clock;
     const CertificateAuthority::Subject expired{.valid_from = -48h, .valid_until = -24h};
-    const std::shared_ptr<TlsServer> server =
-        co_await TlsServer::make({.certificates = {write("old", expired), write("a", {.common_name = "valid"})}});
+    const TlsServerOptions options{.certificates = {write("old", expired), write("a", {.common_name = "valid"})}};
+    const std::shared_ptr<TlsServer> server = co_await TlsServer::make(options);
     write("a", expired);
     clock.advance(1s);
     EXPECT_EQ(co_await served(server.get()), "valid");
@@ -161,9 +161,9 @@ TEST_F(TlsRenewal, an_expired_certificate_neither_replaces_nor_hides_a_valid_one
 
 TEST_F(TlsRenewal, a_certificate_that_is_not_valid_yet_hides_no_valid_one) {
   run_tls([&]() -> Task<> {
-    const std::shared_ptr<TlsServer> server =
-        co_await TlsServer::make({.certificates = {write("next", {.valid_from = 24h, .valid_until = 48h}),
-                                                   write("a", {.common_name = "valid"})}});
+    const TlsServerOptions options{
+        .certificates = {write("next", {.valid_from = 24h, .valid_until = 48h}), write("a", {.common_name = "valid"})}};
+    const std::shared_ptr<TlsServer> server = co_await TlsServer::make(options);
     EXPECT_EQ(co_await served(server.get()), "valid");
   });
 }
