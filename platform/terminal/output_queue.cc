@@ -34,16 +34,20 @@ void OutputQueue::add(const OutputSource& source, std::string_view line) {
     ++dropped_;
     return;
   }
+  // The other threads of a crashing process go on logging.
+  const bool interrupts_report =
+      line.starts_with('{') && !share.entries.empty() && is_unfinished_crash_report(share.entries.back().text);
   std::size_t added = line.size();
   if (!share.entries.empty() && continues_entry(share.entries.back().text, line)) {
     share.entries.back().text.append("\n").append(line);
     added += 1;
   } else {
-    share.entries.push_back({system_now(), std::string(line)});
+    share.entries.insert(share.entries.end() - (interrupts_report ? 1 : 0), Entry{system_now(), std::string(line)});
     added += sizeof(Entry);
   }
   share.bytes += added;
   bytes_ += added;
+  if (interrupts_report) return;
   const std::string& entry = share.entries.back().text;
   share.open_until = steady_now();
   if (!entry.starts_with('{'))

@@ -31,6 +31,18 @@ TEST(OutputQueue, joins_stack_traces_and_crash_reports) {
   internal::set_thread_clock(previous);
 }
 
+TEST(OutputQueue, a_log_line_neither_splits_a_crash_report_nor_holds_it_back) {
+  internal::SimulatedClock clock{steady_now(), system_now()};
+  const internal::SimulatedClock* previous = internal::set_thread_clock(&clock);
+  OutputQueue queue;
+  for (const char* line : {"*** fatal signal", "{1}", "*** in task 7"}) queue.add({"order"}, line);
+  EXPECT_EQ(take_texts(queue, false), std::vector<std::string>{"{1}"});
+  clock.steady += std::chrono::minutes(1);
+  queue.add({"order"}, "{2}");
+  EXPECT_EQ(take_texts(queue, false), (std::vector<std::string>{"{2}", "*** fatal signal\n*** in task 7"}));
+  internal::set_thread_clock(previous);
+}
+
 TEST(OutputQueue, a_flood_drops_only_its_own_lines_and_does_not_delay_others) {
   OutputQueue queue;
   for (int n = 0; n < 5000; ++n) queue.add({"flood"}, std::string(1000, 'x'));
