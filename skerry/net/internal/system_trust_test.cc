@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/net/internal/system_trust.h"
 
+#include <fmt/core.h>
 #include <gtest/gtest.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
@@ -53,15 +54,32 @@ TEST_F(SystemTrust, adds_nobody_to_those_whom_the_environment_names) {
   }
 }
 
-TEST_F(SystemTrust, is_not_loaded_for_a_client_that_accepts_any_server) {
-  const std::string bundle = directory_.path("bundle.pem");
-  std::ofstream(bundle) << skerry::testing::CertificateAuthority().certificate();
-  ::setenv("SSL_CERT_FILE", bundle.c_str(), 1);
-  for (const bool accepts_any : {false, true}) {
-    const Result<ContextPtr> context = make_client_context({.accept_any_server = accepts_any});
-    ASSERT_TRUE(context);
-    EXPECT_EQ(sk_X509_OBJECT_num(X509_STORE_get0_objects(SSL_CTX_get_cert_store(context->get()))), accepts_any ? 0 : 1);
-  }
+TEST_F(SystemTrust, is_not_parsed_in_advance_for_a_client_that_accepts_any_server) {
+  const Result<ContextPtr> context = make_client_context({.accept_any_server = true});
+  ASSERT_TRUE(context);
+  EXPECT_EQ(sk_X509_OBJECT_num(X509_STORE_get0_objects(SSL_CTX_get_cert_store(context->get()))), 0);
+}
+
+TEST_F(SystemTrust, still_identifies_peers_for_a_client_that_accepts_any_server) {
+  const std::string pem = skerry::testing::CertificateAuthority().certificate();
+  const std::unique_ptr<BIO, decltype(&BIO_free)> input(BIO_new_mem_buf(pem.c_str(), -1), &BIO_free);
+  const std::unique_ptr<X509, decltype(&X509_free)> root(PEM_read_bio_X509(input.get(), nullptr, nullptr, nullptr),
+                                                         &X509_free);
+  const auto is_trusted = [&root] {
+    const ContextPtr context = make_client_context({.accept_any_server = true}).value();
+    const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> check(X509_STORE_CTX_new(),
+                                                                                &X509_STORE_CTX_free);
+    X509_STORE_CTX_init(check.get(), SSL_CTX_get_cert_store(context.get()), root.get(), nullptr);
+    return X509_verify_cert(check.get()) == 1;
+  };
+  const std::filesystem::path file = directory_.path(fmt::format("{:08x}.0", X509_subject_name_hash(root.get())));
+  std::ofstream(file) << pem;
+  EXPECT_FALSE(is_trusted());
+  ::setenv("SSL_CERT_DIR", file.parent_path().c_str(), 1);
+  EXPECT_TRUE(is_trusted());
+  ::unsetenv("SSL_CERT_DIR");
+  ::setenv("SSL_CERT_FILE", file.c_str(), 1);
+  EXPECT_TRUE(is_trusted());
 }
 // NOLINTEND(concurrency-mt-unsafe)
 

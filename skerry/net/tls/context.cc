@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdlib>
 #include <ctime>
 #include <fstream>
 #include <ranges>
@@ -337,9 +338,11 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
   Result<ContextPtr> made = new_context(TLS_client_method(), options.min_version);
   if (!made) return made;
   SSL_CTX* context = made->get();
-  // Parsing the system's authorities stalls a worker. They serve to verify a server, or to complete the client's chain.
-  if (options.ca.empty() && options.accept_any_server && options.certificate.chain.empty()) return made;
-  if (options.ca.empty()) {
+  const bool has_named_bundle = ::secure_getenv(X509_get_default_cert_file_env()) != nullptr;
+  if (options.ca.empty() && options.accept_any_server && !has_named_bundle) {
+    // Parsing the system's bundle stalls a worker. Its folder is read on demand, and is enough to fill TlsInfo::peer.
+    SSL_CTX_set_default_verify_dir(context);
+  } else if (options.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
     // As with the default paths, a file that cannot be read shows when a peer is not trusted.
     const std::string file = net::internal::fallback_ca_file();
