@@ -41,7 +41,8 @@ class WithRegistry:
     def test_a_change_of_the_configuration_takes_effect_without_a_restart(self):
         pids = self.shop.pids("order")
         three = [("SKU-0001", 1), ("SKU-0002", 1), ("SKU-0003", 1)]
-        self.assertEqual(self.order(items=three).status, 201)
+        first = self.order(items=three)
+        self.assertEqual(first.status, 201, f"{first.body}\n{self.shop.output()}")
         self.ctl("put", self.KEY, '{"max_items": 2, "colour": "unknown fields are ignored"}')
         wait_until("three items are too many", lambda: self.order(items=three).status == 400)
         self.ctl("put", self.KEY, '{"max_items": "many"}')

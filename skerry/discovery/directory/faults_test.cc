@@ -5,6 +5,7 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/discovery/directory/cache_file.h"
 #include "skerry/discovery/internal/probes.h"
@@ -193,6 +194,32 @@ TEST_F(DirectoryFaults, only_the_first_calls_wait_for_a_registry_that_is_down) {
     const auto began = steady_now();
     for (int i = 0; i < 3; ++i) EXPECT_FALSE(co_await client.get("http://order/").result());
     EXPECT_EQ(std::chrono::round<std::chrono::seconds>(steady_now() - began), 5s);
+  });
+}
+
+TEST_F(DirectoryFaults, the_first_call_finds_an_instance_whose_news_is_on_its_way) {
+  run([&]() -> Task<> {
+    const auto resolver = std::make_shared<ServiceResolver>(directory_);
+    http::Client client({.resolver = resolver});
+    resolver->prepare("order");
+    co_await sleep(2500ms);
+    add("order");
+    EXPECT_TRUE(directory_->addresses("order").get()->empty());
+    EXPECT_TRUE(co_await client.get("http://order/").result());
+  });
+}
+
+TEST_F(DirectoryFaults, a_missing_service_is_unavailable_and_awaited_for_one_second_in_all) {
+  run([&]() -> Task<> {
+    const auto resolver = std::make_shared<ServiceResolver>(directory_);
+    resolver->prepare("order");
+    const auto began = steady_now();
+    for (const auto limit : {100ms, 9000ms, 9000ms}) {
+      http::Client client({.resolver = resolver});
+      const auto answer = co_await with_timeout(limit, client.get("http://order/")).result();
+      EXPECT_EQ(answer.error().code(), Code::kUnavailable);
+    }
+    EXPECT_EQ(std::chrono::round<std::chrono::seconds>(steady_now() - began), 1s);
   });
 }
 

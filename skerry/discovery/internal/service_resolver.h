@@ -4,7 +4,11 @@
 // directory forget the names without instances, and it waits for the registry's first answer about a name.
 #pragma once
 
+#include <chrono>
+#include <map>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 
 #include "skerry/discovery/directory.h"
@@ -16,13 +20,21 @@ class ServiceResolver final : public http::internal::OnDemandResolver {
  public:
   explicit ServiceResolver(std::shared_ptr<Directory> directory);
 
-  /// Has the registry asked for a service before its first call.
+  /// Has the registry asked for a service before its first call. If there is no instance by then, that call waits
+  /// briefly for one: the news of a service that has just become ready may still be on its way.
   void prepare(const std::string& service);
   /// Fails with RESOURCE_EXHAUSTED while too many names wait for the registry.
   Task<Live<http::Endpoints>> resolve(std::string authority) override;
 
  private:
+  using TimePoint = std::chrono::steady_clock::time_point;
+  /// Until when a call that begins now waits for an instance.
+  TimePoint end_of_patience(const std::string& service);
+
   const std::shared_ptr<Directory> directory_;
+  std::mutex mutex_;
+  /// The prepared services.
+  std::map<std::string, std::optional<TimePoint>> first_calls_;
 };
 
 }  // namespace skerry::discovery
