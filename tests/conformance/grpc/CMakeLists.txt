@@ -64,3 +64,8 @@ skerry_test(grpc_conformance_test
   SRCS client_test.cc peer_server.cc server_test.cc ${peer_out}/echo.grpc.pb.cc
   DEPS skerry::grpc_testing gRPC::grpc++)
 target_include_directories(grpc_conformance_test SYSTEM PRIVATE ${peer_out})
+# A release build of a newer Abseil lacks absl::Mutex::Dtor, which its header only defines with NDEBUG.
+if(gRPC_VERSION VERSION_GREATER_EQUAL 1.60)
+  target_compile_definitions(grpc_conformance_test PRIVATE NDEBUG)
+  target_compile_definitions(grpc_cpp_interop PRIVATE NDEBUG)
+endif()
