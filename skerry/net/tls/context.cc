@@ -339,8 +339,9 @@ Result<ContextPtr> make_client_context(const TlsClientOptions& options) {
   if (!made) return made;
   SSL_CTX* context = made->get();
   const bool has_named_bundle = ::secure_getenv(X509_get_default_cert_file_env()) != nullptr;
-  if (options.ca.empty() && options.accept_any_server && !has_named_bundle) {
+  if (options.ca.empty() && options.accept_any_server && options.certificate.chain.empty() && !has_named_bundle) {
     // Parsing the system's bundle stalls a worker. Its folder is read on demand, and is enough to fill TlsInfo::peer.
+    // A client certificate may need the bundle to complete its chain.
     SSL_CTX_set_default_verify_dir(context);
   } else if (options.ca.empty()) {
     SSL_CTX_set_default_verify_paths(context);
