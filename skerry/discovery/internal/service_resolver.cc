@@ -29,14 +29,14 @@ void ServiceResolver::prepare(const std::string& service) {
   if (first_calls_.size() < kDefaultMaxServices) first_calls_.try_emplace(service);
 }
 
-ServiceResolver::TimePoint ServiceResolver::end_of_patience(const std::string& service) {
+ServiceResolver::TimePoint ServiceResolver::wait_deadline(const std::string& service) {
   const TimePoint now = steady_now();
   const std::lock_guard lock(mutex_);
   const auto found = first_calls_.find(service);
   if (found == first_calls_.end()) return now;
   found->second = found->second.value_or(now);
   // Half of the caller's time remains, so that a missing service is UNAVAILABLE and not DEADLINE_EXCEEDED.
-  return std::min(*found->second + kFirstInstanceTimeout, now + (Context::capture().deadline() - now) / 2);
+  return std::min(*found->second + kFirstInstanceTimeout, now + time_left().value_or(2 * kFirstInstanceTimeout) / 2);
 }
 
 Task<Live<http::Endpoints>> ServiceResolver::resolve(std::string authority) {
@@ -46,7 +46,7 @@ Task<Live<http::Endpoints>> ServiceResolver::resolve(std::string authority) {
     co_return found;
   }
   co_await check_name("service", authority);
-  const TimePoint until = end_of_patience(authority);
+  const TimePoint until = wait_deadline(authority);
   Live<http::Endpoints> found = co_await directory_->look_up(std::move(authority));
   if (found.get()->empty() && steady_now() < until)
     (void)co_await with_deadline(until, wait_for_an_address(found)).result();

@@ -21,7 +21,7 @@ class ServiceResolver final : public http::internal::OnDemandResolver {
   explicit ServiceResolver(std::shared_ptr<Directory> directory);
 
   /// Has the registry asked for a service before its first call. If there is no instance by then, that call waits
-  /// briefly for one: the news of a service that has just become ready may still be on its way.
+  /// briefly for one: the registration of a service that has just become ready takes time to propagate.
   void prepare(const std::string& service);
   /// Fails with RESOURCE_EXHAUSTED while too many names wait for the registry.
   Task<Live<http::Endpoints>> resolve(std::string authority) override;
@@ -29,11 +29,11 @@ class ServiceResolver final : public http::internal::OnDemandResolver {
  private:
   using TimePoint = std::chrono::steady_clock::time_point;
   /// Until when a call that begins now waits for an instance.
-  TimePoint end_of_patience(const std::string& service);
+  TimePoint wait_deadline(const std::string& service);
 
   const std::shared_ptr<Directory> directory_;
   std::mutex mutex_;
-  /// The prepared services.
+  /// When each prepared service was first called.
   std::map<std::string, std::optional<TimePoint>> first_calls_;
 };
 
