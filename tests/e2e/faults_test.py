@@ -11,6 +11,7 @@ import subprocess
 import tempfile
 import threading
 
+import on_events
 import running
 from running import Running, wait_until
 
@@ -72,10 +73,10 @@ class Kill(running.EndToEnd):
         self.assertNotIn(pid, self.shop.pids("user").values())
 
 
-class StopAndStart(running.EndToEnd):
+class StopAndStart(running.unittest.TestCase):
     def test_orders_and_traces_survive_a_restart(self):
         with tempfile.TemporaryDirectory(prefix="skerry-e2e-") as data:
-            project = running.ROOT / self.PROJECT
+            project = running.ROOT / running.EndToEnd.PROJECT
             with Running(project, running.EndToEnd.binaries, data=data) as first:
                 body = {"user_id": "u1", "items": [{"sku": "SKU-0001", "quantity": 1}]}
                 made = first.request("POST", "/api/orders", body)
@@ -96,7 +97,9 @@ class StopAndStart(running.EndToEnd):
                 self.assertEqual(third.request("GET", made.headers["location"]).status, 200)
 
     def test_a_stop_drops_no_request_in_flight(self):
-        with Running(running.ROOT / self.PROJECT, running.EndToEnd.binaries) as shop:
+        with Running(running.ROOT / running.EndToEnd.PROJECT, running.EndToEnd.binaries) as shop:
+            # Under a sanitizer, copying the seed data takes the processors for longer than an order's deadlines.
+            on_events.wait_for_copies(shop)
             answers = []
             broken = []
             stopping = threading.Event()
@@ -120,7 +123,7 @@ class StopAndStart(running.EndToEnd):
             self.assertEqual(shop.stop(signal.SIGINT), 0)
             for buyer in buyers:
                 buyer.join()
-            self.assertEqual({answer.status for answer in answers}, {201})
+            self.assertEqual([(answer.status, answer.body) for answer in answers if answer.status != 201], [])
             self.assertEqual(broken, [])
             self.assertIn("stopped", shop.output())
 
