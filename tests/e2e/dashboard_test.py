@@ -210,6 +210,16 @@ class ManyFaults(InChromium):
             page.wait_for(place, lambda place=place, link=link: page.evaluate("location.hash").startswith(place)
                           or page.count(link))
 
+    def test_a_page_that_opens_late_leaves_the_focus_in_the_search_box(self) -> None:
+        page = self.open("#/changes")
+        page.click("#search")
+        page.evaluate(f"location.replace('#/trace/{self.trace}')")
+        page.wait_for_text("Waterfall")
+        self.assertEqual(page.evaluate("document.activeElement.id"), "search")
+        page.insert("Flooder")
+        page.press("Enter")
+        page.wait_for("the result has the focus", lambda: page.evaluate("document.activeElement.id") == "main")
+
     def test_a_web_page_cannot_change_a_saga_at_its_service(self) -> None:
         (instance,) = self.dev.instances("clinic").values()
         answer = request("http://" + instance["admin_address"], "POST", "/debug/sagas/1/compensate",

@@ -17,7 +17,8 @@ export function App() {
   useLayoutEffect(() => {
     // A new page is read from its beginning, also by a screen reader; the first one is where the browser put it.
     if (!first.current) {
-      main.current?.focus({ preventScroll: true });
+      // The result of one search may open while the next is being typed.
+      if (document.activeElement?.id !== "search") main.current?.focus({ preventScroll: true });
       scrollTo(0, 0);
     }
     first.current = false;

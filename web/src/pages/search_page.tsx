@@ -2,7 +2,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { getAs } from "../api";
 import { usePolled } from "../hooks";
-import { hashOf, internalLink, withParams, type Address } from "../model/address";
+import { hashOf, internalLink, parseAddress, withParams, type Address } from "../model/address";
 import type { SearchResults } from "../model/overview";
 import { DataTable } from "../parts/data_table";
 import { Live, PageHead } from "../parts/live";
@@ -26,8 +26,10 @@ export function SearchPage({ address }: { address: Address }) {
   const exact = loaded.data?.hits.filter((hit) => hit.exact) ?? [];
   const only = exact.length === 1 ? internalLink(exact[0]!.link) : undefined;
   useEffect(() => {
+    // The user may have moved on since the result was drawn.
+    if (only === undefined || parseAddress(location.hash).params.get("q") !== text) return;
     // Replaces the history entry, so that Back does not lead forward again.
-    if (only !== undefined) location.replace(only);
+    location.replace(only);
   }, [only]);
   return (
     <>

@@ -44,6 +44,7 @@ function SearchBox() {
     const text = input.current!.value.trim();
     if (text === "") return input.current!.focus();
     input.current!.value = "";
+    document.getElementById("main")?.focus({ preventScroll: true });
     // A header says that it holds a trace ID. A bare ID may as well be an order's.
     const trace = /^(x-trace-id:|traceparent:|00-[0-9a-f]{32}-)/i.test(text) ? traceIdOf(text) : null;
     location.hash = trace === null ? hashOf(["search"], { q: text }) : traceHash(trace);
