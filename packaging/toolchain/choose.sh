@@ -109,6 +109,11 @@ need_packages() {
   esac
   mkdir -p build
   echo "$toolchain" >"$TOOLCHAIN_CHOICE"
+  # ccache and npm fail unless they can write their caches.
+  if [[ ! -w ~ ]]; then
+    export XDG_CACHE_HOME=${XDG_CACHE_HOME:-$PWD/build/cache}
+    export npm_config_cache=${npm_config_cache:-${NPM_CONFIG_CACHE:-$XDG_CACHE_HOME/npm}}
+  fi
 }
 
 # The path of the C++ compiler.

@@ -7,6 +7,8 @@
 # FOLDER/activate for a shell to source. It needs no root, and keeps its downloads in FOLDER.downloads until it is done.
 set -euo pipefail
 
+# The room that the packages' programs have for the folder's path. micromamba writes beyond it without a word.
+readonly LONGEST_PATH_BYTES=255
 readonly NEEDED_GB=${SKERRY_TOOLCHAIN_GB:-4}
 # The URL of a mirror of conda-forge may stand here.
 readonly CHANNEL=${SKERRY_CONDA_CHANNEL:-conda-forge}
@@ -31,8 +33,10 @@ wanted=$folder$'\n'$packages
 is_complete() { [[ -f $folder/installed.txt && $(<"$folder/installed.txt") == "$wanted" ]]; }
 is_complete && exit 0
 
-[[ $folder != *[[:space:]:,\;\'\"\$\\]* ]] ||
-  fail "the tools do not work in a path with a space, a quote or one of :,;\$\\; move $folder to one without"
+[[ $folder != *[[:space:]:,\;\'\"\$\\\[\]{}]* ]] ||
+  fail "the tools do not work in a path with a space, a quote or one of :,;\$\\[]{}; move $folder to one without"
+(LC_ALL=C && ((${#folder} <= LONGEST_PATH_BYTES))) ||
+  fail "the tools do not work in a path of more than $LONGEST_PATH_BYTES bytes; move $folder to a shorter one"
 # conda is often a shell function, which leaves only these variables.
 installer=()
 for name in micromamba mamba conda "${MAMBA_EXE:-}" "${CONDA_EXE:-}" pixi; do
@@ -75,6 +79,15 @@ mkdir -p "$downloads/unfinished"
 mapfile -t specs <<<"$packages"
 export CONDA_PKGS_DIRS=$downloads/pkgs MAMBA_ROOT_PREFIX=$downloads XDG_CACHE_HOME=$downloads/cache
 export PIXI_CACHE_DIR=$downloads/pixi CONDA_REGISTER_ENVS=false MAMBA_REGISTER_ENVS=false
+# A .condarc may ask for links into the downloads, which are deleted at the end.
+export {CONDA,MAMBA}_{ALWAYS_SOFTLINK,ALLOW_SOFTLINKS}=false
+# micromamba fails unless it can write to the home folder.
+if [[ ! -w ~ ]]; then
+  for name in .condarc .config .mambarc .netrc; do
+    [[ ! -e ~/$name ]] || ln -s ~/"$name" "$downloads/unfinished"
+  done
+  export HOME=$downloads/unfinished
+fi
 if ! "${installer[@]}" create --yes --override-channels --channel "$CHANNEL" --prefix "$folder" "${specs[@]}" \
   >"$log" 2>&1 </dev/null; then
   # A full disk may have no room for the installer's message.
@@ -89,6 +102,8 @@ if ! "${installer[@]}" create --yes --override-channels --channel "$CHANNEL" --p
   fail "${installer[0]} could not install the packages; $log says why"
 fi
 
+# The command line may have the mirror's password, and other users can read this file.
+[[ ! -f $folder/conda-meta/history ]] || sed -i '/^# cmd:/d' "$folder/conda-meta/history"
 # Only syntax that sh and fish share.
 cat >"$folder/activate" <<END
 # Source this file to build with the toolchain in this folder.

@@ -29,6 +29,7 @@ class ToolchainTest(unittest.TestCase):
         self.program("id", "echo 0")
         self.program("df", "echo disk 0 0 99000000 1% /")
         self.program("micromamba", CREATE)
+        self.environment = {"PATH": self.folder, "SKERRY_OS_RELEASE": self.folder / "release"}
 
     def program(self, name, script=""):
         (self.folder / name).write_text(f'#!/bin/sh\necho {name} "$@" >>{self.folder}/calls\n{script}\n')
@@ -39,7 +40,7 @@ class ToolchainTest(unittest.TestCase):
         (self.folder / "calls").write_text("")
         (self.folder / "release").write_text('ID={}\nVERSION_ID="{}"\n'.format(*system.split()))
         done = subprocess.run([self.clone / "dev", "build", "--quick", *options], capture_output=True, text=True,
-                              env={"PATH": self.folder, "SKERRY_OS_RELEASE": self.folder / "release"}, timeout=60)
+                              env=self.environment, timeout=60)
         self.assertEqual(done.returncode, int(fails), done.stderr)
         return done.stderr.splitlines()[-1] if fails else (self.folder / "calls").read_text()
 
@@ -122,6 +123,30 @@ class ToolchainTest(unittest.TestCase):
         for name in filter(shutil.which, ("sh", "bash", "zsh", "fish")):
             self.assertEqual(shell(name, "-c", ". ./activate; printenv CMAKE_PREFIX_PATH").stdout,
                              f"{kit}:{kit}/kit:{kit}/toolchain\n")
+
+    def test_a_path_that_would_break_the_tools_is_refused(self) -> None:
+        for name, advice in (("ø" * 120, "a shorter one"), ("a[1]", "one without"), ("a b", "one without")):
+            self.environment["LC_ALL"] = "C.UTF-8"
+            self.clone = self.clone.rename(self.folder / name)
+            self.assertIn(advice, self.build("fedora 43", fails=True))
+
+    def test_the_toolchain_never_links_into_the_downloads(self) -> None:
+        self.environment["CONDA_ALWAYS_SOFTLINK"] = "true"
+        self.program("micromamba", f'{CREATE}; [ "$CONDA_ALWAYS_SOFTLINK $MAMBA_ALLOW_SOFTLINKS" = "false false" ]')
+        self.build("fedora 43")
+
+    def test_a_user_needs_no_home(self) -> None:
+        self.environment["HOME"] = self.folder / "missing"
+        self.program("micromamba", f'{CREATE}; [ -w "$HOME" ]')
+        self.program("ninja", 'mkdir -p "$XDG_CACHE_HOME" "$npm_config_cache"')
+        self.build("fedora 43")
+        self.assertTrue((self.clone / "build/cache/npm").is_dir())
+
+    def test_the_password_of_a_mirror_is_not_kept(self) -> None:
+        self.environment["SKERRY_CONDA_CHANNEL"] = "https://ann:secret@mirror.invalid"
+        self.program("micromamba", rf'all=$*; {CREATE}; printf "# cmd: $all\n+ninja\n" >"$2/conda-meta/history"')
+        self.assertIn("secret", self.build("fedora 43"))
+        self.assertEqual((self.clone / "build/toolchain/conda-meta/history").read_text(), "+ninja\n")
 
     def test_a_full_disk_is_named(self):
         self.program("df", "echo disk 0 0 3 99% /")
