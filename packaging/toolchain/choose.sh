@@ -99,6 +99,10 @@ install_with_conda() {
   . build/toolchain/activate
 }
 
+remember_toolchain() {
+  mkdir -p build && echo "$toolchain" >"$TOOLCHAIN_CHOICE.$$" && mv -f "$TOOLCHAIN_CHOICE.$$" "$TOOLCHAIN_CHOICE"
+}
+
 # Makes sure that the packages of the groups are there. The toolchain that worked stays the choice of this clone.
 need_packages() {
   toolchain=${toolchain:-$(default_toolchain)}
@@ -107,8 +111,7 @@ need_packages() {
     system) if has_suitable_packages; then install_with_apt "$@"; fi ;;
     *) wrong_use "the toolchain must be system or conda, not $toolchain" ;;
   esac
-  mkdir -p build
-  echo "$toolchain" >"$TOOLCHAIN_CHOICE"
+  remember_toolchain 2>/dev/null || fail "cannot write to $PWD/build; check its owner and the free space"
   # ccache and npm fail unless they can write their caches.
   if [[ ! -w ~ ]]; then
     export XDG_CACHE_HOME=${XDG_CACHE_HOME:-$PWD/build/cache}

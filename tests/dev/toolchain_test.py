@@ -148,6 +148,28 @@ class ToolchainTest(unittest.TestCase):
         self.assertIn("secret", self.build("fedora 43"))
         self.assertEqual((self.clone / "build/toolchain/conda-meta/history").read_text(), "+ninja\n")
 
+    def add_page(self, npm: str) -> None:
+        (self.clone / "web").mkdir()
+        (self.clone / "web/package.json").touch()
+        for name in ("find", "flock", "sha256sum", "sort", "xargs"):
+            (self.folder / name).symlink_to(shutil.which(name))
+        self.program("npm", f"mkdir -p dist; : >dist/index.html; {npm}")
+
+    def test_cdpath_leads_into_no_other_project(self) -> None:
+        self.add_page("")
+        (self.folder / "web").mkdir()
+        self.environment["CDPATH"] = self.folder
+        self.build("debian 12")
+        self.assertEqual(list((self.folder / "web").iterdir()), [])
+
+    def test_dev_runs_through_a_link_and_with_sh(self) -> None:
+        (self.folder / "link").symlink_to(self.clone / "dev")
+        self.assertIn(b"usage", subprocess.check_output(["sh", self.folder / "link", "help"], timeout=60))
+
+    def test_a_build_folder_that_cannot_be_written_is_named(self) -> None:
+        (self.clone / "build").touch()
+        self.assertIn("check its owner", self.build("debian 12", fails=True))
+
     def test_a_full_disk_is_named(self):
         self.program("df", "echo disk 0 0 3 99% /")
         self.assertIn("free some space", self.build("fedora 43", fails=True))
