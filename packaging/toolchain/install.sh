@@ -49,7 +49,10 @@ done
 { mkdir -p "${folder%/*}/" && : >>"$log"; } 2>/dev/null ||
   fail "cannot write to ${folder%/*}; use a folder of your own with free space"
 exec 9>>"$log"
-if command -v flock >/dev/null && ! flock -n 9; then
+status=0
+flock -n 9 2>/dev/null || status=$?
+# Any other status means that there is no flock, or that the file system has no locks.
+if ((status == 1)); then
   echo "toolchain: waiting for another installation into $folder" >&2
   flock 9
 fi

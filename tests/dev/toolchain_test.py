@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Which toolchain ./dev takes, and what it says when it cannot install one. The package managers are stand-ins."""
 
+import fcntl
 import shutil
 import subprocess
 import sys
@@ -169,6 +170,31 @@ class ToolchainTest(unittest.TestCase):
     def test_a_build_folder_that_cannot_be_written_is_named(self) -> None:
         (self.clone / "build").touch()
         self.assertIn("check its owner", self.build("debian 12", fails=True))
+
+    def test_a_second_build_waits_for_the_first(self) -> None:
+        self.add_page("")
+        for name in ("cmake", "ninja"):
+            self.program(name, "! flock -n build/quick.lock env")
+        self.build("debian 12")
+        for name in ("page", "quick"):
+            with open(self.clone / f"build/{name}.lock", "w") as lock:
+                fcntl.flock(lock, fcntl.LOCK_EX)
+                second = self.enterContext(subprocess.Popen([self.clone / "dev", "build", "--quick"], text=True,
+                                                            env=self.environment, stderr=subprocess.PIPE))
+                self.assertIn(f"dev: waiting for another ./dev that builds {name}\n", second.stderr)
+            self.assertEqual(second.wait(timeout=60), 0)
+
+    def test_a_file_system_needs_no_locks(self) -> None:
+        self.program("flock", "exit 71")
+        self.build("fedora 43")
+
+    def test_an_outdated_page_is_not_packaged(self) -> None:
+        self.add_page("[ ! -e broken ]")
+        self.program("python3")
+        self.build("debian 12")
+        (self.clone / "web/broken").touch()
+        done = subprocess.run([self.clone / "dev", "package"], env=self.environment, capture_output=True, timeout=60)
+        self.assertIn(b"package: the dashboard's page was not built", done.stderr)
 
     def test_a_full_disk_is_named(self):
         self.program("df", "echo disk 0 0 3 99% /")
