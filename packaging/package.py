@@ -36,6 +36,11 @@ def service_packages() -> list[str]:
     return sorted(set(run(ROOT / "dev", "packages", "build").split()) - NOT_FOR_SERVICES)
 
 
+def set_modes(root: Path) -> None:
+    """Files that were copied from the clone have the modes that its owner's umask gave them."""
+    run("chmod", "--recursive", "u=rwX,go=rX,a-s", root)
+
+
 def write_deb(root: Path, name: str, version: str, fields: dict[str, str], output: Path) -> None:
     files = sorted(path for path in root.rglob("*") if path.is_file())
     sums = "".join(f"{hashlib.md5(path.read_bytes()).hexdigest()}  {path.relative_to(root)}\n" for path in files)
@@ -45,7 +50,8 @@ def write_deb(root: Path, name: str, version: str, fields: dict[str, str], outpu
     (root / "DEBIAN").mkdir()
     (root / "DEBIAN/md5sums").write_text(sums, encoding="utf-8")
     (root / "DEBIAN/control").write_text("".join(f"{key}: {value}\n" for key, value in control.items()), "utf-8")
-    run("dpkg-deb", "--root-owner-group", "-Zzstd", "--build", root, output / f"{name}_{version}_{ARCHITECTURE}.deb",
+    # Before Debian 12, dpkg cannot read zstd.
+    run("dpkg-deb", "--root-owner-group", "-Zgzip", "--build", root, output / f"{name}_{version}_{ARCHITECTURE}.deb",
         env={**os.environ, "SOURCE_DATE_EPOCH": str(commit_time())})
 
 
@@ -106,6 +112,8 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
             shutil.copytree(stage / part / "usr", stage / name, dirs_exist_ok=True)
         if needed_glibc(libraries / "bin/kit-protoc") == OLDEST_GLIBC:
             stage_kit(stage / name, libraries, service_packages())
+        for part in stage.iterdir():
+            set_modes(part)
         write_rpm(stage / "program", version, output)
         archive(stage, name, output / f"{name}.tar.gz")
         shutil.copytree(stage / "program", stage / "image")
