@@ -33,7 +33,7 @@ wanted=$folder$'\n'$packages
 is_complete() { [[ -f $folder/installed.txt && $(<"$folder/installed.txt") == "$wanted" ]]; }
 is_complete && exit 0
 
-[[ $folder != *[[:space:]:,\;\'\"\$\\\[\]{}]* ]] ||
+[[ $folder != *[[:space:]:,\;\'\"\$\\]* && $folder != *[][\{\}]* ]] ||
   fail "the tools do not work in a path with a space, a quote or one of :,;\$\\[]{}; move $folder to one without"
 (LC_ALL=C && ((${#folder} <= LONGEST_PATH_BYTES))) ||
   fail "the tools do not work in a path of more than $LONGEST_PATH_BYTES bytes; move $folder to a shorter one"
@@ -77,7 +77,8 @@ echo "toolchain: installing from conda-forge into $folder with ${installer[0]}; 
 trap roll_back EXIT
 # With a trap, the shell lets the installer end first.
 trap 'fail "interrupted; run the command again"' HUP INT TERM
-mkdir -p "$downloads/unfinished"
+# After a failure the caches stay, and that of pixi has the mirror's password.
+(umask 077 && mkdir -p "$downloads/unfinished")
 [[ ! -e $folder ]] || mv "$folder" "$downloads/unfinished/previous"
 mapfile -t specs <<<"$packages"
 export CONDA_PKGS_DIRS=$downloads/pkgs MAMBA_ROOT_PREFIX=$downloads XDG_CACHE_HOME=$downloads/cache
@@ -101,7 +102,8 @@ if ! "${installer[@]}" create --yes --override-channels --channel "$CHANNEL" --p
     fail "the server's certificate is not trusted; set SSL_CERT_FILE and CONDA_SSL_VERIFY to the CA file of your" \
       "proxy or mirror (details: $log)"
   grep -qiE 'download error|resolve host|connect|timed? ?out|HTTP ?Error|not loaded' "$log" &&
-    fail "cannot reach conda-forge; check the network, or set HTTPS_PROXY or SKERRY_CONDA_CHANNEL (details: $log)"
+    fail "cannot reach conda-forge; check the network and any password, or set HTTPS_PROXY or SKERRY_CONDA_CHANNEL" \
+      "(details: $log)"
   fail "${installer[0]} could not install the packages; $log says why"
 fi
 

@@ -15,7 +15,7 @@ if shutil.which("dpkg"):
     import package
 
 
-@unittest.skipUnless(shutil.which("dpkg"), "packages are made on Debian")
+@unittest.skipUnless(shutil.which("dpkg"), "packages are made on Debian")  # tidy: allow(skip)
 class PackageTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())) / "root"

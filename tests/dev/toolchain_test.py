@@ -10,6 +10,9 @@ import unittest
 from pathlib import Path
 
 ROOT = Path(sys.argv.pop(1)).resolve()
+sys.path.insert(0, str(ROOT / "tests/support"))
+from processes import Process  # noqa: E402
+
 BASIC_PROGRAMS = ("bash", "cat", "dirname", "env", "grep", "ln", "mkdir", "mv", "printenv", "realpath", "rm", "rmdir",
                   "sed", "tail", "uname")
 CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/clang++"'
@@ -85,6 +88,7 @@ class ToolchainTest(unittest.TestCase):
                                ("nothing provides", "toolchain.log says why")):
             self.program("micromamba", f"{CREATE}; echo {output}; exit 1")
             self.assertIn(advice, self.build("fedora 43", fails=True))
+        self.assertEqual((self.clone / "build/toolchain.downloads").stat().st_mode & 0o77, 0)
 
     def test_a_failed_or_interrupted_update_keeps_the_toolchain(self):
         self.build("fedora 43")
@@ -176,12 +180,12 @@ class ToolchainTest(unittest.TestCase):
         for name in ("cmake", "ninja"):
             self.program(name, "! flock -n build/quick.lock env")
         self.build("debian 12")
+        settings = [f"{name}={value}" for name, value in self.environment.items()]
         for name in ("page", "quick"):
             with open(self.clone / f"build/{name}.lock", "w") as lock:
                 fcntl.flock(lock, fcntl.LOCK_EX)
-                second = self.enterContext(subprocess.Popen([self.clone / "dev", "build", "--quick"], text=True,
-                                                            env=self.environment, stderr=subprocess.PIPE))
-                self.assertIn(f"dev: waiting for another ./dev that builds {name}\n", second.stderr)
+                second = self.enterContext(Process(["env", "-i", *settings, self.clone / "dev", "build", "--quick"]))
+                second.wait_for(f"waiting for another ./dev that builds {name}")
             self.assertEqual(second.wait(timeout=60), 0)
 
     def test_a_file_system_needs_no_locks(self) -> None:
