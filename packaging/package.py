@@ -112,8 +112,8 @@ def main(programs: Path, libraries: Path, output: Path) -> None:
             shutil.copytree(stage / part / "usr", stage / name, dirs_exist_ok=True)
         if needed_glibc(libraries / "bin/kit-protoc") == OLDEST_GLIBC:
             stage_kit(stage / name, libraries, service_packages())
-        for part in stage.iterdir():
-            set_modes(part)
+        for root in stage.iterdir():
+            set_modes(root)
         write_rpm(stage / "program", version, output)
         archive(stage, name, output / f"{name}.tar.gz")
         shutil.copytree(stage / "program", stage / "image")

@@ -15,7 +15,7 @@ if shutil.which("dpkg"):
     import package
 
 
-@unittest.skipUnless(shutil.which("dpkg"), "packages are made on Debian")  # tidy: allow(skip)
+@unittest.skipUnless(shutil.which("dpkg"), "packages are made on Debian")  # tidy: allow(skip) they need dpkg
 class PackageTest(unittest.TestCase):
     def setUp(self) -> None:
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory())) / "root"
