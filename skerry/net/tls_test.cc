@@ -4,7 +4,9 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <fstream>
+#include <iostream>
 
 #include "skerry/async/sleep.h"
 #include "skerry/disk/temporary_directory.h"
@@ -323,6 +325,20 @@ TEST_F(Tls, works_over_unix_domain_socket) {
       EXPECT_EQ(co_await read_text(*accepted), "hello");
     });
   });
+}
+
+void print_error_of_unknown_openssl_setting() {
+  const disk::TemporaryDirectory directory;
+  const std::string file = directory.path("openssl.cnf");
+  std::ofstream(file) << "config_diagnostics=1\nopenssl_conf=start\n[start]\nalg_section=all\n[all]\nunknown=yes\n";
+  setenv("OPENSSL_CONF", file.c_str(), 1);
+  if (const auto client = TlsClient::make({}); !client) std::cerr << client.error().message();
+}
+
+TEST(TlsDeathTest, a_configuration_that_openssl_rejects_is_an_error) {
+  // OpenSSL reads the file once, so the child must be a new program.
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT((print_error_of_unknown_openssl_setting(), std::_Exit(0)), ::testing::ExitedWithCode(0), "OPENSSL_CONF");
 }
 
 }  // namespace

@@ -14,7 +14,6 @@
 #include <ranges>
 #include <sstream>
 
-#include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/net/internal/system_trust.h"
@@ -210,7 +209,10 @@ Result<std::vector<Certificate>> trust(SSL_CTX* context, const std::string& auth
 
 Result<ContextPtr> new_context(const SSL_METHOD* method, TlsVersion min_version) {
   ContextPtr context(SSL_CTX_new(method));
-  SKERRY_CHECK(context, "OpenSSL failed to create a context");
+  if (!context) {
+    return fail(take_tls_error(Code::kFailedPrecondition,
+                               "OpenSSL cannot start; correct openssl.cnf or the file that OPENSSL_CONF names"));
+  }
   SSL_CTX_set_min_proto_version(context.get(), min_version == TlsVersion::kTls13 ? TLS1_3_VERSION : TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_CIPHER_SERVER_PREFERENCE |
                                          SSL_OP_PRIORITIZE_CHACHA);
