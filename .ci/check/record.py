@@ -16,7 +16,7 @@ OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".
                 "tests/page": ["web"], "tests/tidy": ["."]}
 # The harness of the Python tests, and the folders that start their processes with it.
 HARNESS = "tests/support/processes.py"
-HARNESS_USERS = ("tests/compat", "tests/conformance/", "tests/e2e", "tests/install")
+HARNESS_USERS = ("tests/compat", "tests/conformance/", "tests/dev", "tests/e2e", "tests/install")
 
 
 class Part(NamedTuple):
