@@ -24,9 +24,27 @@ foreach(name Boost CLI11 GTest OpenSSL Protobuf simdjson spdlog yaml-cpp)
   find_package(${name} REQUIRED)
 endforeach()
 """
+USES_TOOLS = """cmake_minimum_required(VERSION 3.30)
+project(tools CXX)
+find_package(skerry CONFIG REQUIRED)
+set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
+set(CMAKE_LINKER_TYPE LLD)
+file(WRITE faulty.cc "int faulty() { int* p = new int; delete p; return *p; }")
+file(WRITE main.cc "int faulty(); int main() { return faulty(); }")
+add_library(faulty STATIC faulty.cc)
+add_executable(main main.cc)
+target_link_libraries(main faulty skerry::base)
+"""
 
 
 class Kit(unittest.TestCase):
+    def check_module_scanning_lto_and_sanitizer_reports(self, root: roots.Root) -> None:
+        (root.path / "tmp/tools.cmake").write_text(USES_TOOLS, encoding="utf-8")
+        root.run("bash", "-ec", WITH_KIT + "mkdir tools; cd tools; cp /tmp/tools.cmake CMakeLists.txt;"
+                 "CXXFLAGS='-g -fsanitize=address' cmake -B build; ninja -C build -j1", user=USER)
+        report = root.run("bash", "-ec", WITH_KIT + "! tools/build/main 2>&1", user=USER)
+        self.assertRegex(report, r"in faulty\(\) \S*faulty.cc:1")
+
     def check_that_projects_find_the_libraries_of_the_kit(self, root: roots.Root) -> None:
         """As in an editor: without `activate`, through a link, and with another GoogleTest on PATH."""
         project = root.path / "tmp/finds"
@@ -53,6 +71,7 @@ class Kit(unittest.TestCase):
             print(f"from the archive to the first answer: {time.monotonic() - start:.0f} s", flush=True)
             root.run("bash", "-ec", WITH_KIT + "cd demo; ninja -C build/debug -j2; build/debug/demo_test", user=USER)
             self.check_that_projects_find_the_libraries_of_the_kit(root)
+            self.check_module_scanning_lto_and_sanitizer_reports(root)
 
             # This project has a .proto file and a database, and uses the default linker.
             shutil.copytree(CONSUMER, root.path / "tmp/consumer")
