@@ -18,6 +18,11 @@ if ! "$prefix/bin/skerry" --version >/dev/null 2>&1; then
   exit 1
 fi
 SKERRY_TOOLCHAIN_GB=2 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
+# CMake and clang bring shared libraries for themselves, such as libcurl and another OpenSSL. No project may find them:
+# its service would run only where this folder is.
+for path in "$prefix"/toolchain/{include/*,lib/cmake,lib/pkgconfig}; do
+  [[ ${path##*/} == omp*.h ]] || rm -rf "$path"
+done
 quoted="'$prefix'"
 cat >"$prefix/activate" <<END
 # Source this file to build services with the kit in this folder.

@@ -124,7 +124,9 @@ class ToolchainTest(unittest.TestCase):
 
         self.assertIn("x86-64 Linux", shell("sh", "kit/setup.sh").stderr)
         self.program("bjørn/bin/skerry")
+        self.program("micromamba", f'{CREATE}; mkdir -p "$2/include/curl"; : >"$2/include/omp.h"')
         self.assertIn("ready", shell("sh", "kit/setup.sh").stdout)
+        self.assertEqual([path.name for path in kit.glob("toolchain/include/*")], ["omp.h"])
         for name in filter(shutil.which, ("sh", "bash", "zsh", "fish")):
             self.assertEqual(shell(name, "-c", ". ./activate; printenv CMAKE_PREFIX_PATH").stdout,
                              f"{kit}:{kit}/kit:{kit}/toolchain\n")
