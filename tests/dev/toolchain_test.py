@@ -2,6 +2,7 @@
 """Which toolchain ./dev takes, and what it says when it cannot install one. The package managers are stand-ins."""
 
 import fcntl
+import os
 import shutil
 import subprocess
 import sys
@@ -13,8 +14,8 @@ ROOT = Path(sys.argv.pop(1)).resolve()
 sys.path.insert(0, str(ROOT / "tests/support"))
 from processes import Process  # noqa: E402
 
-BASIC_PROGRAMS = ("bash", "cat", "dirname", "env", "grep", "ln", "mkdir", "mv", "printenv", "realpath", "rm", "rmdir",
-                  "sed", "tail", "uname")
+BASIC_PROGRAMS = ("bash", "cat", "chmod", "dirname", "env", "grep", "ln", "mkdir", "mv", "printenv", "realpath", "rm",
+                  "rmdir", "sed", "tail", "uname")
 CREATE = 'while [ "$1" != --prefix ]; do shift; done; mkdir -p "$2/bin" "$2/conda-meta"; ln -s "$0" "$2/bin/clang++"'
 
 
@@ -136,6 +137,13 @@ class ToolchainTest(unittest.TestCase):
             self.environment["LC_ALL"] = "C.UTF-8"
             self.clone = self.clone.rename(self.folder / name)
             self.assertIn(advice, self.build("fedora 43", fails=True))
+
+    def test_the_umask_decides_who_may_change_the_toolchain(self) -> None:
+        self.addCleanup(os.umask, os.umask(0o022))
+        self.program("micromamba", f'{CREATE}; cd "$2"; : >ld; : >libc.a; chmod 775 ld; chmod 664 libc.a')
+        self.build("fedora 43")
+        for name, mode in (("ld", 0o755), ("libc.a", 0o644)):
+            self.assertEqual((self.clone / "build/toolchain" / name).stat().st_mode & 0o777, mode)
 
     def test_the_toolchain_never_links_into_the_downloads(self) -> None:
         self.environment["CONDA_ALWAYS_SOFTLINK"] = "true"
