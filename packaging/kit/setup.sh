@@ -17,6 +17,11 @@ if ! "$prefix/bin/skerry" --version >/dev/null 2>&1; then
   echo "toolchain: $prefix/bin/skerry does not run; unpack the whole kit on x86-64 Linux with glibc 2.28 or later" >&2
   exit 1
 fi
+# tar leaves empty files on a full disk, and an empty script succeeds. The second file is the archive's last.
+if [[ ! -s $prefix/kit/install.sh || ! -s $prefix/share/skerry/skerry_gdb.py ]]; then
+  echo "toolchain: the kit in $prefix is incomplete; check the free space and unpack the archive again" >&2
+  exit 1
+fi
 SKERRY_TOOLCHAIN_GB=2 "$prefix/kit/install.sh" "$prefix/toolchain" "$prefix/kit/toolchain.txt"
 # CMake and clang bring shared libraries for themselves, such as libcurl and another OpenSSL. No project may find them:
 # its service would run only where this folder is.
@@ -24,11 +29,12 @@ for path in "$prefix"/toolchain/{include/*,lib/cmake,lib/pkgconfig}; do
   [[ ${path##*/} == omp*.h ]] || rm -rf "$path"
 done
 quoted="'$prefix'"
-cat >"$prefix/activate" <<END
+cat >"$prefix/activate.new" <<END
 # Source this file to build services with the kit in this folder.
 . $quoted/toolchain/activate
 export PATH=$quoted/bin:$quoted/kit/bin:"\$PATH"
 export CMAKE_PREFIX_PATH=$quoted:$quoted/kit:"\$CMAKE_PREFIX_PATH"
 printenv CMAKE_GENERATOR >/dev/null || export CMAKE_GENERATOR=Ninja
 END
+mv "$prefix/activate.new" "$prefix/activate"
 echo "The kit is ready. In each terminal that builds services, run: source '$prefix/activate'"

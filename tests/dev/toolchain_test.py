@@ -125,12 +125,20 @@ class ToolchainTest(unittest.TestCase):
 
         self.assertIn("x86-64 Linux", shell("sh", "kit/setup.sh").stderr)
         self.program("bjørn/bin/skerry")
+        (kit / "share/skerry").mkdir(parents=True)
+        (kit / "share/skerry/skerry_gdb.py").touch()
+        self.assertIn("incomplete", shell("sh", "kit/setup.sh").stderr)
+        shutil.copy(kit / "skerry_gdb.py", kit / "share/skerry")
         self.program("micromamba", f'{CREATE}; mkdir -p "$2/include/curl"; : >"$2/include/omp.h"')
         self.assertIn("ready", shell("sh", "kit/setup.sh").stdout)
         self.assertEqual([path.name for path in kit.glob("toolchain/include/*")], ["omp.h"])
         for name in filter(shutil.which, ("sh", "bash", "zsh", "fish")):
             self.assertEqual(shell(name, "-c", ". ./activate; printenv CMAKE_PREFIX_PATH").stdout,
                              f"{kit}:{kit}/kit:{kit}/toolchain\n")
+        self.program("bjørn/cat", "exit 1")
+        (kit / "cat").replace(self.folder / "cat")
+        self.assertEqual(shell("sh", "kit/setup.sh").returncode, 1)
+        self.assertIn("export PATH", (kit / "activate").read_text(encoding="utf-8"))
 
     def test_a_path_that_would_break_the_tools_is_refused(self) -> None:
         for name, advice in (("ø" * 120, "a shorter one"), ("a[1]", "one without"), ("a b", "one without")):

@@ -70,6 +70,8 @@ class Kit(unittest.TestCase):
         with roots.with_micromamba("trixie") as root:
             (archive,) = ROOT.glob("build/package/*.tar.gz")
             shutil.copy(archive, root.path / "tmp/skerry.tar.gz")
+            # skerry-toolchain tells from this file that the archive was unpacked to its end.
+            self.assertRegex(roots.run("tar", "tf", archive).split()[-1], "/share/skerry/skerry_gdb.py$")
             start = time.monotonic()
             root.run("bash", "-ec", AT_HOME + "mkdir kit; tar xf /tmp/skerry.tar.gz -C kit --strip-components=1;"
                      "kit/bin/skerry-toolchain", user=USER)
