@@ -82,6 +82,17 @@ class WatchTest(unittest.TestCase):
         self.save("hello/main.cc", "hello", "repaired")
         self.dev.wait_for_line("ready")
 
+    def test_sidecars_start_after_skerry_was_upgraded_during_the_first_build(self) -> None:
+        installed = Path(self.enterContext(tempfile.TemporaryDirectory(dir=self.binaries.parent)), "skerry")
+        installed.hardlink_to(self.binaries / "skerry")
+        (self.root / "build.sh").write_text(f"{BUILD}rm '{installed}' && ln '{self.binaries}/skerry' '{installed}'")
+        (self.root / "skerry.yaml").write_text("""services:
+  - {name: hello, program: out/hello, build: sh build.sh hello, watch: [hello]}
+  - {name: files, command: "exec python3 -m http.server --bind 127.0.0.1 $PORT", sidecar: true}
+""")
+        with Running(self.root / "skerry.yaml", installed.parent, ["--watch"]) as dev:
+            wait_until("the sidecar has registered", lambda: dev.instances("files"))
+
     def test_a_signal_ends_a_running_build(self) -> None:
         (self.root / "build.sh").write_text("echo build $$ runs; exec tail -f /dev/null")
         self.addCleanup(self.dev.__exit__)
