@@ -51,11 +51,17 @@ std::optional<std::string> size_problem(std::size_t size, std::optional<std::siz
 
 }  // namespace
 
-TextPattern::TextPattern(std::string_view expression) : compiled_(std::make_unique<RE2>(expression, RE2::Quiet)) {}
+TextPattern::TextPattern(std::string_view expression)
+    : compiled_(std::make_unique<RE2>(std::string(expression), RE2::Quiet)) {}
 TextPattern::~TextPattern() = default;
 const std::string& TextPattern::mistake() const { return compiled_->error(); }
-bool TextPattern::matches(std::string_view text) const { return RE2::FullMatch(text, *compiled_); }
-bool TextPattern::occurs_in(std::string_view text) const { return RE2::PartialMatch(text, *compiled_); }
+// On Debian 13, RE2 takes a string_view of Abseil, to which the standard one does not convert.
+bool TextPattern::matches(std::string_view text) const {
+  return RE2::FullMatch({text.data(), text.size()}, *compiled_);
+}
+bool TextPattern::occurs_in(std::string_view text) const {
+  return RE2::PartialMatch({text.data(), text.size()}, *compiled_);
+}
 
 bool is_email_address(std::string_view text) {
   if (text.ends_with('.')) return false;

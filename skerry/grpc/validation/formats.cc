@@ -28,7 +28,7 @@ constexpr unsigned kMaxPort = 65535;
 
 Accepts matching(const std::string& expression) {
   return [pattern = std::make_shared<RE2>(expression, RE2::Latin1)](std::string_view text) {
-    return RE2::FullMatch(text, *pattern);
+    return RE2::FullMatch({text.data(), text.size()}, *pattern);
   };
 }
 

@@ -90,7 +90,7 @@ Result<Check> text_check(const Rule& rule, const FieldDescriptor& field) {
   const auto pattern = std::make_shared<RE2>(part, RE2::Quiet);
   if (!pattern->ok()) return fail(Error::internal("the pattern is not valid RE2 syntax: {}", pattern->error()));
   return check_as<std::string>("a match of " + part, [pattern](std::string_view text) {
-    return is_utf8(text) && RE2::PartialMatch(text, *pattern);
+    return is_utf8(text) && RE2::PartialMatch({text.data(), text.size()}, *pattern);
   });
 }
 
