@@ -331,7 +331,7 @@ void print_error_of_unknown_openssl_setting() {
   const disk::TemporaryDirectory directory;
   const std::string file = directory.path("openssl.cnf");
   std::ofstream(file) << "config_diagnostics=1\nopenssl_conf=start\n[start]\nalg_section=all\n[all]\nunknown=yes\n";
-  setenv("OPENSSL_CONF", file.c_str(), 1);
+  setenv("OPENSSL_CONF", file.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): one thread
   if (const auto client = TlsClient::make({}); !client) std::cerr << client.error().message();
 }
 
