@@ -110,7 +110,7 @@ fi
 # The command line may have the mirror's password, and other users can read this file.
 [[ ! -f $folder/conda-meta/history ]] || sed -i '/^# cmd:/d' "$folder/conda-meta/history"
 # The installers ignore the umask, and many packages let the group write. Some file systems have no modes.
-chmod -Rf =rwX "$folder" || true
+chmod -Rf =rwX "$folder" || echo "warning: cannot set the modes in $folder; check that nobody else can write there" >&2
 # Only syntax that sh and fish share.
 cat >"$folder/activate" <<END
 # Source this file to build with the toolchain in this folder.
