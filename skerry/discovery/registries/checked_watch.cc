@@ -188,21 +188,24 @@ HealthVerdict CheckedWatch::judge_heartbeat(const Check& check) const {
   return {beat.empty(), beat.empty() ? "TTL passed" : fmt::format("TTL failed, as the instance reports: {}", beat)};
 }
 
-http::Client& CheckedWatch::client_for(const HealthCheck& how) {
+Result<http::Client*> CheckedWatch::client_for(const HealthCheck& how) {
   http::ClientOptions options{.protocol =
                                   how.kind == CheckKind::kGrpc ? http::Protocol::kHttp2 : http::Protocol::kHttp1};
   const std::pair key(options.protocol, how.tls);
   // A probe sends nothing secret, and calls verify the certificate themselves.
-  if (how.tls && !clients_.contains(key))
-    options.tls = net::TlsClient::make({.accept_any_server = true}).value_or(nullptr);
-  return clients_.try_emplace(key, std::move(options)).first->second;
+  if (how.tls && !clients_.contains(key)) {
+    auto tls = net::TlsClient::make({.accept_any_server = true});
+    if (!tls) return fail(std::move(tls));
+    options.tls = *std::move(tls);
+  }
+  return &clients_.try_emplace(key, std::move(options)).first->second;
 }
 
 Task<> CheckedWatch::probe(HealthCheck how, net::HostPort address) {
   co_await slots_.acquire();
   const Defer release([this] { slots_.release(); });
-  http::Client& client = client_for(how);
-  const ProbeClients clients{&client, &client};
+  http::Client* client = co_await client_for(how);
+  const ProbeClients clients{client, client};
   co_await with_probe_timeout(how, probe_instance(clients, how, std::move(address)));
 }
 

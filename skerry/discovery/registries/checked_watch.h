@@ -64,7 +64,7 @@ class CheckedWatch {
   static void append_entries(const Service& service, std::vector<etcd::KeyValue>& entries);
   Task<> complete();
   Task<> check_repeatedly(std::shared_ptr<Check> check);
-  http::Client& client_for(const HealthCheck& how);
+  Result<http::Client*> client_for(const HealthCheck& how);
   Task<> probe(HealthCheck how, net::HostPort address);
   HealthVerdict judge_heartbeat(const Check& check) const;
   void record(Check& check, HealthVerdict verdict);
