@@ -156,14 +156,20 @@ TransactionOptions Database::schema_change() {
 }
 
 // Without the lock, so that an instance can restart while a newer one runs a long migration.
-Task<bool> Database::unless_filled(std::string name, Task<bool> fill) {
+Task<bool> Database::run_fill(std::string name, std::move_only_function<Task<>(Transaction&)> body) {
   const Result<bool> has_fills = co_await internal::has_own_table(*this, "skerry_fills").result();
   if (has_fills.value_or(false)) {
-    const auto filled = co_await one("select 1 from skerry_fills where name = ?", std::move(name)).result();
+    const auto filled = co_await one("select 1 from skerry_fills where name = ?", name).result();
     if (filled && filled->has_value()) co_return false;
   }
   // The transaction waits longer for a busy database than these reads, and reports a fault that lasts.
-  co_return co_await std::move(fill);
+  co_return co_await transaction(schema_change(), [&](Transaction& tx) -> Task<bool> {
+    const bool first = co_await claim_fill(tx, name);
+    if (!first) co_return false;
+    co_await body(tx);
+    co_await complete_fill(tx, name);
+    co_return true;
+  });
 }
 
 Task<bool> Database::claim_fill(Transaction& tx, std::string name) {

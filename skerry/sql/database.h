@@ -113,15 +113,12 @@ class Database final : public Executor {
   /// with this name. Returns true if the body ran. Use it to seed a database that several instances share.
   template <class F>
   Task<bool> fill_once(std::string name, F body) {
-    Task<bool> fill =
-        transaction(schema_change(), [name, body = std::move(body)](Transaction& tx) mutable -> Task<bool> {
-          const bool first = co_await claim_fill(tx, name);
-          if (!first) co_return false;
-          co_await body(tx);
-          co_await complete_fill(tx, name);
-          co_return true;
-        });
-    return unless_filled(std::move(name), std::move(fill));
+    if constexpr (std::is_same_v<std::invoke_result_t<F&, Transaction&>, Task<>>) {
+      return run_fill(std::move(name), std::move(body));
+    } else {
+      return run_fill(std::move(name),
+                      [body = std::move(body)](Transaction& tx) mutable -> Task<> { co_await body(tx); });
+    }
   }
 
   /// Returns a read-only view that uses PostgresOptions::replica_url and may lag behind. Without replicas, returns this
@@ -147,7 +144,7 @@ class Database final : public Executor {
  private:
   explicit Database(DatabaseOptions options);
   static TransactionOptions schema_change();
-  Task<bool> unless_filled(std::string name, Task<bool> fill);
+  Task<bool> run_fill(std::string name, std::move_only_function<Task<>(Transaction&)> body);
   static Task<bool> claim_fill(Transaction& tx, std::string name);
   static Task<> complete_fill(Transaction& tx, std::string name);
   Task<> run_transaction(TransactionOptions options, internal::TransactionBody body);
