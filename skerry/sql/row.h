@@ -164,7 +164,7 @@ class Row {
   static std::string nested_prefix(const std::string& prefix, std::string_view member);
 
   template <class T>
-  bool is_null(const std::string& prefix, const char* name) const {
+  bool is_null(const std::string& prefix, std::string_view name) const {
     if constexpr (internal::OptionalRowStruct<T>) {
       return is_null<typename T::value_type>(prefix, name);
     } else if constexpr (internal::RowStruct<T>) {
@@ -175,13 +175,13 @@ class Row {
       });
       return all;
     } else {
-      const Value* value = find(prefix + name);
+      const Value* value = find(std::string(prefix) += name);
       return value != nullptr && std::holds_alternative<std::monostate>(*value);
     }
   }
 
   template <class T>
-  Result<T> get_member(const std::string& prefix, const char* name) const {
+  Result<T> get_member(const std::string& prefix, std::string_view name) const {
     if constexpr (internal::OptionalRowStruct<T>) {
       if (is_null<T>(prefix, name)) return T();
       auto nested = get_member<typename T::value_type>(prefix, name);
@@ -190,7 +190,7 @@ class Row {
     } else if constexpr (internal::RowStruct<T>) {
       return as_struct<T>(nested_prefix(prefix, name));
     } else {
-      return prefix.empty() ? get<T>(name) : get<T>(prefix + name);
+      return prefix.empty() ? get<T>(name) : get<T>(std::string(prefix) += name);
     }
   }
 
