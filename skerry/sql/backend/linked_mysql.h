@@ -16,7 +16,7 @@ struct ScriptStatement;
 /// The functions match those of postgres/postgres_backend.h, migration/script.h and migration/stepwise.h.
 struct MysqlEngine {
   Task<std::unique_ptr<Backend>> (*open_primary)(DatabaseOptions);
-  Result<std::unique_ptr<Backend>> (*open_replicas)(DatabaseOptions);
+  Task<std::unique_ptr<Backend>> (*open_replicas)(DatabaseOptions);
   Result<std::vector<ScriptStatement>> (*split_script)(std::string_view);
   Task<bool> (*apply_stepwise)(Transaction&, const MigrationStep*, std::span<const ScriptStatement>);
 };

@@ -41,10 +41,8 @@ Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
   co_return std::move(backend);
 }
 
-Result<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
-  auto connector = make_connector(std::move(options), Role::kReplica);
-  if (!connector) return fail(std::move(connector));
-  return std::make_unique<MysqlBackend>(*std::move(connector));
+Task<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
+  co_return std::make_unique<MysqlBackend>(co_await make_connector(std::move(options), Role::kReplica));
 }
 
 constexpr MysqlEngine kEngine{open_primary, open_replicas, split_migration, apply_migration};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/mysql/mysql_connector.h"
 
+#include "skerry/async/blocking.h"
 #include "skerry/sql/mysql/session.h"
 #include "skerry/sql/mysql/url.h"
 
@@ -14,6 +15,7 @@ struct Servers {
 };
 
 Result<Servers> servers_of(const std::string& url, const std::string& schema) {
+  check_may_block("reading the certificates for MySQL");
   auto hosts = parse_url(url, schema);
   if (!hosts) return fail(std::move(hosts));
   Keywords keywords = hosts->front().keywords;
@@ -34,10 +36,10 @@ class MysqlConnector final : public Connector {
         primary_tls_(std::move(primaries.tls)),
         replica_tls_(std::move(replicas.tls)) {}
 
-  Result<std::shared_ptr<Connector>> successor(DatabaseOptions options) const override {
-    auto next = make_connector(std::move(options), role());
-    if (next) static_cast<MysqlConnector&>(**next).has_seen_database_ = true;
-    return next;
+  Task<std::shared_ptr<Connector>> successor(DatabaseOptions options) const override {
+    std::shared_ptr<Connector> next = co_await make_connector(std::move(options), role());
+    static_cast<MysqlConnector&>(*next).has_seen_database_ = true;
+    co_return next;
   }
   std::string_view product() const override { return "MySQL"; }
 
@@ -62,13 +64,15 @@ class MysqlConnector final : public Connector {
 
 }  // namespace
 
-Result<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role role) {
-  auto primaries = servers_of(options.url, options.schema);
-  if (!primaries) return fail(std::move(primaries));
-  auto replicas = role == Role::kReplica ? servers_of(options.postgres.replica_url, options.schema) : Servers();
-  if (!replicas) return fail(std::move(replicas).error().annotate("replica_url"));
+Task<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role role) {
+  Servers primaries = co_await blocking([&options] { return servers_of(options.url, options.schema); });
+  Result<Servers> replicas = Servers();
+  if (role == Role::kReplica)
+    replicas =
+        co_await blocking([&options] { return servers_of(options.postgres.replica_url, options.schema); }).result();
+  if (!replicas) co_return std::move(replicas).error().annotate("replica_url");
   for (Host& host : replicas->hosts) host.keywords["replica"] = "true";
-  return std::make_shared<MysqlConnector>(std::move(options), *std::move(primaries), *std::move(replicas));
+  co_return std::make_shared<MysqlConnector>(std::move(options), std::move(primaries), *std::move(replicas));
 }
 
 }  // namespace skerry::sql::internal::mysql

@@ -8,6 +8,6 @@
 namespace skerry::sql::internal::mysql {
 
 /// Fails for a malformed URL or unusable certificates.
-Result<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role role);
+Task<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role role);
 
 }  // namespace skerry::sql::internal::mysql

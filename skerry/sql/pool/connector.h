@@ -21,7 +21,7 @@ class Connector {
   virtual ~Connector() = default;
 
   /// Returns a connector with other options, which shares what this one knows of failovers.
-  virtual Result<std::shared_ptr<Connector>> successor(DatabaseOptions options) const = 0;
+  virtual Task<std::shared_ptr<Connector>> successor(DatabaseOptions options) const = 0;
   /// For messages, such as "PostgreSQL".
   virtual std::string_view product() const = 0;
   /// A session that is older may lead to a server that was replaced.

@@ -44,10 +44,8 @@ Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
   co_return std::move(backend);
 }
 
-Result<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
-  auto connector = make_connector(std::move(options), Role::kReplica);
-  if (!connector) return fail(std::move(connector));
-  return std::make_unique<PostgresBackend>(*std::move(connector));
+Task<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options) {
+  co_return std::make_unique<PostgresBackend>(co_await make_connector(std::move(options), Role::kReplica));
 }
 
 }  // namespace skerry::sql::internal::postgres

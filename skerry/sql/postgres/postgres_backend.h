@@ -10,6 +10,6 @@ namespace skerry::sql::internal::postgres {
 /// Opens the first connection and creates the schema.
 Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options);
 /// Returns a read-only backend, which connects on demand.
-Result<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options);
+Task<std::unique_ptr<Backend>> open_replicas(DatabaseOptions options);
 
 }  // namespace skerry::sql::internal::postgres

@@ -12,8 +12,8 @@ class PostgresConnector final : public Connector {
                     std::shared_ptr<Timelines> timelines)
       : Connector(std::move(options), std::move(primaries), std::move(replicas)), timelines_(std::move(timelines)) {}
 
-  Result<std::shared_ptr<Connector>> successor(DatabaseOptions options) const override {
-    return make_connector(std::move(options), role(), timelines_);
+  Task<std::shared_ptr<Connector>> successor(DatabaseOptions options) const override {
+    co_return co_await make_connector(std::move(options), role(), timelines_);
   }
   std::string_view product() const override { return "PostgreSQL"; }
   std::chrono::steady_clock::time_point last_failover() const override { return timelines_->last_failover(); }
