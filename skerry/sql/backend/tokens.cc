@@ -161,7 +161,8 @@ bool is_space_or_comment(std::string_view text, Engine engine) {
 
 bool continues_word(char c) { return continues_tag(c) || c == '$'; }
 
-bool Token::is(std::initializer_list<std::string_view> keywords) const {
+// It has so many callers that its copies would outweigh them.
+[[gnu::noinline]] bool Token::is(std::initializer_list<std::string_view> keywords) const {
   return std::ranges::any_of(keywords, [&](auto keyword) { return std::ranges::equal(text, keyword, {}, to_upper); });
 }
 

@@ -38,8 +38,7 @@ PooledBackend::PooledBackend(std::shared_ptr<Connector> connector)
 
 PooledBackend::~PooledBackend() { pool_->close(); }
 
-template <class F>
-Task<> PooledBackend::run_attempts(TransactionOptions options, F attempt) {
+Task<> PooledBackend::run_attempts(TransactionOptions options, std::move_only_function<Task<>(PooledTurn&)> attempt) {
   Backoff backoff(kRetryBackoff);
   std::optional<SessionPool::Lease> lease;
   for (int attempts = 1, reconnects = 0;; ++attempts) {

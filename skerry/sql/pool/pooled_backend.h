@@ -34,8 +34,7 @@ class PooledBackend : public Backend {
 
  private:
   Task<Answer> run_single(Call call, RowCheck check);
-  template <class F>
-  Task<> run_attempts(TransactionOptions options, F attempt);
+  Task<> run_attempts(TransactionOptions options, std::move_only_function<Task<>(PooledTurn&)> attempt);
 
   Semaphore streams_;
   std::atomic<std::uint64_t> commits_{0};
