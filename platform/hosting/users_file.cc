@@ -6,6 +6,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/disk/posix_disk.h"
+#include "skerry/kafka/internal/properties_file.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform {
@@ -23,7 +24,7 @@ Result<skerry::kafka::Properties> read_users_file(const std::string& path) {
   if (!text) return invalid(text.error().message());
   if (text->size() > skerry::kafka::kMaxPropertiesFileBytes)
     return invalid(fmt::format("larger than {} bytes", skerry::kafka::kMaxPropertiesFileBytes));
-  Result<skerry::kafka::Properties> passwords = skerry::kafka::parse_properties(*text);
+  Result<skerry::kafka::Properties> passwords = skerry::kafka::internal::parse_passwords(*text);
   if (!passwords) return invalid(passwords.error().message());
   return passwords;
 }

@@ -49,12 +49,41 @@ std::string quote_if_needed(std::string_view value) {
   return text + '"';
 }
 
-std::optional<std::pair<std::string, std::string_view>> split_assignment(std::string_view text) {
+bool is_property_key(std::string_view key) { return key.find_first_not_of(kKeyCharacters) == std::string_view::npos; }
+
+// With blanks, the mistaken line "alice c2VjcmV0==" would define a user whose password is "=".
+bool is_user_name(std::string_view name) {
+  return std::ranges::all_of(name, [](unsigned char c) { return c > ' ' && c != '\x7f'; });
+}
+
+std::optional<std::pair<std::string, std::string_view>> split_assignment(
+    std::string_view text, bool (*is_key)(std::string_view) = is_property_key) {
   const std::size_t equals = text.find('=');
   if (equals == std::string_view::npos) return std::nullopt;
   const std::string_view key = trim(text.substr(0, equals), kPropertyBlanks);
-  if (key.empty() || key.find_first_not_of(kKeyCharacters) != std::string_view::npos) return std::nullopt;
+  if (key.empty() || !is_key(key)) return std::nullopt;
   return std::pair(std::string(key), text.substr(equals + 1));
+}
+
+Result<Properties> parse_assignments(std::string_view text, bool (*is_key)(std::string_view),
+                                     std::string_view expected) {
+  const Result<std::string> decoded = decode_saved_text(text);
+  if (!decoded) return fail(decoded.error());
+  text = *decoded;
+  if (text.contains('\0')) return fail(Error::invalid_argument("the text contains NUL bytes: save it as UTF-8"));
+  Properties properties;
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string_view whole_line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(whole_line.size() + 1, text.size()));
+    const std::string_view line = trim(whole_line, kPropertyBlanks);
+    if (line.empty() || line.front() == '#' || line.front() == '!') continue;
+    const auto assignment = split_assignment(line, is_key);
+    if (!assignment) {
+      return fail(Error::invalid_argument("line {}: expected {}", number, expected));
+    }
+    properties[assignment->first] = unquote(trim(assignment->second, kPropertyBlanks));
+  }
+  return properties;
 }
 
 std::string variable(const PropertySources& sources, const char* name) {
@@ -138,23 +167,11 @@ Result<> internal::update_credentials(Properties& properties) {
 }
 
 Result<Properties> parse_properties(std::string_view text) {
-  const Result<std::string> decoded = decode_saved_text(text);
-  if (!decoded) return fail(decoded.error());
-  text = *decoded;
-  if (text.contains('\0')) return fail(Error::invalid_argument("the text contains NUL bytes: save it as UTF-8"));
-  Properties properties;
-  for (int number = 1; !text.empty(); ++number) {
-    const std::string_view whole_line = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(whole_line.size() + 1, text.size()));
-    const std::string_view line = trim(whole_line, kPropertyBlanks);
-    if (line.empty() || line.front() == '#' || line.front() == '!') continue;
-    const auto assignment = split_assignment(line);
-    if (!assignment) {
-      return fail(Error::invalid_argument("line {}: expected KEY=VALUE, such as security.protocol=SSL", number));
-    }
-    properties[assignment->first] = unquote(trim(assignment->second, kPropertyBlanks));
-  }
-  return properties;
+  return parse_assignments(text, is_property_key, "KEY=VALUE, such as security.protocol=SSL");
+}
+
+Result<Properties> internal::parse_passwords(std::string_view text) {
+  return parse_assignments(text, is_user_name, "a name without spaces, then = and the password");
 }
 
 std::string format_properties(const Properties& properties) {

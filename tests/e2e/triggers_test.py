@@ -263,6 +263,21 @@ class SeparateProcesses(Standalone):
         self.assertEqual(refused.status, 503)
         self.assertIn("--kafka", refused.error["message"])
 
+    def test_the_users_of_a_broker_may_have_names_that_are_not_property_keys(self) -> None:
+        names, users = ["orders@example.com", "svc:order", "zoë,1"], self.folder / "users"
+        users.write_text("\ufeff" + "".join(f"{name} = s=cret\r\n" for name in names))
+        address = self.server("kafka", "--users", str(users)).url.removeprefix("http://")
+        for name in names:
+            login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", f"sasl.username={name}",
+                     "sasl.password=s=cret"]
+            subprocess.run(["kcat", "-L", "-m", "30", "-b", address, *(f"-X{one}" for one in login)], check=True,
+                           stdout=subprocess.DEVNULL)
+        users.write_text("alice c2VjcmV0==\n")
+        refused = self.start(binary("skerry"), "kafka", "--users", str(users), "--listen", "127.0.0.1:0")
+        self.assertNotEqual(refused.wait(), 0)
+        self.assertIn("line 1: expected a name without spaces", refused.output())
+        self.assertNotIn("c2VjcmV0", refused.output())
+
     def test_a_rebalance_waits_for_the_timeout_of_a_trigger(self) -> None:
         endpoint = self.enterContext(Endpoint())
         project = self.folder / "skerry.yaml"

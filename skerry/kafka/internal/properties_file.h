@@ -9,6 +9,9 @@
 
 namespace skerry::kafka::internal {
 
+/// Like parse_properties, for a broker's users: a name may have any characters but blanks, controls and "=".
+Result<Properties> parse_passwords(std::string_view text);
+
 bool has_credentials_from_file(const Properties& properties);
 
 /// Replaces the credentials with those that their file has now. While the file is unreadable or lacks one of them, the
