@@ -14,5 +14,7 @@ services:
   - {name: announce, command: [python3, announce.py], scale: {min: 0, idle_timeout: 30s}}
 
 triggers:
-  - {name: greet, topic: signups, filter: {type: user.created}, service: greet, reply: greetings}
-  - {name: announce, topic: greetings, service: announce, mode: structured}
+  - {name: greet, topic: signups, filter: {type: user.created}, service: greet, reply: greetings,
+     retry: {unavailable_statuses: [429, 502, 503]}}
+  - {name: announce, topic: greetings, service: announce, mode: structured, on_replay: deliver,
+     retry: {unavailable_statuses: [429, 502, 503]}}

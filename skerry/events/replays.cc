@@ -88,7 +88,9 @@ Task<std::optional<ReplayProgress>> read_progress(kafka::Admin& admin, std::stri
     const auto found = states.find(partition);
     if (found == states.end() || found->second.second.replay.id != latest->id) continue;
     progress.partitions.back() = partition_progress(found->second.first, found->second.second);
-    progress.handles_again = progress.handles_again || found->second.second.handles_again;
+    const ReplayState& state = found->second.second;
+    progress.handles_again = progress.handles_again || state.handles_again;
+    progress.skips_everything = !progress.handles_again && !state.has_inbox;
   }
   sum_up(progress);
   co_return progress;

@@ -62,6 +62,8 @@ struct ReplayProgress {
   std::int64_t done = 0;
   std::int64_t total = 0;
   std::vector<PartitionReplay> partitions = {};
+  /// True if the replay can have no effect: the subscription skips what it has handled, and has no inbox to tell.
+  bool skips_everything = false;
 };
 
 /// Thread-safe. The producer and the admin client must outlive this object. All calls can fail like those of

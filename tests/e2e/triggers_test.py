@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """CloudEvents over HTTP: the gateway's `publish` routes, and triggers to an endpoint in this process."""
 
+import concurrent.futures
 import json
 import pathlib
 import re
@@ -30,6 +31,10 @@ TRIGGERS: dict[str, dict[str, Any]] = {
     "slow": {"retry": {"attempts": 1}, "timeout": "100ms"},
     "asking": {"reply": "answers"},
     "answers": {},
+    "outage": {"retry": {"attempts": 1, "delay": "1ms", "unavailable_statuses": [502, 503]}},
+    "skip": {"topic": "past"},
+    "deliver": {"topic": "past", "on_replay": "deliver", "reply": "echoes"},
+    "reply": {"topic": "past", "on_replay": "deliver_and_reply", "reply": "echoes"},
     "empty": {},
     "loop": {"reply": "loop"},
     "plain": {},
@@ -66,12 +71,14 @@ class Triggers(unittest.TestCase):
             return None if identifier == "broken" else Answer(int(identifier), {"location": "/moved"}, b"no way")
         if delivery.path == "/later" and not earlier:
             return Answer(429, {"retry-after": "1"}, b"")
+        if delivery.path == "/outage":
+            return Answer((503, 502, 500)[len(earlier)], {} if earlier else {"retry-after": "1"}, b"")
         if identifier == "blocked-1" and not cls.unblocked.is_set():
             return Answer(500, {}, b"")
         if delivery.path == "/slow":
             cls.finished.wait()
             return None
-        if delivery.path in ("/asking", "/loop"):
+        if delivery.path in ("/asking", "/loop", "/deliver", "/reply"):
             reply = event(identifier + "+", data={"asked": delivery.headers["prefer"]})
             return Answer(200, {"content-type": "application/cloudevents+json"}, json.dumps(reply).encode())
         return Answer(204, {}, b"")
@@ -172,6 +179,32 @@ class Triggers(unittest.TestCase):
         self.repaired.set()
         self.assertEqual(self.dlq("redrive", "statuses", "trigger-statuses", "--all").returncode, 0)
         self.assertCountEqual(ids(self.endpoint.wait_for(before + len(attempts), "/statuses")[before:]), attempts)
+
+    def test_a_status_that_means_unavailable_uses_up_no_attempt(self) -> None:
+        self.publish("outage", event("o1"))
+        self.assertIn("returned 500", self.dead_letters("outage", 1)[0]["error"])
+        first, second, _ = self.endpoint.wait_for(3, "/outage")
+        self.assertGreaterEqual(second.time - first.time, 1)
+
+    def test_a_replay_delivers_again_or_fails(self) -> None:
+        def api(path: str) -> Any:
+            return self.dev.request("GET", f"/api/events/{path}", to="dashboard").json
+
+        def replay(name: str) -> "subprocess.CompletedProcess[str]":
+            command = [binary("skerry"), "ctl", "replay", "start", "past", f"trigger-{name}", "--from-beginning",
+                       "--kafka", self.dev.endpoints["kafka"]]
+            return subprocess.run(command, capture_output=True, text=True, check=False, env=environment(),
+                                  timeout=running.LIMIT_SECONDS)
+
+        names = ("skip", "deliver", "reply")
+        self.publish("past", event("p1"))
+        wait_until("all have committed", lambda: [group["lag"] for group in api("topics/past")["groups"]] == [0] * 3)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            replays = list(pool.map(replay, names))
+        self.assertEqual([one.returncode for one in replays], [1, 0, 0], replays)
+        self.assertIn("on_replay: deliver", replays[0].stderr)
+        self.assertEqual([len(self.endpoint.wait_for(1, f"/{name}")) for name in names], [1, 2, 2])
+        self.assertEqual(api("topics/echoes")["messages"], 3)
 
     def test_retry_after_delays_the_next_attempt(self) -> None:
         self.publish("later", event("l1"))

@@ -100,6 +100,12 @@ class ReplayCommand {
     if (cancelled && arguments_.wait && arguments_.action != ReplayAction::kCancel) {
       co_await Error::aborted("the replay was cancelled");
     }
+    if (replay && replay->skips_everything && replay->total > 0 && arguments_.action == ReplayAction::kStart) {
+      co_await Error::failed_precondition(
+          "{} skips every event that it has passed, so none is delivered again; set `on_replay: deliver` for a "
+          "trigger, or SubscribeOptions::on_replay, and start the replay again",
+          arguments_.group);
+    }
   }
 
  private:

@@ -24,6 +24,8 @@ enum class TriggerMode : std::uint8_t { kBinary, kStructured };
 BOOST_DESCRIBE_ENUM(TriggerMode, kBinary, kStructured)
 enum class TriggerData : std::uint8_t { kJson, kOriginal };
 BOOST_DESCRIBE_ENUM(TriggerData, kJson, kOriginal)
+enum class TriggerReplay : std::uint8_t { kSkip, kDeliver, kDeliverAndReply };
+BOOST_DESCRIBE_ENUM(TriggerReplay, kSkip, kDeliver, kDeliverAndReply)
 
 void add_trigger_duration(Fields& fields, std::string_view key, std::chrono::milliseconds& value,
                           std::string_view text) {
@@ -46,6 +48,11 @@ struct TriggerRetryKeys {
     if (trigger->max_delay < trigger->first_delay) fields.refuse("max_delay", "expected at least retry.delay");
     add_trigger_duration(fields, "unavailable_timeout", trigger->unavailable_timeout,
                          "How long an event waits for an endpoint that is unavailable.");
+    fields.add("unavailable_statuses", trigger->unavailable_statuses,
+               "The statuses, such as 503, that mean that the endpoint is unavailable.");
+    if (std::ranges::any_of(trigger->unavailable_statuses, [](auto status) { return status < 400 || status > 599; })) {
+      fields.refuse("unavailable_statuses", "expected statuses from 400 to 599");
+    }
   }
 };
 
@@ -69,6 +76,10 @@ struct TriggerKeys {
     fields.skip_empty_texts();
     declare_format(fields);
     fields.add("reply", trigger.reply, "The topic for the events that the endpoint responds with.");
+    TriggerReplay replay = TriggerReplay::kSkip;
+    fields.add("on_replay", replay, "Whether a replay delivers past events again, and publishes their replies.");
+    trigger.delivers_replays = replay != TriggerReplay::kSkip;
+    trigger.replies_to_replays = replay == TriggerReplay::kDeliverAndReply;
     add_trigger_duration(fields, "timeout", trigger.timeout, "How long one delivery may take.");
     if (trigger.timeout.count() == 0) fields.refuse("timeout", "expected at least 1ms");
     fields.add("concurrency", trigger.concurrency, "The most deliveries at once.");

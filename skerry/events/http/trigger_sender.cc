@@ -10,7 +10,9 @@
 #include "skerry/base/defer.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/http/delivery_status.h"
+#include "skerry/events/replay/publishing_guard.h"
 #include "skerry/http/http_error.h"
+#include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::events::internal {
@@ -47,6 +49,14 @@ int hops_of(const Envelope& event) {
   return std::clamp(hops, 0, kMaxReplyHops);
 }
 
+constexpr const char* kOutageDetail = "endpoint_unavailable";
+
+Error outage_of(const Error& refusal) {
+  Error outage = Error::unavailable("{}", refusal.message()).with_detail(kOutageDetail, "true");
+  if (const auto delay = retry_after(refusal)) return retry_after(*delay, std::move(outage));
+  return outage;
+}
+
 }  // namespace
 
 bool matches_filter(const Trigger& trigger, const Envelope& event) {
@@ -79,6 +89,7 @@ Task<> TriggerSender::deliver(Envelope event) {
   auto replies = co_await with_timeout(trigger_.timeout, exchange(make_request(std::move(event)))).result();
   if (replies) co_return co_await publish_replies(*std::move(replies), hops);
   const Error& error = replies.error();
+  if (!error.detail(kOutageDetail).empty()) co_await Error(error);
   if (http::is_retry_safe(error)) co_await Error::unavailable("{}", error.message());
   if (error.code() == Code::kDeadlineExceeded) {
     co_await Error::deadline_exceeded("the endpoint did not respond within {} ms", trigger_.timeout.count());
@@ -107,7 +118,12 @@ Task<std::vector<Envelope>> TriggerSender::exchange(http::Request request) {
     untraced->trace.span = telemetry::current_span();
     untraced->enter();
   }
-  http::Response response = co_await expect_accepted(co_await client_.send(std::move(request)));
+  http::Response response = co_await client_.send(std::move(request));
+  const bool is_outage =
+      std::ranges::count(trigger_.unavailable_statuses, static_cast<std::uint32_t>(response.status)) > 0;
+  Result<http::Response> accepted = co_await expect_accepted(std::move(response)).result();
+  if (!accepted && is_outage) co_return outage_of(accepted.error());
+  response = co_await std::move(accepted);
   // Reading the body also keeps the connection reusable.
   Result<std::string> body = co_await response.body.read_all(kMaxReplyBytes).result();
   if (trigger_.reply.empty() || response.status == 202 || !is_http_event(response.headers)) {
@@ -119,7 +135,7 @@ Task<std::vector<Envelope>> TriggerSender::exchange(http::Request request) {
 }
 
 Task<> TriggerSender::publish_replies(std::vector<Envelope> replies, int hops) {
-  if (replies.empty()) co_return;
+  if (replies.empty() || PublishingGuard::is_active()) co_return;
   if (hops == kMaxReplyHops) {
     co_await Error::failed_precondition("{} replies in a row look like a loop; filter the triggers by type", hops);
   }

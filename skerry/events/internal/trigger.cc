@@ -27,6 +27,9 @@ SubscribeOptions subscription_of(const Trigger& trigger) {
   options.retry.permanent = {Code::kInvalidArgument, Code::kFailedPrecondition};
   options.retry.unavailable_timeout = trigger.unavailable_timeout;
   options.handler_limit = kNoHandlerLimit;
+  if (trigger.delivers_replays) {
+    options.on_replay = trigger.replies_to_replays ? OnReplay::kHandleAndPublishAgain : OnReplay::kHandleAgain;
+  }
   return options;
 }
 

@@ -46,6 +46,11 @@ struct Trigger {
   std::chrono::milliseconds unavailable_timeout = std::chrono::hours(1);
   /// The endpoint is part of the service that runs the trigger, so the request has no span of its own.
   bool is_own_endpoint = false;
+  /// Responses that count like a refused connection.
+  std::vector<std::uint32_t> unavailable_statuses = {};
+  /// Whether a replay delivers the events that the trigger has passed, and whether their replies are published.
+  bool delivers_replays = false;
+  bool replies_to_replays = false;
 };
 
 /// Starts a service that is scaled to zero, and keeps it running while the result is held.

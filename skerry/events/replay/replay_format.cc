@@ -12,7 +12,8 @@ namespace skerry::events::internal {
 BOOST_DESCRIBE_STRUCT(ReplayName, (), (id, requested_ms, since_ms, partitions))
 BOOST_DESCRIBE_STRUCT(ReplayRequest, (), (topic, group, cancel, replay, first, from, end))
 BOOST_DESCRIBE_STRUCT(ReplayState, (),
-                      (replay, from, processed, until, handles_again, cancelled_at, request_offset, request_ms))
+                      (replay, from, processed, until, handles_again, cancelled_at, request_offset, request_ms,
+                       has_inbox))
 
 namespace {
 

@@ -48,6 +48,8 @@ struct ReplayState {
   /// The highest offset and timestamp among the requests that were carried out.
   std::int64_t request_offset = -1;
   std::int64_t request_ms = 0;
+  /// Whether the group can tell which of the processed records it has not handled.
+  bool has_inbox = true;
 };
 
 /// What the subscriber knew about a replayed record when it arrived. As a header, it stays with a record that is

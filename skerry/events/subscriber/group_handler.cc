@@ -372,7 +372,10 @@ Task<GroupHandler::Step> GroupHandler::wait_for_dependency(Delivery& delivery, E
                {{"position", position.to_string()}, {"group", parts_.group}, {"error", error.to_string()}});
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
   const RetryPolicy& retry = options_for(delivery).retry;
-  co_return Step{.pause = to_policy(retry).delay_after(delivery.waits), .released = {}};
+  std::chrono::nanoseconds delay = to_policy(retry).delay_after(delivery.waits);
+  const bool is_trigger = parts_.topics.at(delivery.record.topic).records.handle != nullptr;
+  if (is_trigger) delay = std::max(delay, retry_after(error).value_or(delay));
+  co_return Step{.pause = delay, .released = {}};
 }
 
 // Counts the failure. Returns the delay before the next attempt, or nullopt if the delivery must become a dead letter.

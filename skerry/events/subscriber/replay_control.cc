@@ -65,6 +65,7 @@ std::int64_t ReplayControl::carry_out(const kafka::TopicPartition& partition, co
     state.from = request.from;
     state.until = std::max({state.until, state.processed, request.from, request.end, end});
     state.handles_again = parts_.topics.at(partition.topic).options.on_replay != OnReplay::kSkipHandled;
+    state.has_inbox = parts_.store != nullptr;
     state.cancelled_at.reset();
     owned.start = std::min(state.from, state.processed);
   }
