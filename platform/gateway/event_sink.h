@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
 
 #include "skerry/http/message.h"
@@ -18,6 +19,8 @@ struct PublishTarget {
   std::string type;
   std::string source;
   std::uint64_t max_body_bytes = 0;
+  /// Header names by attribute.
+  std::map<std::string, std::string> from_headers = {};
 };
 
 struct EventSink {

@@ -33,7 +33,8 @@ class GatewayPublisher {
     events::internal::IngressOptions options{.topic = std::move(target.topic),
                                              .type = std::move(target.type),
                                              .source = std::move(target.source),
-                                             .max_body_bytes = target.max_body_bytes};
+                                             .max_body_bytes = target.max_body_bytes,
+                                             .from_headers = std::move(target.from_headers)};
     const std::shared_ptr<events::internal::EventPublisher> publisher = co_await open();
     if (!events::is_http_event(request.headers))
       co_return co_await publisher->accept(std::move(request), std::move(options));

@@ -39,6 +39,7 @@ TRIGGERS: dict[str, dict[str, Any]] = {
     "loop": {"reply": "loop"},
     "plain": {},
     "weighted": {},
+    "signed": {"filter": {"kind": "push"}},
     "protobuf": {"descriptors": "note.protoset"},
     "original": {"topic": "protobuf", "data": "original"},
 }
@@ -98,6 +99,8 @@ class Triggers(unittest.TestCase):
         routes: list[dict[str, Any]] = [{"path": f"/{topic}", "publish": topic}
                                         for topic in {trigger["topic"] for trigger in triggers}]
         routes += [{"path": "/hook", "publish": {"topic": "plain", "type": "hook", "max_body_bytes": 100}},
+                   {"path": "/github", "publish": {"topic": "signed", "type": "hook", "from_headers": {
+                       "id": "X-Delivery", "kind": "X-Event", "signature": "X-Signature", "absent": "X-Absent"}}},
                    {"path": "/private", "publish": "plain", "auth": "keys"},
                    {"path": "/events", "service": "sleeper"}]
         (folder / "skerry.yaml").write_text(json.dumps({
@@ -260,6 +263,15 @@ class Triggers(unittest.TestCase):
         [received] = wait_until("the event", lambda: self.dev.request("GET", "/events").json)
         self.assertEqual(received["headers"]["ce-id"], "w1")
 
+    def test_a_webhook_keeps_the_listed_headers(self) -> None:
+        sent = {"x-delivery": "d1", "x-event": "push", "x-signature": "sha256=0a", "x-other": "private"}
+        self.assertEqual(self.dev.request("POST", "/github", '{ "n":1 }', sent).status, 202)
+        [delivery] = self.endpoint.wait_for(1, "/signed")
+        self.assertEqual([delivery.headers.get(f"ce-{name}") for name in ("id", "signature", "absent")],
+                         ["d1", "sha256=0a", None])
+        self.assertEqual(delivery.body, b'{ "n":1 }')
+        self.assertNotIn("private", str(delivery.headers))
+
     def test_the_gateway_publishes_only_what_is_valid_and_allowed(self) -> None:
         for answer, status, text in (
                 (self.dev.request("POST", "/plain", {}), 400, "not a CloudEvent"),
@@ -310,6 +322,21 @@ class SeparateProcesses(Standalone):
         self.assertNotEqual(refused.wait(), 0)
         self.assertIn("line 1: expected a name without spaces", refused.output())
         self.assertNotIn("c2VjcmV0", refused.output())
+
+    def test_keys_that_could_not_work_are_refused(self) -> None:
+        def route(**publish: Any) -> dict[str, Any]:
+            return {"gateway": {"routes": [{"path": "/", "publish": {"topic": "t", **publish}}]}}
+
+        trigger = {"name": "t", "topic": "t", "url": "http://127.0.0.1:1", "retry": {"unavailable_statuses": [200]}}
+        for project, text in ((route(from_headers={"kind": "X-Event"}), "needs publish.type"),
+                              (route(type="t", from_headers={"X-Event": "kind"}), "expected an attribute name"),
+                              (route(type="t", from_headers={"tracestate": "X-State"}), "sets this itself"),
+                              (route(type="t", from_headers={"kind": "X Event"}), "the name of a header"),
+                              ({"triggers": [trigger]}, "400 to 599")):
+            (self.folder / "skerry.yaml").write_text(json.dumps(project))
+            check = self.start(binary("skerry"), "check", "skerry.yaml")
+            self.assertNotEqual(check.wait(), 0)
+            self.assertIn(text, check.output())
 
     def test_a_rebalance_waits_for_the_timeout_of_a_trigger(self) -> None:
         endpoint = self.enterContext(Endpoint())

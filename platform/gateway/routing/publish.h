@@ -3,6 +3,7 @@
 // Routes that publish CloudEvents to a topic instead of forwarding.
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -15,6 +16,7 @@ struct PublishSettings {
   std::string type = {};
   std::string source = "gateway";
   ByteSize max_body_bytes{4 << 20};
+  std::map<std::string, std::string> from_headers = {};
 
   static Result<PublishSettings> parse(std::string_view text) { return PublishSettings{.topic = std::string(text)}; }
   void declare(Fields& fields);

@@ -8,6 +8,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/events/http/json_format.h"
 #include "skerry/events/http/summary.h"
 #include "skerry/events/publish.h"
@@ -48,6 +49,10 @@ Envelope wrap_plain_body(const http::Headers& headers, std::string body, const I
   event.attributes["time"] = format_time(std::chrono::floor<std::chrono::microseconds>(system_now()));
   if (!options.key.empty()) event.attributes["subject"] = options.key;
   if (const auto type = headers.get("content-type")) event.attributes["datacontenttype"] = *type;
+  for (const auto& [attribute, header] : options.from_headers) {
+    const std::string_view value = headers.get(lower_case(header)).value_or("");
+    if (!value.empty()) event.attributes[attribute] = value;
+  }
   return event;
 }
 

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ struct IngressOptions {
   /// The subject and key of that event.
   std::string key = {};
   std::size_t max_body_bytes = std::size_t{4} << 20;
+  /// Further attributes of that event, each with the header that supplies it if it is sent.
+  std::map<std::string, std::string> from_headers = {};
 };
 
 /// Thread-safe.
