@@ -823,6 +823,22 @@ TEST_F(EventsOnBroker, added_partitions_are_reported_by_a_group_that_does_not_or
   });
 }
 
+TEST_F(EventsOnBroker, a_topic_that_comes_back_with_fewer_partitions_is_reported) {
+  properties_ = {{kafka::internal::kOrderMovedKeysProperty, "true"}, {"topic.metadata.refresh.interval.ms", "200"}};
+  run([this]() -> Task<> {
+    co_await admin_->add_partitions("orders", 4);
+    const kafka::Record tombstone{.topic = "orders", .partition = 0, .key = "k"};
+    co_await producer_->send(tombstone);
+    co_await with_subscriber<Paid>([this]() -> Task<> {
+      co_await until_committed(1);
+      co_await admin_->delete_topic("orders");
+      const kafka::TopicSpec smaller{.name = "orders"};
+      co_await admin_->ensure_topic(smaller);
+      co_await until([this] { return log_->count("re-created with fewer partitions") == 1; });
+    });
+  });
+}
+
 TEST_F(EventsOnBroker, a_service_orders_moved_keys_if_its_code_says_so_and_its_operator_does_not_object) {
   run([this]() -> Task<> {
     const std::string name = "skerry.order.moved.keys";

@@ -14,16 +14,17 @@ constexpr std::size_t kMaxUncheckedKeys = 100;
 
 }  // namespace
 
-PartitionWatch::PartitionWatch(kafka::Admin& admin, std::string group, const Subscriptions::Topics& topics)
+PartitionWatch::PartitionWatch(kafka::Admin& admin, std::string group, const Subscriptions::Topics& topics,
+                               bool reports_added)
     : admin_(admin), group_(std::move(group)) {
   for (const auto& [name, subscription] : topics) {
-    if (subscription.options.ordering != Ordering::kBySequence) topics_.emplace(name, Topic{});
+    topics_[name].reports_added = reports_added && subscription.options.ordering != Ordering::kBySequence;
   }
 }
 
 void PartitionWatch::note(const kafka::Record& record) {
   const auto found = topics_.find(record.topic);
-  if (found == topics_.end() || !record.key) return;
+  if (found == topics_.end() || !found->second.reports_added || !record.key) return;
   const std::lock_guard lock(mutex_);
   Topic& topic = found->second;
   if (topic.warned || topic.unchecked.size() >= kMaxUncheckedKeys) return;
@@ -46,7 +47,13 @@ Task<> PartitionWatch::run() {
 void PartitionWatch::check(const std::string& name, Topic& topic, std::int32_t partitions) const {
   if (partitions == 0) return;
   const std::int32_t before = std::exchange(topic.partitions, partitions);
-  const bool grown = before > 0 && partitions > before;
+  if (partitions < before) {
+    log::warning(
+        "a topic was re-created with fewer partitions, as when a producer creates a deleted topic; add partitions so "
+        "that as many instances can share it",
+        {{"topic", name}, {"group", group_}, {"partitions", partitions}, {"before", before}});
+  }
+  const bool grown = topic.reports_added && before > 0 && partitions > before;
   const bool misplaced = std::ranges::any_of(topic.unchecked, [partitions](const auto& one) {
     return kafka::internal::partition_for_key(one.first, partitions) != one.second;
   });

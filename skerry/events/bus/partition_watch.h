@@ -2,7 +2,8 @@
 //
 // PartitionWatch warns a group that does not order moved keys (skerry/events/subscriber/moved_keys.h) of added
 // partitions. It compares their number at each assignment. Partitions that were added before the start show in the
-// first records, some of which are then not where their keys belong. Thread-safe.
+// first records, some of which are then not where their keys belong. It warns every group of a topic that has lost
+// partitions. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,7 @@ namespace skerry::events::internal {
 class PartitionWatch {
  public:
   /// The admin client must outlive this object.
-  PartitionWatch(kafka::Admin& admin, std::string group, const Subscriptions::Topics& topics);
+  PartitionWatch(kafka::Admin& admin, std::string group, const Subscriptions::Topics& topics, bool reports_added);
 
   void note_assignment() { wake_.try_send(true); }
   void note(const kafka::Record& record);
@@ -32,6 +33,7 @@ class PartitionWatch {
   struct Topic {
     std::int32_t partitions = 0;                                       // 0 until known
     std::vector<std::pair<std::string, std::int32_t>> unchecked = {};  // keys and their partitions
+    bool reports_added = false;
     bool warned = false;
   };
 

@@ -249,7 +249,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   const bool watches_keys = co_await orders_moved_keys(connection_.properties);
   MovedKeys moved_keys(*admin_, group);
   const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
-  PartitionWatch partitions(*admin_, group, has_chosen ? Topics() : topics);
+  PartitionWatch partitions(*admin_, group, topics, !has_chosen);
   RedriveForwarder forwarder(*producer_, *admin_, group);
   Admission admission;
   if (database_check_) {
@@ -285,7 +285,11 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                          .on_record = std::bind_front(&PartitionWatch::note, &partitions),
                          .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
                          .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder)});
-  co_await race(subscriber.run(std::move(stop)), watches_keys ? moved_keys.run() : partitions.run());
+  std::vector<Task<>> tasks;
+  tasks.push_back(subscriber.run(std::move(stop)));
+  tasks.push_back(partitions.run());
+  if (watches_keys) tasks.push_back(moved_keys.run());
+  co_await race(std::move(tasks));
 }
 
 Task<> BusState::relay() {
