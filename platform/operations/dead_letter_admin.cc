@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 #include <tuple>
 
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/producer.h"
@@ -147,10 +149,12 @@ Task<std::vector<events::DeadLetterQueue>> DeadLetterAdmin::queues(std::string t
   co_return found;
 }
 
-Task<LetterPage> DeadLetterAdmin::list(std::string topic, std::string group, std::size_t limit) {
+Task<LetterPage> DeadLetterAdmin::list(std::string topic, std::string group, std::size_t limit, LetterFilter filter) {
+  const LetterPredicate matches = co_await predicate_of(filter, system_now());
   co_await check_topic(topic, group, false);
   LetterPage page;
-  page.letters = co_await letters_.list(std::move(topic), std::move(group), limit + 1);
+  page.letters = co_await letters_.list(std::move(topic), std::move(group), std::numeric_limits<std::size_t>::max());
+  std::erase_if(page.letters, std::not_fn(matches));
   page.more = page.letters.size() > limit;
   if (page.more) page.letters.resize(limit);
   co_return page;
@@ -168,10 +172,13 @@ Task<std::vector<events::DeadLetter>> DeadLetterAdmin::show(std::string topic, s
 }
 
 Task<> DeadLetterAdmin::settle(Settlement settlement, std::string topic, std::string group,
-                               std::vector<std::string> ids, std::size_t& settled) {
+                               std::vector<std::string> ids, std::size_t& settled, LetterFilter filter) {
+  if (!ids.empty() && filter != LetterFilter()) co_await Error::invalid_argument("give either IDs or a filter");
+  const LetterPredicate matches = co_await predicate_of(filter, system_now());
   const std::vector<LetterPosition> positions = co_await parse_letter_ids(ids);
   co_await check_topic(topic, group, !ids.empty());
-  std::vector<events::DeadLetterSelection> selections(ids.empty() ? 1 : 0);
+  std::vector<events::DeadLetterSelection> selections;
+  if (ids.empty()) selections.push_back({.filter = matches});
   for (const LetterPosition& one : positions) selections.push_back({.one = one});
   for (const events::DeadLetterSelection& selection : selections) {
     auto settling = settlement == Settlement::kRedrive ? letters_.redrive(topic, group, selection)

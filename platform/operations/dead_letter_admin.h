@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/operations/letter_filter.h"
 #include "skerry/events/dead_letters.h"
 #include "skerry/kafka/record.h"
 
@@ -65,12 +66,12 @@ class DeadLetterAdmin {
 
   /// The queues that hold letters. An empty `topic` selects all.
   Task<std::vector<events::DeadLetterQueue>> queues(std::string topic);
-  Task<LetterPage> list(std::string topic, std::string group, std::size_t limit);
+  Task<LetterPage> list(std::string topic, std::string group, std::size_t limit, LetterFilter filter = {});
   Task<std::vector<events::DeadLetter>> show(std::string topic, std::string group, std::vector<std::string> ids);
-  /// Settles the letters with these IDs, or all if there is no ID. Adds to `settled` as it goes, so that the caller can
+  /// Settles the letters with these IDs, or else all that match. Adds to `settled` as it goes, so that the caller can
   /// report the work that was done before a failure.
   Task<> settle(Settlement settlement, std::string topic, std::string group, std::vector<std::string> ids,
-                std::size_t& settled);
+                std::size_t& settled, LetterFilter filter = {});
   Task<> release_key(std::string topic, std::string group, std::string key);
   Task<> close();
 

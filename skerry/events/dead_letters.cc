@@ -162,10 +162,12 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
   auto letters = co_await selected(topic, group, selection);
-  internal::RedriveRouter router(admin_, topic, group, letters);
-  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
+  // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
   std::map<std::optional<std::string>, std::size_t> left_of_key;
   for (const DeadLetter& letter : letters) ++left_of_key[letter.record.key];
+  if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
+  internal::RedriveRouter router(admin_, topic, group, letters);
+  internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   std::set<std::string> stopped_keys;
   std::optional<Error> failure;
   std::size_t count = 0;
@@ -192,7 +194,8 @@ Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, Dea
 }
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
-  const auto letters = co_await selected(topic, group, selection);
+  auto letters = co_await selected(topic, group, selection);
+  if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
   for (const DeadLetter& letter : letters) {

@@ -18,6 +18,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -49,6 +50,8 @@ struct DeadLetterSelection {
     std::int64_t offset = 0;
   };
   std::optional<One> one = {};
+  /// If set, only the letters for which it returns true.
+  std::function<bool(const DeadLetter&)> filter = nullptr;
 };
 
 /// The default limit of list().

@@ -27,9 +27,14 @@ add_executable(e2e-jobs jobs/main.cc)
 target_link_libraries(e2e-jobs PRIVATE skerry::service)
 skerry_use_pch(e2e-jobs)
 
+# A service whose events wait and fail on request, for waiting_test.py.
+add_executable(e2e-courier courier/main.cc)
+target_link_libraries(e2e-courier PRIVATE skerry::service_events)
+skerry_use_pch(e2e-courier)
+
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
-add_dependencies(e2e_programs programs e2e-clinic e2e-jobs e2e-lazy e2e-patterns e2e-relay)
+add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy e2e-patterns e2e-relay)
 
 # Real processes on free ports, seen from the outside.
 set(tests
@@ -42,6 +47,7 @@ set(tests
   outcome_test.py overview_test.py path_test.py postgres_test.py project_file_test.py registry_test.py reports_test.py
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
+  waiting_test.py
   watch_test.py jobs_test.py limits_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)

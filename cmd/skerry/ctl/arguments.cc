@@ -70,6 +70,20 @@ void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, 
   selection->require_option(1);
 }
 
+void add_letter_filter(CLI::App& command, platform::LetterFilter& filter) {
+  const auto add = [&command](const char* name, std::optional<std::string>& field, const char* what) {
+    command.add_option_function<std::string>(
+               name, [&field](const std::string& text) { field = text; }, what)
+        ->needs("GROUP");
+  };
+  add("--type", filter.type, "Only events of this type; a final * matches any rest");
+  add("--key", filter.key, "Only events with this key");
+  add("--reason", filter.reason, "Only this reason: not-an-event, unknown-type, failed, permanent or held");
+  add("--error", filter.error, "Only letters whose error contains this text");
+  add("--from,--since", filter.from, "Only letters from this time on: RFC 3339, or an age such as 2h");
+  add("--to", filter.to, "Only letters before this time");
+}
+
 std::string check_letter_id(const std::string& text) {
   const auto id = platform::parse_letter_id(text);
   return id ? std::string() : id.error().message();
@@ -127,6 +141,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   };
   CLI::App* list = add("list", "List the queues, or the dead letters in one queue", DeadLetterAction::kList);
   add_limit(*list, options.limit);
+  add_letter_filter(*list, options.filter);
   CLI::App* show = add("show", "Show the reason, origin, headers and data of dead letters", DeadLetterAction::kShow);
   show->add_option("ID", options.ids, "PARTITION:OFFSET, as `list` shows it")
       ->required()
@@ -135,6 +150,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
                             add("discard", "Discard dead letters without handling them", DeadLetterAction::kDiscard)}) {
     add_selection(*command, options.ids, options.all, "PARTITION:OFFSET, as `list` shows it");
     command->get_option("ID")->check(check_letter_id, "", "");
+    add_letter_filter(*command, options.filter);
   }
   CLI::App* release =
       add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);

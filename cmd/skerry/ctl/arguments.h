@@ -43,6 +43,7 @@
 #include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
 
+#include "platform/operations/letter_filter.h"
 #include "platform/operations/listing.h"
 
 namespace skerry::cmd {
@@ -59,6 +60,8 @@ struct DeadLetterArguments : CtlOptions {
   std::size_t limit = platform::kDefaultListed;
   /// The key that `release` frees.
   std::string key = {};
+  /// For `list` and --all.
+  platform::LetterFilter filter = {};
 };
 
 enum class SagaAction : std::uint8_t { kList, kShow, kRetry, kCompensate };

@@ -46,8 +46,10 @@ class DeadLetterCommand {
   }
 
   Task<> list_letters() {
-    const platform::LetterPage page = co_await letters_.list(arguments_.topic, arguments_.group, arguments_.limit);
+    const platform::LetterPage page =
+        co_await letters_.list(arguments_.topic, arguments_.group, arguments_.limit, arguments_.filter);
     std::string text = letters_text(page.letters);
+    if (page.letters.empty() && arguments_.filter != platform::LetterFilter()) text = "no dead letter matches\n";
     if (page.more) text += fmt::format("showing the first {}; raise --limit for more\n", arguments_.limit);
     print(platform::letters_json(as_json(page.letters), page.more), text);
   }
@@ -73,7 +75,9 @@ class DeadLetterCommand {
     std::size_t settled = 0;
     Result<> ended;
     if (arguments_.all || !arguments_.ids.empty()) {
-      ended = co_await letters_.settle(how, arguments_.topic, arguments_.group, arguments_.ids, settled).result();
+      ended =
+          co_await letters_.settle(how, arguments_.topic, arguments_.group, arguments_.ids, settled, arguments_.filter)
+              .result();
     }
     print(platform::settlement_json(how, settled),
           fmt::format("{} {} dead letter{} of {} for {}\n", platform::settlement_verb(how), settled,

@@ -377,6 +377,22 @@ TEST_F(EventsOnBroker, redriving_all_asks_for_the_rest_with_the_last_letter_of_a
   });
 }
 
+TEST_F(EventsOnBroker, a_filter_asks_for_the_rest_of_a_held_key_only_if_it_selects_all_its_letters) {
+  run([this]() -> Task<> {
+    co_await write_letter("partly", 1, false, false, true);
+    co_await write_letter("partly", 2, false, false, true);
+    co_await write_letter("wholly", 1, false, false, true);
+    events::DeadLetters letters(*producer_, *admin_);
+    const events::DeadLetterSelection small{.filter = [](const auto& letter) { return letter.record.value == "x"; }};
+    const std::size_t count = co_await letters.redrive("orders", "order", small);
+    EXPECT_EQ(count, 2U);
+    const kafka::TopicPartition retries{events::retry_topic("orders", "order"), 0};
+    const auto sent = co_await admin_->read_range(retries, 0, 100);
+    EXPECT_EQ(sent.at(0).header("dlq_redrive_rest"), nullptr);
+    EXPECT_NE(sent.at(1).header("dlq_redrive_rest"), nullptr);
+  });
+}
+
 TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_resolves) {
   run([this]() -> Task<> {
     const auto database = co_await databases_.open("order");

@@ -12,6 +12,11 @@
 namespace skerry::platform {
 namespace {
 
+struct LetterSelection : Selection {
+  LetterFilter filter = {};
+};
+BOOST_DESCRIBE_STRUCT(LetterSelection, (Selection), (filter))
+
 struct KeyRelease {
   std::string key;
   static constexpr std::array<std::string_view, 1> kRequiredFields{"key"};
@@ -52,7 +57,8 @@ Task<http::Response> DeadLetterRoutes::letters(http::Request request) {
   const bool is_list = ids.front().empty();
   LetterPage page;
   if (is_list) {
-    page = co_await session->letters().list(request.param("topic"), request.param("group"), query.limit);
+    const LetterFilter filter = co_await http::parse_query<LetterFilter>(request);
+    page = co_await session->letters().list(request.param("topic"), request.param("group"), query.limit, filter);
   } else {
     page.letters = co_await session->letters().show(request.param("topic"), request.param("group"), ids);
   }
@@ -71,13 +77,16 @@ Task<http::Response> DeadLetterRoutes::letters(http::Request request) {
 }
 
 Task<http::Response> DeadLetterRoutes::settle(Settlement settlement, http::Request request) {
-  const Selection selection = co_await read_change<Selection>(request);
+  const LetterSelection selection = co_await read_change<LetterSelection>(request);
+  // Ignoring the query of a copied list request would select all letters.
+  if (request.target.contains('?')) co_return Error::invalid_argument("put the filter into the body, as \"filter\"");
   const std::string topic = request.param("topic");
   const std::string group = request.param("group");
   const std::shared_ptr<BrokerSession> session = co_await broker_->get();
   const Mutex::Guard guard = co_await session->settling().lock();
   std::size_t settled = 0;
-  Result<> ended = co_await session->letters().settle(settlement, topic, group, selection.ids, settled).result();
+  Result<> ended =
+      co_await session->letters().settle(settlement, topic, group, selection.ids, settled, selection.filter).result();
   const std::string done =
       fmt::format("{} {} of {} for {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
                   counted(static_cast<std::int64_t>(settled), "dead letter"), topic, group);

@@ -8,14 +8,25 @@ import { plural } from "../model/format";
 import { explainDeadReason, type DeadLetter } from "../model/messages";
 import { ActionButton } from "../parts/action";
 import { apiPath, Entry, EventView, MoreEntries, Pairs, SettleButtons, TraceLink, useDone } from "../parts/entries";
+import { FilterForm, type Filter } from "../parts/filter_form";
 import { Live, PageHead } from "../parts/live";
 import { Time } from "../parts/small";
+
+const kFilterFields = [
+  { name: "type", label: "Type", example: "shop.Order*" },
+  { name: "key", label: "Key" },
+  { name: "error", label: "Error contains" },
+  { name: "from", label: "From", example: "2h" },
+  { name: "to", label: "To", example: "2026-01-02T03:04:05Z" },
+];
 
 export function DeadLettersPage({ topic, group, opened }: { topic: string; group: string; opened: string | null }) {
   const path = apiPath("events", "dead-letters", topic, group);
   // A letter that the search box has found can be any of the first 1,000.
   const [limit, setLimit] = useState(opened === null ? 100 : 1000);
-  const loaded = useApi<{ letters: DeadLetter[]; more: boolean }>(withParams(path, { limit }), 3000);
+  const [filter, setFilter] = useState<Filter>({});
+  const noun = Object.keys(filter).length > 0 ? "matching dead letter" : "dead letter";
+  const loaded = useApi<{ letters: DeadLetter[]; more: boolean }>(withParams(path, { ...filter, limit }), 3000);
   const [notice, report] = useDone();
   const done = (text: string) => {
     report(text);
@@ -25,15 +36,16 @@ export function DeadLettersPage({ topic, group, opened }: { topic: string; group
   const openedFirst = (a: DeadLetter, b: DeadLetter) => Number(b.id === opened) - Number(a.id === opened);
   return (
     <>
-      <PageHead title="Dead letters" actions={any && <SettleButtons path={path} noun="dead letter" onDone={done} />}>
+      <PageHead title="Dead letters" actions={any && <SettleButtons path={path} filter={filter} noun={noun} onDone={done} />}>
         of <a href={hashOf(["events", "topics", topic])}>{topic}</a> for{" "}
         <a href={hashOf(["events", "groups", group])}>{group}</a>
       </PageHead>
+      <FilterForm fields={kFilterFields} onFilter={setFilter} />
       {notice}
       <Live loaded={loaded} what="dead letters" part="event broker">
         {({ letters, more }) => (
           <div class="stack">
-            {letters.length === 0 && <p class="empty">No dead letters.</p>}
+            {letters.length === 0 && <p class="empty">No {noun}s.</p>}
             <ul class="entries">
               {[...letters].sort(openedFirst).map((letter) => (
                 <LetterEntry key={letter.id} letter={letter} path={path} open={letter.id === opened} onDone={done} />

@@ -112,14 +112,16 @@ interface SettleProps {
   path: string;
   /** Undefined for all. */
   id?: string;
+  /** Narrows "all". */
+  filter?: Record<string, string>;
   /** "dead letter" or "failed task". */
   noun: string;
   onDone: (text: string) => void;
 }
 
-export function SettleButtons({ path, id, noun, onDone }: SettleProps) {
+export function SettleButtons({ path, id, filter, noun, onDone }: SettleProps) {
   const all = id === undefined;
-  const shared = { body: all ? { all } : { ids: [id] }, subject: all ? `${noun}s` : `${noun} ${id}` };
+  const shared = { body: all ? { all, filter } : { ids: [id] }, subject: all ? `${noun}s` : `${noun} ${id}` };
   const dropped = all ? `Every ${noun}, including those that are not shown,` : `The ${noun}`;
   return (
     <>
