@@ -21,7 +21,7 @@ skerry_library(events
        schema/schema_check.cc internal/contract.cc internal/schema_fields.cc bus/pruning.cc
        dead_letters/letter_format.cc internal/unsent_events.cc schema/schema_topic.cc subscriber/data_fit.cc
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
-       internal/key_placement.cc
+       internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc

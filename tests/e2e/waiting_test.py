@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What an operator does with events that wait, through `skerry ctl` and the dashboard."""
 
+import re
 import subprocess
 
 import chromium
@@ -78,6 +79,30 @@ class Courier(operating.Operating):
         page.wait_for("two letters", lambda: page.count(".entry") == 2)
         self.confirm(page, "Discard all matching", "Discarded 2 matching dead letters.")
         self.assertEqual(list(letters()), ["c"])
+
+    def group(self):
+        return self.get("events/groups/courier")
+
+    def test_a_paused_group_handles_nothing_even_after_a_restart(self):
+        self.parcel("before the pause")
+        self.wait_until_seen("before the pause")
+        self.assertIn("no consumer group", self.text("group", "pause", "misspelt", code=1))
+        self.assertEqual(self.text("group", "pause", "courier"), "paused courier\n")
+        self.addCleanup(self.ctl, "group", "resume", "courier")
+        for text in ("first", "second"):
+            self.parcel(text, "paused")
+        wait_until("both wait", lambda: "2 events" in self.problem("events/paused/courier")["cause"])
+        self.ctl("restart", "courier")
+        # The age counts only records that the instance has received.
+        [admin] = ["http://" + one["admin_address"] for one in self.shop.instances("courier").values()]
+        wait_until("the new instance holds them", lambda: re.search(
+            rb'oldest_unhandled_seconds\{.*\} [0.]*[1-9]', running.request(admin, "GET", "/metrics").body))
+        self.assertNotIn("first", self.seen())
+        self.assertEqual([self.group()[name] for name in ("paused", "pause_pending", "lag")], [True, False, 2])
+        self.confirm(self.page("events/groups/courier"), "Resume", "stable")
+        self.wait_until_seen("second")
+        self.assertEqual(self.seen()[-2:], ["first", "second"])
+        wait_until("the problem is over", lambda: "events/paused/courier" not in self.problems())
 
 
 if __name__ == "__main__":

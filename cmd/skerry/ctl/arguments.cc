@@ -105,6 +105,7 @@ void CtlArguments::add_to(CLI::App& app) {
   });
   add_dead_letters(*ctl);
   outbox_command_ = add_outbox_command(*ctl, outbox_);
+  group_command_ = add_group_command(*ctl, group_, [this](CLI::App& one) { add_broker_options(one, group_); });
   replay_command_ = add_replay_command(*ctl, replay_, [this](CLI::App& one) { add_broker_options(one, replay_); });
   schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
   add_keys(*ctl);
@@ -331,6 +332,8 @@ std::optional<OutboxArguments> CtlArguments::outbox() const {
   if (arguments.database.empty()) arguments.database = process_variable("SKERRY_DATABASE").value_or("");
   return arguments;
 }
+
+std::optional<GroupArguments> CtlArguments::group() const { return broker_arguments(group_command_, group_); }
 
 std::optional<ReplayArguments> CtlArguments::replay() const { return broker_arguments(replay_command_, replay_); }
 

@@ -9,6 +9,7 @@
 //   skerry ctl dlq release TOPIC GROUP KEY
 //   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
 //   skerry ctl outbox list SERVICE | discard SERVICE ID...
+//   skerry ctl group pause GROUP | resume GROUP
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
 //   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
@@ -34,6 +35,7 @@
 #include "cmd/skerry/ctl/config_arguments.h"
 #include "cmd/skerry/ctl/discovery_command.h"
 #include "cmd/skerry/ctl/gateway_command.h"
+#include "cmd/skerry/ctl/group_command.h"
 #include "cmd/skerry/ctl/jobs_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
@@ -95,6 +97,7 @@ class CtlArguments {
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<ConfigArguments> config() const;
   std::optional<OutboxArguments> outbox() const;
+  std::optional<GroupArguments> group() const;
   std::optional<ReplayArguments> replay() const;
   std::optional<SchemasArguments> schemas() const;
   std::optional<KeysArguments> keys() const;
@@ -118,6 +121,7 @@ class CtlArguments {
   DeadLetterArguments dead_letters_;
   ConfigArguments config_;
   OutboxArguments outbox_;
+  GroupArguments group_;
   ReplayArguments replay_;
   SchemasArguments schemas_;
   KeysArguments keys_;
@@ -131,6 +135,7 @@ class CtlArguments {
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
   CLI::App* outbox_command_ = nullptr;
+  CLI::App* group_command_ = nullptr;
   CLI::App* replay_command_ = nullptr;
   CLI::App* schemas_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;

@@ -43,6 +43,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_outbox_command(*outbox, output); });
     return finish_ctl("outbox", outcome, output);
   }
+  if (const auto group = arguments.group()) {
+    const Result<> outcome = runtime.run([&] { return run_group_command(*group, output); });
+    return finish_ctl("group", outcome, output);
+  }
   if (const auto replay = arguments.replay()) {
     const Result<> outcome = runtime.run([&] { return run_replay_command(*replay, output); });
     return finish_ctl("replay", outcome, output);

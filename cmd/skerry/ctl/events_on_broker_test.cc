@@ -13,6 +13,7 @@
 #include <set>
 
 #include "cmd/skerry/ctl/dead_letter_command.h"
+#include "cmd/skerry/ctl/group_command.h"
 #include "cmd/skerry/ctl/outbox_command.h"
 
 #include "platform/kafka/server.h"
@@ -851,6 +852,28 @@ TEST_F(EventsOnBroker, a_topic_that_comes_back_with_fewer_partitions_is_reported
       const kafka::TopicSpec smaller{.name = "orders"};
       co_await admin_->ensure_topic(smaller);
       co_await until([this] { return log_->count("re-created with fewer partitions") == 1; });
+    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_pause_reaches_every_member) {
+  properties_ = {{"topic.metadata.refresh.interval.ms", "200"}};
+  run([this]() -> Task<> {
+    co_await admin_->add_partitions("orders", 2);
+    co_await with_subscriber<Paid>([this] {
+      return with_subscriber<Paid>([this]() -> Task<> {
+        co_await until_members(2);
+        GroupArguments arguments;
+        arguments.kafka = broker_;
+        arguments.group = "order";
+        std::string output;
+        for (const bool pause : {true, false}) {
+          arguments.pause = pause;
+          co_await run_group_command(arguments, output);
+          co_await until([&] { return log_->count(pause ? "group was paused" : "group was resumed") == 2; });
+        }
+        EXPECT_EQ(output, "paused order\nresumed order\n");
+      });
     });
   });
 }

@@ -32,6 +32,21 @@ Task<std::shared_ptr<const BrokerSurvey>> BrokerSession::survey() {
   return surveys_.run(0, [client = letters_->admin()] { return take_survey(client); });
 }
 
+Task<BrokerSession::Pauses> BrokerSession::pauses(std::shared_ptr<const BrokerSurvey> survey) {
+  const Mutex::Guard guard = co_await reading_pauses_.lock();
+  Pauses found;
+  for (const SurveyedGroup& group : survey->groups) {
+    const SurveyedTopic* topic = survey->topic(events::internal::pause_topic(group.name()));
+    if (topic == nullptr || topic->marks.empty()) continue;
+    events::internal::GroupPause& pause = pauses_[group.name()];
+    const std::int64_t end = topic->marks.front().end;
+    if (pause.end != end) pause = co_await events::internal::read_pause(admin(), group.name(), end);
+    found[group.name()] = pause;
+  }
+  pauses_ = found;
+  co_return found;
+}
+
 Task<BrokerSession::LetterSummaries> BrokerSession::letter_summaries(std::shared_ptr<const BrokerSurvey> survey) {
   Extents extents;
   for (const SurveyedTopic& topic : survey->topics) {

@@ -16,6 +16,7 @@
 #include "platform/operations/events/message_types.h"
 #include "platform/operations/events/on_demand.h"
 #include "skerry/async/single_flight.h"
+#include "skerry/events/internal/group_pause.h"
 
 namespace skerry::platform {
 
@@ -31,6 +32,7 @@ struct LetterSummary {
 
 class BrokerSession {
  public:
+  using Pauses = std::map<std::string, events::internal::GroupPause>;
   using LetterSummaries = std::shared_ptr<const std::vector<LetterSummary>>;
 
   /// Does not wait for the broker.
@@ -49,6 +51,8 @@ class BrokerSession {
   Task<std::shared_ptr<const BrokerSurvey>> survey();
   /// Reads the dead letter topics only if the survey shows that one of them has changed.
   Task<LetterSummaries> letter_summaries(std::shared_ptr<const BrokerSurvey> survey);
+  /// The last request of each group that was ever paused. Reads only the pause topics that have changed.
+  Task<Pauses> pauses(std::shared_ptr<const BrokerSurvey> survey);
   Task<> close() { return letters_->close(); }
 
  private:
@@ -59,6 +63,8 @@ class BrokerSession {
   LagWatch lag_watch_;
   Mutex settling_;
   SingleFlight<int, std::shared_ptr<const BrokerSurvey>> surveys_;
+  Mutex reading_pauses_;
+  Pauses pauses_;
   Mutex summarising_;
   /// The dead letter topics as of `summaries_`.
   Extents summarised_;

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "skerry/async/parallel_map.h"
+#include "skerry/events/internal/group_pause.h"
 #include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
@@ -99,6 +100,7 @@ std::vector<GroupPosition> positions_of(const BrokerSurvey& survey, const skerry
     known[commit.partition].metadata = commit.metadata;
     if (!is_assigned) read.insert(commit.partition.topic);
   }
+  read.erase(events::internal::pause_topic(group.name));
   std::vector<GroupPosition> positions;
   for (const std::string& name : read) {
     const SurveyedTopic* topic = survey.topic(name);

@@ -8,6 +8,7 @@
 
 #include "platform/operations/events/message_browser.h"
 #include "platform/operations/events/survey_view.h"
+#include "platform/operations/group_admin.h"
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/events/replays.h"
@@ -37,6 +38,18 @@ dashboard::Problem group_problem(const SurveyedGroup& group, std::string_view ki
       .cause = fmt::format("{} waiting in {}", counted(group.lag(), "event"), fmt::join(topics_of(group, true), ", ")),
       .link = page_link({"events", "groups", group.name()}),
       .link_text = "Show the group"};
+}
+
+// By name, whether the group has confirmed its pause or has no member that could.
+Task<std::map<std::string, bool>> paused_groups(BrokerSession& session, std::shared_ptr<const BrokerSurvey> survey) {
+  const BrokerSession::Pauses pauses = co_await session.pauses(survey);
+  std::map<std::string, bool> paused;
+  for (const auto& [name, pause] : pauses) {
+    if (!pause.paused) continue;
+    const bool confirmed = co_await events::internal::is_pause_confirmed(session.admin(), name, pause.end);
+    paused[name] = confirmed || survey->group(name)->description.members.empty();
+  }
+  co_return paused;
 }
 
 // The latest replay of each of the group's topics.
@@ -85,6 +98,16 @@ void EventRoutes::add_routes(http::Routes& routes) {
   for (const char* path : {"/groups", "/groups/{group}"}) {
     api.get(path, [this](http::Request request) { return groups(std::move(request)); });
   }
+  api.post("/groups/{group}/pause", [this](http::Request request) { return set_paused(std::move(request), true); });
+  api.post("/groups/{group}/resume", [this](http::Request request) { return set_paused(std::move(request), false); });
+}
+
+Task<http::Response> EventRoutes::set_paused(http::Request request, bool paused) {
+  const std::string group = request.param("group");
+  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
+  (void)co_await request_pause(session->letters().producer(), session->admin(), group, paused);
+  co_return dashboard::describe_change(json_reply(boost::json::object{{"group", group}, {"paused", paused}}),
+                                       fmt::format("{} the consumer group {}", paused ? "paused" : "resumed", group));
 }
 
 Task<http::Response> EventRoutes::topics(http::Request request) {
@@ -112,9 +135,12 @@ Task<http::Response> EventRoutes::groups(http::Request request) {
   const std::shared_ptr<BrokerSession> session = co_await broker_->get();
   const std::shared_ptr<const BrokerSurvey> survey = co_await session->survey();
   const SurveyView view(*survey);
+  const std::map<std::string, bool> paused = co_await paused_groups(*session, survey);
   const auto describe = [&](const SurveyedGroup& group, bool details) {
     boost::json::object json = view.group_json(group, details);
     json["scaled_to_zero"] = group.description.members.empty() && scaled_to_zero_.contains(group.name());
+    json["paused"] = paused.contains(group.name());
+    json["pause_pending"] = paused.contains(group.name()) && !paused.at(group.name());
     return json;
   };
   if (const std::string name = request.param("group"); !name.empty()) {
@@ -137,14 +163,24 @@ Task<Problems> EventRoutes::problems() {
   const std::shared_ptr<const BrokerSurvey> survey = co_await session->survey();
   const BrokerSession::LetterSummaries summaries = co_await session->letter_summaries(survey);
   const SurveyView view(*survey);
+  const std::map<std::string, bool> paused = co_await paused_groups(*session, survey);
   // A queue's workers hold back delayed tasks on purpose.
   BrokerSurvey consumers;
   for (const SurveyedGroup& group : survey->groups) {
-    if (!view.serves_queue(group) && group.lag() > 0) consumers.groups.push_back(group);
+    if (!view.serves_queue(group) && group.lag() > 0 && !paused.contains(group.name()))
+      consumers.groups.push_back(group);
   }
   const std::map<std::string, skerry::kafka::Timestamp> stalled =
       co_await session->lag_watch().stalled_groups(&consumers);
   Problems found;
+  BrokerSession::Pauses pauses = co_await session->pauses(survey);
+  for (const auto& [name, confirmed] : paused) {
+    const SurveyedGroup& group = *survey->group(name);
+    found.push_back(group_problem(group, "paused", confirmed ? "is paused" : "has not confirmed its pause"));
+    found.back().cause = fmt::format("{} waiting; continue with `skerry ctl group resume {}`",
+                                     counted(group.lag(), "event"), one_line(name));
+    found.back().since = time_text(pauses[name].since);
+  }
   for (const SurveyedGroup& group : consumers.groups) {
     const auto overdue = stalled.find(group.name());
     if (group.description.members.empty() && !scaled_to_zero_.contains(group.name())) {

@@ -30,6 +30,7 @@ class EventRoutes final : public dashboard::ApiGroup {
   Task<http::Response> topics(http::Request request);
   Task<http::Response> messages(http::Request request);
   Task<http::Response> groups(http::Request request);
+  Task<http::Response> set_paused(http::Request request, bool paused);
 
   const std::shared_ptr<BrokerAccess> broker_;
   const std::set<std::string> scaled_to_zero_;

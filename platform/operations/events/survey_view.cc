@@ -29,10 +29,11 @@ boost::json::array partitions_json(const SurveyedTopic& topic) {
 boost::json::array members_json(const SurveyedGroup& group) {
   boost::json::array members;
   for (const skerry::kafka::GroupMember& member : group.description.members) {
-    members.push_back(boost::json::object{{"id", member.id},
-                                          {"client_id", member.client_id},
-                                          {"host", member.host},
-                                          {"partition_count", member.partitions.size()}});
+    members.push_back(boost::json::object{
+        {"id", member.id},
+        {"client_id", member.client_id},
+        {"host", member.host},
+        {"partition_count", std::ranges::count(group.positions, member.id, &GroupPosition::member)}});
   }
   return members;
 }

@@ -18,6 +18,7 @@
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
 #include "skerry/events/subscriber/moved_keys.h"
+#include "skerry/events/subscriber/pause_watch.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/kafka/internal/partitioner.h"
@@ -241,6 +242,8 @@ kafka::ConsumerOptions BusState::consumer_options(const std::string& group, cons
     std::string retries = retry_topic(topic, group);
     if (!topics.contains(retries)) options.optional_topics.push_back(std::move(retries));
   }
+  if (std::string pauses = pause_topic(group); check_topic(pauses))
+    options.optional_topics.push_back(std::move(pauses));
   return options;
 }
 
@@ -251,6 +254,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
   PartitionWatch partitions(*admin_, group, topics, !has_chosen);
   RedriveForwarder forwarder(*producer_, *admin_, group);
+  PauseWatch pause(*admin_, group, metrics_.paused.with({group}));
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -284,10 +288,12 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                          .moved_keys = watches_keys ? &moved_keys : nullptr,
                          .on_record = std::bind_front(&PartitionWatch::note, &partitions),
                          .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
-                         .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder)});
+                         .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder),
+                         .pause = &pause});
   std::vector<Task<>> tasks;
   tasks.push_back(subscriber.run(std::move(stop)));
   tasks.push_back(partitions.run());
+  tasks.push_back(pause.run());
   if (watches_keys) tasks.push_back(moved_keys.run());
   co_await race(std::move(tasks));
 }

@@ -11,6 +11,7 @@
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/moved_keys.h"
+#include "skerry/events/subscriber/pause_watch.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -91,6 +92,8 @@ Task<> Subscriber::feed() {
       }
     }
     if (next) {
+      const bool may_pause = std::holds_alternative<kafka::Assigned>(**next) || is_pause_request(**next);
+      if (may_pause && options_.pause != nullptr && !stopping_) co_await options_.pause->refresh();
       Received received{.incoming = **std::move(next)};
       received.committed = std::move(committed);
       co_await incoming_.send(std::move(received));
@@ -186,9 +189,16 @@ Task<> Subscriber::wait_for_something(bool accept) {
 Moment Subscriber::next_wake() const {
   if (stopping_) return Moment::max();
   Moment wake = std::min(next_tick_, cancel_handlers_at_);
-  if (const auto retry = dispatcher_.next_retry()) wake = std::min(wake, *retry);
+  if (const auto retry = dispatcher_.next_retry(); retry && !is_paused()) wake = std::min(wake, *retry);
   if (!to_commit_.empty() && !committing_) wake = std::min(wake, next_commit_);
   return wake;
+}
+
+bool Subscriber::is_paused() const { return options_.pause != nullptr && options_.pause->is_paused(); }
+
+bool Subscriber::is_pause_request(const kafka::Incoming& incoming) const {
+  const auto* record = std::get_if<kafka::Record>(&incoming);
+  return record != nullptr && options_.pause != nullptr && record->topic == options_.pause->topic();
 }
 
 // True if another member may be at work on the delivery's key.
@@ -213,6 +223,7 @@ bool Subscriber::check_pairing(const Delivery& delivery, Moment now) {
 }
 
 void Subscriber::start_handlers(Scope& scope) {
+  if (is_paused()) return;
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
   while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
@@ -307,7 +318,7 @@ void Subscriber::start_sweep(Scope& scope) {
   const std::vector<kafka::PartitionLag> lags = source_->lag();
   pass_markers(lags);
   set_gauges(lags);
-  if (sweeping_ || handler_.parts().store == nullptr) return;
+  if (sweeping_ || is_paused() || handler_.parts().store == nullptr) return;
   std::vector<kafka::TopicPartition> partitions = dispatcher_.partitions();
   std::erase_if(partitions, [&](const kafka::TopicPartition& partition) {
     const auto topic = handler_.parts().topics.find(partition.topic);
@@ -356,7 +367,9 @@ Task<> Subscriber::sweep_retries(kafka::TopicPartition partition, Swept& swept) 
 }
 
 void Subscriber::take_in(Received received) {
-  if (auto* record = std::get_if<kafka::Record>(&received.incoming)) {
+  if (is_pause_request(received.incoming)) {
+    (void)dispatcher_.pass(position_of(std::get<kafka::Record>(received.incoming)), true);
+  } else if (auto* record = std::get_if<kafka::Record>(&received.incoming)) {
     take_record(std::move(*record));
   } else if (const auto* assigned = std::get_if<kafka::Assigned>(&received.incoming)) {
     for (const kafka::TopicPartition& partition : assigned->partitions) dispatcher_.assign(partition);

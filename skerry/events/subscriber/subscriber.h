@@ -35,6 +35,7 @@
 namespace skerry::events::internal {
 
 class MovedKeys;
+class PauseWatch;
 
 struct SubscriberOptions {
   DispatcherLimits limits = {};
@@ -56,6 +57,8 @@ struct SubscriberOptions {
   std::function<Task<bool>(kafka::Record, std::int32_t)> forward = nullptr;
   /// See RedriveForwarder::looks_moved. May be null.
   std::function<Task<bool>(kafka::Record)> looks_moved = nullptr;
+  /// If set, no handler starts while the group is paused. Must outlive the subscriber.
+  PauseWatch* pause = nullptr;
 };
 
 class Subscriber {
@@ -99,6 +102,8 @@ class Subscriber {
   Task<std::vector<kafka::PartitionOffset>> read_commits(std::vector<kafka::TopicPartition> partitions);
   Task<> wait_for_something(bool accept);
 
+  bool is_paused() const;
+  bool is_pause_request(const kafka::Incoming& incoming) const;
   bool must_wait(const Delivery& delivery) const;
   bool check_pairing(const Delivery& delivery, Moment now);
   void start_handlers(Scope& scope);

@@ -65,6 +65,9 @@ export interface Group {
   lag: number;
   topics: string[];
   scaled_to_zero: boolean;
+  paused: boolean;
+  /** No member has confirmed the pause yet. */
+  pause_pending: boolean;
 }
 
 export interface Replay {

@@ -5,12 +5,14 @@ import { useApi } from "../hooks";
 import { hashOf } from "../model/address";
 import { plural } from "../model/format";
 import type { Group, GroupDetails, Replay } from "../model/messages";
+import { ActionButton } from "../parts/action";
 import { DataTable } from "../parts/data_table";
 import { apiPath, Count } from "../parts/entries";
 import { Card, Live, PageHead } from "../parts/live";
 import { Status, Time } from "../parts/small";
 
 export function GroupState({ group }: { group: Group }) {
+  if (group.paused) return <Status tone="warn">{group.pause_pending ? "pause requested" : "paused"}</Status>;
   if (group.scaled_to_zero) return <Status tone="quiet">scaled to zero</Status>;
   if (group.member_count === 0) return <Status tone={group.lag > 0 ? "bad" : "quiet"}>no member</Status>;
   return group.state === "Stable" ? <Status tone="good">stable</Status> : <Status tone="warn">rebalancing</Status>;
@@ -18,9 +20,19 @@ export function GroupState({ group }: { group: Group }) {
 
 export function GroupPage({ name }: { name: string }) {
   const loaded = useApi<GroupDetails>(apiPath("events", "groups", name));
+  const paused = loaded.data?.paused;
+  const toggle = loaded.data && (
+    <ActionButton
+      path={apiPath("events", "groups", name, paused ? "resume" : "pause")}
+      label={paused ? "Resume" : "Pause"}
+      subject={name}
+      confirm={paused ? "The group handles the events that have waited." : "Its events wait until you resume it."}
+      onDone={loaded.reload}
+    />
+  );
   return (
     <>
-      <PageHead title={`Consumer group ${name}`}>
+      <PageHead title={`Consumer group ${name}`} actions={toggle}>
         {loaded.data && (
           <>
             <GroupState group={loaded.data} /> · {plural(loaded.data.lag, "event")} waiting
