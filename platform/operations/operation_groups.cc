@@ -10,6 +10,7 @@
 #include "platform/operations/jobs/job_routes.h"
 #include "platform/operations/queues/queue_routes.h"
 #include "platform/operations/sagas/saga_routes.h"
+#include "platform/operations/waiting/waiting_routes.h"
 #include "platform/project/project_file.h"
 #include "skerry/http/json_client.h"
 
@@ -69,6 +70,7 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
   }
   options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry));
   options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry));
+  options.groups.push_back(std::make_shared<WaitingRoutes>(options.read_registry));
   if (options.etcd) options.groups.push_back(std::make_shared<ConfigRoutes>(options.etcd));
   if (!options.gateway_admin.empty()) options.groups.push_back(std::make_shared<GatewayRoutes>(options.gateway_admin));
 }

@@ -19,9 +19,10 @@ skerry_library(events
        replay/publishing_guard.cc subscriber/replay_control.cc replay/replay_format.cc subscriber/retry_gate.cc
        subscriber/retry_queue.cc dead_letters/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc
        schema/schema_check.cc internal/contract.cc internal/schema_fields.cc bus/pruning.cc
-       dead_letters/letter_format.cc internal/unsent_events.cc schema/schema_topic.cc subscriber/data_fit.cc
+       dead_letters/letter_format.cc internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
-       internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc
+       internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
+       storage/tables.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
@@ -30,6 +31,7 @@ skerry_library(events
         subscriber/ordering_test.cc subscriber/span_test.cc subscriber/subscriber_test.cc testing/simulated_kafka.cc
         replay/replay_test.cc subscriber/retry_test.cc schedule/schedule_test.cc schema_test.cc
         subscriber/data_fit_test.cc subscriber/held_key_test.cc subscriber/interruption_test.cc
+        internal/waiting_events_test.cc
   ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
   TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 

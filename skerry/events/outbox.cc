@@ -5,6 +5,7 @@
 
 #include "skerry/async/sleep.h"
 #include "skerry/events/outbox/relay.h"
+#include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/outbox/store.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
@@ -27,6 +28,7 @@ Task<std::unique_ptr<Outbox>> Outbox::create(sql::Database& database, OutboxOpti
   std::unique_ptr<Outbox> outbox(new Outbox(database, std::move(options)));
   co_await outbox->store_->create_tables();
   co_await outbox->schedule_->create_tables();
+  co_await internal::create_retry_requests(database);
   co_return outbox;
 }
 

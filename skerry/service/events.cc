@@ -2,6 +2,7 @@
 //
 // A library of its own, skerry::service_events, so that services without events do not link librdkafka.
 #include "skerry/events/internal/http_events.h"
+#include "skerry/events/internal/waiting_routes.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/service/lifecycle/state.h"
 #include "skerry/service/service.h"
@@ -25,6 +26,7 @@ void connect_service_bus(Service& app, ServiceState& state) {
   } else if (transport != "kafka") {
     state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
   }
+  if (database != nullptr) events::internal::add_waiting_routes(app.admin_routes(), *database);
   state.add_first_start_hook(
       [&app, bus, database, brokers] { return bus->open(database, brokers, app.kafka_properties()); });
   app.background("events", [bus] { return bus->run(); });

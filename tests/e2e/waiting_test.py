@@ -104,6 +104,51 @@ class Courier(operating.Operating):
         self.assertEqual(self.seen()[-2:], ["first", "second"])
         wait_until("the problem is over", lambda: "events/paused/courier" not in self.problems())
 
+    def waiting(self, place, *options):
+        return self.ctl(place, "list", "courier", *options)["events"]
+
+    def test_scheduled_events_are_shown_discarded_and_sent(self):
+        self.parcel("large", later=True, refusal="x" * 40_000)
+        self.parcel("early", later=True)
+        [large], [early] = (self.waiting("scheduled", "--name", name) for name in ("large", "early"))
+        self.assertIn('"text":"early"', self.text("scheduled", "show", "courier", str(early["id"])))
+        self.assertIn("expected an ID", self.text("scheduled", "discard", "courier", str(early["id"]), "x", code=2))
+        path = "events/waiting/courier/scheduled"
+        self.assertEqual(self.get(f"{path}/{large['id']}")["events"], [large])
+        self.assertEqual(["value_base64" in one for one in self.get(path)["events"]], [False, True])
+        for action in ("send", "discard"):
+            self.post(f"{path}/{action}", {"all": True}, 400)
+        [admin] = ["http://" + one["admin_address"] for one in self.shop.instances("courier").values()]
+        target = f"/debug/waiting-events/scheduled/discard?id={early['id']}"
+        self.assertEqual(running.request(admin, "POST", target, headers={"origin": "http://localhost:1"}).status, 403)
+        self.ctl("scheduled", "send", "courier", str(early["id"]))
+
+        page = self.page("events/waiting")
+        page.click(f'a[href="#/{path}"]')
+        page.click("input[name=name]")
+        page.insert("large")
+        page.press("Enter")
+        page.wait_for("one event", lambda: page.count(".entry") == 1)
+        page.click(".entry summary")
+        page.wait_for_text("xxxxxxxx", "main")
+        self.confirm(page, "Discard", "Discarded the event.")
+        self.wait_until_seen("early")
+        self.assertEqual(self.waiting("scheduled"), [])
+
+    def test_the_retry_queue_is_listed_discarded_and_sent(self):
+        for text in ("x1", "x2", "y1", "z1"):
+            self.parcel(text, text[0], fails_once=text != "x2")
+        wait_until("all are queued", lambda: self.get("events/waiting")["services"][0]["retries"] == 4)
+        self.assertIn("behind its key", self.text("retries", "list", "courier"))
+        first, second = self.waiting("retries", "--key", "x")
+        self.assertIn("behind an earlier event", self.text("retries", "send", "courier", second["id"], code=1))
+        self.assertEqual(self.ctl("retries", "discard", "courier", first["id"])["discarded"], [first])
+        self.assertEqual(self.ctl("retries", "send", "courier", "--all", "--key", "y"), {"count": 1})
+        wait_until("one is left", lambda: len(self.waiting("retries")) == 1)
+        self.confirm(self.page("events/waiting/courier/retries"), "Send all", "Ended the delay of 1 event.")
+        self.wait_until_seen("z1")
+        self.assertEqual({"x1", "x2", "y1"} & set(self.seen()), {"x2", "y1"})
+
 
 if __name__ == "__main__":
     running.main()

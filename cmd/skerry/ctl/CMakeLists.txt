@@ -2,7 +2,7 @@ skerry_library(cmd_ctl
   SRCS alerting_commands.cc alerts_command.cc analyze_command.cc analyze_text.cc arguments.cc broker_command.cc
        config_arguments.cc config_command.cc config_text.cc console_commands.cc control_commands.cc conventions.cc
        ctl_command.cc dashboard_client.cc dead_letter_command.cc dead_letter_text.cc discovery_arguments.cc
-       discovery_command.cc discovery_text.cc gateway_command.cc keys_command.cc logs_command.cc outbox_command.cc
+       discovery_command.cc discovery_text.cc gateway_command.cc keys_command.cc logs_command.cc waiting_command.cc
        project_text.cc query_command.cc replay_command.cc saga_command.cc saga_text.cc schemas_command.cc
        status_text.cc targets.cc text_table.cc jobs_command.cc centre_command.cc config_input.cc group_command.cc
   DEPS skerry::platform_collector skerry::platform_dev skerry::platform_hosting skerry::platform_mcp

@@ -104,7 +104,7 @@ void CtlArguments::add_to(CLI::App& app) {
     add_etcd_options(command, config_);
   });
   add_dead_letters(*ctl);
-  outbox_command_ = add_outbox_command(*ctl, outbox_);
+  add_waiting_commands(*ctl, waiting_);
   group_command_ = add_group_command(*ctl, group_, [this](CLI::App& one) { add_broker_options(one, group_); });
   replay_command_ = add_replay_command(*ctl, replay_, [this](CLI::App& one) { add_broker_options(one, replay_); });
   schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
@@ -326,9 +326,9 @@ std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {
   return broker_arguments(dead_letter_command_, dead_letters_);
 }
 
-std::optional<OutboxArguments> CtlArguments::outbox() const {
-  if (outbox_command_ == nullptr || !outbox_command_->parsed()) return std::nullopt;
-  OutboxArguments arguments = outbox_;
+std::optional<WaitingArguments> CtlArguments::waiting() const {
+  if (waiting_.action.empty()) return std::nullopt;
+  WaitingArguments arguments = waiting_;
   if (arguments.database.empty()) arguments.database = process_variable("SKERRY_DATABASE").value_or("");
   return arguments;
 }

@@ -8,7 +8,7 @@
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
 //   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
-//   skerry ctl outbox list SERVICE | discard SERVICE ID...
+//   skerry ctl outbox | scheduled | retries  list SERVICE | show | discard | send SERVICE ID...
 //   skerry ctl group pause GROUP | resume GROUP
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
@@ -39,11 +39,11 @@
 #include "cmd/skerry/ctl/jobs_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
-#include "cmd/skerry/ctl/outbox_command.h"
 #include "cmd/skerry/ctl/query_command.h"
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
+#include "cmd/skerry/ctl/waiting_command.h"
 
 #include "platform/operations/letter_filter.h"
 #include "platform/operations/listing.h"
@@ -96,7 +96,7 @@ class CtlArguments {
   /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<ConfigArguments> config() const;
-  std::optional<OutboxArguments> outbox() const;
+  std::optional<WaitingArguments> waiting() const;
   std::optional<GroupArguments> group() const;
   std::optional<ReplayArguments> replay() const;
   std::optional<SchemasArguments> schemas() const;
@@ -120,7 +120,7 @@ class CtlArguments {
 
   DeadLetterArguments dead_letters_;
   ConfigArguments config_;
-  OutboxArguments outbox_;
+  WaitingArguments waiting_;
   GroupArguments group_;
   ReplayArguments replay_;
   SchemasArguments schemas_;
@@ -134,7 +134,6 @@ class CtlArguments {
   LogsArguments logs_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
-  CLI::App* outbox_command_ = nullptr;
   CLI::App* group_command_ = nullptr;
   CLI::App* replay_command_ = nullptr;
   CLI::App* schemas_command_ = nullptr;

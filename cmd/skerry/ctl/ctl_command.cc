@@ -39,9 +39,9 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish_ctl("dlq", outcome, output);
   }
-  if (const auto outbox = arguments.outbox()) {
-    const Result<> outcome = runtime.run([&] { return run_outbox_command(*outbox, output); });
-    return finish_ctl("outbox", outcome, output);
+  if (const auto waiting = arguments.waiting()) {
+    const Result<> outcome = runtime.run([&] { return run_waiting_command(*waiting, output); });
+    return finish_ctl(place_name(waiting->place), outcome, output);
   }
   if (const auto group = arguments.group()) {
     const Result<> outcome = runtime.run([&] { return run_group_command(*group, output); });

@@ -14,7 +14,7 @@
 
 #include "cmd/skerry/ctl/dead_letter_command.h"
 #include "cmd/skerry/ctl/group_command.h"
-#include "cmd/skerry/ctl/outbox_command.h"
+#include "cmd/skerry/ctl/waiting_command.h"
 
 #include "platform/kafka/server.h"
 #include "skerry/async/race.h"
@@ -442,17 +442,19 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     const auto until_unsent = [&](std::int64_t count) {
       return until([&, count]() -> Task<bool> { co_return (co_await bank->outbox().backlog()).events == count; });
     };
-    OutboxArguments arguments;
+    WaitingArguments arguments;
+    arguments.action = "list";
     arguments.service = options.schema;
     arguments.database = options.url.empty() ? options.path : options.url;
     std::string output;
     co_await beside([&] { return bank->run(); },
                     [&]() -> Task<> {
                       co_await until_unsent(3);
-                      co_await run_outbox_command(arguments, output);
+                      co_await run_waiting_command(arguments, output);
                       EXPECT_TRUE(output.contains("(corrupt)") && output.contains("stuck  Paid  50")) << output;
-                      arguments.ids = {1, 99, 2};
-                      const Result<> ended = co_await run_outbox_command(arguments, output).result();
+                      arguments.action = "discard";
+                      arguments.ids = {"1", "99", "2"};
+                      const Result<> ended = co_await run_waiting_command(arguments, output).result();
                       EXPECT_EQ(ended.error().code(), Code::kNotFound);
                       EXPECT_TRUE(output.ends_with("discarded 2 events\n")) << output;
                       co_await until_unsent(0);
@@ -461,7 +463,7 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     EXPECT_TRUE(!keys.empty() && keys.back() == "stuck");
     arguments.service = "misspelt";
     if (options.url.empty()) arguments.database += ".misspelt";
-    const Result<> misspelt = co_await run_outbox_command(arguments, output).result();
+    const Result<> misspelt = co_await run_waiting_command(arguments, output).result();
     EXPECT_EQ(misspelt.error().code(), Code::kNotFound);
   };
   run(body, "20000");

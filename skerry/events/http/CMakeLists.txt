@@ -1,7 +1,7 @@
 # CloudEvents over HTTP.
 skerry_library(events_http
   SRCS ../http_binding.cc ../internal/event_publisher.cc ../internal/http_events.cc delivery_status.cc
-       event_receiver.cc json_format.cc
+       event_receiver.cc json_format.cc ../internal/waiting_routes.cc
   DEPS skerry::events skerry::http
   TESTS ../http_binding_test.cc)
 skerry_fuzzer(http_event SRC http_event_fuzzer.cc DEPS skerry::events_http

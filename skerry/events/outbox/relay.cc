@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
+#include "skerry/events/outbox/retry_requests.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
 
@@ -57,6 +58,7 @@ Task<> OutboxRelay::work(Scope& scope) {
   wake_lanes(now);
   if (now >= next_sweep_) {
     co_await sweep();
+    co_await follow_retry_requests();
     next_sweep_ = now + options_.sweep_interval;
   }
   if (!leased_ && unread_) co_await take_lease();
@@ -101,6 +103,14 @@ Task<> OutboxRelay::sweep() {
   if (first.empty()) co_return;
   unread_ = true;
   cursor_ = 0;
+}
+
+Task<> OutboxRelay::follow_retry_requests() {
+  if (std::ranges::all_of(lanes_, [](const auto& lane) { return lane.second.retry_at == Moment(); })) co_return;
+  const std::int64_t requests = co_await count_retry_requests(store_.database());
+  if (std::exchange(retry_requests_, requests) == requests) co_return;
+  const Moment now = steady_now();
+  for (auto& [name, lane] : lanes_) lane.retry_at = std::min(lane.retry_at, now);
 }
 
 Task<> OutboxRelay::take_lease() {

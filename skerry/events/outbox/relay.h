@@ -78,6 +78,7 @@ class OutboxRelay {
   Task<> wait();
   Task<> send_lane(std::string lane, std::deque<OutboxRow> rows);
   Task<> sweep();
+  Task<> follow_retry_requests();
 
   void start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows);
   void end_lane(LaneEnd end);
@@ -104,6 +105,7 @@ class OutboxRelay {
   // the end or Kafka has acknowledged a row.
   bool may_retry_ = true;
   std::int64_t cursor_ = 0;
+  std::int64_t retry_requests_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
   std::set<OutboxRowId> in_flight_;
   Moment next_sweep_ = {};

@@ -54,6 +54,7 @@ class OutboxStore {
   OutboxStore(const OutboxStore&) = delete;
   OutboxStore& operator=(const OutboxStore&) = delete;
 
+  sql::Database& database() { return database_; }
   std::size_t shards() const;
   /// False on a server, where a row may become visible after rows with higher positions and other keys.
   bool commits_in_order() const { return on_sqlite(); }

@@ -40,7 +40,7 @@ Result<OutgoingEvent> event_of_row(const ScheduledRow& row) {
 }
 
 Task<> put_back(sql::Transaction& tx, ScheduledRow row, Error cause, std::int64_t now) {
-  log::error("cannot read a scheduled event; retrying in an hour. To drop it, delete its row in skerry_scheduled",
+  log::error("cannot read a scheduled event; retrying in an hour. To drop it, use `skerry ctl scheduled discard`",
              {{"name", row.name}, {"topic", row.topic}, {"error", cause.to_string()}});
   co_await tx.execute("insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?)",
                       std::move(row.name), std::move(row.topic), now + kUnreadableEventDelay.count(),

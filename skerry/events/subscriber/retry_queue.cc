@@ -32,11 +32,6 @@ struct RetryRow {
 };
 BOOST_DESCRIBE_STRUCT(RetryRow, (), (era, due_at, attempts, waits, unavailable_since, gap_given_up, record))
 
-// Part of the stored format.
-std::int64_t retry_lane(const kafka::Record& record) {
-  return key_hash(record.key ? "=" + *record.key : "@" + std::to_string(record.offset));
-}
-
 RetryPlace place_in(std::int64_t era, const kafka::Record& record) {
   return {era, record.offset, to_ms(record.timestamp), record.partition.value_or(0)};
 }
@@ -54,6 +49,13 @@ Task<sql::StatementResult> run_statement(sql::Transaction& tx, sql::Statement st
 }
 
 }  // namespace
+
+// Part of the stored format.
+std::int64_t retry_lane(const kafka::Record& record) {
+  return key_hash(record.key ? "=" + *record.key : "@" + std::to_string(record.offset));
+}
+
+sql::TransactionOptions retry_lane_lock(std::int64_t lane) { return {.lock = fmt::format("skerry_retries {}", lane)}; }
 
 // The timestamp tells the records of a re-created topic apart.
 Task<> RetryQueue::create_tables(sql::Database& database) {
@@ -77,7 +79,7 @@ Task<> RetryQueue::create_tables(sql::Database& database) {
 }
 
 sql::TransactionOptions RetryQueue::lane_lock(const kafka::Record& record) const {
-  return {.lock = fmt::format("skerry_retries {}", retry_lane(record))};
+  return retry_lane_lock(retry_lane(record));
 }
 
 sql::Statement RetryQueue::for_row(std::string_view sql, std::vector<sql::Value> arguments,

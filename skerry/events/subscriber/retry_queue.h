@@ -38,6 +38,10 @@ struct RetryPlace {
 };
 BOOST_DESCRIBE_STRUCT(RetryPlace, (), (era, record_offset, record_time, partition))
 
+/// The lane of a record, and the lock of a lane.
+std::int64_t retry_lane(const kafka::Record& record);
+sql::TransactionOptions retry_lane_lock(std::int64_t lane);
+
 /// Safe to use from any worker. Reference arguments must stay valid until the call completes.
 class RetryQueue {
  public:

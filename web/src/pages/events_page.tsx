@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// #/events (topics), #/events/groups and #/events/dead-letters, and the way to the page of one of each.
+// #/events (topics), #/events/groups, #/events/waiting and #/events/dead-letters, and the way to the page of one of each.
 import { useState } from "preact/hooks";
 import { useApi } from "../hooks";
 import { hashOf, type Address } from "../model/address";
@@ -12,16 +12,22 @@ import { UnknownPage } from "../parts/notice";
 import { DeadLettersPage } from "./dead_letters_page";
 import { GroupPage, GroupState } from "./group_page";
 import { GroupLinks, TopicPage } from "./topic_page";
+import { isPlace, WaitingCounts, WaitingPage } from "./waiting_page";
 
 export function EventsPage({ address }: { address: Address }) {
   const [section = "topics", name, group, extra] = address.path;
-  if (name === undefined && ["topics", "groups", "dead-letters"].includes(section)) return <Lists section={section} />;
+  if (name === undefined && ["topics", "groups", "waiting", "dead-letters"].includes(section)) {
+    return <Lists section={section} />;
+  }
   if (name !== undefined && group === undefined) {
     if (section === "topics") return <TopicPage key={name} name={name} params={address.params} />;
     if (section === "groups") return <GroupPage key={name} name={name} />;
   }
   if (section === "dead-letters" && name !== undefined && group !== undefined && extra === undefined) {
     return <DeadLettersPage key={address.hash} topic={name} group={group} opened={address.params.get("letter")} />;
+  }
+  if (section === "waiting" && name !== undefined && isPlace(group) && extra === undefined) {
+    return <WaitingPage key={address.hash} service={name} place={group} />;
   }
   return <UnknownPage address={address} />;
 }
@@ -32,6 +38,7 @@ function Lists({ section }: { section: string }) {
   const tabs = [
     ["topics", "Topics"],
     ["groups", "Consumer groups"],
+    ["waiting", "Waiting"],
     ["dead-letters", letters > 0 ? `Dead letters (${letters.toLocaleString("en")})` : "Dead letters"],
   ] as const;
   return (
@@ -43,6 +50,7 @@ function Lists({ section }: { section: string }) {
       />
       {section === "topics" && <Topics />}
       {section === "groups" && <Groups />}
+      {section === "waiting" && <WaitingCounts />}
       {section === "dead-letters" && (
         <Live loaded={dead} what="dead letters" part="event broker">
           {({ queues }) => <LetterQueues queues={queues} />}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/events/internal/waiting_routes.h"
+
+#include <map>
+#include <utility>
+
+#include "skerry/base/json.h"
+#include "skerry/events/internal/waiting_events.h"
+
+namespace skerry::events::internal {
+namespace {
+
+constexpr std::size_t kMaxListedEventBytes = 32 * 1024;
+
+// Any page that an operator visits can post to this port. Browsers add Origin to every POST.
+Result<> refuse_web_pages(const http::Request& request) {
+  if (!request.headers.contains("origin")) return {};
+  return fail(Error::permission_denied("web pages cannot change events; use the dashboard or skerry ctl"));
+}
+
+Task<http::Response> count_waiting(sql::Database& database) {
+  std::map<std::string, std::int64_t> counts;
+  for (const WaitingPlace place : kWaitingPlaces) {
+    const WaitingEvents events(database, place);
+    const std::int64_t count = co_await events.count();
+    counts[place_name(place)] = count;
+  }
+  co_return http::json(to_json(counts));
+}
+
+Task<http::Response> list_waiting(WaitingEvents events, http::Request request) {
+  const WaitingFilter filter = co_await http::parse_query<WaitingFilter>(request);
+  WaitingPage page = co_await events.list(filter);
+  for (WaitingEvent& event : page.events) {
+    if (event.bytes > kMaxListedEventBytes) event.omit_value();
+  }
+  co_return http::json(to_json(page));
+}
+
+Task<http::Response> act_on_waiting(WaitingEvents events, decltype(&WaitingEvents::show) action,
+                                    http::Request request) {
+  co_await refuse_web_pages(request);
+  const std::optional<std::string> id = co_await request.query_param("id");
+  const WaitingEvent event = co_await (events.*action)(id.value_or(""));
+  co_return http::json(to_json(event));
+}
+
+Task<http::Response> send_all_waiting(WaitingEvents events, http::Request request) {
+  co_await refuse_web_pages(request);
+  const WaitingFilter filter = co_await http::parse_query<WaitingFilter>(request);
+  const std::int64_t count = co_await events.send_all(filter);
+  co_return http::json(std::to_string(count));
+}
+
+}  // namespace
+
+void add_waiting_routes(http::Routes& routes, sql::Database& database) {
+  const std::string root = "/debug/waiting-events";
+  routes.get(root, [](http::Request) -> Task<http::Response> { co_return http::json("{}"); });
+  routes.get(root + "/counts", [&database](http::Request) { return count_waiting(database); });
+  for (const WaitingPlace place : kWaitingPlaces) {
+    const WaitingEvents events(database, place);
+    const auto by_id = [events](decltype(&WaitingEvents::show) action) {
+      return [events, action](http::Request request) { return act_on_waiting(events, action, std::move(request)); };
+    };
+    const std::string path = fmt::format("{}/{}", root, place_name(place));
+    routes.get(path, [events](http::Request request) { return list_waiting(events, std::move(request)); });
+    routes.get(path + "/show", by_id(&WaitingEvents::show));
+    routes.post(path + "/discard", by_id(&WaitingEvents::discard));
+    routes.post(path + "/send", by_id(&WaitingEvents::send));
+    routes.post(path + "/send-all",
+                [events](http::Request request) { return send_all_waiting(events, std::move(request)); });
+  }
+}
+
+}  // namespace skerry::events::internal
