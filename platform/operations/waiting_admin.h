@@ -10,6 +10,7 @@
 
 #include "platform/operations/admin_client.h"
 #include "skerry/base/json.h"
+#include "skerry/events/internal/event_gaps.h"
 
 namespace skerry::platform {
 
@@ -24,6 +25,11 @@ class WaitingAdmin : public AdminClient {
     std::vector<std::string> names;
     for (const auto& [service, addresses] : hosts_) names.push_back(service);
     return names;
+  }
+
+  /// What one of services() reported at that time.
+  Result<events::internal::EventGaps> gaps(const std::string& service) const {
+    return parse_json<events::internal::EventGaps>(probed_.at(hosts_.at(service).front()));
   }
 
   /// Precondition: the service is among services(). Never tries a second instance.

@@ -11,6 +11,7 @@
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/internal/waiting_events.h"
+#include "skerry/events/replay/checkpoint.h"
 #include "skerry/events/replay/replay_format.h"
 
 namespace skerry::events::cloud_event_fuzzer {
@@ -62,6 +63,7 @@ void check_control_headers(const kafka::Record& record) {
     SKERRY_CHECK(internal::state_in(internal::metadata_of(*state)).has_value(), "a replay's state is read again");
   }
   for (const auto place : internal::kWaitingPlaces) (void)internal::check_waiting_id(place, record.value.value_or(""));
+  SKERRY_CHECK(internal::serial_in(record.value.value_or("")) >= 0, "a serial number is not negative");
   kafka::Record marked;
   internal::set_mark(marked, internal::mark_of(record));
   SKERRY_CHECK(internal::mark_of(marked).has_value() == internal::mark_of(record).has_value(), "a mark is read again");

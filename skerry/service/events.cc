@@ -26,7 +26,7 @@ void connect_service_bus(Service& app, ServiceState& state) {
   } else if (transport != "kafka") {
     state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
   }
-  if (database != nullptr) events::internal::add_waiting_routes(app.admin_routes(), *database);
+  if (database != nullptr) events::internal::add_waiting_routes(app.admin_routes(), *database, bus->options());
   state.add_first_start_hook(
       [&app, bus, database, brokers] { return bus->open(database, brokers, app.kafka_properties()); });
   app.background("events", [bus] { return bus->run(); });

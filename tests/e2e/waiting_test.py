@@ -2,6 +2,7 @@
 """What an operator does with events that wait, through `skerry ctl` and the dashboard."""
 
 import re
+import shutil
 import subprocess
 
 import chromium
@@ -148,6 +149,46 @@ class Courier(operating.Operating):
         self.confirm(self.page("events/waiting/courier/retries"), "Send all", "Ended the delay of 1 event.")
         self.wait_until_seen("z1")
         self.assertEqual({"x1", "x2", "y1"} & set(self.seen()), {"x2", "y1"})
+
+    def test_a_restored_database_is_noticed_and_catches_up_in_order(self):
+        folder, backup = self.shop.data / "services" / "courier", self.shop.data / "copy"
+        problem = "events/missing/courier/courier/parcels"
+
+        def restore():
+            self.ctl("stop", "courier")
+            shutil.rmtree(folder)
+            shutil.copytree(backup, folder)
+            self.ctl("start", "courier")
+
+        self.parcel("r1", "r")
+        self.wait_until_seen("r1")
+        wait_until("the outbox is empty", lambda: not self.waiting("outbox"))
+        self.ctl("stop", "courier")
+        shutil.copytree(folder, backup)
+        self.ctl("start", "courier")
+        for text in ("r2", "r3"):
+            self.parcel(text, "r")
+        self.wait_until_seen("r3")
+        self.assertEqual(self.ctl("catch-up", "courier"), {"topics": []})
+
+        self.ctl("group", "pause", "courier")
+        self.addCleanup(self.ctl, "group", "resume", "courier")
+        restore()
+        self.parcel("r4", "r")
+        self.assertIn("lacks up to 2 events", self.problem(problem)["cause"])
+        self.assertIn("the database is older", self.shop.output())
+        [plan] = self.ctl("catch-up", "courier", "--dry-run")["topics"]
+        self.assertEqual((plan["missing"], plan["lost"], self.group()["replays"]), (2, 0, []))
+        self.assertIn("replaying", self.text("catch-up", "courier"))
+        self.ctl("group", "resume", "courier")
+        self.wait_until_seen("r4")
+        self.assertEqual(self.seen()[-4:], ["r1", "r2", "r3", "r4"])
+        wait_until("the problem is over", lambda: problem not in self.problems())
+
+        restore()
+        self.problem(problem)
+        self.assertEqual(self.ctl("catch-up", "courier", "--dismiss"), {"dismissed": 3})
+        self.assertEqual(self.ctl("catch-up", "courier"), {"topics": []})
 
 
 if __name__ == "__main__":

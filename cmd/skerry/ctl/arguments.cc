@@ -107,6 +107,7 @@ void CtlArguments::add_to(CLI::App& app) {
   add_waiting_commands(*ctl, waiting_);
   group_command_ = add_group_command(*ctl, group_, [this](CLI::App& one) { add_broker_options(one, group_); });
   replay_command_ = add_replay_command(*ctl, replay_, [this](CLI::App& one) { add_broker_options(one, replay_); });
+  add_catch_up(*ctl);
   schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
   add_keys(*ctl);
   add_sagas(*ctl);
@@ -156,6 +157,18 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   CLI::App* release =
       add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);
   release->add_option("KEY", options.key, "The record key")->required();
+}
+
+void CtlArguments::add_catch_up(CLI::App& ctl) {
+  catch_up_command_ = ctl.add_subcommand("catch-up", "Replay the events that a service's restored database lacks");
+  CLI::App& command = *catch_up_command_;
+  add_broker_options(command, catch_up_);
+  add_etcd_options(command, catch_up_);
+  add_instance_registry_option(command, catch_up_);
+  command.add_option("SERVICE", catch_up_.service, "The service, which must be running")->required();
+  CLI::Option* dry_run = command.add_flag("--dry-run", catch_up_.dry_run, "Only show what is missing");
+  command.add_flag("--dismiss", catch_up_.dismiss, "Replay nothing, and stop reporting the events")->excludes(dry_run);
+  command.add_flag("--accept-loss", catch_up_.accept_loss, "Replay even if some events are too old to be recovered");
 }
 
 void CtlArguments::add_keys(CLI::App& ctl) {
@@ -334,6 +347,12 @@ std::optional<WaitingArguments> CtlArguments::waiting() const {
 }
 
 std::optional<GroupArguments> CtlArguments::group() const { return broker_arguments(group_command_, group_); }
+
+std::optional<CatchUpArguments> CtlArguments::catch_up() const {
+  std::optional<CatchUpArguments> arguments = broker_arguments(catch_up_command_, catch_up_);
+  if (arguments) read_etcd_variables(*arguments);
+  return arguments;
+}
 
 std::optional<ReplayArguments> CtlArguments::replay() const { return broker_arguments(replay_command_, replay_); }
 

@@ -10,6 +10,7 @@
 //   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
 //   skerry ctl outbox | scheduled | retries  list SERVICE | show | discard | send SERVICE ID...
 //   skerry ctl group pause GROUP | resume GROUP
+//   skerry ctl catch-up SERVICE [--dry-run | --dismiss | --accept-loss]
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
 //   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
@@ -32,6 +33,7 @@
 #include <vector>
 
 #include "cmd/skerry/ctl/analyze_command.h"
+#include "cmd/skerry/ctl/catch_up_command.h"
 #include "cmd/skerry/ctl/config_arguments.h"
 #include "cmd/skerry/ctl/discovery_command.h"
 #include "cmd/skerry/ctl/gateway_command.h"
@@ -98,6 +100,7 @@ class CtlArguments {
   std::optional<ConfigArguments> config() const;
   std::optional<WaitingArguments> waiting() const;
   std::optional<GroupArguments> group() const;
+  std::optional<CatchUpArguments> catch_up() const;
   std::optional<ReplayArguments> replay() const;
   std::optional<SchemasArguments> schemas() const;
   std::optional<KeysArguments> keys() const;
@@ -111,6 +114,7 @@ class CtlArguments {
 
  private:
   void add_dead_letters(CLI::App& ctl);
+  void add_catch_up(CLI::App& ctl);
   void add_keys(CLI::App& ctl);
   void add_sagas(CLI::App& ctl);
   void add_jobs(CLI::App& ctl);
@@ -122,6 +126,7 @@ class CtlArguments {
   ConfigArguments config_;
   WaitingArguments waiting_;
   GroupArguments group_;
+  CatchUpArguments catch_up_;
   ReplayArguments replay_;
   SchemasArguments schemas_;
   KeysArguments keys_;
@@ -135,6 +140,7 @@ class CtlArguments {
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
   CLI::App* group_command_ = nullptr;
+  CLI::App* catch_up_command_ = nullptr;
   CLI::App* replay_command_ = nullptr;
   CLI::App* schemas_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;

@@ -47,6 +47,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_group_command(*group, output); });
     return finish_ctl("group", outcome, output);
   }
+  if (const auto behind = arguments.catch_up()) {
+    const Result<> outcome = runtime.run([&] { return run_catch_up_command(*behind, output); });
+    return finish_ctl("catch-up", outcome, output);
+  }
   if (const auto replay = arguments.replay()) {
     const Result<> outcome = runtime.run([&] { return run_replay_command(*replay, output); });
     return finish_ctl("replay", outcome, output);

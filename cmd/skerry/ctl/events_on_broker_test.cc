@@ -17,6 +17,7 @@
 #include "cmd/skerry/ctl/waiting_command.h"
 
 #include "platform/kafka/server.h"
+#include "platform/operations/catch_up.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
@@ -877,6 +878,17 @@ TEST_F(EventsOnBroker, a_pause_reaches_every_member) {
         EXPECT_EQ(output, "paused order\nresumed order\n");
       });
     });
+  });
+}
+
+TEST_F(EventsOnBroker, catching_up_starts_at_the_first_missing_event_and_counts_those_that_are_too_old) {
+  run([this]() -> Task<> {
+    for (const auto age : {9h, 7h, 1h, 0h}) co_await write_noted("bank", "{}", age);
+    const events::internal::EventGaps gaps{.gaps = {{"order", "orders", 0, 1, 4}}, .inbox_retention_hours = 5};
+    const std::vector<platform::CatchUp> plan = co_await platform::plan_catch_up(*admin_, gaps);
+    EXPECT_EQ(plan.at(0).missing, 3);
+    EXPECT_EQ(plan.at(0).lost, 1);
+    EXPECT_EQ(std::chrono::floor<std::chrono::hours>(system_now() - plan.at(0).since), 7h);
   });
 }
 

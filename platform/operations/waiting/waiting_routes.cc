@@ -4,6 +4,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
+#include "platform/operations/catch_up.h"
 #include "platform/operations/selection.h"
 #include "platform/operations/waiting_view.h"
 #include "skerry/http/uri.h"
@@ -45,6 +46,24 @@ void WaitingRoutes::add_routes(http::Routes& routes) {
                   [this, place, action](http::Request request) { return change(place, action, std::move(request)); });
     }
   }
+}
+
+Task<Problems> WaitingRoutes::problems() {
+  const std::unique_ptr<WaitingAdmin> admin = co_await admins_.connect("");
+  Problems found;
+  for (const std::string& service : admin->services()) {
+    // A program in another language may answer any path.
+    for (const CatchUp& gap : sum_up_gaps(admin->gaps(service).value_or(events::internal::EventGaps()))) {
+      found.push_back({.id = fmt::format("events/missing/{}/{}/{}", service, gap.group, gap.topic),
+                       .severity = dashboard::Severity::kError,
+                       .title = fmt::format("The database of {} is older than its place in {}", service, gap.topic),
+                       .cause = fmt::format("it lacks up to {}, as after a restore; run `skerry ctl catch-up {}`",
+                                            counted(gap.missing, "event"), service),
+                       .link = page_link({"events", "groups", gap.group}),
+                       .link_text = "Show the group"});
+    }
+  }
+  co_return found;
 }
 
 Task<http::Response> WaitingRoutes::counts() {

@@ -18,6 +18,9 @@ class WaitingRoutes final : public dashboard::ApiGroup {
       : admins_(read_registry), types_(read_registry) {}
 
   void add_routes(http::Routes& routes) override;
+  std::string subject() const override { return "the services' events"; }
+  /// The databases that are older than their places in the topics.
+  Task<Problems> problems() override;
 
  private:
   using Place = events::internal::WaitingPlace;

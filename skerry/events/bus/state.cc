@@ -17,6 +17,7 @@
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
+#include "skerry/events/subscriber/checkpoints.h"
 #include "skerry/events/subscriber/moved_keys.h"
 #include "skerry/events/subscriber/pause_watch.h"
 #include "skerry/events/subscriber/subscriber.h"
@@ -119,6 +120,7 @@ Task<> BusState::connect() {
   co_await store.create_tables();
   const auto check = connection_.properties.find(kafka::kCheckDatabaseProperty);
   if (check == connection_.properties.end() || check->second == "true") {
+    co_await Checkpoints::create_tables(*options_.database);
     database_check_.emplace(*admin_, co_await DatabaseCheck::identify(*options_.database), session_timeout_);
   } else if (check->second != "false") {
     co_await Error::invalid_argument("the Kafka property {} must be true or false", check->first);
@@ -281,7 +283,10 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
     forwarder.note_assignment();
     partitions.note_assignment();
   };
-  Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
+  Checkpoints checkpoints(handler.parts());
+  std::unique_ptr<RecordSource> source = source_of(std::move(consumer), std::move(admission), on_assignment);
+  if (database_check_) source = checkpoints.around(std::move(source));
+  Subscriber subscriber(std::move(source), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
                          .stop_limit = options_.stop_limit,
                          .revoke_limit = revoke_limit,
@@ -294,6 +299,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   tasks.push_back(subscriber.run(std::move(stop)));
   tasks.push_back(partitions.run());
   tasks.push_back(pause.run());
+  if (database_check_) tasks.push_back(checkpoints.run());
   if (watches_keys) tasks.push_back(moved_keys.run());
   co_await race(std::move(tasks));
 }

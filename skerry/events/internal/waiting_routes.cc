@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/base/json.h"
+#include "skerry/events/internal/event_gaps.h"
 #include "skerry/events/internal/waiting_events.h"
 
 namespace skerry::events::internal {
@@ -52,11 +53,25 @@ Task<http::Response> send_all_waiting(WaitingEvents events, http::Request reques
   co_return http::json(std::to_string(count));
 }
 
+Task<http::Response> report_gaps(sql::Database& database, std::chrono::hours inbox_retention) {
+  EventGaps report{.gaps = {}, .inbox_retention_hours = inbox_retention.count()};
+  report.gaps = co_await list_gaps(database);
+  co_return http::json(to_json(report));
+}
+
+Task<http::Response> forget_gaps(sql::Database& database, http::Request request) {
+  co_await refuse_web_pages(request);
+  const std::int64_t count = co_await dismiss_gaps(database);
+  co_return http::json(std::to_string(count));
+}
+
 }  // namespace
 
-void add_waiting_routes(http::Routes& routes, sql::Database& database) {
+void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options) {
   const std::string root = "/debug/waiting-events";
-  routes.get(root, [](http::Request) -> Task<http::Response> { co_return http::json("{}"); });
+  routes.get(root, [&database, &options](http::Request) { return report_gaps(database, options.inbox_retention); });
+  routes.post(root + "/dismiss-gaps",
+              [&database](http::Request request) { return forget_gaps(database, std::move(request)); });
   routes.get(root + "/counts", [&database](http::Request) { return count_waiting(database); });
   for (const WaitingPlace place : kWaitingPlaces) {
     const WaitingEvents events(database, place);

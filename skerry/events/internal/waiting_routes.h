@@ -7,6 +7,9 @@
 //   GET  /PLACE?FILTER, /PLACE/show?id= a WaitingPage without large values, or one WaitingEvent
 //   POST /PLACE/discard?id=, /send?id=  the WaitingEvent
 //   POST /PLACE/send-all?FILTER         the number of events
+//   POST /dismiss-gaps                  the number of gaps
+//
+// The root itself returns EventGaps.
 #pragma once
 
 #include "skerry/events/bus.h"
@@ -14,7 +17,7 @@
 
 namespace skerry::events::internal {
 
-/// The database must outlive the routes.
-void add_waiting_routes(http::Routes& routes, sql::Database& database);
+/// The database and the options must outlive the routes.
+void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options);
 
 }  // namespace skerry::events::internal

@@ -16,6 +16,7 @@
 //   skerry_events_oldest_unhandled_seconds    {group}
 //   skerry_events_queued_retries              {topic, group, partition}
 //   skerry_events_paused                      {group}
+//   skerry_events_missing                     {topic, group, partition}
 //   skerry_events_scheduled, skerry_events_unsent_dead_letters
 //   skerry_outbox_events, skerry_outbox_oldest_seconds, skerry_outbox_relayed_total, skerry_outbox_failures_total
 //
@@ -42,6 +43,7 @@ struct EventMetrics {
   telemetry::GaugeFamily oldest;
   telemetry::GaugeFamily queued_retries;
   telemetry::GaugeFamily paused;
+  telemetry::GaugeFamily missing;
   telemetry::Gauge scheduled;
   telemetry::Gauge unsent_dead_letters;
   telemetry::Gauge outbox_events;

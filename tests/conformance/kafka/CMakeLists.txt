@@ -44,6 +44,10 @@ foreach(class Routes Groups)
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} ${class})
 endforeach()
 
+# Pauses, filters of dead letters, and catching up after a restore.
+apache_kafka_test(waiting ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/waiting_test.py
+  ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+
 # A service and `skerry ctl` with TLS, SASL, ACLs, deleted topics and refused dead letters.
 foreach(broker skerry apache)
   set(name conformance.kafka.${broker}.service)
