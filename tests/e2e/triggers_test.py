@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """CloudEvents over HTTP: the gateway's `publish` routes, and triggers to an endpoint in this process."""
 
+import concurrent.futures
 import json
 import pathlib
 import re
@@ -30,10 +31,15 @@ TRIGGERS: dict[str, dict[str, Any]] = {
     "slow": {"retry": {"attempts": 1}, "timeout": "100ms"},
     "asking": {"reply": "answers"},
     "answers": {},
+    "outage": {"retry": {"attempts": 1, "delay": "1ms", "unavailable_statuses": [502, 503]}},
+    "skip": {"topic": "past"},
+    "deliver": {"topic": "past", "on_replay": "deliver", "reply": "echoes"},
+    "reply": {"topic": "past", "on_replay": "deliver_and_reply", "reply": "echoes"},
     "empty": {},
     "loop": {"reply": "loop"},
     "plain": {},
     "weighted": {},
+    "signed": {"filter": {"kind": "push"}},
     "protobuf": {"descriptors": "note.protoset"},
     "original": {"topic": "protobuf", "data": "original"},
 }
@@ -66,12 +72,14 @@ class Triggers(unittest.TestCase):
             return None if identifier == "broken" else Answer(int(identifier), {"location": "/moved"}, b"no way")
         if delivery.path == "/later" and not earlier:
             return Answer(429, {"retry-after": "1"}, b"")
+        if delivery.path == "/outage":
+            return Answer((503, 502, 500)[len(earlier)], {} if earlier else {"retry-after": "1"}, b"")
         if identifier == "blocked-1" and not cls.unblocked.is_set():
             return Answer(500, {}, b"")
         if delivery.path == "/slow":
             cls.finished.wait()
             return None
-        if delivery.path in ("/asking", "/loop"):
+        if delivery.path in ("/asking", "/loop", "/deliver", "/reply"):
             reply = event(identifier + "+", data={"asked": delivery.headers["prefer"]})
             return Answer(200, {"content-type": "application/cloudevents+json"}, json.dumps(reply).encode())
         return Answer(204, {}, b"")
@@ -91,6 +99,8 @@ class Triggers(unittest.TestCase):
         routes: list[dict[str, Any]] = [{"path": f"/{topic}", "publish": topic}
                                         for topic in {trigger["topic"] for trigger in triggers}]
         routes += [{"path": "/hook", "publish": {"topic": "plain", "type": "hook", "max_body_bytes": 100}},
+                   {"path": "/github", "publish": {"topic": "signed", "type": "hook", "from_headers": {
+                       "id": "X-Delivery", "kind": "X-Event", "signature": "X-Signature", "absent": "X-Absent"}}},
                    {"path": "/private", "publish": "plain", "auth": "keys"},
                    {"path": "/events", "service": "sleeper"}]
         (folder / "skerry.yaml").write_text(json.dumps({
@@ -173,6 +183,32 @@ class Triggers(unittest.TestCase):
         self.assertEqual(self.dlq("redrive", "statuses", "trigger-statuses", "--all").returncode, 0)
         self.assertCountEqual(ids(self.endpoint.wait_for(before + len(attempts), "/statuses")[before:]), attempts)
 
+    def test_a_status_that_means_unavailable_uses_up_no_attempt(self) -> None:
+        self.publish("outage", event("o1"))
+        self.assertIn("returned 500", self.dead_letters("outage", 1)[0]["error"])
+        first, second, _ = self.endpoint.wait_for(3, "/outage")
+        self.assertGreaterEqual(second.time - first.time, 1)
+
+    def test_a_replay_delivers_again_or_fails(self) -> None:
+        def api(path: str) -> Any:
+            return self.dev.request("GET", f"/api/events/{path}", to="dashboard").json
+
+        def replay(name: str) -> "subprocess.CompletedProcess[str]":
+            command = [binary("skerry"), "ctl", "replay", "start", "past", f"trigger-{name}", "--from-beginning",
+                       "--kafka", self.dev.endpoints["kafka"]]
+            return subprocess.run(command, capture_output=True, text=True, check=False, env=environment(),
+                                  timeout=running.LIMIT_SECONDS)
+
+        names = ("skip", "deliver", "reply")
+        self.publish("past", event("p1"))
+        wait_until("all have committed", lambda: [group["lag"] for group in api("topics/past")["groups"]] == [0] * 3)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            replays = list(pool.map(replay, names))
+        self.assertEqual([one.returncode for one in replays], [1, 0, 0], replays)
+        self.assertIn("on_replay: deliver", replays[0].stderr)
+        self.assertEqual([len(self.endpoint.wait_for(1, f"/{name}")) for name in names], [1, 2, 2])
+        self.assertEqual(api("topics/echoes")["messages"], 3)
+
     def test_retry_after_delays_the_next_attempt(self) -> None:
         self.publish("later", event("l1"))
         first, second = self.endpoint.wait_for(2, "/later")
@@ -227,6 +263,15 @@ class Triggers(unittest.TestCase):
         [received] = wait_until("the event", lambda: self.dev.request("GET", "/events").json)
         self.assertEqual(received["headers"]["ce-id"], "w1")
 
+    def test_a_webhook_keeps_the_listed_headers(self) -> None:
+        sent = {"x-delivery": "d1", "x-event": "push", "x-signature": "sha256=0a", "x-other": "private"}
+        self.assertEqual(self.dev.request("POST", "/github", '{ "n":1 }', sent).status, 202)
+        [delivery] = self.endpoint.wait_for(1, "/signed")
+        self.assertEqual([delivery.headers.get(f"ce-{name}") for name in ("id", "signature", "absent")],
+                         ["d1", "sha256=0a", None])
+        self.assertEqual(delivery.body, b'{ "n":1 }')
+        self.assertNotIn("private", str(delivery.headers))
+
     def test_the_gateway_publishes_only_what_is_valid_and_allowed(self) -> None:
         for answer, status, text in (
                 (self.dev.request("POST", "/plain", {}), 400, "not a CloudEvent"),
@@ -262,6 +307,36 @@ class SeparateProcesses(Standalone):
         refused = running.request(self.server("gateway", str(project)).url, "POST", "/notes", "lost")
         self.assertEqual(refused.status, 503)
         self.assertIn("--kafka", refused.error["message"])
+
+    def test_the_users_of_a_broker_may_have_names_that_are_not_property_keys(self) -> None:
+        names, users = ["orders@example.com", "svc:order", "zoë,1"], self.folder / "users"
+        users.write_text("\ufeff" + "".join(f"{name} = s=cret\r\n" for name in names))
+        address = self.server("kafka", "--users", str(users)).url.removeprefix("http://")
+        for name in names:
+            login = ["security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", f"sasl.username={name}",
+                     "sasl.password=s=cret"]
+            subprocess.run(["kcat", "-L", "-m", "30", "-b", address, *(f"-X{one}" for one in login)], check=True,
+                           stdout=subprocess.DEVNULL)
+        users.write_text("alice c2VjcmV0==\n")
+        refused = self.start(binary("skerry"), "kafka", "--users", str(users), "--listen", "127.0.0.1:0")
+        self.assertNotEqual(refused.wait(), 0)
+        self.assertIn("line 1: expected a name without spaces", refused.output())
+        self.assertNotIn("c2VjcmV0", refused.output())
+
+    def test_keys_that_could_not_work_are_refused(self) -> None:
+        def route(**publish: Any) -> dict[str, Any]:
+            return {"gateway": {"routes": [{"path": "/", "publish": {"topic": "t", **publish}}]}}
+
+        trigger = {"name": "t", "topic": "t", "url": "http://127.0.0.1:1", "retry": {"unavailable_statuses": [200]}}
+        for project, text in ((route(from_headers={"kind": "X-Event"}), "needs publish.type"),
+                              (route(type="t", from_headers={"X-Event": "kind"}), "expected an attribute name"),
+                              (route(type="t", from_headers={"tracestate": "X-State"}), "sets this itself"),
+                              (route(type="t", from_headers={"kind": "X Event"}), "the name of a header"),
+                              ({"triggers": [trigger]}, "400 to 599")):
+            (self.folder / "skerry.yaml").write_text(json.dumps(project))
+            check = self.start(binary("skerry"), "check", "skerry.yaml")
+            self.assertNotEqual(check.wait(), 0)
+            self.assertIn(text, check.output())
 
     def test_a_rebalance_waits_for_the_timeout_of_a_trigger(self) -> None:
         endpoint = self.enterContext(Endpoint())

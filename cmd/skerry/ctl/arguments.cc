@@ -70,6 +70,20 @@ void add_selection(CLI::App& command, std::vector<std::string>& ids, bool& all, 
   selection->require_option(1);
 }
 
+void add_letter_filter(CLI::App& command, platform::LetterFilter& filter) {
+  const auto add = [&command](const char* name, std::optional<std::string>& field, const char* what) {
+    command.add_option_function<std::string>(
+               name, [&field](const std::string& text) { field = text; }, what)
+        ->needs("GROUP");
+  };
+  add("--type", filter.type, "Only events of this type; a final * matches any rest");
+  add("--key", filter.key, "Only events with this key");
+  add("--reason", filter.reason, "Only this reason: not-an-event, unknown-type, failed, permanent or held");
+  add("--error", filter.error, "Only letters whose error contains this text");
+  add("--from,--since", filter.from, "Only letters from this time on: RFC 3339, or an age such as 2h");
+  add("--to", filter.to, "Only letters before this time");
+}
+
 std::string check_letter_id(const std::string& text) {
   const auto id = platform::parse_letter_id(text);
   return id ? std::string() : id.error().message();
@@ -90,8 +104,10 @@ void CtlArguments::add_to(CLI::App& app) {
     add_etcd_options(command, config_);
   });
   add_dead_letters(*ctl);
-  outbox_command_ = add_outbox_command(*ctl, outbox_);
+  add_waiting_commands(*ctl, waiting_);
+  group_command_ = add_group_command(*ctl, group_, [this](CLI::App& one) { add_broker_options(one, group_); });
   replay_command_ = add_replay_command(*ctl, replay_, [this](CLI::App& one) { add_broker_options(one, replay_); });
+  add_catch_up(*ctl);
   schemas_command_ = add_schemas_command(*ctl, schemas_, [this](CLI::App& one) { add_broker_options(one, schemas_); });
   add_keys(*ctl);
   add_sagas(*ctl);
@@ -127,6 +143,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   };
   CLI::App* list = add("list", "List the queues, or the dead letters in one queue", DeadLetterAction::kList);
   add_limit(*list, options.limit);
+  add_letter_filter(*list, options.filter);
   CLI::App* show = add("show", "Show the reason, origin, headers and data of dead letters", DeadLetterAction::kShow);
   show->add_option("ID", options.ids, "PARTITION:OFFSET, as `list` shows it")
       ->required()
@@ -135,10 +152,23 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
                             add("discard", "Discard dead letters without handling them", DeadLetterAction::kDiscard)}) {
     add_selection(*command, options.ids, options.all, "PARTITION:OFFSET, as `list` shows it");
     command->get_option("ID")->check(check_letter_id, "", "");
+    add_letter_filter(*command, options.filter);
   }
   CLI::App* release =
       add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);
   release->add_option("KEY", options.key, "The record key")->required();
+}
+
+void CtlArguments::add_catch_up(CLI::App& ctl) {
+  catch_up_command_ = ctl.add_subcommand("catch-up", "Replay the events that a service's restored database lacks");
+  CLI::App& command = *catch_up_command_;
+  add_broker_options(command, catch_up_);
+  add_etcd_options(command, catch_up_);
+  add_instance_registry_option(command, catch_up_);
+  command.add_option("SERVICE", catch_up_.service, "The service, which must be running")->required();
+  CLI::Option* dry_run = command.add_flag("--dry-run", catch_up_.dry_run, "Only show what is missing");
+  command.add_flag("--dismiss", catch_up_.dismiss, "Replay nothing, and stop reporting the events")->excludes(dry_run);
+  command.add_flag("--accept-loss", catch_up_.accept_loss, "Replay even if some events are too old to be recovered");
 }
 
 void CtlArguments::add_keys(CLI::App& ctl) {
@@ -309,10 +339,18 @@ std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {
   return broker_arguments(dead_letter_command_, dead_letters_);
 }
 
-std::optional<OutboxArguments> CtlArguments::outbox() const {
-  if (outbox_command_ == nullptr || !outbox_command_->parsed()) return std::nullopt;
-  OutboxArguments arguments = outbox_;
+std::optional<WaitingArguments> CtlArguments::waiting() const {
+  if (waiting_.action.empty()) return std::nullopt;
+  WaitingArguments arguments = waiting_;
   if (arguments.database.empty()) arguments.database = process_variable("SKERRY_DATABASE").value_or("");
+  return arguments;
+}
+
+std::optional<GroupArguments> CtlArguments::group() const { return broker_arguments(group_command_, group_); }
+
+std::optional<CatchUpArguments> CtlArguments::catch_up() const {
+  std::optional<CatchUpArguments> arguments = broker_arguments(catch_up_command_, catch_up_);
+  if (arguments) read_etcd_variables(*arguments);
   return arguments;
 }
 

@@ -8,7 +8,9 @@
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
 //   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
-//   skerry ctl outbox list SERVICE | discard SERVICE ID...
+//   skerry ctl outbox | scheduled | retries  list SERVICE | show | discard | send SERVICE ID...
+//   skerry ctl group pause GROUP | resume GROUP
+//   skerry ctl catch-up SERVICE [--dry-run | --dismiss | --accept-loss]
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
 //   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
@@ -31,18 +33,21 @@
 #include <vector>
 
 #include "cmd/skerry/ctl/analyze_command.h"
+#include "cmd/skerry/ctl/catch_up_command.h"
 #include "cmd/skerry/ctl/config_arguments.h"
 #include "cmd/skerry/ctl/discovery_command.h"
 #include "cmd/skerry/ctl/gateway_command.h"
+#include "cmd/skerry/ctl/group_command.h"
 #include "cmd/skerry/ctl/jobs_command.h"
 #include "cmd/skerry/ctl/keys_command.h"
 #include "cmd/skerry/ctl/logs_command.h"
-#include "cmd/skerry/ctl/outbox_command.h"
 #include "cmd/skerry/ctl/query_command.h"
 #include "cmd/skerry/ctl/replay_command.h"
 #include "cmd/skerry/ctl/schemas_command.h"
 #include "cmd/skerry/ctl/targets.h"
+#include "cmd/skerry/ctl/waiting_command.h"
 
+#include "platform/operations/letter_filter.h"
 #include "platform/operations/listing.h"
 
 namespace skerry::cmd {
@@ -59,6 +64,8 @@ struct DeadLetterArguments : CtlOptions {
   std::size_t limit = platform::kDefaultListed;
   /// The key that `release` frees.
   std::string key = {};
+  /// For `list` and --all.
+  platform::LetterFilter filter = {};
 };
 
 enum class SagaAction : std::uint8_t { kList, kShow, kRetry, kCompensate };
@@ -91,7 +98,9 @@ class CtlArguments {
   /// own fallback would apply the variable for every subcommand sharing the option, overriding it.)
   std::optional<DeadLetterArguments> dead_letters() const;
   std::optional<ConfigArguments> config() const;
-  std::optional<OutboxArguments> outbox() const;
+  std::optional<WaitingArguments> waiting() const;
+  std::optional<GroupArguments> group() const;
+  std::optional<CatchUpArguments> catch_up() const;
   std::optional<ReplayArguments> replay() const;
   std::optional<SchemasArguments> schemas() const;
   std::optional<KeysArguments> keys() const;
@@ -105,6 +114,7 @@ class CtlArguments {
 
  private:
   void add_dead_letters(CLI::App& ctl);
+  void add_catch_up(CLI::App& ctl);
   void add_keys(CLI::App& ctl);
   void add_sagas(CLI::App& ctl);
   void add_jobs(CLI::App& ctl);
@@ -114,7 +124,9 @@ class CtlArguments {
 
   DeadLetterArguments dead_letters_;
   ConfigArguments config_;
-  OutboxArguments outbox_;
+  WaitingArguments waiting_;
+  GroupArguments group_;
+  CatchUpArguments catch_up_;
   ReplayArguments replay_;
   SchemasArguments schemas_;
   KeysArguments keys_;
@@ -127,7 +139,8 @@ class CtlArguments {
   LogsArguments logs_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
-  CLI::App* outbox_command_ = nullptr;
+  CLI::App* group_command_ = nullptr;
+  CLI::App* catch_up_command_ = nullptr;
   CLI::App* replay_command_ = nullptr;
   CLI::App* schemas_command_ = nullptr;
   CLI::App* keys_command_ = nullptr;

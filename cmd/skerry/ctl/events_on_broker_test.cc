@@ -13,9 +13,11 @@
 #include <set>
 
 #include "cmd/skerry/ctl/dead_letter_command.h"
-#include "cmd/skerry/ctl/outbox_command.h"
+#include "cmd/skerry/ctl/group_command.h"
+#include "cmd/skerry/ctl/waiting_command.h"
 
 #include "platform/kafka/server.h"
+#include "platform/operations/catch_up.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
@@ -377,6 +379,22 @@ TEST_F(EventsOnBroker, redriving_all_asks_for_the_rest_with_the_last_letter_of_a
   });
 }
 
+TEST_F(EventsOnBroker, a_filter_asks_for_the_rest_of_a_held_key_only_if_it_selects_all_its_letters) {
+  run([this]() -> Task<> {
+    co_await write_letter("partly", 1, false, false, true);
+    co_await write_letter("partly", 2, false, false, true);
+    co_await write_letter("wholly", 1, false, false, true);
+    events::DeadLetters letters(*producer_, *admin_);
+    const events::DeadLetterSelection small{.filter = [](const auto& letter) { return letter.record.value == "x"; }};
+    const std::size_t count = co_await letters.redrive("orders", "order", small);
+    EXPECT_EQ(count, 2U);
+    const kafka::TopicPartition retries{events::retry_topic("orders", "order"), 0};
+    const auto sent = co_await admin_->read_range(retries, 0, 100);
+    EXPECT_EQ(sent.at(0).header("dlq_redrive_rest"), nullptr);
+    EXPECT_NE(sent.at(1).header("dlq_redrive_rest"), nullptr);
+  });
+}
+
 TEST_F(EventsOnBroker, an_event_has_one_letter_which_the_replay_that_handles_it_resolves) {
   run([this]() -> Task<> {
     const auto database = co_await databases_.open("order");
@@ -425,17 +443,19 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     const auto until_unsent = [&](std::int64_t count) {
       return until([&, count]() -> Task<bool> { co_return (co_await bank->outbox().backlog()).events == count; });
     };
-    OutboxArguments arguments;
+    WaitingArguments arguments;
+    arguments.action = "list";
     arguments.service = options.schema;
     arguments.database = options.url.empty() ? options.path : options.url;
     std::string output;
     co_await beside([&] { return bank->run(); },
                     [&]() -> Task<> {
                       co_await until_unsent(3);
-                      co_await run_outbox_command(arguments, output);
+                      co_await run_waiting_command(arguments, output);
                       EXPECT_TRUE(output.contains("(corrupt)") && output.contains("stuck  Paid  50")) << output;
-                      arguments.ids = {1, 99, 2};
-                      const Result<> ended = co_await run_outbox_command(arguments, output).result();
+                      arguments.action = "discard";
+                      arguments.ids = {"1", "99", "2"};
+                      const Result<> ended = co_await run_waiting_command(arguments, output).result();
                       EXPECT_EQ(ended.error().code(), Code::kNotFound);
                       EXPECT_TRUE(output.ends_with("discarded 2 events\n")) << output;
                       co_await until_unsent(0);
@@ -444,7 +464,7 @@ TEST_F(EventsOnBroker, an_operator_discards_an_outbox_event_that_the_broker_refu
     EXPECT_TRUE(!keys.empty() && keys.back() == "stuck");
     arguments.service = "misspelt";
     if (options.url.empty()) arguments.database += ".misspelt";
-    const Result<> misspelt = co_await run_outbox_command(arguments, output).result();
+    const Result<> misspelt = co_await run_waiting_command(arguments, output).result();
     EXPECT_EQ(misspelt.error().code(), Code::kNotFound);
   };
   run(body, "20000");
@@ -820,6 +840,55 @@ TEST_F(EventsOnBroker, added_partitions_are_reported_by_a_group_that_does_not_or
       co_await admin_->add_partitions("orders", 3);
       co_await until([this] { return log_->count("skerry.order.moved.keys=true") == 2; });
     });
+  });
+}
+
+TEST_F(EventsOnBroker, a_topic_that_comes_back_with_fewer_partitions_is_reported) {
+  properties_ = {{kafka::internal::kOrderMovedKeysProperty, "true"}, {"topic.metadata.refresh.interval.ms", "200"}};
+  run([this]() -> Task<> {
+    co_await admin_->add_partitions("orders", 4);
+    const kafka::Record tombstone{.topic = "orders", .partition = 0, .key = "k"};
+    co_await producer_->send(tombstone);
+    co_await with_subscriber<Paid>([this]() -> Task<> {
+      co_await until_committed(1);
+      co_await admin_->delete_topic("orders");
+      const kafka::TopicSpec smaller{.name = "orders"};
+      co_await admin_->ensure_topic(smaller);
+      co_await until([this] { return log_->count("re-created with fewer partitions") == 1; });
+    });
+  });
+}
+
+TEST_F(EventsOnBroker, a_pause_reaches_every_member) {
+  properties_ = {{"topic.metadata.refresh.interval.ms", "200"}};
+  run([this]() -> Task<> {
+    co_await admin_->add_partitions("orders", 2);
+    co_await with_subscriber<Paid>([this] {
+      return with_subscriber<Paid>([this]() -> Task<> {
+        co_await until_members(2);
+        GroupArguments arguments;
+        arguments.kafka = broker_;
+        arguments.group = "order";
+        std::string output;
+        for (const bool pause : {true, false}) {
+          arguments.pause = pause;
+          co_await run_group_command(arguments, output);
+          co_await until([&] { return log_->count(pause ? "group was paused" : "group was resumed") == 2; });
+        }
+        EXPECT_EQ(output, "paused order\nresumed order\n");
+      });
+    });
+  });
+}
+
+TEST_F(EventsOnBroker, catching_up_starts_at_the_first_missing_event_and_counts_those_that_are_too_old) {
+  run([this]() -> Task<> {
+    for (const auto age : {9h, 7h, 1h, 0h}) co_await write_noted("bank", "{}", age);
+    const events::internal::EventGaps gaps{.gaps = {{"order", "orders", 0, 1, 4}}, .inbox_retention_hours = 5};
+    const std::vector<platform::CatchUp> plan = co_await platform::plan_catch_up(*admin_, gaps);
+    EXPECT_EQ(plan.at(0).missing, 3);
+    EXPECT_EQ(plan.at(0).lost, 1);
+    EXPECT_EQ(std::chrono::floor<std::chrono::hours>(system_now() - plan.at(0).since), 7h);
   });
 }
 

@@ -17,7 +17,9 @@
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
+#include "skerry/events/subscriber/checkpoints.h"
 #include "skerry/events/subscriber/moved_keys.h"
+#include "skerry/events/subscriber/pause_watch.h"
 #include "skerry/events/subscriber/subscriber.h"
 #include "skerry/events/telemetry/span.h"
 #include "skerry/kafka/internal/partitioner.h"
@@ -118,6 +120,7 @@ Task<> BusState::connect() {
   co_await store.create_tables();
   const auto check = connection_.properties.find(kafka::kCheckDatabaseProperty);
   if (check == connection_.properties.end() || check->second == "true") {
+    co_await Checkpoints::create_tables(*options_.database);
     database_check_.emplace(*admin_, co_await DatabaseCheck::identify(*options_.database), session_timeout_);
   } else if (check->second != "false") {
     co_await Error::invalid_argument("the Kafka property {} must be true or false", check->first);
@@ -241,6 +244,8 @@ kafka::ConsumerOptions BusState::consumer_options(const std::string& group, cons
     std::string retries = retry_topic(topic, group);
     if (!topics.contains(retries)) options.optional_topics.push_back(std::move(retries));
   }
+  if (std::string pauses = pause_topic(group); check_topic(pauses))
+    options.optional_topics.push_back(std::move(pauses));
   return options;
 }
 
@@ -249,8 +254,9 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   const bool watches_keys = co_await orders_moved_keys(connection_.properties);
   MovedKeys moved_keys(*admin_, group);
   const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
-  PartitionWatch partitions(*admin_, group, has_chosen ? Topics() : topics);
+  PartitionWatch partitions(*admin_, group, topics, !has_chosen);
   RedriveForwarder forwarder(*producer_, *admin_, group);
+  PauseWatch pause(*admin_, group, metrics_.paused.with({group}));
   Admission admission;
   if (database_check_) {
     database_check_->label(options.connection);
@@ -277,15 +283,25 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
     forwarder.note_assignment();
     partitions.note_assignment();
   };
-  Subscriber subscriber(source_of(std::move(consumer), std::move(admission), on_assignment), handler,
+  Checkpoints checkpoints(handler.parts());
+  std::unique_ptr<RecordSource> source = source_of(std::move(consumer), std::move(admission), on_assignment);
+  if (database_check_) source = checkpoints.around(std::move(source));
+  Subscriber subscriber(std::move(source), handler,
                         {.limits = {.max_parallel = options_.max_parallel, .max_queued = options_.max_queued},
                          .stop_limit = options_.stop_limit,
                          .revoke_limit = revoke_limit,
                          .moved_keys = watches_keys ? &moved_keys : nullptr,
                          .on_record = std::bind_front(&PartitionWatch::note, &partitions),
                          .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
-                         .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder)});
-  co_await race(subscriber.run(std::move(stop)), watches_keys ? moved_keys.run() : partitions.run());
+                         .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder),
+                         .pause = &pause});
+  std::vector<Task<>> tasks;
+  tasks.push_back(subscriber.run(std::move(stop)));
+  tasks.push_back(partitions.run());
+  tasks.push_back(pause.run());
+  if (database_check_) tasks.push_back(checkpoints.run());
+  if (watches_keys) tasks.push_back(moved_keys.run());
+  co_await race(std::move(tasks));
 }
 
 Task<> BusState::relay() {
