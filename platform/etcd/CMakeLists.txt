@@ -11,13 +11,14 @@ skerry_library(platform_etcd
     api/auth_service.cc api/cluster_service.cc api/health_pages.cc api/json_gateway.cc api/kv_service.cc
     api/lease_service.cc api/lock_service.cc api/maintenance_service.cc api/range_pieces.cc api/watch_service.cc
     state/access_check.cc auth/auth_store.cc auth/credentials.cc auth/key_set.cc auth/password.cc auth/token_table.cc
-    backup/bolt_file.cc backup/database_file.cc backup/sha256.cc
+    backup/bolt_file.cc backup/database_file.cc internal/sha256.cc
     engine/committer.cc engine/election.cc engine/engine.cc engine/engine_metrics.cc engine/watch_session.cc
     protocol/key_range.cc mvcc/mvcc_store.cc
     protocol/errors.cc protocol/request_check.cc
     state/kv_executor.cc state/lease_table.cc state/state_machine.cc
     storage/durable_log.cc storage/snapshot_file.cc storage/snapshot_source.cc
     watch/watch_hub.cc watch/watch_output.cc
+    stored_data.cc
   DEPS skerry::async skerry::base skerry::disk skerry::grpc skerry::grpc_services skerry::http skerry::net
     skerry::resilience skerry::telemetry skerry_platform_etcd_storage
   PRIVATE_DEPS skerry::auth OpenSSL::Crypto

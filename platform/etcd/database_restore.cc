@@ -2,7 +2,7 @@
 #include "platform/etcd/database_restore.h"
 
 #include "platform/etcd/backup/database_file.h"
-#include "platform/etcd/backup/sha256.h"
+#include "platform/etcd/internal/sha256.h"
 #include "platform/etcd/storage/snapshot_file.h"
 
 namespace skerry::platform::etcd {

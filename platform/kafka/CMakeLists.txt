@@ -21,7 +21,7 @@ skerry_library(platform_kafka
     broker/list_offsets.cc broker/metadata.cc broker/offsets.cc broker/produce.cc broker/topics.cc
     group/group.cc group/group_calls.cc group/group_coordinator.cc group/group_members.cc group/group_table.cc
     protocol/api_key.cc protocol/header.cc
-    broker/security.cc broker/topic_ids.cc broker/users.cc
+    broker/security.cc broker/topic_ids.cc broker/users.cc stored_data.cc
   DEPS skerry::async skerry::base skerry::disk skerry::net skerry::platform_kafka_errors skerry::platform_kafka_log
        skerry::platform_kafka_records skerry::platform_kafka_sasl skerry::telemetry
   TESTS

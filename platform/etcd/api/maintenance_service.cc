@@ -3,7 +3,7 @@
 
 #include "platform/etcd/api/services.h"
 #include "platform/etcd/api/until_stopped.h"
-#include "platform/etcd/backup/sha256.h"
+#include "platform/etcd/internal/sha256.h"
 #include "platform/etcd/protocol/errors.h"
 #include "platform/etcd/protocol/version.h"
 #include "skerry/async/blocking.h"

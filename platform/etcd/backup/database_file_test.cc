@@ -7,8 +7,8 @@
 
 #include <string>
 
-#include "platform/etcd/backup/sha256.h"
 #include "platform/etcd/database_restore.h"
+#include "platform/etcd/internal/sha256.h"
 #include "platform/etcd/storage/durable_log.h"
 #include "platform/etcd/testing/proto_text.h"
 #include "platform/etcd/testing/state_fixture.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/etcd/backup/sha256.h"
+#include "platform/etcd/internal/sha256.h"
 
 #include <openssl/evp.h>
 
