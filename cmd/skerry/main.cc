@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "cmd/skerry/backup/backup_commands.h"
 #include "cmd/skerry/check/check_command.h"
 #include "cmd/skerry/collector/collector_command.h"
 #include "cmd/skerry/commit.h"
@@ -424,10 +425,10 @@ int main(int argc, char** argv) {
   AlertingCommands alerting(app);
   ConsoleCommands console(app);
   ControlCommands control(app);
+  BackupCommands backups(app);
 
   RulesOptions rules;
   CLI::App* rules_command = add_rules_command(app, rules);
-
   DashboardArguments mcp;
   CLI::App* mcp_command = add_mcp_command(app, mcp);
 
@@ -449,5 +450,6 @@ int main(int argc, char** argv) {
   if (const std::optional<int> exit_code = console.run()) return *exit_code;
   if (const std::optional<int> exit_code = control.run()) return *exit_code;
   if (const std::optional<int> exit_code = alerting.run()) return *exit_code;
+  if (const std::optional<int> exit_code = backups.run()) return *exit_code;
   return run_ctl(ctl);
 }

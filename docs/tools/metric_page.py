@@ -29,7 +29,7 @@ TITLES = {
     "platform/sidecar": "Sidecars", "platform/collector": "The collector",
     "platform/etcd": "The registry", "platform/gateway": "The gateway", "platform/kafka": "The broker",
     "skerry/amqp": "AMQP", "skerry/grpc": "gRPC", "skerry/http": "HTTP", "skerry/net": "TLS", "skerry/otlp": "OTLP",
-    "skerry/schedule": "Recurring jobs",
+    "skerry/schedule": "Recurring jobs", "platform/backup": "Backups",
     "skerry/queue": "Work queues", "skerry/saga": "Sagas", "skerry/sql": "SQL", "skerry/telemetry": "Every process"}
 # What stands before the name: a call such as gauge_callback(, or the type in a snapshot.
 BEFORE = re.compile(r"\b(?:(counter|gauge|histogram)(?:s|_callback)?\(|MetricType::k(\w+),)\s*(prefix \+ )?$")

@@ -38,6 +38,7 @@ DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal,
 
 Task<> DevSession::run() {
   co_await lock_data_directory();
+  co_await backup::prepare_data_directory(settings_);
   remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();
@@ -90,6 +91,7 @@ PlatformOptions DevSession::platform_options() {
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
   platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
+  platform.dashboard.groups.push_back(backups_);
   return platform;
 }
 
@@ -126,6 +128,8 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope, [this] { return race(housekeeping(), stop_.wait()); });
   run_beside(scope, [this] { return race(watch_startup(), stop_.wait()); });
   run_beside(scope, [this] { return race(check_routes(), stop_.wait()); });
+  run_beside(scope,
+             [this] { return race(backups_->run(&announced_, &own_telemetry_.gateway->metrics()), stop_.wait()); });
   if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), stop_.wait()); });
 }
 
@@ -225,7 +229,9 @@ Task<> DevSession::housekeeping() {
   std::uint64_t reported_unsent = 0;
   for (;;) {
     co_await sleep(kHousekeepingInterval);
-    reap_orphans([this](pid_t pid) { return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid); });
+    reap_orphans([this](pid_t pid) {
+      return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid) || backups_->owns(pid);
+    });
     if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
       terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
       // The warning itself may have displaced a line.

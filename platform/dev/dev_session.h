@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "platform/backup/backup_schedule.h"
 #include "platform/dev/platform.h"
 #include "platform/dev/rebuilder.h"
 #include "platform/identity/identity_issuer.h"
@@ -59,6 +60,7 @@ class DevSession {
   Supervisor supervisor_;
   std::unique_ptr<Platform> platform_;
   std::optional<Rebuilder> rebuilder_;  // with --watch
+  std::shared_ptr<backup::BackupSchedule> backups_ = std::make_shared<backup::BackupSchedule>(settings_, terminal_);
   Event announced_;
   Event stop_;
   std::optional<Error> failure_;

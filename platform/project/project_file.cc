@@ -51,6 +51,7 @@ struct ProjectSections {
     fields.custom<std::vector<Policy>>("policies", "Who may call whom, under mutual TLS.");
     if (SettingShape* shape = fields.described()) shape->is_switch = false;
     fields.custom<ServiceDefaults>("service_defaults", "Keys for every service that does not set them.");
+    fields.custom<std::optional<BackupEntry>>("backup", "Scheduled backups of the data directory.");
   }
 };
 
@@ -158,6 +159,7 @@ ProjectFile read_for_manifests(const SettingValue& root, const boost::json::valu
   ProjectFile project;
   project.mtls = read_mtls_settings(unplaced);
   read_setting(unplaced["platform"]["broker"], project.broker);
+  if (root["backup"].is_mapping()) root["backup"].warn("the manifests take no backups; back up the volumes yourself");
   read_services(unplaced, typed, true, project);
   project.telemetry.alerts.services = collector::read_monitored_services(unplaced["services"]);
   project.triggers = read_triggers(root["triggers"].with(References::kVerbatim));
@@ -181,6 +183,7 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
       use == ProjectUse::kGateway && root["gateway"].is_mapping() && root["gateway"]["registry_config"].is_set();
   read_setting(is_whole ? root["platform"] : without_engines(root["platform"], needs_centre), project.platform);
   if (is_whole) read_setting(root["platform"]["broker"], project.broker);
+  if (is_whole && root["backup"].is_set()) read_setting(root["backup"], project.backup);
   if (const SettingValue section = root["gateway"]; use != ProjectUse::kCollector) {
     gateway::check_section(section);
     if (section.is_sound()) project.gateway = section.with(References::kVerbatim).json();

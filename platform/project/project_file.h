@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "platform/collector/telemetry_settings.h"
+#include "platform/project/backup_entry.h"
 #include "platform/project/mtls_settings.h"
 #include "platform/project/platform_entry.h"
 #include "platform/project/service_entry.h"
@@ -48,6 +49,7 @@ struct ProjectFile {
   /// The file as read_project_file() read it.
   std::string text = {};
   BrokerEntry broker = {};
+  std::optional<BackupEntry> backup = {};
 };
 
 /// Parses and validates the text. INVALID_ARGUMENT has a line for each mistake, with its position and its key.

@@ -2,6 +2,7 @@
 set_directory_properties(PROPERTIES LABELS conformance)
 add_subdirectory(auth)
 add_subdirectory(alerts)
+add_subdirectory(backup)
 add_subdirectory(registry)
 add_subdirectory(config)
 add_subdirectory(spring)

@@ -47,7 +47,8 @@ PLATFORM: dict[str, set[str]] = {
     "sidecar": {"project", "supervisor"},
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
-    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
+    "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
+    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")
@@ -57,7 +58,7 @@ CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
     "nghttp2/": ("skerry/http/",),
     "librdkafka/": ("skerry/kafka/",),
-    "sqlite3.h": ("skerry/sql/",),
+    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc"),
     "libpq-fe.h": ("skerry/sql/",),
 }
 

@@ -142,11 +142,16 @@ class ApacheKafka:
             file.write(SETTINGS.format(broker=broker, controller=controller, more=more, directory=self.directory))
             file.writelines(line + "\n" for line in self.settings)
         run_tool("kafka.tools.StorageTool", "format", "--cluster-id", CLUSTER_ID, "--config", path)
+        self.start()
+        return self
+
+    def start(self):
+        """Also after the process has ended, with the same ports and data."""
+        path, broker = os.path.join(self.directory, "server.properties"), int(self.address.rpartition(":")[2])
         self.process = Process(self.command + java("kafka.Kafka", path, options=["-Xmx512m"]),
                                limit=START_LIMIT_SECONDS)
         self.process.wait_until("Apache Kafka serves", lambda: is_listening(broker) and "127.0.0.1" in run_tool(
             "kafka.admin.BrokerApiVersionsCommand", "--bootstrap-server", self.address))
-        return self
 
     def __exit__(self, *_):
         self.process.close()

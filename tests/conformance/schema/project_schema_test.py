@@ -15,7 +15,8 @@ import yaml
 
 ROOT = Path(__file__).resolve().parents[3]
 SKERRY = Path(sys.argv.pop(1)).resolve()
-SECTION = re.compile(r"(?m)^((platform|gateway|telemetry|triggers|policies|service_defaults):|services:\s+[-\[#])")
+SECTION = re.compile(
+    r"(?m)^((platform|gateway|telemetry|triggers|backup|policies|service_defaults):|services:\s+[-\[#])")
 
 
 def project_texts() -> Iterator[tuple[Path, str]]:

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A directory of backups: their names, which is the newest, and which have expired.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "platform/backup/manifest.h"
+
+namespace skerry::platform::backup {
+
+/// A backup has this name until it is complete and verified, and again while it is deleted.
+inline constexpr const char* kUnfinishedFolder = ".unfinished";
+
+struct Listed {
+  std::string name;
+  std::string taken_at = {};
+  std::string source = {};
+  std::uint64_t bytes = 0;
+  /// Why its manifest cannot be read. Only the name is set then.
+  std::string problem = {};
+};
+BOOST_DESCRIBE_STRUCT(Listed, (), (name, taken_at, source, bytes, problem))
+
+/// With two zeros, nothing expires.
+struct Retention {
+  std::uint16_t keep = 0;
+  /// The last backup of each of the latest days, in UTC, that have one.
+  std::uint16_t keep_daily = 0;
+};
+
+/// "20260301T030000.000Z", which every file system accepts.
+std::string backup_name(std::string taken_at);
+
+/// The folders that have such a name, oldest first.
+Result<std::vector<Listed>> list_backups(const Path& directory);
+
+/// `path` if it is a backup, or else the newest backup in it.
+Result<Path> choose_backup(const Path& path);
+
+/// Pure. Only readable backups of the same data directory expire, and only those from before `latest`.
+std::vector<std::string> expired_backups(const std::vector<Listed>& backups, const Manifest& latest,
+                                         Retention retention);
+
+/// The caller holds the lock of the directory.
+Result<> remove_backup(const Path& directory, const std::string& name);
+
+}  // namespace skerry::platform::backup

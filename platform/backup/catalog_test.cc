@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/catalog.h"
+
+#include <gtest/gtest.h>
+
+namespace skerry::platform::backup {
+namespace {
+
+using Names = std::vector<std::string>;
+
+Names expired(const std::string& latest, Retention retention) {
+  const std::vector<Listed> backups{
+      {.name = "unreadable", .problem = "damaged"}, {"a", "2026-01-01T10:00:00.000Z", "/shop"},
+      {"b", "2026-01-05T10:00:00.000Z", "/shop"},   {"c", "2026-01-05T20:00:00.000Z", "/shop"},
+      {"d", "2026-01-09T10:00:00.000Z", "/shop"},   {"other", "2026-01-09T15:00:00.000Z", "/blog"},
+      {"e", "2026-01-09T20:00:00.000Z", "/shop"}};
+  return expired_backups(backups, {.taken_at = latest, .source = "/shop"}, retention);
+}
+
+constexpr const char* kLatest = "2026-01-09T20:00:00.000Z";
+
+TEST(BackupRetention, keeps_everything_without_a_rule) { EXPECT_EQ(expired(kLatest, {}), Names()); }
+
+TEST(BackupRetention, counts_only_readable_backups_of_the_same_system) {
+  EXPECT_EQ(expired(kLatest, {.keep = 2}), (Names{"c", "b", "a"}));
+}
+
+TEST(BackupRetention, keeps_the_last_of_each_day_that_has_one) {
+  EXPECT_EQ(expired(kLatest, {.keep_daily = 2}), (Names{"d", "b", "a"}));
+  EXPECT_EQ(expired(kLatest, {.keep = 2, .keep_daily = 3}), Names{"b"});
+}
+
+TEST(BackupRetention, keeps_the_latest_after_the_clock_was_set_back) {
+  EXPECT_EQ(expired("2026-01-05T10:00:00.000Z", {.keep = 1}), Names{"a"});
+}
+
+}  // namespace
+
+}  // namespace skerry::platform::backup

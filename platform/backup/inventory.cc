@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/inventory.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+
+#include "platform/backup/log_snapshot.h"
+#include "skerry/disk/posix_disk.h"
+
+namespace skerry::platform::backup {
+namespace {
+
+constexpr std::string_view kSqliteHeader("SQLite format 3\0", 16);
+
+// Telemetry, and what describes the processes of one run or is left of a restore. With its registry cache, a restored
+// service would call the instances of the original system.
+bool is_left_out(const Path& name) {
+  const std::string& text = name.native();
+  return text == "traces" || text == "lock" || text == kElsewhereFolder || text.starts_with("restore.") ||
+         text == "kafka/lock" || text.starts_with("endpoints.") ||
+         (name.parent_path() == "mtls" && text != "mtls/authority") || name.filename() == "lost+found" ||
+         name.filename() == "registry-cache.json";
+}
+
+/// "a.db" for "a.db-wal"; empty for a name that SQLite gives to none of its journals.
+std::string owner_of_journal(const std::string& name) {
+  for (const std::string_view suffix : {"-wal", "-shm", "-journal"}) {
+    if (name.ends_with(suffix)) return name.substr(0, name.size() - suffix.size());
+  }
+  return {};
+}
+
+class Walk {
+ public:
+  Walk(const Sources& sources, const Databases& in_use) : sources_(sources), in_use_(in_use) {}
+
+  Result<Inventory> run() && {
+    Result<> done = add_children(sources_.data, {});
+    for (const Path& path : sources_.elsewhere) {
+      if (done && !is_covered(path)) done = add_elsewhere(path);
+    }
+    if (!done) return fail(std::move(done));
+    return std::move(found_);
+  }
+
+ private:
+  bool is_covered(const Path& path) const {
+    return std::ranges::any_of(roots_, [&](const Path& root) { return lies_within(path, root); });
+  }
+
+  Result<> add_elsewhere(const Path& path) {
+    std::error_code failed;
+    if (!std::filesystem::exists(path, failed) && !failed) {
+      found_.warnings.push_back(path.string() + " does not exist, so it is not in the backup");
+      return {};
+    }
+    Path name = kElsewhereFolder;
+    for (const Path& part : path.relative_path()) {
+      if (parents_.insert(name).second) found_.items.push_back({{}, {name, Kind::kFolder, S_IRWXU}});
+      name /= part;
+    }
+    roots_.insert(path);
+    return add(path, name);
+  }
+
+  Result<> add_children(const Path& folder, const Path& name) {
+    Result<std::vector<std::string>> children = names_in(folder);
+    if (!children) return fail(std::move(children));
+    for (const std::string& child : *children) {
+      const Path source = folder / child;
+      if (is_left_out(name / child) || source == sources_.destination || roots_.contains(source)) continue;
+      // A running service may delete its files at any time.
+      if (Result<> added = add(source, name / child); !added && added.error().code() != Code::kNotFound) return added;
+    }
+    return {};
+  }
+
+  Result<> add(const Path& source, const Path& name) {
+    struct stat status{};
+    if (::lstat(source.c_str(), &status) != 0) return fail(system_error(errno, "cannot read " + source.string()));
+    if (found_.items.size() >= kMaxEntries) {
+      return fail(
+          Error::resource_exhausted("there are more than {} files, such as {}; move some out of the data directory",
+                                    kMaxEntries, source.string()));
+    }
+    if (S_ISLNK(status.st_mode)) return add_link(source, name);
+    Entry entry{name, Kind::kFolder, static_cast<std::uint16_t>(status.st_mode & ACCESSPERMS), status.st_mtime};
+    if (S_ISDIR(status.st_mode)) {
+      found_.items.push_back({source, std::move(entry)});
+      return name == kRegistryFolder || name == kBrokerLogFolder ? Result<>() : add_children(source, name);
+    }
+    // Sockets and pipes hold no data.
+    if (!S_ISREG(status.st_mode) || with_journals_.contains(owner_of_journal(source))) return {};
+    Result<bool> database = is_database(source, status);
+    if (!database) return fail(std::move(database));
+    entry.kind = *database ? Kind::kDatabase : Kind::kFile;
+    entry.bytes = static_cast<std::uint64_t>(status.st_size);
+    // A database is empty while it is created.
+    if (*database || entry.bytes == 0) with_journals_.insert(source);
+    if (*database && !found_.databases.emplace(FileId(status.st_dev, status.st_ino), name).second) {
+      return fail(Error::failed_precondition(
+          "{} is a second hard link to a database, which SQLite does not support; remove one", source.string()));
+    }
+    found_.items.push_back({source, std::move(entry)});
+    return {};
+  }
+
+  // Operators move a store or a service's folder to another disk, and leave a link.
+  Result<> add_link(const Path& source, const Path& name) {
+    std::error_code failed;
+    const Path text = std::filesystem::read_symlink(source, failed);
+    if (failed) return fail(system_error(failed.value(), "cannot read " + source.string()));
+    const Path target = resolved(source);
+    const bool is_store = !name.has_parent_path() || name.parent_path() == "services" || name == kBrokerLogFolder;
+    struct stat status{};
+    const bool exists = ::stat(target.c_str(), &status) == 0;
+    if (!exists && is_store) {
+      return fail(
+          Error::failed_precondition("the link {} leads to {}, which cannot be read; mount its disk or remove the link",
+                                     source.string(), text.string()));
+    }
+    if (exists && !is_covered(target) && target != sources_.destination) {
+      if (is_store || is_database(target, status).value_or(false)) {
+        roots_.insert(target);
+        return add(target, name);
+      }
+    }
+    if (text.is_absolute() || !is_covered(target)) {
+      found_.warnings.push_back(fmt::format("{} is saved only as a link to {}", name.string(), text.string()));
+    }
+    found_.items.push_back({source, {.path = name, .kind = Kind::kLink, .target = text}});
+    return {};
+  }
+
+  Result<bool> is_database(const Path& file, const struct stat& status) const {
+    if (in_use_.contains({status.st_dev, status.st_ino})) return true;
+    if (!S_ISREG(status.st_mode) || file.native().ends_with("-shm")) return false;
+    Result<std::string> header = disk::PosixDisk().read(file, 0, kSqliteHeader.size());
+    if (!header) return fail(std::move(header));
+    return *header == kSqliteHeader;
+  }
+
+  const Sources& sources_;
+  const Databases& in_use_;
+  Inventory found_;
+  /// Everything below these is walked.
+  std::set<Path> roots_{sources_.data};
+  /// The folders that lead to a path of Sources::elsewhere.
+  std::set<Path> parents_;
+  std::set<std::string> with_journals_;
+};
+
+}  // namespace
+
+Result<Inventory> take_inventory(const Sources& sources, const Databases& in_use) {
+  return Walk(sources, in_use).run();
+}
+
+}  // namespace skerry::platform::backup

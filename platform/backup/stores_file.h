@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// DATA/stores.json says where the system keeps data besides its data directory. Each start writes it, so that a backup
+// needs neither the project file nor its secrets. It holds no URLs, which may have passwords.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "platform/backup/files.h"
+#include "skerry/base/json.h"
+
+namespace skerry::platform {
+struct DevSettings;
+}
+
+namespace skerry::platform::backup {
+
+inline constexpr const char* kStoresFile = "stores.json";
+
+struct Stores {
+  /// Absolute paths of files and folders.
+  std::set<std::string> paths = {};
+  /// External databases and brokers: without them from the same moment, a restore loses or repeats events.
+  std::set<std::string> coupled = {};
+  /// The other external engines.
+  std::set<std::string> independent = {};
+};
+BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent))
+
+Result<> write_stores(const DevSettings& settings);
+/// NOT_FOUND if no system has written the file.
+Result<Stores> read_stores(const Path& data);
+
+}  // namespace skerry::platform::backup

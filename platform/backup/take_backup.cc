@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/take_backup.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <map>
+
+#include "platform/backup/cut.h"
+#include "platform/backup/restore.h"
+#include "platform/backup/stores_file.h"
+#include "platform/backup/verify.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/internal/rfc3339.h"
+#include "skerry/base/version.h"
+#include "skerry/disk/posix_disk.h"
+
+namespace skerry::platform::backup {
+namespace {
+
+// A cut keeps every segment of the broker open.
+void raise_descriptor_limit() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
+Result<Stores> find_stores(const Path& data, std::vector<std::string>& warnings) {
+  Result<Stores> stores = read_stores(data);
+  if (stores || stores.error().code() != Code::kNotFound) return stores;
+  std::error_code ignored;
+  const auto has = [&](const char* name) { return std::filesystem::exists(data / name, ignored); };
+  if (!has(kRegistryFolder) && !has(kBrokerLogFolder) && !(has("services") && has("lock"))) {
+    return fail(Error::not_found("{} is not the data directory of a system; name that with --data", data.string()));
+  }
+  warnings.push_back(
+      fmt::format("the system wrote no {}, so data outside its data directory may be missing", kStoresFile));
+  return Stores();
+}
+
+Result<Sources> find_sources(const BackupOptions& options, std::vector<std::string>& warnings) {
+  Sources sources{.data = resolved(options.data), .destination = resolved(options.directory)};
+  if (Result<> whole = check_restore_finished(sources.data); !whole) return fail(std::move(whole));
+  Result<Stores> stores = find_stores(sources.data, warnings);
+  if (!stores) return fail(std::move(stores));
+  if (lies_within(sources.destination, sources.data)) {
+    return fail(
+        Error::invalid_argument("{} is inside the data directory, and would be lost with it; choose another directory",
+                                options.directory.string()));
+  }
+  if (!stores->coupled.empty() && !options.partial) {
+    return fail(Error::failed_precondition(
+        "the system keeps data in {}, which this command does not save, and parts from different moments lose events; "
+        "follow docs/operate/backups-external.md, and pass --partial or set backup.partial to save the rest",
+        fmt::format("{}", fmt::join(stores->coupled, " and "))));
+  }
+  for (const auto* engines : {&stores->coupled, &stores->independent}) {
+    for (const std::string& engine : *engines)
+      warnings.push_back(fmt::format("the data in {} is not in the backup", engine));
+  }
+  stores->paths.insert(options.include.begin(), options.include.end());
+  for (const std::string& path : stores->paths) sources.elsewhere.insert(resolved(path));
+  return sources;
+}
+
+std::uint64_t bytes_of(const Cut& cut) {
+  std::uint64_t bytes = 0;
+  for (const SqliteSnapshot& database : cut.databases) bytes += database.bytes();
+  for (const PinnedFile& file : cut.logs) bytes += file.bytes;
+  for (const Item& item : cut.inventory.items) bytes += item.entry.kind == Kind::kFile ? item.entry.bytes : 0;
+  return bytes;
+}
+
+// A database's write-ahead log grows while its snapshot lasts, so this comes first and leaves syncing for later.
+Result<> copy_databases(Cut& cut, const Path& data, Manifest& manifest) {
+  std::map<Path, std::string> names;
+  for (const Item& item : cut.inventory.items) {
+    if (item.entry.kind == Kind::kDatabase) names[item.source] = item.entry.path;
+  }
+  std::ranges::sort(cut.databases, {},
+                    [](const SqliteSnapshot& one) { return std::pair(!one.blocks_writers(), one.bytes()); });
+  for (SqliteSnapshot& database : cut.databases) {
+    const Path copy = data / names[database.file()];
+    Result<> done = make_private_folder(copy.parent_path());
+    if (done) done = database.copy_to(copy);
+    if (!done) return done;
+    if (!database.blocks_writers()) continue;
+    manifest.warnings.push_back(fmt::format(
+        "writes to {} waited {} ms for its copy; avoid that with pragma journal_mode = wal", names[database.file()],
+        std::chrono::ceil<std::chrono::milliseconds>(system_now() - cut.time).count()));
+  }
+  return {};
+}
+
+Result<Content> save_item(const Item& item, const Path& copy) {
+  const Entry& entry = item.entry;
+  if (entry.kind == Kind::kFile && entry.bytes > 0) return read_content(item.source, copy);
+  Result<> done;
+  // An empty file may have become a database since the cut.
+  if (entry.kind == Kind::kFile) {
+    if (auto created = disk::PosixDisk().create(copy); !created) return fail(std::move(created));
+  }
+  if (entry.kind == Kind::kFolder) done = make_private_folder(copy);
+  if (entry.kind == Kind::kDatabase) done = sync_gradually(copy);
+  if (!done) return fail(std::move(done));
+  return entry.has_content() ? read_content(copy) : Content();
+}
+
+Result<> save_cut(Cut cut, const Path& backup, Manifest manifest) {
+  manifest.taken_at = format_rfc3339<std::chrono::milliseconds>(cut.time);
+  manifest.pause_ms = std::chrono::ceil<std::chrono::milliseconds>(cut.pause).count();
+  manifest.warnings.insert(manifest.warnings.end(), cut.inventory.warnings.begin(), cut.inventory.warnings.end());
+  const Path data = backup / kDataFolder;
+  Result<> done = check_space(backup, bytes_of(cut));
+  if (done) done = make_private_folder(data);
+  if (done) done = copy_databases(cut, data, manifest);
+  if (!done) return done;
+  const auto add = [&manifest](Entry entry, Content content) {
+    entry.bytes = content.bytes;
+    entry.sha256 = std::move(content.sha256);
+    manifest.entries.push_back(std::move(entry));
+  };
+  for (const Item& item : cut.inventory.items) {
+    Result<Content> content = save_item(item, data / item.entry.path);
+    // Its service has deleted it since the cut.
+    if (!content && content.error().code() == Code::kNotFound && item.entry.kind == Kind::kFile) continue;
+    if (!content) return fail(std::move(content));
+    add(item.entry, *std::move(content));
+  }
+  for (const PinnedFile& file : cut.logs) {
+    Result<Content> content = file.copy_to(data / file.path);
+    if (!content) return fail(std::move(content));
+    add({.path = file.path, .modified = std::chrono::system_clock::to_time_t(cut.time)}, *std::move(content));
+  }
+  done = sync_folders(data, manifest);
+  return done ? write_manifest(backup, manifest) : done;
+}
+
+Result<> remove_expired(const Path& directory, Retention retention, TakenBackup& taken) {
+  Result<std::vector<Listed>> backups = list_backups(directory);
+  if (!backups) return fail(std::move(backups));
+  for (const Listed& backup : *backups) {
+    if (!backup.problem.empty())
+      taken.manifest.warnings.push_back(
+          fmt::format("the backup {} cannot be read, and never expires: {}", backup.name, backup.problem));
+  }
+  taken.removed = expired_backups(*backups, taken.manifest, retention);
+  for (const std::string& name : taken.removed) {
+    if (Result<> removed = remove_backup(directory, name); !removed) return removed;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<TakenBackup> take_backup(const BackupOptions& options) {
+  Manifest manifest{.version = std::string(kVersion)};
+  Result<Sources> sources = find_sources(options, manifest.warnings);
+  if (!sources) return fail(std::move(sources));
+  manifest.source = sources->data;
+  const Path& directory = sources->destination;
+  if (Result<> made = make_private_folder(directory); !made) return fail(std::move(made));
+  Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(directory);
+  if (!lock && lock.error().code() == Code::kFailedPrecondition) {
+    return fail(Error::failed_precondition("another backup is being written to {}; wait until it has ended",
+                                           directory.string()));
+  }
+  if (!lock) return fail(std::move(lock));
+
+  const Path unfinished = directory / kUnfinishedFolder;
+  // If this fails, so does the next backup, which then names the cause.
+  const Defer clean_up([&] { (void)remove_tree(unfinished); });
+  Result<> done = remove_tree(unfinished);
+  if (done) done = make_private_folder(unfinished);
+  if (!done) return fail(std::move(done));
+  raise_descriptor_limit();
+  Result<Cut> cut = take_cut(*sources, options.lock_timeout);
+  if (!cut) return fail(std::move(cut));
+  if (Result<> saved = save_cut(*std::move(cut), unfinished, std::move(manifest)); !saved)
+    return fail(std::move(saved));
+  Result<Manifest> verified = verify_backup(unfinished);
+  if (!verified)
+    return fail(std::move(verified).error().annotate("the copy failed its check, so the original may be damaged"));
+
+  const Path path = directory / backup_name(verified->taken_at);
+  disk::PosixDisk disk;
+  done = disk.rename(unfinished, path);
+  if (done) done = disk.sync_directory(directory);
+  if (!done) return fail(std::move(done));
+  TakenBackup taken{path, *std::move(verified)};
+  done = remove_expired(directory, options.retention, taken);
+  if (!done) return fail(std::move(done).error().annotate(path.string() + " is complete, but older backups remain"));
+  return taken;
+}
+
+}  // namespace skerry::platform::backup

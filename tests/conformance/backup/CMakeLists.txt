@@ -1,0 +1,8 @@
+# Backups of the shop under load, restored and audited. ./dev conformance takes 20, and ./dev test one.
+add_test(NAME conformance.backup.moments
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/moments_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+# The steps of docs/operate/backups-external.md.
+add_test(NAME conformance.backup.postgres_and_kafka
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/external_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(conformance.backup.moments conformance.backup.postgres_and_kafka PROPERTIES
+  TIMEOUT 1800 SKIP_RETURN_CODE 77 SKERRY_NEEDS programs ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
