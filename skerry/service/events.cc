@@ -26,7 +26,15 @@ void connect_service_bus(Service& app, ServiceState& state) {
   } else if (transport != "kafka") {
     state.refuse(Error::invalid_argument("SKERRY_EVENTS: expected kafka or http, got '{}'", transport));
   }
-  if (database != nullptr) events::internal::add_waiting_routes(app.admin_routes(), *database, bus->options());
+  const bool exposes =
+      app.flag("--expose-waiting-events", false, "Show and change waiting events on an admin port beyond loopback",
+               "SKERRY_EXPOSE_WAITING_EVENTS");
+  if (database != nullptr) {
+    const std::string& host = state.options().admin.host;
+    const Result<net::Address> address = net::Address::from_ip(host, 0);
+    const bool is_local = address ? address->is_loopback() : host == "localhost";
+    events::internal::add_waiting_routes(app.admin_routes(), *database, bus->options(), is_local || exposes);
+  }
   state.add_first_start_hook(
       [&app, bus, database, brokers] { return bus->open(database, brokers, app.kafka_properties()); });
   app.background("events", [bus] { return bus->run(); });

@@ -3,11 +3,13 @@
 
 import re
 import shutil
+import signal
 import subprocess
 
 import chromium
 import operating
 import running
+import standalone
 from running import wait_until
 
 LETTERS = "events/dead-letters/parcels/courier"
@@ -189,6 +191,26 @@ class Courier(operating.Operating):
         self.problem(problem)
         self.assertEqual(self.ctl("catch-up", "courier", "--dismiss"), {"dismissed": 3})
         self.assertEqual(self.ctl("catch-up", "courier"), {"topics": []})
+
+
+class ExposedAdminPort(standalone.Standalone):
+    def test_only_counts_are_served_until_the_service_opts_in(self):
+        broker = standalone.Broker(self.folder)
+        broker.start()
+        self.addCleanup(broker.kill)
+        for variables, status in (({}, 403), ({"SKERRY_EXPOSE_WAITING_EVENTS": "true"}, 200)):
+            address = running.free_address()
+            courier = self.start(standalone.binary("e2e-courier"), "--admin", address.replace("127.0.0.1", "0.0.0.0"),
+                                 "--kafka", broker.address, "--etcd", "none", "--otlp", "none", **variables)
+            courier.admin = f"http://{address}"
+            courier.wait_for('"admin":')
+            courier.wait_until("it is ready", courier.ready)
+            for method, path, expected in (("GET", "", 200), ("GET", "/counts", 200), ("GET", "/outbox", status),
+                                           ("POST", "/scheduled/send-all", status), ("POST", "/dismiss-gaps", status)):
+                answer = running.request(courier.admin, method, f"/debug/waiting-events{path}")
+                self.assertEqual(answer.status, expected, (path, answer.body))
+            courier.send_signal(signal.SIGTERM)
+            courier.wait()
 
 
 if __name__ == "__main__":

@@ -19,6 +19,12 @@ Result<> refuse_web_pages(const http::Request& request) {
   return fail(Error::permission_denied("web pages cannot change events; use the dashboard or skerry ctl"));
 }
 
+Task<http::Response> refuse_access(http::Request) {
+  co_return Error::permission_denied(
+      "the service's admin port is not on loopback, so it neither shows nor changes events; protect the port and set "
+      "SKERRY_EXPOSE_WAITING_EVENTS=true, or use skerry ctl with --database");
+}
+
 Task<http::Response> count_waiting(sql::Database& database) {
   std::map<std::string, std::int64_t> counts;
   for (const WaitingPlace place : kWaitingPlaces) {
@@ -67,12 +73,17 @@ Task<http::Response> forget_gaps(sql::Database& database, http::Request request)
 
 }  // namespace
 
-void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options) {
+void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options, bool allows_access) {
   const std::string root = "/debug/waiting-events";
   routes.get(root, [&database, &options](http::Request) { return report_gaps(database, options.inbox_retention); });
+  routes.get(root + "/counts", [&database](http::Request) { return count_waiting(database); });
+  if (!allows_access) {
+    routes.get(root + "/{rest...}", refuse_access);
+    routes.post(root + "/{rest...}", refuse_access);
+    return;
+  }
   routes.post(root + "/dismiss-gaps",
               [&database](http::Request request) { return forget_gaps(database, std::move(request)); });
-  routes.get(root + "/counts", [&database](http::Request) { return count_waiting(database); });
   for (const WaitingPlace place : kWaitingPlaces) {
     const WaitingEvents events(database, place);
     const auto by_id = [events](decltype(&WaitingEvents::show) action) {

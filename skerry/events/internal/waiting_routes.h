@@ -17,7 +17,7 @@
 
 namespace skerry::events::internal {
 
-/// The database and the options must outlive the routes.
-void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options);
+/// The database and the options must outlive the routes. Without `allows_access`, only the root and the counts answer.
+void add_waiting_routes(http::Routes& routes, sql::Database& database, const BusOptions& options, bool allows_access);
 
 }  // namespace skerry::events::internal
