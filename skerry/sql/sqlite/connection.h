@@ -32,7 +32,7 @@ inline constexpr int kMaxCachedParameters = 2'000;
 
 /// The size from which writes pause so that the write-ahead log can be emptied, and the longest such pause.
 inline constexpr std::uintmax_t kMaxWalBytes = 64U << 20U;
-inline constexpr std::chrono::seconds kMaxWalPause{1};
+inline constexpr std::chrono::milliseconds kMaxWalPause{700};
 
 /// A connection logs each hazard once, and at most this many.
 inline constexpr std::size_t kMaxLoggedHazards = 100;
