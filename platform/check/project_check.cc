@@ -18,7 +18,6 @@
 #include "platform/settings/fields.h"
 #include "platform/settings/nearest_key.h"
 #include "platform/settings/settings_document.h"
-#include "platform/settings/yaml_positions.h"
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/internal/url_parts.h"
@@ -246,10 +245,7 @@ Result<ExaminedProject> check_project(const std::string& path, const CheckOption
   });
   if (!checked) return fail(std::move(checked));
   ProjectFile& project = examined->project;
-  for (const LocatedMessage& warning : locate_messages(project.text, std::exchange(project.warnings, {}))) {
-    project.warnings.push_back(
-        fmt::format("{}: line {}, column {}: {}", path, warning.line, warning.column, warning.message));
-  }
+  project.warnings = project.source.locate(project.warnings);
   return examined;
 }
 
@@ -257,7 +253,7 @@ Result<ProjectFile> read_checked_project(const std::string& path, const CheckOpt
   Result<ExaminedProject> examined = check_project(path, options);
   if (!examined) return fail(std::move(examined));
   if (examined->mistakes.empty()) return std::move(examined->project);
-  return fail(Error::invalid_argument("{}", located_lines(path, examined->project.text, examined->mistakes)));
+  return fail(Error::invalid_argument("{}", examined->project.source.located_lines(examined->mistakes)));
 }
 
 }  // namespace skerry::platform

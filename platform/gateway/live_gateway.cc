@@ -12,6 +12,7 @@
 #include "platform/gateway/reload/referenced_files.h"
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/routing/advertised_routes.h"
+#include "platform/settings/project_source.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -51,6 +52,13 @@ std::map<std::string, std::string> signatures_of(const std::set<std::string>& fi
   std::map<std::string, std::string> signatures;
   for (const std::string& file : files) signatures[file] = file_signature(file);
   return signatures;
+}
+
+/// The project file, its overlays and its files of variables. Blocks.
+std::set<std::string> files_of_project(const std::string& file) {
+  if (file_signature(file).empty()) return {};
+  const std::vector<std::string> files = read_project_source(file, false).value_or(ProjectSource()).files;
+  return {files.begin(), files.end()};
 }
 
 bool follows_etcd(const GatewayOptions& settings, std::string_view centre) {
@@ -143,7 +151,16 @@ Task<> LiveGateway::follow(Scope* scope) {
 }
 
 Task<> LiveGateway::watch_file() {
-  const auto sign = [file = options_.file] { return file_signature(file); };
+  std::set<std::string> files{options_.file};
+  const auto list = [&files, file = options_.file] {
+    if (std::set<std::string> found = files_of_project(file); !found.empty()) files = std::move(found);
+  };
+  const auto sign = [&files] {
+    std::string all;
+    for (const std::string& file : files) all += file_signature(file);
+    return all;
+  };
+  co_await blocking(list);
   const auto read = [file = options_.file] { return read_gateway_section(file); };
   const std::string first = co_await blocking(sign);
   std::string seen = first;
@@ -153,6 +170,7 @@ Task<> LiveGateway::watch_file() {
     const std::string now = co_await blocking(sign);
     if (std::exchange(seen, now) != now || now == loaded) continue;
     Result<boost::json::value> section = co_await blocking(read).result();
+    co_await blocking(list);
     const std::string after = co_await blocking(sign);
     if (after != now) continue;
     // The first reading only catches a change during startup.

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "platform/gateway/settings.h"
@@ -18,7 +19,6 @@
 #include "platform/settings/json_schema.h"
 #include "platform/settings/nearest_key.h"
 #include "platform/settings/project_sections.h"
-#include "platform/settings/yaml_positions.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 #include "skerry/discovery/instance_traits.h"
@@ -51,6 +51,8 @@ struct ProjectSections {
     fields.custom<std::vector<Policy>>("policies", "Who may call whom, under mutual TLS.");
     if (SettingShape* shape = fields.described()) shape->is_switch = false;
     fields.custom<ServiceDefaults>("service_defaults", "Keys for every service that does not set them.");
+    fields.custom<std::vector<EnvFile>>("env_file",
+                                        "Files such as `.env` with the variables that this file refers to.");
   }
 };
 
@@ -125,7 +127,8 @@ void read_services(const SettingValue& root, const boost::json::value& typed, bo
   const std::vector<SettingValue> entries = list.elements();
   if (entries.size() > kMaxServices) return list.refuse(fmt::format("expected at most {} services", kMaxServices));
   for (const SettingValue& entry : entries) {
-    project.services.push_back(read_service(entry, typed.at("services").at(project.services.size()), for_pods));
+    project.services.push_back(
+        read_service(entry, typed.at("services").at(project.services.size()), for_pods, project.source.variables));
   }
   ServiceDefaults unused;
   read_setting(defaults, unused);
@@ -166,7 +169,8 @@ ProjectFile read_for_manifests(const SettingValue& root, const boost::json::valu
 }
 
 /// `typed` is the same document with numbers and booleans.
-ProjectFile read_sections(const SettingValue& root, const boost::json::value& typed, ProjectUse use) {
+ProjectFile read_sections(const SettingValue& root, const boost::json::value& typed, ProjectUse use,
+                          const Variables& variables) {
   if (!root.is_set())
     root.warn("the file is empty: there are no services and no routes, and the default retention applies");
   ProjectSections sections;
@@ -174,6 +178,7 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
   if (use == ProjectUse::kManifests) return read_for_manifests(root, typed);
   const bool is_whole = use == ProjectUse::kEverything;
   ProjectFile project;
+  project.source.variables = variables;
   project.mtls = read_mtls_settings(root);
   if (is_whole || use == ProjectUse::kTriggers) project.triggers = read_triggers(root["triggers"]);
   if (use == ProjectUse::kTriggers) return project;
@@ -192,22 +197,44 @@ ProjectFile read_sections(const SettingValue& root, const boost::json::value& ty
   return project;
 }
 
-Result<ExaminedProject> examine(const std::string& text, const std::filesystem::path& folder, ProjectUse use) {
+void warn_of_unread_variables(const SettingValue& root, const ProjectSource& source, ProjectUse use) {
+  if (!root.is_mapping() || source.files.empty()) return;
+  if (use == ProjectUse::kManifests) {
+    if (std::ranges::none_of(std::span(source.files).subspan(source.layers.size()), is_file)) return;
+    return root["env_file"].warn(
+        "`skerry deploy` does not read these files; put their variables into the Secret, and export those that the "
+        "manifests need");
+  }
+  if (root["env_file"].is_written() || !source.text.contains("${") || !is_file(root.rules().folder / ".env")) return;
+  const auto bytes = config::internal::read_small_file(root.rules().folder / ".env", config::kMaxYamlBytes);
+  Variables names;
+  for (const EnvAssignment& entry : parse_env_file(bytes.value_or("")).value_or(std::vector<EnvAssignment>())) {
+    if (entry.name != "PORT") names[entry.name] = "";
+  }
+  const Variables used = variables_used_in(source.text, names);
+  if (!used.empty())
+    root.warn(fmt::format(".env sets {}, but is not read; add the line `env_file: .env`", used.begin()->first));
+}
+
+Result<ExaminedProject> examine(const ProjectSource& source, const std::filesystem::path& folder, ProjectUse use) {
+  const std::string& text = source.text;
   const Result<boost::json::value> typed = config::parse_yaml(text);
   if (!typed) return fail(typed.error());
   const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
   const SettingValue root = document->root({}, {.folder = folder, .references = References::kExpanded});
-  ProjectFile project = read_sections(root, *typed, use);
+  ProjectFile project = read_sections(root, *typed, use, source.variables);
+  warn_of_unread_variables(root, source, use);
+  project.source = source;
   project.warnings = document->warnings();
   project.text = text;
   return ExaminedProject{std::move(project), document->mistakes()};
 }
 
-Result<ProjectFile> without_mistakes(Result<ExaminedProject> examined, std::string_view path) {
+Result<ProjectFile> without_mistakes(Result<ExaminedProject> examined) {
   if (!examined) return fail(std::move(examined));
   if (examined->mistakes.empty()) return std::move(examined->project);
-  return fail(Error::invalid_argument("{}", located_lines(path, examined->project.text, examined->mistakes)));
+  return fail(Error::invalid_argument("{}", examined->project.source.located_lines(examined->mistakes)));
 }
 
 }  // namespace
@@ -240,24 +267,24 @@ Result<std::string> find_program(const std::string& program, const std::string& 
 std::string project_file_schema() { return json_schema(shape_of<ProjectSections>(), "The project file of Skerry"); }
 
 Result<ProjectFile> parse_project_file(const std::string& text) {
-  return without_mistakes(examine(text, {}, ProjectUse::kEverything), {});
+  return without_mistakes(examine({.text = text, .layers = {{"", text}}}, {}, ProjectUse::kEverything));
 }
 
 Result<ExaminedProject> examine_project_file(const std::string& path, ProjectUse use) {
-  const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
-  if (!text) return fail(text.error());
-  Result<ExaminedProject> examined = examine(*text, std::filesystem::absolute(path).parent_path(), use);
+  const Result<ProjectSource> source = read_project_source(path, use != ProjectUse::kManifests);
+  if (!source) return fail(source.error());
+  Result<ExaminedProject> examined = examine(*source, std::filesystem::absolute(path).parent_path(), use);
   if (!examined) return fail(std::move(examined).error().annotate(path));
   return examined;
 }
 
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
-  return without_mistakes(examine_project_file(path, use), path);
+  return without_mistakes(examine_project_file(path, use));
 }
 
 Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path) {
   const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-  return without_mistakes(examine(project.text, folder, ProjectUse::kEverything), path);
+  return without_mistakes(examine(project.source, folder, ProjectUse::kEverything));
 }
 
 }  // namespace skerry::platform

@@ -24,6 +24,7 @@
 #include "platform/project/mtls_settings.h"
 #include "platform/project/platform_entry.h"
 #include "platform/project/service_entry.h"
+#include "platform/settings/project_source.h"
 #include "skerry/base/json.h"
 #include "skerry/events/internal/trigger.h"
 
@@ -45,9 +46,10 @@ struct ProjectFile {
   skerry::platform::collector::TelemetrySettings telemetry = {};
   /// May hold secrets.
   std::vector<events::internal::Trigger> triggers = {};
-  /// The file as read_project_file() read it.
+  /// The file with its overlays: `source.text`.
   std::string text = {};
   BrokerEntry broker = {};
+  ProjectSource source = {};
 };
 
 /// Parses and validates the text. INVALID_ARGUMENT has a line for each mistake, with its position and its key.
@@ -65,7 +67,7 @@ struct ExaminedProject {
   std::vector<std::string> mistakes;
 };
 
-/// Fails only if the file cannot be read or is no YAML.
+/// Fails only if read_project_source() does.
 Result<ExaminedProject> examine_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
 
 /// The JSON Schema of the project file.

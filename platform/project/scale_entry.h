@@ -30,6 +30,7 @@ struct LagEntry {
   std::chrono::milliseconds interval = ScalePolicy().lag_interval;
 
   void declare(Fields& fields);
+  bool operator==(const LagEntry&) const = default;
 };
 
 struct ScaleEntry {
@@ -45,6 +46,7 @@ struct ScaleEntry {
 
   void declare(Fields& fields);
   ScalePolicy policy() const;
+  bool operator==(const ScaleEntry&) const = default;
 };
 
 }  // namespace skerry::platform

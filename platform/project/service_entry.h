@@ -12,7 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/project/process_rules.h"
 #include "platform/project/scale_entry.h"
+#include "platform/settings/env_file.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform {
@@ -65,6 +67,15 @@ struct ServiceEntry {
   std::string unresponsive_timeout = {};
   std::string drain_timeout = {};
   bool restart_on_secret_change = false;
+  /// A command that does its work and exits. Its `health_check` is kNoHealthCheck, and dependents wait for its success.
+  bool once = false;
+  RestartRule restart = {};
+  ResourceLimits limits = {};
+  /// read_service() adds their variables to `env`, except for pods.
+  std::vector<EnvFile> env_files = {};
+  /// Patterns for the files below `watch` that count, and for the files and directories that do not.
+  std::vector<std::string> watch_files = {};
+  std::vector<std::string> watch_ignore = {};
 
   /// Leaves `env` and `config` to read_service(), and `slo` to the collector.
   void declare(Fields& fields);
@@ -73,8 +84,10 @@ struct ServiceEntry {
 };
 
 /// `typed` is the same entry with numbers and booleans, which `config` needs. With `for_pods`, `env` and `config` are
-/// checked but stay empty, because their references are resolved elsewhere.
-ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods);
+/// checked but stay empty, because their references are resolved elsewhere. `variables` are those of the project's
+/// `env_file`.
+ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods,
+                          const Variables& variables);
 
 /// Names become parts of registry keys and of URLs.
 Result<> check_service_name(std::string_view key, std::string_view name);

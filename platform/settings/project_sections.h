@@ -8,8 +8,8 @@
 
 namespace skerry::platform {
 
-inline constexpr std::array<std::string_view, 7> kProjectSections = {
-    "platform", "gateway", "services", "telemetry", "triggers", "policies", "service_defaults"};
+inline constexpr std::array<std::string_view, 8> kProjectSections = {
+    "platform", "gateway", "services", "telemetry", "triggers", "policies", "service_defaults", "env_file"};
 /// Keys with this prefix are the user's own, such as for YAML anchors.
 inline constexpr std::string_view kFreeSectionPrefix = "x-";
 

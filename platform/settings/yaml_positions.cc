@@ -75,13 +75,8 @@ std::vector<LocatedMessage> locate_messages(std::string_view yaml, const std::ve
   return all;
 }
 
-std::string located_lines(std::string_view file, std::string_view yaml, const std::vector<std::string>& messages) {
-  std::string lines;
-  for (const auto& [line, column, message] : locate_messages(yaml, messages)) {
-    if (!lines.empty()) lines += '\n';
-    lines += fmt::format("{}{}line {}, column {}: {}", file, file.empty() ? "" : ": ", line, column, message);
-  }
-  return lines;
+std::string LocatedMessage::in_file(std::string_view file) const {
+  return fmt::format("{}{}line {}, column {}: {}", file, file.empty() ? "" : ": ", line, column, message);
 }
 
 }  // namespace skerry::platform

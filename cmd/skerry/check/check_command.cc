@@ -5,7 +5,6 @@
 
 #include "platform/check/project_check.h"
 #include "platform/settings/settings_document.h"
-#include "platform/settings/yaml_positions.h"
 #include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::cmd {
@@ -19,8 +18,8 @@ int run_check(const std::string& project_file) {
   const auto& [project, mistakes] = *examined;
   for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
   if (mistakes.empty()) return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
-  print_to(stderr, "{}\n{} has {}{} mistake{}\n", platform::located_lines(project_file, project.text, mistakes),
-           project_file, mistakes.size() < platform::kMaxMistakes ? "" : "at least ", mistakes.size(),
+  print_to(stderr, "{}\n{} has {}{} mistake{}\n", project.source.located_lines(mistakes), project_file,
+           mistakes.size() < platform::kMaxMistakes ? "" : "at least ", mistakes.size(),
            mistakes.size() == 1 ? "" : "s");
   return 2;
 }

@@ -3,9 +3,8 @@
 
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/settings/project_sections.h"
+#include "platform/settings/project_source.h"
 #include "platform/settings/settings_document.h"
-#include "skerry/config/internal/small_file.h"
-#include "skerry/config/yaml.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -18,9 +17,9 @@ boost::json::value member_or_null(const boost::json::value& mapping, std::string
 }  // namespace
 
 Result<boost::json::value> read_gateway_section(const std::string& file) {
-  Result<std::string> text = config::internal::read_small_file(file, config::kMaxYamlBytes);
-  if (!text) return fail(std::move(text));
-  const Result<SettingsDocument> project = SettingsDocument::from_yaml(*text);
+  const Result<ProjectSource> source = read_project_source(file);
+  if (!source) return fail(source.error());
+  const Result<SettingsDocument> project = SettingsDocument::from_yaml(source->text);
   if (!project) return fail(project.error());
   // A key that has lost its indentation is missing from the section, and may be the one that protects the routes.
   project->root().expect_keys({kProjectSections.begin(), kProjectSections.end()}, {}, kFreeSectionPrefix);

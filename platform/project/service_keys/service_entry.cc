@@ -24,7 +24,8 @@ constexpr KeyAdvice kComposeAdvice[] = {
     {" ports expose ", "a program registers a free port, and a command gets one in PORT"},
     {" healthcheck ", "use health_check"},
     {" working_dir ", "use working_directory"},
-    {" environment env_file secrets ", "use env, with ${NAME} or ${file:PATH} for secrets"},
+    {" environment secrets ", "use env, with ${NAME} or ${file:PATH} for secrets"},
+    {" mem_limit cpus ulimits ", "use limits"},
     {" replicas deploy ", "use instances or scale"}};
 
 template <class T>
@@ -122,10 +123,52 @@ void check_launch(Fields& fields, const ServiceEntry& service) {
                 "tls, interval, timeout and failures");
 }
 
-std::string read_variable(const std::string& name, const SettingValue& variable) {
+void declare_lifetime(Fields& fields, ServiceEntry& service) {
+  fields.add("once", service.once, "Whether the command does its work and exits. Dependents wait for its success.");
+  if (service.once) service.restart = *RestartRule::parse("no");
+  fields.add("restart", service.restart,
+             "After which exits it starts again: `always`, `on-failure`, `on-failure:N` or `no`. Defaults to `always`, "
+             "or to `no` with `once`.");
+  if (!service.once) {
+    if (service.scale && !service.restart.after_success)
+      fields.refuse("restart", "a service with `scale` always restarts; remove one of them");
+    return;
+  }
+  const auto refuse_if = [&](bool conflicts, std::string_view key) {
+    if (conflicts)
+      fields.refuse(key, "conflicts with `once`, which runs one command that serves no requests; remove one of them");
+  };
+  refuse_if(!service.program.empty(), "program");
+  refuse_if(service.instances > 1, "instances");
+  refuse_if(service.scale.has_value(), "scale");
+  refuse_if(service.sidecar.has_value(), "sidecar");
+  refuse_if(service.port != 0, "port");
+  refuse_if(!service.health_check.empty() && service.health_check != kNoHealthCheck, "health_check");
+  if (service.restart.after_success) fields.refuse("restart", "with `once`, expected no, on-failure or on-failure:N");
+  if (!service.command.empty() && !service.sidecar) service.health_check = kNoHealthCheck;
+}
+
+/// What `env` sets stays.
+void add_variables_from_files(const SettingValue& entry, const Variables& of_project, ServiceEntry& service) {
+  const SettingValue key = entry["env_file"];
+  if (!key.is_sound()) return;
+  Variables added = key.take(read_env_files(service.env_files, key.rules().folder, of_project)).value_or(Variables());
+  if (!service.command.empty()) {
+    if (added.contains("PORT") && added["PORT"] != std::to_string(service.port)) {
+      key.warn("PORT is ignored, because each instance gets a free port; use `port` to fix it");
+    }
+    // The shell expands such a command.
+    if (entry["command"].is_text()) added.merge(variables_used_in(service.command.back(), of_project));
+    added.erase("PORT");
+  }
+  service.env.merge(added);
+}
+
+std::string read_variable(const std::string& name, const SettingValue& variable, const Variables& of_project) {
   if (!variable.is_set()) {
     // As in Compose, a name without a value passes the variable on.
     const std::optional<std::string> inherited = process_variable(name);
+    if (!inherited && of_project.contains(name)) return of_project.at(name);
     if (!inherited) variable.refuse("no value here or in the environment; quote a value that is empty or has , or #");
     return inherited.value_or("");
   }
@@ -156,11 +199,19 @@ void ServiceEntry::declare(Fields& fields) {
       fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));
   declare_scale(fields, *this);
   fields.custom<TextsByName, TextList>("env", "Environment variables. A list holds `NAME=value`.");
+  fields.add("env_file", env_files, "Files of `NAME=value` lines with further variables. `env` overrides them.");
   fields.custom("config", "The service's configuration, as the layer above its defaults.");
   fields.add("release_of", release_of, "An earlier service whose data this one shares.");
   add_verbatim(fields, "build", build, "A shell command that `skerry dev --watch` runs.");
-  add_verbatim(fields, "watch", watch, "The paths whose changes run `build`. Defaults to the file's directory.");
-  if (!watch.empty() && build.empty()) fields.refuse("watch", "needs a `build` command to run");
+  add_verbatim(fields, "watch", watch,
+               "The paths whose changes run `build`, or else restart the service. Defaults to the file's directory.");
+  add_verbatim(
+      fields, "watch_files", watch_files,
+      "Patterns for the files that count, such as `*.go`. Defaults to C++ sources with `build`, and to all without.");
+  add_verbatim(fields, "watch_ignore", watch_ignore, "Patterns for the files and directories that do not count.");
+  if (!watch_ignore.empty() && build.empty() && watch.empty() && watch_files.empty()) {
+    fields.refuse("watch_ignore", "nothing is watched; add `watch`");
+  }
   declare_traits(fields, *this);
   fields.add("working_directory", working_directory, "Where the processes run, relative to the project file.");
   fields.add("port", port, "The port of a command that ignores `PORT`; 0 gives each instance a free one.");
@@ -168,21 +219,30 @@ void ServiceEntry::declare(Fields& fields) {
       declare_check(fields, "health_check", "When an instance is ready: `tcp`, `http:/PATH`, `grpc` or `none`.");
   fields.add("protocol", protocol, "How the gateway calls a command: `http1` or `http2`.");
   if (SettingShape* shape = fields.described()) shape->words = {"http1", "http2"};
-  fields.add("depends_on", depends_on, "The services that must be ready before this one starts.");
+  if (const SettingValue names = fields.lookup("depends_on"); names.is_mapping()) {
+    names.refuse(
+        "expected a list of names, without conditions: a service is awaited until it is ready, and one with `once: "
+        "true` until it has succeeded");
+  }
+  fields.add("depends_on", depends_on, "The services that must be ready, or have succeeded, before this one starts.");
   sidecar = declare_sidecar(fields);
   declare_supervision(fields, *this);
+  declare_lifetime(fields, *this);
+  fields.add("limits", limits, "The memory, processor time and open files that an instance may use.");
   fields.custom<collector::Slo>("slo", "The objectives from which alerts are generated.");
   check_launch(fields, *this);
 }
 
-ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods) {
+ServiceEntry read_service(const SettingValue& entry, const boost::json::value& typed, bool for_pods,
+                          const Variables& variables) {
   ServiceEntry service;
   read_setting(entry, service);
   const SettingValue own = entry.with(for_pods ? References::kVerbatim : References::kForService);
   for (const auto& [name, value] : read_name_pairs(own["env"])) {
-    if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value);
+    if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value, variables);
   }
   if (for_pods) service.env.clear();
+  if (!for_pods) add_variables_from_files(entry, variables, service);
   const SettingValue settings = own["config"];
   if (settings.is_set() && !settings.is_mapping()) settings.refuse("expected a mapping");
   if (settings.is_mapping() && !for_pods) service.config = settings.holding(typed.at("config")).json();
