@@ -28,7 +28,8 @@ void ServiceMetricsLimits::declare(Fields& fields) {
 
 void StaticTarget::declare(Fields& fields) {
   fields.required("job", job, "The label `job` of the target's series.");
-  fields.required("url", url, "`host:port`, or a URL. The default path is `/metrics`.");
+  fields.required("url", url,
+                  "`host:port`, a URL, or `dns+host:port` for each address. The default path is `/metrics`.");
   fields.add("labels", labels, "Labels that are added to the target's series.");
   fields.add("interval", interval, "The time between scrapes of this target.");
   fields.add("bearer_token", bearer_token, "The token that the target asks for.");

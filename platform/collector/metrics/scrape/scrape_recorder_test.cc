@@ -125,5 +125,21 @@ TEST_F(ScrapeTest, instances_that_are_gone_leave_their_room_to_the_next) {
   EXPECT_EQ(store_->statistics().active_series, 0U);
 }
 
+TEST(DnsTargets, each_address_is_a_target_and_a_name_without_any_stays_one) {
+  ScrapeSettings settings;
+  settings.targets = {{.job = "a", .url = "dns+pods:90/m"}};
+  TargetFinder finder = TargetFinder::make(settings).value();
+  const net::HostPort name = finder.dns_names().at(0);
+  finder.set_addresses(name, {*net::Address::from_ip("127.0.0.1", 90), *net::Address::from_ip("::1", 90)});
+  const std::vector<ScrapeTarget> targets = finder.targets({}, 0);
+  ASSERT_EQ(targets.size(), 3U);
+  EXPECT_EQ(targets[1].labels.get("instance"), "127.0.0.1:90");
+  EXPECT_EQ(targets[2].url, "http://[::1]:90/m");
+  finder.set_addresses(name, {});
+  EXPECT_EQ(finder.targets({}, 0).back().url, "http://pods:90/m");
+  settings.targets[0].url = "dns+pods";
+  EXPECT_TRUE(TargetFinder::make(settings).error().message().contains("dns+host:port"));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

@@ -70,11 +70,21 @@ Task<> Scraper::run() {
     loops_.clear();
   });
   co_await with_scope([&](Scope& scope) -> Task<> {
+    for (const net::HostPort& name : finder_.dns_names()) scope.go([this, name] { return follow_name(name); });
     for (;;) {
       update_targets(scope, client);
       co_await sleep(std::min(settings_.interval, kTargetRefreshInterval));
     }
   });
+}
+
+Task<> Scraper::follow_name(net::HostPort name) {
+  for (;;) {
+    // After a failure the name itself is scraped, and that scrape reports the cause.
+    const Result<std::vector<net::Address>> addresses = co_await net::resolve(name).result();
+    finder_.set_addresses(name, addresses.value_or(std::vector<net::Address>()));
+    co_await sleep(std::max(settings_.interval, kTargetRefreshInterval));
+  }
 }
 
 void Scraper::update_targets(Scope& scope, http::Client& client) {

@@ -68,6 +68,7 @@ class Scraper {
   Scraper(SeriesStore& store, ScrapeSettings settings, std::shared_ptr<discovery::Directory> directory,
           TargetFinder finder);
   std::vector<discovery::Instance> registered() const;
+  Task<> follow_name(net::HostPort name);
   void update_targets(Scope& scope, http::Client& client);
   Task<> run_loop(std::shared_ptr<Loop> loop, http::Client* client);
   Task<> scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time);

@@ -28,11 +28,15 @@ Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
                            .labels = {{"instance", self}, {"job", self}, {"service", self}},
                            .interval = settings.interval});
   for (const StaticTarget& target : settings.targets) {
-    std::string url = target.url.contains("://") ? target.url : "http://" + target.url;
+    constexpr std::string_view kDnsPrefix = "dns+";
+    const bool is_dns = target.url.starts_with(kDnsPrefix);
+    std::string url = target.url.substr(is_dns ? kDnsPrefix.size() : 0);
+    if (!url.contains("://")) url.insert(0, "http://");
     const UrlParts parts = split_url(url).value_or(UrlParts{});
     const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
     Labels labels{{"instance", std::string(parts.authority)}, {"job", target.job}};
     for (const auto& [name, value] : target.labels) labels.set(name, value);
+    const Result<net::HostPort> host = net::HostPort::parse(parts.authority);
     if (url[path] != '/') url.insert(path, "/metrics");
     // The parser's message could quote a secret in the query.
     if (!http::Uri::parse(url)) {
@@ -44,6 +48,12 @@ Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
           "telemetry.metrics.scrape.targets[{}]: an earlier target has the same labels; use another job or add a label",
           finder.fixed_.size() - 1));
     }
+    if (is_dns && (!host || target.labels.contains("instance"))) {
+      return fail(Error::invalid_argument(
+          "telemetry.metrics.scrape.targets[{}]: expected dns+host:port, and no label `instance`",
+          finder.fixed_.size() - 1));
+    }
+    if (is_dns) finder.by_dns_[finder.fixed_.size()] = {*host, url.substr(path)};
     finder.fixed_.push_back({.labels = std::move(labels),
                              .url = std::move(url),
                              .bearer_token = target.bearer_token,
@@ -68,8 +78,37 @@ Result<> TargetFinder::recall(const SeriesStorage& storage, Timestamp now) {
   return storage.select(up, {now - keep_down_for_.count(), now}, note);
 }
 
+std::vector<net::HostPort> TargetFinder::dns_names() const {
+  std::vector<net::HostPort> names;
+  for (const auto& [index, target] : by_dns_) names.push_back(target.name);
+  return names;
+}
+
+void TargetFinder::set_addresses(const net::HostPort& name, const std::vector<net::Address>& addresses) {
+  for (auto& [index, target] : by_dns_) {
+    if (target.name == name) target.addresses = addresses;
+  }
+}
+
+std::vector<ScrapeTarget> TargetFinder::fixed_targets() const {
+  std::vector<ScrapeTarget> all;
+  for (std::size_t i = 0; i < fixed_.size(); ++i) {
+    const auto found = by_dns_.find(i);
+    if (found == by_dns_.end() || found->second.addresses.empty()) {
+      all.push_back(fixed_[i]);
+      continue;
+    }
+    for (const net::Address& address : found->second.addresses) {
+      ScrapeTarget& target = all.emplace_back(fixed_[i]);
+      target.labels.set("instance", address.to_string());
+      target.url = "http://" + address.to_string() + found->second.path;
+    }
+  }
+  return all;
+}
+
 std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Instance> registered, Timestamp now) {
-  std::vector<ScrapeTarget> all = fixed_;
+  std::vector<ScrapeTarget> all = fixed_targets();
   std::set<std::string_view> present;
   for (const discovery::Instance& instance : registered) {
     present.insert(instance.service);

@@ -17,6 +17,7 @@
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/metrics_settings.h"
 #include "skerry/discovery/instance.h"
+#include "skerry/net/address.h"
 
 namespace skerry::platform::collector {
 
@@ -46,6 +47,10 @@ class TargetFinder {
 
   /// Learns from the stored `up` series which services had instances before a restart. Blocks.
   Result<> recall(const SeriesStorage& storage, Timestamp now);
+  /// The names of the targets that are written as dns+HOST:PORT.
+  std::vector<net::HostPort> dns_names() const;
+  /// Makes each address of such a name a target. A name without addresses is one target, so that its `up` is 0.
+  void set_addresses(const net::HostPort& name, const std::vector<net::Address>& addresses);
   /// Returns all targets, the fixed ones first.
   std::vector<ScrapeTarget> targets(std::span<const discovery::Instance> registered, Timestamp now);
 
@@ -55,10 +60,20 @@ class TargetFinder {
     Timestamp reported_from = 0;
   };
 
+  struct DnsTarget {
+    net::HostPort name;
+    std::string path;
+    std::vector<net::Address> addresses = {};
+  };
+
+  std::vector<ScrapeTarget> fixed_targets() const;
+
   std::chrono::milliseconds interval_{};
   std::chrono::milliseconds keep_down_for_{};
   std::size_t max_targets_ = 0;
   std::vector<ScrapeTarget> fixed_;
+  /// By their index in fixed_.
+  std::map<std::size_t, DnsTarget> by_dns_;
   std::map<std::string, KnownService> known_;
 };
 
