@@ -29,6 +29,17 @@ telemetry::TelemetryOptions server_telemetry(const ServerProcessOptions& options
                           .sampling_rule = options.sampling_rule});
 }
 
+constexpr std::chrono::seconds kLogExportGrace{2};
+
+Result<otlp::Settings> log_export_settings(const ServerProcessOptions& options) {
+  const bool exports = !options.has_exporter && process_variable("OTEL_LOGS_EXPORTER").value_or("").contains("otlp");
+  const std::string url = process_variable("OTEL_EXPORTER_OTLP_ENDPOINT").value_or("none");
+  return otlp::read_settings(exports ? url : "none", [](const std::string& name) -> std::optional<std::string> {
+    if (name == "OTEL_TRACES_EXPORTER" || name == "OTEL_METRICS_EXPORTER") return "none";
+    return process_variable(name);
+  });
+}
+
 }  // namespace
 
 ServerProcess::ServerProcess(ServerProcessOptions options, std::chrono::milliseconds drain_delay, LogFormat log_format)
@@ -49,8 +60,7 @@ Task<> ServerProcess::stop_requested() {
 
 Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
   telemetry::AttachTelemetry attached(telemetry_);
-  const otlp::Settings settings = co_await otlp::read_settings("none", process_variable);
-  for (const std::string& warning : settings.warnings) log::warning("telemetry setting ignored", {{"reason", warning}});
+  const otlp::Settings settings = co_await log_export_settings(options_);
   const std::vector<telemetry::MetricCallback> metrics =
       telemetry::add_runtime_metrics(telemetry_.metrics(), Runtime::current());
   add_health_routes(admin_routes_, telemetry_, readiness_);
@@ -60,8 +70,11 @@ Task<> ServerProcess::run(std::function<Task<>(ServerProcess&)> serve) {
   http::Server admin(co_await guard_admin_changes(admin_routes_.handler(), address));
   const net::Address listening = co_await admin.listen(address);
   admin_address_ = listening.to_string();
+  const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(telemetry_, settings);
+  if (exporter != nullptr) log::info("starting", {{"admin", admin_address_}});
   Result<> ended = co_await race(serve(*this), net::internal::watch_certificates()).result();
   co_await admin.stop(kServerGrace);
+  if (exporter != nullptr) co_await exporter->stop(kLogExportGrace);
   co_await std::move(ended);
 }
 

@@ -39,6 +39,8 @@ struct ServerProcessOptions {
   std::optional<telemetry::SamplingRule> sampling_rule = {};
   /// Adds the server's own routes to the admin listener.
   std::function<void(http::Routes&)> add_admin_routes = {};
+  /// Whether the server starts an exporter of its own. Otherwise its logs are exported if OTEL_LOGS_EXPORTER says so.
+  bool has_exporter = false;
 };
 
 class ServerProcess {

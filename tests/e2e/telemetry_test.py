@@ -113,6 +113,16 @@ class Telemetry(Standalone):
         self.assertEqual(service.stop(), 0)
         self.assertEqual({export.path for export in backend.exports}, {"/v1/metrics", "/custom"})
 
+    def test_a_server_exports_only_its_logs_and_only_on_request(self) -> None:
+        for exporter, expected in (("", set()), ("otlp", {"/v1/logs"})):
+            backend = self.backend()
+            broker = self.server("kafka", OTEL_EXPORTER_OTLP_ENDPOINT=backend.url, OTEL_LOGS_EXPORTER=exporter)
+            self.assertTrue(broker.ready())
+            for path in expected:
+                self.assertIn(attribute("service.name", "kafka"), backend.export_to(path).body)
+            self.assertEqual(broker.stop(), 0)
+            self.assertEqual({export.path for export in backend.exports}, expected)
+
     def test_samplers(self) -> None:
         # Just below and at the threshold of the ratio 0.25. Only the parent of `low` is sampled.
         low, high = "11" * 9 + "bf" + "ff" * 6, "11" * 9 + "c0" + "00" * 6

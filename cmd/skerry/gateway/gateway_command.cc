@@ -176,6 +176,7 @@ void print_certificate_warnings() {
 int run_gateway(const GatewayCommand& command) {
   const Result<otlp::Settings> settings = otlp::read_settings(command.otlp, process_variable);
   platform::ServerProcessOptions options = server_process_options("gateway", command);
+  options.has_exporter = true;
   if (settings) {
     options.telemetry_name = settings->service_name;
     options.sampling_rule = settings->sampling;
