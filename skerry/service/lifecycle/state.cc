@@ -615,6 +615,10 @@ Task<> ServiceState::listen() {
     net::HostPort advertised = *options_.advertise;
     if (advertised.port == 0) advertised.port = served.port();
     address_ = advertised.to_string();
+    // Nobody on another machine can connect to a wildcard address.
+    if ((admin.ip() == "0.0.0.0" || admin.ip() == "::") && !advertised.is_unix()) {
+      admin_address_ = net::HostPort{advertised.host, admin.port()}.to_string();
+    }
   }
 }
 
