@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "cmd/skerry/await/await_command.h"
 #include "cmd/skerry/check/check_command.h"
 #include "cmd/skerry/collector/collector_command.h"
 #include "cmd/skerry/commit.h"
@@ -19,6 +20,7 @@
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/etcd/etcd_command.h"
 #include "cmd/skerry/gateway/gateway_command.h"
+#include "cmd/skerry/image/image_command.h"
 #include "cmd/skerry/kafka/kafka_command.h"
 #include "cmd/skerry/mcp/mcp_command.h"
 #include "cmd/skerry/new/add_command.h"
@@ -136,8 +138,52 @@ CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& opt
       ->add_option("--env", options.env,
                    "NAME, NAME=VALUE or NAME=file:PATH for the gateway, the collector and the services; repeatable")
       ->allow_extra_args(false);
+  command->add_option("--chart", options.chart, "Write a Helm chart into this directory instead");
+  command->add_option("--chart-version", options.chart_version, "The chart's version")
+      ->capture_default_str()
+      ->needs("--chart");
+  command->add_flag("--env-secrets", options.env_secrets, "Print only the Secrets with the values of each env_file")
+      ->excludes("--chart");
   return command;
 }
+
+CLI::App* add_image_command(CLI::App& app, skerry::platform::ImageOptions& options) {
+  CLI::App* command = app.add_subcommand("image", "Build a project's container images, without a container engine");
+  command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
+  command->add_option("NAME", options.names, "A service, or skerry for the platform; default: all");
+  command->add_option("--image", options.image, "Each image's name, such as registry.example/{name}:1.0")
+      ->capture_default_str();
+  command->add_option("--output", options.output, "Directory for the archives")->capture_default_str();
+  command
+      ->add_option("--copy", options.copies, "SOURCE:/PATH, a file or directory for the services' images; repeatable")
+      ->allow_extra_args(false);
+  return command;
+}
+
+class ClusterCommands {
+ public:
+  explicit ClusterCommands(CLI::App& app)
+      : deploy_(add_deploy_command(app, deploy_options_)),
+        image_(add_image_command(app, image_options_)),
+        await_(app.add_subcommand("await", "Wait in a pod until Jobs are complete and Services are ready")) {
+    await_->add_option("TARGET", targets_, "The name of a Job, or HOST:PORT")->required();
+  }
+
+  std::optional<int> run() const {
+    if (deploy_->parsed()) return run_deploy(deploy_options_);
+    if (image_->parsed()) return run_image(image_options_);
+    if (await_->parsed()) return run_await(targets_);
+    return std::nullopt;
+  }
+
+ private:
+  skerry::platform::DeployOptions deploy_options_;
+  skerry::platform::ImageOptions image_options_;
+  std::vector<std::string> targets_;
+  CLI::App* deploy_;
+  CLI::App* image_;
+  CLI::App* await_;
+};
 
 CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) {
   CLI::App* command = app.add_subcommand("dev", "Run the platform and the services of a project file");
@@ -401,8 +447,7 @@ int main(int argc, char** argv) {
   skerry::platform::DevOptions dev;
   CLI::App* dev_command = add_dev_command(app, dev);
 
-  skerry::platform::DeployOptions deploy;
-  CLI::App* deploy_command = add_deploy_command(app, deploy);
+  ClusterCommands cluster(app);
 
   EtcdCommand etcd;
   std::string snapshot;
@@ -436,7 +481,7 @@ int main(int argc, char** argv) {
   if (add_command->parsed()) return run_add(added);
   if (app.got_subcommand(kCheck)) return run_check(checked_file);
   if (app.got_subcommand(kSchema)) return print_schema();
-  if (deploy_command->parsed()) return run_deploy(deploy);
+  if (const std::optional<int> exit_code = cluster.run()) return *exit_code;
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);
   if (etcd_command->parsed()) return run_etcd(etcd);

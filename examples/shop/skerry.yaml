@@ -21,6 +21,8 @@ gateway:
 
 # A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
 service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
+# `skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.
+kubernetes: true
 services:
   - {name: user, program: shop-user}
   # Both instances share one database.

@@ -25,6 +25,11 @@ struct DeployOptions {
   std::string volume_size = "10Gi";
   /// NAME or NAME=VALUE, for every pod that uses the registry.
   std::vector<std::string> env = {};
+  /// The directory of a Helm chart, which replaces the printed manifests.
+  std::string chart = {};
+  std::string chart_version = "0.1.0";
+  /// Prints only the Secrets for the services' `env_file`.
+  bool env_secrets = false;
 };
 
 }  // namespace skerry::platform

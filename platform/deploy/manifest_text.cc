@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "skerry/auth/internal/crypto.h"
 #include "skerry/base/check.h"
+#include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/config/yaml.h"
@@ -94,6 +96,17 @@ json::value fill_pattern(std::string_view pattern, std::span<const json::value> 
   const Result<json::value> parsed = config::parse_yaml(pattern);
   SKERRY_CHECK(parsed, "a manifest pattern is not YAML");
   return filled(*parsed, values);
+}
+
+json::value mapping_of(const std::map<std::string, std::string>& pairs) {
+  if (pairs.empty()) return nullptr;
+  json::object mapping;
+  for (const auto& [name, value] : pairs) mapping[name] = value;
+  return mapping;
+}
+
+std::string digest_of(const json::value& value) {
+  return hex_encode(auth::internal::sha256(json_text(value))).substr(0, kDigestLength);
 }
 
 std::string yaml_text(const json::value& document) {

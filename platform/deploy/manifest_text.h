@@ -6,6 +6,7 @@
 #include <boost/json/value.hpp>
 
 #include <array>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -23,6 +24,13 @@ json::value from_pattern(std::string_view pattern, const Values&... values) {
   const std::array<json::value, sizeof...(Values)> all{json::value(values)...};
   return fill_pattern(pattern, all);
 }
+
+/// Null if there are no pairs.
+json::value mapping_of(const std::map<std::string, std::string>& pairs);
+
+inline constexpr std::size_t kDigestLength = 10;
+/// Hexadecimal digits that change with the value.
+std::string digest_of(const json::value& value);
 
 /// Block style. Quotes every string that YAML 1.1, which kubectl reads, might take for something else.
 std::string yaml_text(const json::value& document);

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "platform/check/project_check.h"
@@ -11,6 +12,7 @@
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/storage.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/settings/settings_document.h"
 #include "platform/supervisor/program_jobs.h"
 #include "skerry/config/yaml.h"
 
@@ -64,6 +66,21 @@ Result<> check_deployable(const Plan& plan) {
   return {};
 }
 
+Result<> check_migration_jobs(const Plan& plan) {
+  for (const ServiceEntry& service : plan.project.services) {
+    if (!plan.pod_entry(service.name).migration_job) continue;
+    const std::string key = "kubernetes.pods." + service.name + ".migration_job";
+    if (keeps_files(plan, service) || plan.variable_of(service, "SKERRY_DATABASE") == ":memory:") {
+      return fail(invalid_field(key, "a Job cannot reach the pod's SQLite; remove the key, or set platform.database"));
+    }
+    const std::string job = service.name + kMigrationSuffix;
+    if (!is_object_name(job) || std::ranges::count(plan.project.services, job, &ServiceEntry::name) > 0) {
+      return fail(invalid_field(key, "the name " + job + " is too long or taken; rename the service"));
+    }
+  }
+  return {};
+}
+
 // Neither KEDA nor Knative wakes a service for a job.
 void keep_jobs_awake(Plan& plan) {
   for (ServiceEntry& service : plan.project.services) {
@@ -99,8 +116,13 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   json::array pairs;
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);
+  plan.shared_env.merge(pairs_of(plan.at("/kubernetes/env")));
+  const SettingsDocument document(plan.written);
+  const SettingValue root = document.root({}, {.references = References::kExpanded});
+  plan.kubernetes = read_kubernetes(root["kubernetes"], plan.project.services);
   Result<> checked = check_deployable(plan);
   if (checked) checked = check_storage(plan);
+  if (checked) checked = check_migration_jobs(plan);
   if (checked) checked = adapt_local_urls(plan);
   if (checked) checked = check_pods_can_start(plan);
   if (!checked) return fail(std::move(checked));
@@ -158,6 +180,14 @@ std::string Plan::image_of(std::string_view name) const {
   if (name == "skerry" && !options.platform_image.empty()) return options.platform_image;
   std::string image = options.image;
   return image.replace(image.find(kNamePlaceholder), kNamePlaceholder.size(), name);
+}
+
+PodEntry Plan::pod_entry(const std::string& name) const {
+  return kubernetes && kubernetes->pods.contains(name) ? kubernetes->pods.at(name) : PodEntry();
+}
+
+std::string Plan::listen_address(int port) const {
+  return fmt::format("{}:{}", kubernetes && kubernetes->ipv6 ? "[::]" : "0.0.0.0", port);
 }
 
 void Plan::add(std::string_view api_version, std::string_view kind, std::string_view name, const json::value& body) {

@@ -14,6 +14,7 @@
 #include "platform/deploy/deploy_options.h"
 #include "platform/deploy/manifest_text.h"
 #include "platform/hosting/port_access.h"
+#include "platform/project/kubernetes_entry.h"
 #include "platform/project/project_file.h"
 #include "platform/project/triggers.h"
 #include "platform/supervisor/launch_plan.h"
@@ -27,6 +28,10 @@ inline constexpr const char* kGatewayName = "skerry-gateway";
 inline constexpr const char* kEtcdName = "skerry-etcd";
 inline constexpr const char* kKafkaName = "skerry-kafka";
 inline constexpr const char* kCollectorName = "skerry-collector";
+inline constexpr const char* kDashboardName = "skerry-dashboard";
+inline constexpr const char* kTriggersName = "skerry-triggers";
+/// Follows a service's name in that of its migration Job.
+inline constexpr const char* kMigrationSuffix = "-migrate";
 
 class Plan {
  public:
@@ -41,7 +46,9 @@ class Plan {
   /// The whole file, with all scalars as strings except in the services' `config`.
   json::value written;
 
-  /// The variables of --env, as written.
+  /// Empty: the pods get nothing that this section adds.
+  std::optional<KubernetesEntry> kubernetes;
+  /// The variables of --env and `kubernetes.env`, as written.
   std::map<std::string, std::string> shared_env;
 
   std::vector<json::value> manifests;
@@ -50,6 +57,17 @@ class Plan {
   /// The variables among them that must hold a PostgreSQL URL.
   std::set<std::string> database_keys;
   std::set<std::string> warnings;
+
+  /// The names in the pods' labels, and the variables that each has.
+  std::map<std::string, std::set<std::string>> workloads;
+  /// The platform's pods that the collector does not find in the registry.
+  std::vector<std::string> unregistered;
+  /// The name of each task's Job.
+  std::map<std::string, std::string> jobs;
+  /// The service accounts to create, those that wait for Jobs, and those that watch the endpoints of each namespace.
+  std::set<std::string> accounts;
+  std::set<std::string> job_readers;
+  std::map<std::string, std::set<std::string>> registry_readers;
 
   /// The value at a JSON pointer such as "/platform/etcd"; null if there is none.
   const json::value& at(std::string_view pointer) const;
@@ -75,6 +93,10 @@ class Plan {
   /// The host name of a Kubernetes Service, valid in every namespace.
   std::string host_of(std::string_view name) const;
   std::string image_of(std::string_view name) const;
+  /// The entry in `kubernetes.pods`, or its defaults.
+  PodEntry pod_entry(const std::string& name) const;
+  /// The port on all addresses of a pod.
+  std::string listen_address(int port) const;
 
   /// Adds a manifest in the project's namespace. `body` has the keys that follow the metadata.
   void add(std::string_view api_version, std::string_view kind, std::string_view name, const json::value& body);

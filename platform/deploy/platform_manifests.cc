@@ -2,53 +2,130 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <vector>
 
 #include "platform/deploy/manifests.h"
-#include "platform/deploy/pod_checks.h"
 #include "platform/deploy/stop_times.h"
 
 namespace skerry::platform::deploy {
 namespace {
 
-constexpr int kGatewayReplicas = 2;
+constexpr int kDashboardPort = 8000;
+// It keeps only its list of changes.
+constexpr const char* kDashboardVolumeSize = "1Gi";
 // cert-manager's limit.
 constexpr std::chrono::hours kMinManagedLifetime{1};
 
-std::string on_all_addresses(std::string_view option, int port) { return fmt::format("--{}=0.0.0.0:{}", option, port); }
+std::string on_all_addresses(const Plan& plan, std::string_view option, int port) {
+  return fmt::format("--{}={}", option, plan.listen_address(port));
+}
+
+// A name with the address of each pod. It has no ports, so that no registry takes it for a service.
+std::string pods_service(std::string_view name) { return fmt::format("{}-pods", name); }
+
+void add_pods_service(Plan& plan, const char* name) {
+  if (!plan.kubernetes) return;
+  plan.add("v1", "Service", pods_service(name),
+           from_pattern("{spec: {clusterIP: None, selector: {app.kubernetes.io/name: $0}}}", name));
+  plan.unregistered.emplace_back(name);
+}
+
+// The section `telemetry`, with the platform's pods as further targets.
+json::value telemetry_section(const Plan& plan) {
+  json::value section = plan.at("/telemetry");
+  if (plan.unregistered.empty()) return section;
+  const json::value& written = plan.at("/telemetry/metrics/scrape/targets");
+  json::array targets = written.is_array() ? written.get_array() : json::array();
+  if (written.is_object()) targets.push_back(written);
+  for (const std::string& name : plan.unregistered) {
+    targets.push_back(from_pattern("{job: $0, url: $1, labels: {service: $0}}", name.substr(name.find('-') + 1),
+                                   fmt::format("dns+{}:{}", plan.host_of(pods_service(name)), kAdminPort)));
+  }
+  merge_json(section, from_pattern("{metrics: {scrape: {targets: $0}}}", targets));
+  return section;
+}
 
 // The embedded servers do not replicate, so each is one pod with a volume.
 void add_embedded_server(Plan& plan, Pod& pod, const char* name, json::value arguments, const json::value& ports) {
   arguments.get_array().emplace_back("--data=/data/store");
-  arguments.get_array().emplace_back(on_all_addresses("admin", kAdminPort));
+  arguments.get_array().emplace_back(on_all_addresses(plan, "admin", kAdminPort));
   pod.add(from_pattern("{args: $0}", arguments));
+  pod.export_logs();
   pod.probe_admin_port();
   pod.mount("data", "/data", nullptr);
-  pod.add_workload("StatefulSet",
-                   from_pattern(R"({serviceName: $0, replicas: 1, volumeClaimTemplates: [{metadata: {name: data},
+  pod.add_workload(
+      "StatefulSet",
+      from_pattern(R"({serviceName: $0, replicas: 1, volumeClaimTemplates: [{metadata: {name: data},
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $1}}}}]})",
-                                name, plan.options.volume_size));
+                   name, std::string_view(name) == kDashboardName ? kDashboardVolumeSize : plan.options.volume_size));
   pod.add_service(ports);
+  if (std::string_view(name) != kCollectorName) add_pods_service(plan, name);
 }
 
 void add_collector(Plan& plan) {
   json::array monitored;
   for (const ServiceEntry& service : plan.project.services) {
+    if (service.once) continue;
     monitored.push_back(from_pattern("{name: $0, slo: $1}", service.name, plan.at(plan.pointer_to(service) + "/slo")));
   }
   Pod pod(plan, kCollectorName, plan.image_of("skerry"));
   const std::string file =
-      pod.mount_project(from_pattern("{telemetry: $0, services: $1}", plan.at("/telemetry"), monitored));
+      pod.mount_project(from_pattern("{telemetry: $0, services: $1}", telemetry_section(plan), monitored));
   pod.set_shared();
   pod.set_registry();
-  pod.set_from_secret(kQueryTokenVariable);
+  pod.set_token(kQueryTokenVariable);
+  // Its Service leads to it only while it is ready.
+  if (plan.kubernetes) pod.set("OTEL_EXPORTER_OTLP_ENDPOINT", "http://127.0.0.1:4317");
   add_embedded_server(
       plan, pod, kCollectorName,
       from_pattern("[collector, $0, $1, $2, $3, $4]", file, "--allowed-host=" + plan.host_of(kCollectorName),
-                   on_all_addresses("listen", 4317), on_all_addresses("listen-http", 4318),
-                   on_all_addresses("listen-query", 16686)),
+                   on_all_addresses(plan, "listen", 4317), on_all_addresses(plan, "listen-http", 4318),
+                   on_all_addresses(plan, "listen-query", 16686)),
       from_pattern("[{name: otlp, port: 4317}, {name: otlp-http, port: 4318}, {name: query, port: 16686}]"));
+}
+
+// The dashboard reads these from a file: RabbitMQ, and the consumers that may have no pod.
+json::value dashboard_project(const Plan& plan) {
+  json::array sleeping;
+  for (const ServiceEntry& service : plan.project.services) {
+    if (!service.scale || service.scale->min > 0) continue;
+    const std::optional<LagEntry>& lag = service.scale->lag;
+    sleeping.push_back(
+        from_pattern("{name: $0, program: unused, scale: {min: 0, lag: $1}}", service.name,
+                     lag ? from_pattern("{topic: $0, group: $1}", lag->topics.front(), lag->group) : json::value()));
+  }
+  return from_pattern("{platform: {amqp: $0}, services: $1}", plan.at("/platform/amqp"), sleeping);
+}
+
+void add_dashboard(Plan& plan, const DashboardEntry& entry) {
+  const bool has_own_collector = entry.collector.empty();
+  if (has_own_collector && !plan.text_at("/platform/otlp").empty()) {
+    plan.warnings.insert(
+        "there is no dashboard, because it needs Skerry's collector; set kubernetes.dashboard to false, or set its "
+        "`collector`");
+    return;
+  }
+  Pod pod(plan, kDashboardName, plan.image_of("skerry"));
+  const std::string file = pod.mount_project(dashboard_project(plan));
+  pod.set_shared();
+  pod.set_registry();
+  pod.set_kafka();
+  pod.set("SKERRY_CONFIG", plan.text_at("/platform/config"));
+  pod.set_token(kDashboardTokenVariable);
+  if (!has_own_collector) pod.set_from_secret(kQueryTokenVariable);
+  pod.set_token(kQueryTokenVariable);
+  json::value arguments =
+      from_pattern("[dashboard, $0, $1, $2, $3, $4]", file, on_all_addresses(plan, "listen", kDashboardPort),
+                   "--collector=" + (has_own_collector ? fmt::format("http://{}:16686", plan.host_of(kCollectorName))
+                                                       : entry.collector),
+                   fmt::format("--gateway-admin=http://{}:{}", plan.host_of(pods_service(kGatewayName)), kAdminPort),
+                   "--allowed-host=" + plan.host_of(kDashboardName));
+  // A gateway's certificate is for its public name.
+  if (plan.at("/gateway/tls").is_null())
+    arguments.get_array().emplace_back("--gateway=http://" + plan.host_of(kGatewayName));
+  for (const std::string& host : entry.allowed_hosts) arguments.get_array().emplace_back("--allowed-host=" + host);
+  add_embedded_server(plan, pod, kDashboardName, std::move(arguments),
+                      from_pattern("[{name: http, port: $0}]", kDashboardPort));
 }
 
 // Services that do not register are reached through their Kubernetes Service.
@@ -111,12 +188,15 @@ void add_gateway(Plan& plan) {
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
-  pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses("listen", kServicePort),
-                       on_all_addresses("admin", kAdminPort),
+  pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses(plan, "listen", kServicePort),
+                       on_all_addresses(plan, "admin", kAdminPort),
                        fmt::format("--drain-delay={}s", kGatewayDrainDelay.count())));
+  pod.export_logs();
   let_gateway_finish(plan, pod);
   pod.probe_admin_port();
-  pod.add_workload("Deployment", from_pattern("{replicas: $0}", kGatewayReplicas));
+  pod.add_workload("Deployment",
+                   from_pattern("{replicas: $0}", plan.kubernetes.value_or(KubernetesEntry()).gateway_instances));
+  add_pods_service(plan, kGatewayName);
   const bool tls = !plan.at("/gateway/tls").is_null();
   pod.add_service(
       from_pattern("[{name: $0, port: $1, targetPort: $2}]", tls ? "https" : "http", tls ? 443 : 80, kServicePort));
@@ -133,17 +213,20 @@ void add_triggers(Plan& plan) {
     written.erase("path");
     written["url"] = "http://" + plan.host_of(service->name) + trigger.url.target();
   }
-  Pod pod(plan, "skerry-triggers", plan.image_of("skerry"));
+  Pod pod(plan, kTriggersName, plan.image_of("skerry"));
   const std::string file = pod.mount_project(from_pattern("{triggers: $0}", triggers));
   pod.set_shared();
   pod.set_registry();
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
-  pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses("admin", kAdminPort)));
+  pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses(plan, "admin", kAdminPort)));
+  if (plan.kubernetes) pod.set_addresses(kServicePort);
+  pod.export_logs();
   let_triggers_finish(plan, pod);
   pod.probe_admin_port();
   pod.add_workload("Deployment", from_pattern("{replicas: 1}"));
+  if (pod.watches_endpoints()) add_pods_service(plan, kTriggersName);
 }
 
 void add_identity_certificate(Plan& plan, const std::string& name, const std::string& service,
@@ -157,27 +240,6 @@ void add_identity_certificate(Plan& plan, const std::string& name, const std::st
                            privateKey: {algorithm: ECDSA, size: 256, rotationPolicy: Always}}})",
                    name + "-identity", name, mtls.spiffe_id(service), fmt::format("{}s", lifetime.count()),
                    fmt::format("{}s", lifetime.count() / 2), issuer));
-}
-
-// The pods run under the namespace's default account, which is where clusters put their image pull secrets.
-void add_registry_roles(Plan& plan) {
-  constexpr const char* kRbacApi = "rbac.authorization.k8s.io/v1";
-  std::set<std::string> watched;
-  for (const std::string& url : registries_of(plan)) {
-    if (const auto name = own_cluster_namespace(plan, url)) watched.insert(*name);
-  }
-  const std::string role = "skerry-discovery-" + plan.options.namespace_name;
-  for (const std::string& name : watched) {
-    plan.add(kRbacApi, "Role", role,
-             from_pattern(R"({metadata: {namespace: $0},
-        rules: [{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}]})",
-                          name));
-    plan.add(kRbacApi, "RoleBinding", role,
-             from_pattern(R"({metadata: {namespace: $0},
-        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1},
-        subjects: [{kind: ServiceAccount, name: default, namespace: $2}]})",
-                          name, role, plan.options.namespace_name));
-  }
 }
 
 }  // namespace
@@ -204,24 +266,27 @@ json::value gateway_section(Plan& plan) {
 }
 
 void add_platform(Plan& plan) {
-  add_registry_roles(plan);
   if (plan.text_at("/platform/etcd").empty()) {
     Pod pod(plan, kEtcdName, plan.image_of("skerry"));
+    if (plan.kubernetes) pod.set_shared("OTEL_");
     const std::string advertise = fmt::format("--advertise=http://{}:2379", plan.host_of(kEtcdName));
     add_embedded_server(plan, pod, kEtcdName,
-                        from_pattern("[etcd, $0, $1]", on_all_addresses("listen", 2379), advertise),
+                        from_pattern("[etcd, $0, $1]", on_all_addresses(plan, "listen", 2379), advertise),
                         from_pattern("[{name: etcd, port: 2379}]"));
   }
   if (plan.at("/platform/kafka").is_null()) {
     Pod pod(plan, kKafkaName, plan.image_of("skerry"));
+    if (plan.kubernetes) pod.set_shared("OTEL_");
     json::value arguments =
-        from_pattern("[kafka, $0, $1]", on_all_addresses("listen", 9092), "--advertise=" + plan.kafka_brokers());
+        from_pattern("[kafka, $0, $1]", on_all_addresses(plan, "listen", 9092), "--advertise=" + plan.kafka_brokers());
     for (const std::string& flag : plan.project.broker.flags()) arguments.as_array().emplace_back(flag);
     add_embedded_server(plan, pod, kKafkaName, std::move(arguments), from_pattern("[{name: kafka, port: 9092}]"));
   }
-  if (plan.text_at("/platform/otlp").empty()) add_collector(plan);
   add_gateway(plan);
   if (!plan.triggers.empty() && !plan.options.knative) add_triggers(plan);
+  if (plan.kubernetes && plan.kubernetes->dashboard) add_dashboard(plan, *plan.kubernetes->dashboard);
+  // Last, because it scrapes the others.
+  if (plan.text_at("/platform/otlp").empty()) add_collector(plan);
 }
 
 void add_certificates(Plan& plan) {

@@ -4,8 +4,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
+#include <limits>
 #include <utility>
 
+#include "platform/deploy/job_wait.h"
+#include "platform/deploy/pod_checks.h"
 #include "platform/deploy/secret_references.h"
 #include "platform/project/supervision.h"
 #include "skerry/config/internal/references.h"
@@ -17,6 +21,15 @@ namespace {
 
 // The user of Skerry's own image.
 constexpr int kUserId = 65532;
+constexpr std::uint64_t kMebibyte = 1024 * 1024;
+constexpr double kUsualCpus = 0.1;
+constexpr ByteSize kUsualMemory{64 * kMebibyte};
+
+std::string cpu_quantity(double cpus) { return fmt::format("{}m", std::llround(cpus * 1000)); }
+
+std::string memory_quantity(ByteSize size) {
+  return size.value % kMebibyte == 0 ? fmt::format("{}Mi", size.value / kMebibyte) : std::to_string(size.value);
+}
 
 // Kubernetes reads $(NAME) as a reference and $$ as a dollar sign; the project file reads $${ as ${.
 std::string escape_dollars(std::string_view text) {
@@ -34,7 +47,8 @@ json::value secret_variable(const std::string& name, const std::string& secret, 
 
 /// A service's program often lies beside the project file under the same name, but the name does not refer to it.
 bool is_plain_name(std::string_view key, const json::value& value) {
-  constexpr std::string_view kNamingKeys[] = {"service", "name", "release_of", "auth", "receiver", "job", "topic"};
+  constexpr std::string_view kNamingKeys[] = {"service",  "name", "release_of", "auth",
+                                              "receiver", "job",  "topic",      "group"};
   return std::ranges::count(kNamingKeys, key) > 0 && value.is_string() &&
          !find_reference(as_reference(std::string(std::string_view(value.get_string()))));
 }
@@ -44,10 +58,58 @@ bool is_plain_name(std::string_view key, const json::value& value) {
 Pod::Pod(Plan& plan, std::string name, const std::string& image)
     : plan_(plan),
       name_(std::move(name)),
-      container_(from_pattern(R"({name: $0, image: $1, resources: {requests: {cpu: 100m, memory: 64Mi}},
+      owner_(name_),
+      container_(from_pattern(R"({name: $0, image: $1, resources: {},
                           securityContext: {runAsNonRoot: true, runAsUser: $2, allowPrivilegeEscalation: false,
                                             capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}})",
-                              name_, image, kUserId)) {}
+                              name_, image, kUserId)) {
+  const PodEntry entry = plan_.pod_entry(owner_);
+  set_resources(entry.limits);
+  if (!plan_.kubernetes) return;
+  add(from_pattern(R"({securityContext: {runAsGroup: $0, readOnlyRootFilesystem: $1},
+                       terminationMessagePolicy: FallbackToLogsOnError})",
+                   kUserId, entry.read_only_root));
+  mount("tmp", "/tmp", from_pattern("{emptyDir: {}}"));
+}
+
+Pod Pod::renamed(const std::string& name) const {
+  Pod copy = *this;
+  copy.name_ = name;
+  copy.add(from_pattern("{name: $0}", name));
+  return copy;
+}
+
+void Pod::set_resources(const ResourceLimits& limits) {
+  const ResourceRequests wanted = plan_.pod_entry(owner_).requests;
+  const double cpus = wanted.cpus.value_or(limits.cpus > 0 ? std::min(limits.cpus, kUsualCpus) : kUsualCpus);
+  // A node that runs out of memory first evicts the pods that use more than they requested.
+  const ByteSize memory = wanted.memory.value_or(limits.memory.value > 0 ? limits.memory : kUsualMemory);
+  std::map<std::string, std::string> most;
+  if (limits.cpus > 0) most["cpu"] = cpu_quantity(limits.cpus);
+  if (limits.memory.value > 0) most["memory"] = memory_quantity(limits.memory);
+  add(from_pattern("{resources: {requests: {cpu: $0, memory: $1}, limits: $2}}", cpu_quantity(cpus),
+                   memory_quantity(memory), mapping_of(most)));
+  if (limits.open_files == 0) return;
+  plan_.warnings.insert(name_ + " ignores limits.open_files, because the node's container runtime sets that limit");
+}
+
+void Pod::wait_for(const std::set<std::string>& targets) {
+  if (targets.empty()) return;
+  json::value arguments = from_pattern("[await]");
+  for (const std::string& target : targets) {
+    arguments.get_array().emplace_back(target);
+    if (!target.contains(':')) plan_.job_readers.insert(account());
+  }
+  // Only this container gets the token. Its limits are there for namespaces with a quota.
+  volumes_.push_back(from_pattern(R"({name: api, projected: {sources: [{serviceAccountToken: {path: token}},
+      {configMap: {name: kube-root-ca.crt}},
+      {downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}}]}})"));
+  init_containers_.push_back(from_pattern(
+      R"({name: skerry-await, image: $0, args: $1, securityContext: $2, terminationMessagePolicy: FallbackToLogsOnError,
+          resources: {requests: {cpu: 100m, memory: 64Mi}, limits: {cpu: 100m, memory: 64Mi}},
+          volumeMounts: [{name: api, mountPath: $3}]})",
+      plan_.image_of("skerry"), arguments, container_.at("securityContext"), kServiceAccountFolder));
+}
 
 std::string Pod::translate(std::string_view written) {
   std::string value;
@@ -93,6 +155,10 @@ void Pod::set_from_optional_secret(const std::string& name) {
   variables_.push_back(std::move(variable));
 }
 
+void Pod::set_token(const std::string& name) {
+  set(name, "${" + name + (plan_.kubernetes ? ":-$(openssl rand -hex 16)}" : "}"));
+}
+
 void Pod::set_all(const json::value& env) {
   for (const auto& [name, value] : pairs_of(env)) {
     if (value.empty()) set_verbatim(name, value);
@@ -105,9 +171,13 @@ void Pod::set_platform(const std::string& name, std::string_view key, const std:
   set(name, written.empty() ? embedded : as_reference(written));
 }
 
-void Pod::set_shared() {
+void Pod::set_shared(std::string_view prefix) {
+  std::map<std::string, std::string> all = pairs_of(plan_.at("/kubernetes/pods/" + name_ + "/env"));
+  for (const auto& pair : plan_.shared_env) {
+    if (pair.first.starts_with(prefix)) all.insert(pair);
+  }
   json::array files;
-  for (const auto& [name, value] : plan_.shared_env) {
+  for (const auto& [name, value] : all) {
     if (!value.starts_with(config::internal::kFileReference)) {
       if (value.empty()) set_verbatim(name, value);
       set(name, value);
@@ -124,6 +194,14 @@ void Pod::set_shared() {
 void Pod::set_registry() {
   set_platform("SKERRY_ETCD", "etcd", fmt::format("http://{}:2379", plan_.host_of(kEtcdName)));
   set("SKERRY_REGISTRY", plan_.text_at("/platform/registry"));
+  for (const json::value& variable : variables_) {
+    const json::value* url =
+        variable.at("name") == "SKERRY_REGISTRY" ? variable.get_object().if_contains("value") : nullptr;
+    const auto watched = url != nullptr ? own_cluster_namespace(plan_, url->get_string()) : std::nullopt;
+    if (!watched) continue;
+    plan_.registry_readers[*watched].insert(account());
+    watches_endpoints_ = true;
+  }
 }
 
 void Pod::set_collector() {
@@ -152,9 +230,23 @@ void Pod::set_kafka(const std::string& own) {
   set(skerry::kafka::kPropertiesVariable, skerry::kafka::format_properties(properties) + own);
 }
 
-void Pod::define_pod_ip() {
-  if (!defined_.insert("POD_IP").second) return;
-  variables_.push_back(from_pattern("{name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}"));
+void Pod::set_addresses(int port) {
+  if (defined_.insert("POD_IP").second) {
+    variables_.push_back(from_pattern("{name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}"));
+  }
+  // Skerry also reads an IPv4 address in brackets.
+  const char* own = plan_.kubernetes && plan_.kubernetes->ipv6 ? "[$(POD_IP)]" : "$(POD_IP)";
+  set_verbatim("SKERRY_LISTEN", plan_.listen_address(port));
+  set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", own, port));
+  // `kubectl port-forward` connects to the pod's loopback address.
+  set_verbatim("SKERRY_ADMIN",
+               plan_.kubernetes ? plan_.listen_address(kAdminPort) : fmt::format("{}:{}", own, kAdminPort));
+}
+
+void Pod::export_logs() {
+  if (!plan_.kubernetes) return;
+  set_collector();
+  set("OTEL_LOGS_EXPORTER", "otlp");
 }
 
 void Pod::mount(const std::string& volume, const std::string& path, const json::value& source) {
@@ -200,6 +292,8 @@ void Pod::note_references(const json::value& value, json::array& files) {
 std::string Pod::mount_project(const json::value& project) {
   json::array files;
   note_references(project, files);
+  // Only the gateway rereads its file. Other pods must be replaced when it changes.
+  if (name_ != kGatewayName) annotations_["checksum/project"] = digest_of(project);
   plan_.add("v1", "ConfigMap", name_, from_pattern("{data: {skerry.yaml: $0}}", yaml_text(project)));
   const json::value secret = from_pattern("{secret: {name: $0, items: $1}}", plan_.options.secret, files);
   mount("project", "/etc/skerry",
@@ -214,33 +308,82 @@ void Pod::probe_admin_port() {
                livenessProbe: {httpGet: {path: /health, port: $0}, timeoutSeconds: 5},
                readinessProbe: {httpGet: {path: /ready, port: $0}, periodSeconds: 2}})",
                    kAdminPort));
+  if (!plan_.kubernetes) return;
+  add(from_pattern("{ports: [{name: admin, containerPort: $0}]}", kAdminPort));
+  annotations_["prometheus.io/scrape"] = "true";
+  annotations_["prometheus.io/port"] = std::to_string(kAdminPort);
 }
 
 void Pod::allow_for_stop(std::chrono::milliseconds time) {
   grace_period_ = std::max(grace_period_, std::chrono::ceil<std::chrono::seconds>(time) + kTimeAfterDrain);
 }
 
+std::string Pod::account() const { return plan_.kubernetes && plan_.kubernetes->service_accounts ? owner_ : "default"; }
+
 json::value Pod::spec() const {
+  plan_.workloads[name_] = defined_;
   json::value container = container_;
   merge_json(container, from_pattern("{env: $0, volumeMounts: $1}", variables_, mounts_));
   // Service links would define variables such as SKERRY_ETCD_PORT.
-  return from_pattern("{enableServiceLinks: false, containers: [$0], volumes: $1}", container, volumes_);
+  json::value pod = from_pattern("{enableServiceLinks: false, containers: [$0], volumes: $1}", container, volumes_);
+  if (!plan_.kubernetes) return pod;
+  if (plan_.kubernetes->service_accounts) plan_.accounts.insert(owner_);
+  json::array secrets;
+  for (const std::string& name : plan_.kubernetes->image_pull_secrets)
+    secrets.push_back(from_pattern("{name: $0}", name));
+  merge_json(pod, from_pattern("{serviceAccountName: $0, imagePullSecrets: $1}", account(), secrets));
+  return pod;
+}
+
+json::value Pod::pod_template() const {
+  json::value pod = spec();
+  merge_json(pod, from_pattern(R"({terminationGracePeriodSeconds: $0, securityContext: {fsGroup: $1},
+                                   initContainers: $2, nodeSelector: $3})",
+                               grace_period_.count(), kUserId, init_containers_,
+                               mapping_of(plan_.pod_entry(owner_).node_selector)));
+  return from_pattern("{metadata: {labels: {app.kubernetes.io/name: $0}, annotations: $1}, spec: $2}", name_,
+                      plan_.kubernetes ? mapping_of(annotations_) : json::value(), pod);
 }
 
 void Pod::add_workload(std::string_view kind, const json::value& extra) const {
-  json::value pod = spec();
-  merge_json(pod, from_pattern("{terminationGracePeriodSeconds: $0, securityContext: {fsGroup: $1}}",
-                               grace_period_.count(), kUserId));
+  const json::value selector = from_pattern("{matchLabels: {app.kubernetes.io/name: $0}}", name_);
   json::value workload = extra;
-  merge_json(workload, from_pattern(R"({selector: {matchLabels: {app.kubernetes.io/name: $0}},
-                                template: {metadata: {labels: {app.kubernetes.io/name: $0}}, spec: $1}})",
-                                    name_, pod));
+  merge_json(workload, from_pattern("{selector: $0, template: $1}", selector, pod_template()));
+  if (plan_.kubernetes && kind == "Deployment") {
+    // A second constraint for nodes would do nothing in a cluster without zones: the scheduler skips the nodes that
+    // lack the label of any constraint.
+    merge_json(workload, from_pattern(R"({template: {spec: {
+        affinity: {podAntiAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
+            {weight: 100, podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: $0}}]}},
+        topologySpreadConstraints: [{topologyKey: topology.kubernetes.io/zone, maxSkew: 1, labelSelector: $0,
+            whenUnsatisfiable: ScheduleAnyway, matchLabelKeys: [pod-template-hash]}]}}})",
+                                      selector));
+    // Unlike minAvailable, this never blocks a drain for good, whatever the number of pods.
+    plan_.add(
+        "policy/v1", "PodDisruptionBudget", name_,
+        from_pattern("{spec: {maxUnavailable: 1, unhealthyPodEvictionPolicy: AlwaysAllow, selector: $0}}", selector));
+  }
   plan_.add("apps/v1", kind, name_, from_pattern("{spec: $0}", workload));
 }
 
+void Pod::add_job(std::optional<std::uint32_t> max_retries) const {
+  constexpr std::uint32_t kEndless = std::numeric_limits<std::int32_t>::max();
+  json::value job = from_pattern("{backoffLimit: $0, template: $1}", std::min(max_retries.value_or(kEndless), kEndless),
+                                 pod_template());
+  // A pod for each attempt keeps its log, but those of endless attempts would pile up.
+  merge_json(job, from_pattern("{template: {spec: {restartPolicy: $0}}}", max_retries ? "Never" : "OnFailure"));
+  plan_.jobs[name_] = name_ + "-" + digest_of(job);
+  plan_.add("batch/v1", "Job", plan_.jobs[name_],
+            from_pattern("{metadata: {labels: {app.kubernetes.io/name: $0}}, spec: $1}", name_, job));
+}
+
 void Pod::add_service(const json::value& ports) const {
-  plan_.add("v1", "Service", name_,
-            from_pattern("{spec: {selector: {app.kubernetes.io/name: $0}, ports: $1}}", name_, ports));
+  json::value service = from_pattern("{spec: {selector: {app.kubernetes.io/name: $0}, ports: $1}}", name_, ports);
+  // The registry kubernetes:// skips the Services with this label.
+  if (plan_.kubernetes && name_.starts_with("skerry-")) {
+    merge_json(service, from_pattern("{metadata: {labels: {app.kubernetes.io/component: skerry-platform}}}"));
+  }
+  plan_.add("v1", "Service", name_, service);
 }
 
 }  // namespace skerry::platform::deploy

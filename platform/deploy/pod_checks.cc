@@ -76,8 +76,8 @@ Result<> check_library_variables(const Plan& plan, const ServiceEntry& service) 
   };
   const Result<ServiceAddresses> options = check_service_variables(service.name, known);
   if (!options) return fail(options.error());
-  const auto misses = [](const net::HostPort& address, int port) {
-    return address.port != port || (address.host != "0.0.0.0" && address.host != "::");
+  const auto misses = [&plan](const net::HostPort& address, int port) {
+    return address.port != port || (address.to_string() != plan.listen_address(port) && address.host != "::");
   };
   if (known("SKERRY_LISTEN") && !known("SKERRY_ADVERTISE") && misses(options->listen, Plan::serving_port(service))) {
     return fail(invalid_field("SKERRY_LISTEN", "callers would not reach the pod there; remove the variable"));
@@ -104,6 +104,7 @@ void warn_of_missing_credentials(Plan& plan) {
   };
   for (const auto& [name, key] : kCredentials) {
     if (plan.shared_env.contains(name) || plan.text_at(fmt::format("/platform/{}", key)).empty()) continue;
+    if (pairs_of(plan.at("/kubernetes/pods/skerry-gateway/env")).contains(name)) continue;
     if (!is_set_here(name) && !any_service_has(name)) continue;
     plan.warnings.insert(fmt::format("the gateway and the collector do not get {0}; pass it with --env {0}", name));
   }
@@ -142,18 +143,7 @@ Result<> check_reference_syntax(const Plan& plan) {
   return written.check();
 }
 
-}  // namespace
-
-std::optional<std::string> own_cluster_namespace(const Plan& plan, std::string_view url) {
-  constexpr std::string_view kScheme = "kubernetes://";
-  if (!url.starts_with(kScheme)) return std::nullopt;
-  std::string_view path = url.substr(kScheme.size(), url.find('?') - kScheme.size());
-  if (!path.empty() && !path.starts_with('/')) return std::nullopt;
-  if (!path.empty()) path.remove_prefix(1);
-  if (path.ends_with('/')) path.remove_suffix(1);
-  return path.empty() ? plan.options.namespace_name : std::string(path);
-}
-
+// As written.
 std::set<std::string> registries_of(const Plan& plan) {
   const auto shared = plan.shared_env.find("SKERRY_REGISTRY");
   std::set<std::string> urls{shared != plan.shared_env.end() ? shared->second : plan.text_at("/platform/registry")};
@@ -164,6 +154,18 @@ std::set<std::string> registries_of(const Plan& plan) {
     if (!url.starts_with("file:")) urls.insert(url);
   }
   return urls;
+}
+
+}  // namespace
+
+std::optional<std::string> own_cluster_namespace(const Plan& plan, std::string_view url) {
+  constexpr std::string_view kScheme = "kubernetes://";
+  if (!url.starts_with(kScheme)) return std::nullopt;
+  std::string_view path = url.substr(kScheme.size(), url.find('?') - kScheme.size());
+  if (!path.empty() && !path.starts_with('/')) return std::nullopt;
+  if (!path.empty()) path.remove_prefix(1);
+  if (path.ends_with('/')) path.remove_suffix(1);
+  return path.empty() ? plan.options.namespace_name : std::string(path);
 }
 
 Result<> check_pods_can_start(Plan& plan) {
@@ -189,6 +191,10 @@ Result<> check_pods_can_start(Plan& plan) {
   }
   if (const std::string url = plan.text_at("/platform/config"); url.starts_with("file:") || url.contains("_file=")) {
     plan.warnings.insert("platform.config names a folder or a file; mount it in the pod of every service");
+  }
+  if (find_reference(plan.text_at("/platform/registry"))) {
+    plan.warnings.insert(
+        "platform.registry is a reference; if it is kubernetes://, write it out to get the pods' role");
   }
   if (Result<> checked = check_reference_syntax(plan); !checked) return checked;
   const SettingsDocument rewritten(gateway_section(plan));

@@ -4,7 +4,6 @@
 #pragma once
 
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -15,8 +14,6 @@ namespace skerry::platform::deploy {
 /// Fails with INVALID_ARGUMENT, and quotes no URL. Adds a warning for each credential that the pods seem to lack.
 Result<> check_pods_can_start(Plan& plan);
 
-/// The registries of instances that the pods get, as written.
-std::set<std::string> registries_of(const Plan& plan);
 /// The namespace that a kubernetes:// URL watches in the pod's own cluster; nullopt for any other URL.
 std::optional<std::string> own_cluster_namespace(const Plan& plan, std::string_view url);
 

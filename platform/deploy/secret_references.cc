@@ -48,6 +48,20 @@ std::string secret_key(Plan& plan, const SecretReference& reference) {
   return key;
 }
 
+std::string secret_instructions(const Plan& plan) {
+  std::string text;
+  for (const ServiceEntry& service : plan.project.services) {
+    if (service.env_files.empty()) continue;
+    text = "The services' env_file needs Secrets. Pipe `skerry deploy ... --env-secrets` into `kubectl apply -f -`.\n";
+  }
+  if (plan.secret_keys.empty()) return text;
+  text += "The manifests need this Secret. Create it in the project's directory:\n";
+  text += fmt::format("  kubectl create secret generic {} --namespace {}", plan.options.secret,
+                      plan.options.namespace_name);
+  for (const auto& [key, option] : plan.secret_keys) text += " \\\n    " + option;
+  return text + "\n";
+}
+
 std::map<std::string, std::string> pairs_of(const json::value& written) {
   std::map<std::string, std::string> pairs;
   const auto passed_on = [](std::string_view name) { return fmt::format("${{{}}}", name); };

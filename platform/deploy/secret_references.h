@@ -32,6 +32,9 @@ std::optional<SecretReference> find_reference(std::string_view text, std::size_t
 /// The Secret's key for a reference. Notes that the Secret needs it.
 std::string secret_key(Plan& plan, const SecretReference& reference);
 
+/// How to create the Secrets that the manifests need. Empty if there are none.
+std::string secret_instructions(const Plan& plan);
+
 /// The entries of a mapping of scalars, or of a list of NAME=value. A name without a value refers to its variable.
 std::map<std::string, std::string> pairs_of(const json::value& written);
 

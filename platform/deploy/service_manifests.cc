@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "platform/deploy/env_secrets.h"
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
 #include "platform/deploy/stop_times.h"
@@ -17,17 +18,19 @@ namespace skerry::platform::deploy {
 namespace {
 
 constexpr std::chrono::seconds kLivenessPeriod{10};
+// The default of Kubernetes, which gives a database about ten minutes to come up.
+constexpr std::uint32_t kMaxMigrationRetries = 6;
 
 void set_library_variables(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.set_shared();
   if (plan.registers(service)) {
-    pod.define_pod_ip();
-    pod.set_verbatim("SKERRY_LISTEN", fmt::format("0.0.0.0:{}", Plan::serving_port(service)));
-    pod.set_verbatim("SKERRY_ADVERTISE", fmt::format("{}:{}", kPodIp, Plan::serving_port(service)));
-    pod.set_verbatim("SKERRY_ADMIN", fmt::format("{}:{}", kPodIp, kAdminPort));
+    pod.set_addresses(Plan::serving_port(service));
   } else {
     pod.set("SKERRY_REGISTRY", "none");
+    // Knative allows no admin port to scrape.
+    if (plan.kubernetes) pod.set("OTEL_METRICS_EXPORTER", "otlp");
   }
+  pod.export_logs();
   // The default is one worker for each processor of the node.
   pod.set("SKERRY_WORKERS", "2");
   pod.set("SKERRY_DATA", "/data");
@@ -152,13 +155,19 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1}",
                                               is_scaled ? json::value() : json::value(replicas), strategy));
   if (service.health_check == kNoHealthCheck) return;
-  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}]", Plan::serving_port(service)));
+  // The registry kubernetes:// knows only the ports of the Service.
+  const json::value admin = from_pattern("{name: admin, port: $0}", kAdminPort);
+  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}, $1]", Plan::serving_port(service),
+                               plan.kubernetes && pod.watches_endpoints() ? admin : json::value()));
 }
 
-}  // namespace
-
-void add_service(Plan& plan, const ServiceEntry& service) {
+Pod pod_of(Plan& plan, const ServiceEntry& service) {
   Pod pod(plan, service.name, plan.image_of(service.name));
+  pod.set_resources(service.limits);
+  if (!service.env_files.empty()) {
+    pod.add(from_pattern("{envFrom: [{secretRef: {name: $0, optional: $1}}]}", env_secret_name(plan, service),
+                         std::ranges::none_of(service.env_files, &EnvFile::required)));
+  }
   const json::value& env = plan.at(plan.pointer_to(service) + "/env");
   pod.set_all(env);
   if (!service.command.empty()) set_command(plan, service, pod);
@@ -174,7 +183,13 @@ void add_service(Plan& plan, const ServiceEntry& service) {
   pod.set_platform("SKERRY_AMQP", "amqp");
   pod.set("SKERRY_CONFIG", plan.text_at("/platform/config"));
   set_shell_variables(plan, service, pod);
-  if (!plan.is_knative(service)) return add_deployment(plan, service, pod);
+  return pod;
+}
+
+void add_on_knative(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  if (!plan.pod_entry(service.name).node_selector.empty()) {
+    plan.warnings.insert(service.name + " ignores its node_selector, which Knative refuses by default");
+  }
   if (keeps_files(plan, service)) {
     plan.warnings.insert(service.name + " loses its SQLite file whenever Knative stops it; set platform.database");
   }
@@ -184,6 +199,64 @@ void add_service(Plan& plan, const ServiceEntry& service) {
   pod.add(from_pattern("{ports: [{name: $0, containerPort: $1}]}", Plan::speaks_http2(service) ? "h2c" : "http1",
                        Plan::serving_port(service)));
   add_knative_service(plan, service, pod);
+}
+
+// `awaited` has what the pods wait for.
+void add_service(Plan& plan, const ServiceEntry& service, std::set<std::string> awaited) {
+  Pod pod = pod_of(plan, service);
+  if (plan.pod_entry(service.name).migration_job) {
+    Pod job = pod.renamed(service.name + kMigrationSuffix);
+    job.add(from_pattern("{args: ['--migrate-only']}"));
+    job.mount("data", "/data", from_pattern("{emptyDir: {}}"));
+    job.wait_for(awaited);
+    job.add_job(kMaxMigrationRetries);
+    awaited.insert(plan.jobs.at(service.name + kMigrationSuffix));
+    pod.set("SKERRY_NO_MIGRATE", "true");
+  }
+  if (plan.is_knative(service)) {
+    if (!awaited.empty())
+      plan.warnings.insert(service.name + " does not wait for Jobs under Knative; apply those first");
+    return add_on_knative(plan, service, pod);
+  }
+  pod.wait_for(awaited);
+  if (service.once) return pod.add_job(service.restart.max_retries);
+  if (service.restart != RestartRule()) {
+    plan.warnings.insert(service.name + " always restarts, despite `restart`; only `once: true` makes a Job");
+  }
+  add_deployment(plan, service, pod);
+}
+
+// `jobs_of` has, for each service that has been added, the Jobs that its dependents wait for.
+void add_after_dependencies(Plan& plan, const ServiceEntry& service,
+                            std::map<std::string, std::set<std::string>>& jobs_of) {
+  if (jobs_of.contains(service.name)) return;
+  std::set<std::string>& jobs = jobs_of[service.name];
+  std::set<std::string> awaited;
+  for (const std::string& name : service.depends_on) {
+    const ServiceEntry& other = *std::ranges::find(plan.project.services, name, &ServiceEntry::name);
+    add_after_dependencies(plan, other, jobs_of);
+    jobs.insert(jobs_of[name].begin(), jobs_of[name].end());
+    // A Deployment must start while another is down, but a Job may have only one attempt.
+    if (!service.once || other.once) continue;
+    if (other.health_check == kNoHealthCheck || (other.scale && other.scale->lag && other.scale->min == 0)) {
+      plan.warnings.insert(
+          fmt::format("{} does not wait for {}, which may have no pod that listens", service.name, name));
+      continue;
+    }
+    awaited.insert(plan.host_of(name) + ":80");
+    // The pods of the previous release may be what is ready.
+    if (plan.pod_entry(name).migration_job) awaited.insert(plan.jobs.at(name + kMigrationSuffix));
+  }
+  awaited.insert(jobs.begin(), jobs.end());
+  add_service(plan, service, std::move(awaited));
+  if (service.once) jobs = {plan.jobs.at(service.name)};
+}
+
+}  // namespace
+
+void add_services(Plan& plan) {
+  std::map<std::string, std::set<std::string>> jobs_of;
+  for (const ServiceEntry& service : plan.project.services) add_after_dependencies(plan, service, jobs_of);
 }
 
 }  // namespace skerry::platform::deploy

@@ -13,6 +13,7 @@
 
 #include "platform/gateway/settings.h"
 #include "platform/hosting/this_program.h"
+#include "platform/project/kubernetes_entry.h"
 #include "platform/project/supervision.h"
 #include "platform/project/triggers.h"
 #include "platform/settings/fields.h"
@@ -53,6 +54,8 @@ struct ProjectSections {
     fields.custom<ServiceDefaults>("service_defaults", "Keys for every service that does not set them.");
     fields.custom<std::vector<EnvFile>>("env_file",
                                         "Files such as `.env` with the variables that this file refers to.");
+    fields.custom<std::optional<KubernetesEntry>>("kubernetes",
+                                                  "Makes `skerry deploy` write manifests for production.");
   }
 };
 
@@ -135,6 +138,7 @@ void read_services(const SettingValue& root, const boost::json::value& typed, bo
   // A service whose name was refused may be the one that others refer to.
   if (std::ranges::count(project.services, std::string(), &ServiceEntry::name) > 0) return;
   check_service_names(entries, project.services);
+  read_kubernetes(root["kubernetes"].with(for_pods ? References::kExpanded : References::kDeferred), project.services);
   if (project.mtls) check_mutual_tls(root, project);
 }
 

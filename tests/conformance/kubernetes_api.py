@@ -11,17 +11,20 @@ START_LIMIT_SECONDS = 240
 
 
 class KubernetesApi:
-    def __init__(self, test: standalone.Standalone, program: str) -> None:
+    def __init__(self, test: standalone.Standalone, program: str, address: str = "127.0.0.1",
+                 service_range: str = "127.9.0.0/24") -> None:
         self.test = test
         self.program = program
         self.port = running.free_ports(1)[0]
-        self.cert, self.key = test.certificate("api")
+        self.address, self.service_range = address, service_range
+        self.url = f"https://[{address}]:{self.port}" if ":" in address else f"https://{address}:{self.port}"
+        self.cert, self.key = test.certificate("api", address)
         self.etcd = test.server("etcd", "--data", "etcd").url
         subprocess.run(["openssl", "genrsa", "-out", test.folder / "sa.pem", "2048"], check=True, capture_output=True)
         (test.folder / "tokens.csv").write_text("admin,admin,1,system:masters\n")
 
     def send(self, method: str, path: str, body: object = None, media_type: str = "application/json") -> running.Answer:
-        return running.request(f"https://127.0.0.1:{self.port}", method, path, body,
+        return running.request(self.url, method, path, body,
                                {"authorization": "Bearer admin", "content-type": media_type}, authority=self.cert)
 
     def __call__(self, method: str, path: str, body: object = None,
@@ -38,10 +41,11 @@ class KubernetesApi:
             return False
 
         server = self.test.start(self.program, f"--etcd-servers={self.etcd}", f"--secure-port={self.port}",
-                                 "--bind-address=127.0.0.1", "--advertise-address=127.0.0.1",
+                                 f"--bind-address={self.address}", f"--advertise-address={self.address}",
                                  "--authorization-mode=RBAC", "--endpoint-reconciler-type=none",
                                  "--token-auth-file=tokens.csv", f"--tls-cert-file={self.cert}",
-                                 f"--tls-private-key-file={self.key}", "--service-cluster-ip-range=127.9.0.0/24",
+                                 f"--tls-private-key-file={self.key}",
+                                 f"--service-cluster-ip-range={self.service_range}",
                                  "--service-account-issuer=https://kubernetes.test",
                                  "--service-account-key-file=sa.pem", "--service-account-signing-key-file=sa.pem")
         running.wait_until("the API server is ready", is_ready, START_LIMIT_SECONDS)

@@ -19,7 +19,9 @@ SKIPPED = 77
 PACKAGES = {
     "consul": "consul=1.7.3",
     "coredns": "coredns=1.8.4",
+    "helm": "kubernetes-helm=4.2.0",
     "kube-apiserver": "kubernetes-server=1.34.3",
+    "kubectl": "kubernetes-client=1.34.3",
     "opensearch": "opensearch=2.19.1",
     "traefik": "traefik=3.7.1",
 }

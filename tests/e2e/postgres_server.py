@@ -16,8 +16,7 @@ import running
 
 PROGRAMS = pathlib.Path(os.environ.get("SKERRY_POSTGRES_BIN", "/usr/lib/postgresql/15/bin"))
 # Without fsync, commits still survive kill -9, because the kernel keeps the written pages.
-SETTINGS = ("--listen-addresses=127.0.0.1", "--unix-socket-directories=", "--fsync=off", "--max-connections=200",
-            "--dynamic-shared-memory-type=mmap")
+SETTINGS = ("--unix-socket-directories=", "--fsync=off", "--max-connections=200", "--dynamic-shared-memory-type=mmap")
 
 
 def as_server(program: str) -> list[str]:
@@ -27,10 +26,12 @@ def as_server(program: str) -> list[str]:
 
 
 class PostgresServer:
-    def __init__(self) -> None:
+    def __init__(self, address: str = "127.0.0.1") -> None:
+        self.address = address
+        host = f"[{address}]" if ":" in address else address
         self.password = secrets.token_hex(12)
         self.port = running.free_ports(1)[0]
-        self.url = f"postgres://shop:{self.password}@127.0.0.1:{self.port}/postgres"
+        self.url = f"postgres://shop:{self.password}@{host}:{self.port}/postgres"
         self.folder = tempfile.TemporaryDirectory(prefix="skerry-e2e-")
 
     def __enter__(self) -> typing.Self:
@@ -40,6 +41,8 @@ class PostgresServer:
         subprocess.run([*as_server("initdb"), "--no-sync", "--no-locale", "--encoding=UTF8", "--auth=md5",
                         "--username=shop", "--pwfile=password", "data"], cwd=self.folder.name, check=True,
                        stdout=subprocess.DEVNULL)
+        with open(f"{self.folder.name}/data/pg_hba.conf", "a") as rules:
+            rules.write("host all all all md5\n")
         self.start()
         return self
 
@@ -49,8 +52,8 @@ class PostgresServer:
         self.folder.cleanup()
 
     def start(self) -> None:
-        self.process = running.Process([*as_server("postgres"), "-D", "data", f"--port={self.port}", *SETTINGS],
-                                       cwd=self.folder.name)
+        self.process = running.Process([*as_server("postgres"), "-D", "data", f"--port={self.port}", *SETTINGS,
+                                        f"--listen-addresses={self.address}"], cwd=self.folder.name)
         probe = [PROGRAMS / "pg_isready", "--quiet", "--dbname", self.url]
         self.process.wait_until("PostgreSQL accepts connections", lambda: subprocess.call(probe) == 0)
 

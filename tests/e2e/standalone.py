@@ -111,10 +111,10 @@ class Standalone(unittest.TestCase):
                                     "services": [{"name": "lazy", "program": "e2e-lazy"}]}))
         return str(path)
 
-    def certificate(self, name: str) -> tuple[str, str]:
-        """The files of a self-signed certificate for 127.0.0.1 and of its key."""
+    def certificate(self, name: str, address: str = "127.0.0.1") -> tuple[str, str]:
+        """The files of a self-signed certificate for the address and of its key."""
         cert, key = str(self.folder / f"{name}.crt"), str(self.folder / f"{name}.key")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-days", "2", "-subj", f"/CN={name}", "-addext", f"subjectAltName=IP:127.0.0.1,DNS:{name}",
+                        "-days", "2", "-subj", f"/CN={name}", "-addext", f"subjectAltName=IP:{address},DNS:{name}",
                         "-keyout", key, "-out", cert], check=True, capture_output=True)
         return cert, key

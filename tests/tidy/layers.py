@@ -46,6 +46,7 @@ PLATFORM: dict[str, set[str]] = {
     "supervisor": {"dashboard", "gateway", "scaling", "terminal", "hosting", "project", "identity"},
     "sidecar": {"project", "supervisor"},
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
+    "image": {"hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
 }

@@ -80,6 +80,7 @@ std::vector<Instance> instances_in(const SliceObject& slice, const std::string& 
   if (!port && (port_name.empty() || (slice.ports && slice.ports->size() == 1))) port = port_named(slice, std::nullopt);
   std::vector<Instance> instances;
   if (!port || !slice.endpoints) return instances;
+  if (label_of(slice, "app.kubernetes.io/component") == "skerry-platform") return instances;
   for (const SliceEndpoint& endpoint : *slice.endpoints) {
     // The addresses of an endpoint are interchangeable.
     if (endpoint.addresses.empty()) continue;

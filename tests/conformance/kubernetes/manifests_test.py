@@ -59,7 +59,19 @@ class Deployed:
         return values
 
 
-class Manifests(standalone.Standalone):
+class Deploying(standalone.Standalone):
+    def deploy(self, text: str, *options: str, **variables: str) -> Deployed:
+        (self.folder / "skerry.yaml").write_text(text)
+        return Deployed(self.folder / "skerry.yaml", *options, **variables)
+
+    def assert_refused(self, text: str, expected: str, *options: str) -> None:
+        done = self.deploy(text, *options).done
+        self.assertEqual((done.returncode, done.stdout), (2, ""), text)
+        self.assertIn(expected, done.stderr)
+        self.assertNotIn("hunter2", done.stderr)
+
+
+class Manifests(Deploying):
     def test_secrets_stay_out_of_the_manifests_and_other_values_arrive_unchanged(self) -> None:
         deployed = Deployed(PROJECT, MTLS="false", DATABASE_PASSWORD="from-the-shell")
         self.assertNotIn("from-the-shell", deployed.done.stdout + deployed.done.stderr)
@@ -154,16 +166,6 @@ services: [{name: a, program: e2e-jobs, scale: {lag: {topic: t}}},
                                ("services: [{name: a, program: x}, {name: b, program: x, release_of: a}]",
                                 "set platform.database"), ("services: 3", "expected a list"), ("[", "line")):
             self.assert_refused(text, expected)
-
-    def deploy(self, text: str, *options: str, **variables: str) -> Deployed:
-        (self.folder / "skerry.yaml").write_text(text)
-        return Deployed(self.folder / "skerry.yaml", *options, **variables)
-
-    def assert_refused(self, text: str, expected: str, *options: str) -> None:
-        done = self.deploy(text, *options).done
-        self.assertEqual((done.returncode, done.stdout), (2, ""), text)
-        self.assertIn(expected, done.stderr)
-        self.assertNotIn("hunter2", done.stderr)
 
     def test_sqlite_is_on_a_volume_or_refused(self) -> None:
         def project(env: str, more: str = "instances: 2") -> str:

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
+#include "platform/deploy/manifests.h"
+
+namespace skerry::platform::deploy {
+namespace {
+
+void add_role(Plan& plan, const std::string& role, const std::string& where, std::string_view rule,
+              const std::set<std::string>& accounts) {
+  constexpr const char* kRbacApi = "rbac.authorization.k8s.io/v1";
+  if (accounts.empty()) return;
+  json::array subjects;
+  for (const std::string& name : accounts) {
+    subjects.push_back(
+        from_pattern("{kind: ServiceAccount, name: $0, namespace: $1}", name, plan.options.namespace_name));
+  }
+  plan.add(kRbacApi, "Role", role, from_pattern("{metadata: {namespace: $0}, rules: [$1]}", where, from_pattern(rule)));
+  plan.add(kRbacApi, "RoleBinding", role,
+           from_pattern(R"({metadata: {namespace: $0},
+                            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1}, subjects: $2})",
+                        where, role, subjects));
+}
+
+json::value selector_of(std::string_view label, const std::set<std::string>& values) {
+  json::array listed;
+  for (const std::string& value : values) listed.emplace_back(value);
+  return from_pattern("{matchExpressions: [{key: $0, operator: In, values: $1}]}", label, listed);
+}
+
+// The embedded servers have no login, so there is no border between the project's own pods that a policy could keep.
+// Outgoing connections stay open, since the project file does not list what a service calls.
+void add_network_policies(Plan& plan) {
+  constexpr const char* kNetworkApi = "networking.k8s.io/v1";
+  std::set<std::string> trusted(plan.kubernetes->trusted_namespaces.begin(), plan.kubernetes->trusted_namespaces.end());
+  if (std::ranges::any_of(plan.manifests, [](const json::value& one) { return one.at("kind") == "ScaledObject"; })) {
+    trusted.insert("keda");
+  }
+  if (plan.options.knative) trusted.insert({"knative-serving", "knative-eventing", "kourier-system", "istio-system"});
+  std::set<std::string> names;
+  for (const auto& [name, variables] : plan.workloads) names.insert(name);
+  // By name, which also finds the pods of manifests without the section `kubernetes`, while those are replaced.
+  const json::value own = selector_of("app.kubernetes.io/name", names);
+  const json::value others =
+      from_pattern("{namespaceSelector: $0}", selector_of("kubernetes.io/metadata.name", trusted));
+  plan.add(kNetworkApi, "NetworkPolicy", kGatewayName,
+           from_pattern(R"({spec: {podSelector: {matchLabels: {app.kubernetes.io/name: $0}}, policyTypes: [Ingress],
+                                   ingress: [{ports: [{port: $1}]}]}})",
+                        kGatewayName, kServicePort));
+  plan.add(kNetworkApi, "NetworkPolicy", "skerry",
+           from_pattern("{spec: {podSelector: $0, policyTypes: [Ingress], ingress: [{from: [{podSelector: $0}, $1]}]}}",
+                        own, trusted.empty() ? json::value() : others));
+}
+
+}  // namespace
+
+void add_access_rules(Plan& plan) {
+  for (const std::string& name : plan.accounts) {
+    const bool reads =
+        std::ranges::any_of(plan.registry_readers, [&](const auto& readers) { return readers.second.contains(name); });
+    plan.add("v1", "ServiceAccount", name,
+             from_pattern("{metadata: {annotations: $0}, automountServiceAccountToken: $1}",
+                          mapping_of(plan.pod_entry(name).service_account_annotations), reads));
+  }
+  for (const auto& [watched, accounts] : plan.registry_readers) {
+    add_role(plan, "skerry-discovery-" + plan.options.namespace_name, watched,
+             "{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}", accounts);
+  }
+  add_role(plan, "skerry-jobs", plan.options.namespace_name, "{apiGroups: [batch], resources: [jobs], verbs: [list]}",
+           plan.job_readers);
+  if (plan.kubernetes && plan.kubernetes->network_policies) add_network_policies(plan);
+}
+
+}  // namespace skerry::platform::deploy

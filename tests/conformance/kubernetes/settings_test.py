@@ -1,0 +1,177 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What the section `kubernetes`, Jobs and limits add to the manifests, and what Helm makes of the chart."""
+
+import base64
+import json
+import re
+import subprocess
+
+import yaml
+from manifests_test import PROJECT, Deploying, peers, running
+
+JOBS = """
+platform: {database: 'postgres://db'}
+kubernetes: {image_pull_secrets: [login], pods: {a: {migration_job: true}}}
+services:
+  - {name: b, program: x, depends_on: [a], env: {TEXT: "{{ .Values }} {{{ a }}}\\n---\\n"}}
+  - {name: a, program: x, depends_on: [seed]}
+  - {name: seed, command: [seed], once: true, restart: 'on-failure:2'}
+  - {name: test, command: [test], once: true, depends_on: [a]}
+  - {name: alone, program: x, env: {SKERRY_DATABASE: /data/a.db}}
+"""
+
+
+def jobs_in(objects):
+    return {one["metadata"]["name"].rpartition("-")[0]: one["metadata"]["name"]
+            for one in objects if one["kind"] == "Job"}
+
+
+class Settings(Deploying):
+    def test_without_the_section_nothing_is_added(self):
+        for text in ("", "kubernetes: false\n"):
+            deployed = self.deploy(text + "services: [{name: a, program: x}]")
+            self.assertIsNotNone(deployed.find("Deployment", "a"))
+            self.assertNotRegex(deployed.done.stdout, "Account|Policy|Budget|dashboard|readOnly|OTEL_LOGS|affinity")
+
+    def test_limits_and_requests_become_resources(self):
+        deployed = self.deploy("""
+kubernetes: {pods: {skerry-kafka: {limits: {memory: 2GiB}, requests: {memory: 500MB, cpus: 1.5}}}}
+services: [{name: a, program: x, limits: {memory: 32MiB, cpus: 0.05}}]""")
+        self.assertEqual(deployed.container("Deployment", "a")["resources"],
+                         dict.fromkeys(("requests", "limits"), {"cpu": "50m", "memory": "32Mi"}))
+        self.assertEqual(deployed.container("StatefulSet", "skerry-kafka")["resources"],
+                         {"requests": {"cpu": "1500m", "memory": "500000000"}, "limits": {"memory": "2048Mi"}})
+
+    def test_only_the_pods_that_need_them_get_roles_and_credentials(self):
+        deployed = self.deploy("""
+platform: {registry: 'kubernetes://'}
+kubernetes:
+  env: [SKERRY_ETCD_USER, OTEL_EXPORTER_OTLP_HEADERS, 'SKERRY_ETCD_CA=file:ca.pem']
+  pods: {skerry-dashboard: {env: {SKERRY_ETCD_USER: '${ROOT}'}}, a: {service_account_annotations: {role: r}}}
+services: [{name: a, program: x}, {name: b, command: x}]""")
+        self.assertEqual([one["name"] for one in deployed.find("RoleBinding", "skerry-discovery-default")["subjects"]],
+                         ["a", "skerry-collector", "skerry-dashboard", "skerry-gateway"])
+        self.assertEqual(deployed.find("ServiceAccount", "a")["metadata"]["annotations"], {"role": "r"})
+        self.assertFalse(deployed.find("ServiceAccount", "b")["automountServiceAccountToken"])
+        found = [deployed.environment("StatefulSet", f"skerry-{name}") for name in ("collector", "dashboard", "kafka")]
+        self.assertEqual([one.get("SKERRY_ETCD_USER") for one in found], ["<SKERRY_ETCD_USER>", "<ROOT>", None])
+        self.assertEqual(found[1]["SKERRY_ETCD_CA"], "/etc/secrets/SKERRY_ETCD_CA")
+        self.assertIn("OTEL_EXPORTER_OTLP_HEADERS", found[2])
+
+    def test_each_part_can_be_turned_off_in_an_overlay(self):
+        (self.folder / "skerry.bare.yaml").write_text("""
+kubernetes: {service_accounts: false, network_policies: false, dashboard: false, gateway_instances: 3,
+             pods: {a: {read_only_root: false}}}""")
+        deployed = self.deploy("kubernetes: true\nservices: [{name: a, command: x}]", SKERRY_OVERLAY="bare")
+        self.assertFalse(deployed.container("Deployment", "a")["securityContext"]["readOnlyRootFilesystem"])
+        self.assertEqual(deployed.find("Deployment", "skerry-gateway")["spec"]["replicas"], 3)
+        self.assertNotRegex(deployed.done.stdout, "ServiceAccount|NetworkPolicy|dashboard")
+
+    def test_the_files_of_the_collector_and_the_dashboard_keep_what_the_project_says(self):
+        deployed = self.deploy("kubernetes: true\ntelemetry: {metrics: {scrape: {targets: {job: own, url: 'a:1'}}}}\n"
+                               "services: [{name: a, program: x, scale: {lag: {topic: t, group: g}}}]")
+        targets = deployed.project("skerry-collector")["telemetry"]["metrics"]["scrape"]["targets"]
+        self.assertEqual([one["job"] for one in targets], ["own", "etcd", "kafka", "gateway", "dashboard"])
+        self.assertIn("keda", str(deployed.find("NetworkPolicy", "skerry")))
+        self.assertIn("consumerGroup: g", self.deploy(json.dumps(deployed.project("skerry-dashboard"))).done.stdout)
+
+    def test_pods_wait_for_jobs_whose_names_follow_their_content(self):
+        deployed = self.deploy(JOBS)
+        jobs = jobs_in(deployed.objects)
+        for kind, name, expected in (("Deployment", "a", ["a-migrate", "seed"]), ("Deployment", "b", ["seed"]),
+                                     ("Job", jobs["test"], ["a-migrate", "a.default.svc:80", "seed"])):
+            self.assertEqual(deployed.find(kind, name)["spec"]["template"]["spec"]["initContainers"][0]["args"],
+                             ["await", *(jobs.get(one, one) for one in expected)])
+        self.assertEqual([deployed.find("Job", jobs[name])["spec"]["backoffLimit"] for name in ("seed", "test")],
+                         [2, 0])
+        self.assertEqual(deployed.environment("Deployment", "a")["SKERRY_NO_MIGRATE"], "true")
+        changed = jobs_in(self.deploy(JOBS.replace("[test]", "[other]")).objects)
+        self.assertEqual([name for name in jobs if jobs[name] != changed[name]], ["test"])
+
+    def test_an_env_file_reaches_only_its_secret(self):
+        text = "services: [{name: a, command: x, env_file: a.env, env: {OWN: x}}]"
+        self.assertIn("--env-secrets", self.deploy(text).done.stderr)
+        self.assert_refused(text, "a.env", "--env-secrets")
+        (self.folder / "a.env").write_bytes(b'\xef\xbb\xbfexport KEY="hunter2" # note\r\nOWN=y\r\n')
+        self.assertNotIn("hunter2", str(self.deploy(text).done))
+        (secret,) = self.deploy(text, "--env-secrets").objects
+        self.assertEqual(secret["data"], {"KEY": base64.b64encode(b"hunter2").decode()})
+        (self.folder / "a.env").write_text("SKERRY_KAFKA=hunter2")
+        self.assert_refused(text, "sets SKERRY_KAFKA", "--env-secrets")
+
+    def test_what_has_no_effect_is_refused_or_reported(self):
+        for section, expected in (("", "expected true"), ("{ipv4: true}", "unknown field"),
+                                  ("{pods: {ordr: {}}}", "did you mean order"),
+                                  ("{pods: {order: {migration_job: true}}}", "SQLite"),
+                                  ("{pods: {skerry-etcd: {migration_job: true}}}", "only to a program"),
+                                  ("{pods: {order: {limits: {cpus: 1}}}}", "own entry"),
+                                  ("{pods: {order: {requests: {cpus: 2}}}}", "at most the pod's limits"),
+                                  ("{trusted_namespaces: 'a, b'}", "[a, b]")):
+            self.assert_refused(f"kubernetes: {section}\nservices: [{{name: order, program: x, limits: {{cpus: 1}}}}]",
+                                expected)
+        notes = self.deploy("platform: {otlp: 'http://a'}\nkubernetes: {pods: {skerry-collector: {}}}\n"
+                            "services: [{name: a, command: x, restart: 'no', limits: {open_files: 99}}]").done.stderr
+        for expected in ("no dashboard", "skerry-collector has no effect", "a always restarts", "limits.open_files"):
+            self.assertIn(expected, notes)
+
+
+class Chart(Deploying):
+    @classmethod
+    def setUpClass(cls):
+        cls.program = peers.program("helm")
+
+    def helm(self, *words):
+        return subprocess.run([self.program, *words], cwd=self.folder, env={"HOME": str(self.folder)}, text=True,
+                              capture_output=True, check=False, timeout=running.LIMIT_SECONDS)
+
+    def rendered(self, *words):
+        done = self.helm("template", "./shop", *words)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return list(filter(None, yaml.safe_load_all(done.stdout)))
+
+    def test_helm_renders_the_plain_manifests(self):
+        def essence(value):
+            """Without what is empty, digests, and the mark that keeps a volume."""
+            if isinstance(value, dict):
+                return {key: part for key, one in value.items() if (part := essence(one)) not in ({}, [], "keep")}
+            if isinstance(value, list):
+                return [essence(one) for one in value]
+            return re.sub(r"\b[0-9a-f]{10}$", "", value) if isinstance(value, str) else value
+
+        whole = PROJECT.read_text()
+        for text, options, mtls in ((JOBS, ["--platform-image", "other:1"], ""), (whole, [], "true"),
+                                    (whole + "kubernetes: true", ["--knative"], "false")):
+            done = self.deploy(text, "--chart", f"{self.folder}/shop/", *options, MTLS=mtls).done
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual((lint := self.helm("lint", "--strict", "shop")).returncode, 0, lint.stdout)
+            self.assertCountEqual(essence(self.rendered("--namespace", "123")),
+                                  essence(self.deploy(text, "--namespace", "123", *options, MTLS=mtls).objects))
+
+    def test_values_apply_and_others_are_refused(self):
+        self.deploy(JOBS, "--chart", f"{self.folder}/shop", "--chart-version", "1.2.3-rc.1")
+        self.assertIn("shop-1.2.3-rc.1.tgz", self.helm("package", "shop").stdout)
+        before = jobs_in(self.rendered())
+        objects = self.rendered("--set", "images.a=a:2,pods.a.replicas=5,pods.a.resources.limits.memory=1Gi")
+        after = jobs_in(objects)
+        self.assertEqual({name for name in before if before[name] != after[name]}, {"a-migrate", "test"})
+        (spec,) = (one["spec"] for one in objects if (one["kind"], one["metadata"]["name"]) == ("Deployment", "a"))
+        (container,) = spec["template"]["spec"]["containers"]
+        self.assertEqual((spec["replicas"], container["image"], container["resources"]["limits"]),
+                         (5, "a:2", {"memory": "1Gi"}))
+        self.assertIn(after["a-migrate"], spec["template"]["spec"]["initContainers"][0]["args"])
+        self.assertEqual([one["metadata"]["annotations"] for one in objects if one["kind"] == "PersistentVolumeClaim"],
+                         [{"helm.sh/resource-policy": "keep"}])
+        self.assertNotIn("registry.example", str(self.rendered("--set", "image=other/{name}:2")))
+        for wrong in ("pods.alone.replicas=2", "pods.skerry-etcd.replicas=3", "pods.a.replica=2", "imag=x"):
+            self.assertIn("not allowed", self.helm("template", "./shop", "--set", wrong).stderr)
+
+    def test_another_directory_is_left_alone(self):
+        (self.folder / "own").mkdir()
+        (self.folder / "own/values.yaml").write_text("mine")
+        self.assert_refused(JOBS, "has other files", "--chart", f"{self.folder}/own")
+        self.assert_refused(JOBS, "semantic version", "--chart", f"{self.folder}/new", "--chart-version", "latest")
+        self.assertEqual((self.folder / "own/values.yaml").read_text(), "mine")
+
+
+if __name__ == "__main__":
+    running.main()
