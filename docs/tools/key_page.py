@@ -23,6 +23,7 @@ PROJECT_FILE = "reference/project-file.md"
 # The guide of each mapping, and of those below it.
 GUIDES = {
     "": PROJECT_FILE,
+    "kubernetes": "operate/kubernetes.md",
     "platform": PROJECT_FILE,
     "platform.broker": "operate/kafka.md",
     "platform.mtls": "operate/mtls.md",
