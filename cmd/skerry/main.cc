@@ -4,6 +4,7 @@
 #include <CLI/CLI.hpp>
 
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
 #include <string_view>
 
@@ -28,6 +29,7 @@
 #include "cmd/skerry/sidecar/sidecar_command.h"
 #include "cmd/skerry/triggers/triggers_command.h"
 
+#include "platform/settings/project_source.h"
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
@@ -140,10 +142,23 @@ CLI::App* add_deploy_command(CLI::App& app, skerry::platform::DeployOptions& opt
 }
 
 CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) {
-  CLI::App* command = app.add_subcommand("dev", "Run the platform and the services of a project file");
+  CLI::App* command = options.is_production
+                          ? app.add_subcommand("run", "Run a project file in production, on one machine")
+                          : app.add_subcommand("dev", "Run the platform and the services of a project file");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--data", options.data, "Data directory; default: .skerry next to FILE");
-  command->add_flag("--watch", options.watch, "Rebuild and restart a service when its sources change");
+  if (!options.is_production) {
+    command->add_flag("--watch", options.watch, "Rebuild and restart a service when its sources change");
+  }
+  command->add_option("--listen", options.listen, "Address of the gateway; default: 127.0.0.1:8080");
+  command->add_option("--apply", options.apply, "Apply changed services when FILE is saved, or on `skerry ctl apply`")
+      ->check(CLI::IsMember({"auto", "manual"}))
+      ->capture_default_str();
+  command->add_option("--output", options.output, "Format of the combined log")
+      ->check(CLI::IsMember({"text", "json"}))
+      ->capture_default_str();
+  command->add_flag("--cgroups", options.uses_cgroups,
+                    "Enforce limits of memory and CPU, below the cgroup that skerry starts in");
   command->add_option("--ports")
       ->description("auto: pick free ports for all servers")
       ->type_name("TEXT")
@@ -157,6 +172,20 @@ CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) 
                       "Address of the dashboard; beyond loopback it asks for a token");
   add_allowed_host_option(*command, options.allowed_hosts);
   return command;
+}
+
+// Every reader of the project file takes the overlays from the variable, including a gateway that reloads it.
+void add_overlay_options(CLI::App& app) {
+  const auto choose = [](const std::string& names) {
+    ::setenv(skerry::platform::kOverlayVariable, names.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): no threads yet
+  };
+  for (const char* command : {kCheck, "dev", "run", "deploy", "gateway", "collector", "dashboard"}) {
+    app.get_subcommand(command)
+        ->add_option_function<std::string>("--overlay", choose,
+                                           "Merge skerry.NAME.yaml, or the file at this path, into FILE; repeatable")
+        ->envname(skerry::platform::kOverlayVariable)
+        ->join(',');
+  }
 }
 
 CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
@@ -342,7 +371,7 @@ int run_dev_command(const CLI::App& command, skerry::platform::DevOptions option
   options.free_ports = command.count("--ports") > 0;
   if (options.etcd == "") options.etcd.reset();
   if (options.kafka == "") options.kafka.reset();
-  return run_dev(options);
+  return run_dev(std::move(options));
 }
 
 int run_gateway_command(const CLI::App& command, const GatewayCommand& options) {
@@ -397,13 +426,12 @@ int main(int argc, char** argv) {
   CLI::App* add_command = add_add_command(app, added);
   std::string checked_file = "skerry.yaml";
   add_project_file_commands(app, checked_file);
-
   skerry::platform::DevOptions dev;
   CLI::App* dev_command = add_dev_command(app, dev);
-
+  skerry::platform::DevOptions production = production_defaults();
+  add_dev_command(app, production);
   skerry::platform::DeployOptions deploy;
   CLI::App* deploy_command = add_deploy_command(app, deploy);
-
   EtcdCommand etcd;
   std::string snapshot;
   CLI::App* etcd_command = add_etcd_command(app, etcd, snapshot);
@@ -427,9 +455,9 @@ int main(int argc, char** argv) {
 
   RulesOptions rules;
   CLI::App* rules_command = add_rules_command(app, rules);
-
   DashboardArguments mcp;
   CLI::App* mcp_command = add_mcp_command(app, mcp);
+  add_overlay_options(app);
 
   if (const std::optional<int> exit_code = parse_arguments(app, argc, argv)) return *exit_code;
   if (new_command->parsed()) return run_new(project);
@@ -438,6 +466,7 @@ int main(int argc, char** argv) {
   if (app.got_subcommand(kSchema)) return print_schema();
   if (deploy_command->parsed()) return run_deploy(deploy);
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
+  if (app.got_subcommand("run")) return run_dev_command(*app.get_subcommand("run"), production);
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);
   if (etcd_command->parsed()) return run_etcd(etcd);
   if (kafka_command->parsed()) return run_kafka(kafka);

@@ -159,7 +159,7 @@ void check_authority_files(ExaminedProject& examined) {
 void warn_of_shared_ports(ProjectFile& project, const DevOptions& flags) {
   std::map<std::string, std::string> owners;
   const PlatformPorts ports = flags.free_ports ? PlatformPorts::free() : PlatformPorts();
-  owners[std::to_string(ports.gateway)] = "the gateway";
+  if (flags.listen.empty()) owners[std::to_string(ports.gateway)] = "the gateway";
   if (flags.dashboard_listen.empty()) owners[std::to_string(ports.dashboard)] = "the dashboard";
   if (!flags.etcd && !project.platform.etcd) owners[std::to_string(ports.etcd)] = "the registry";
   if (!flags.kafka && !project.platform.kafka) owners[std::to_string(ports.kafka)] = "the broker";

@@ -29,7 +29,8 @@ bool is_own_dev_process(const std::filesystem::path& process) {
   std::ifstream arguments(process / "cmdline");
   std::string program;
   std::string command;
-  return std::getline(arguments, program, '\0') && std::getline(arguments, command, '\0') && command == "dev";
+  return std::getline(arguments, program, '\0') && std::getline(arguments, command, '\0') &&
+         (command == "dev" || command == "run");
 }
 
 bool is_within(const std::filesystem::path& path, const std::filesystem::path& directory) {

@@ -28,15 +28,27 @@ using namespace std::chrono_literals;
 constexpr auto kProgressInterval = 5s;
 constexpr auto kHousekeepingInterval = 500ms;
 
+std::map<std::string, std::string> subjects_of(const ProjectFile& project) {
+  std::map<std::string, std::string> subjects;
+  subjects[kPlatformIdentity] = kPlatformIdentity;
+  for (const ServiceEntry& service : project.services) subjects[service.name] = service.own_name();
+  return subjects;
+}
+
 }  // namespace
 
 DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry)
     : settings_(std::move(settings)),
       terminal_(std::move(terminal)),
       own_telemetry_(own_telemetry),
-      supervisor_(settings_, terminal_) {}
+      supervisor_(settings_, terminal_),
+      follower_(std::make_shared<ProjectFollower>(supervisor_, terminal_,
+                                                  [this](const DevSettings* next) { return prepare(next); })),
+      manager_(settings_.options.is_production ? settings_.inherited : Environment(), terminal_) {}
 
-Task<> DevSession::run() {
+Task<> DevSession::run() { return race(serve(), manager_.feed_watchdog()); }
+
+Task<> DevSession::serve() {
   co_await lock_data_directory();
   remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
@@ -90,14 +102,14 @@ PlatformOptions DevSession::platform_options() {
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
   platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
+  platform.dashboard.groups.push_back(follower_);
+  platform.listen = settings_.options.listen;
+  platform.requires_token = settings_.options.is_production;
   return platform;
 }
 
 Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
-  std::map<std::string, std::string> subjects;
-  subjects[kPlatformIdentity] = kPlatformIdentity;
-  for (const ServiceEntry& service : settings_.project.services) subjects[service.name] = service.own_name();
-  issuer_.emplace(*settings_.project.mtls, settings_.data, std::move(subjects),
+  issuer_.emplace(*settings_.project.mtls, settings_.data, subjects_of(settings_.project),
                   [this](const std::string& text) { terminal_->say(text); });
   co_await issuer_->start();
   run_beside(*scope, [this] { return race(issuer_->run(), stop_.wait()); });
@@ -112,11 +124,13 @@ Task<> DevSession::start(Scope& scope) {
   PlatformOptions platform = platform_options();
   if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
   platform_ = co_await Platform::start(std::move(platform));
-  supervisor_.follow(platform_->directory(), [this] { return platform_->drain_timeout(); });
+  supervisor_.follow(
+      platform_->directory(), [this] { return platform_->drain_timeout(); },
+      [this](gateway::SupervisedServices services) { return publish(std::move(services)); });
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
-  terminal_->say("times are in " + local_time_zone());
+  if (settings_.options.output == "text") terminal_->say("times are in " + local_time_zone());
   if (settings_.watch) co_await race(build_sources(), stop_.wait());
   if (stop_.is_set()) co_return;
   co_await supervisor_.plan(platform_->endpoints());
@@ -126,17 +140,27 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope, [this] { return race(housekeeping(), stop_.wait()); });
   run_beside(scope, [this] { return race(watch_startup(), stop_.wait()); });
   run_beside(scope, [this] { return race(check_routes(), stop_.wait()); });
+  run_beside(scope, [this] { return race(follower_->run(), stop_.wait()); });
   if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), stop_.wait()); });
+}
+
+Task<> DevSession::prepare(const DevSettings* next) {
+  if (issuer_) co_await issuer_->add(subjects_of(next->project));
+  if (rebuilder_) rebuilder_->follow(next->project.services);
+}
+
+Task<> DevSession::publish(gateway::SupervisedServices services) {
+  co_await platform_->set_supervised(std::move(services));
+  wake_for_rest_paths();
 }
 
 Task<> DevSession::build_sources() {
   for (const ServiceEntry& service : settings_.project.services) {
     supervisor_.find(service.name)->hold("waiting for the first build of all services");
   }
-  rebuilder_.emplace(settings_.project.services, settings_.project_file, terminal_,
-                     [this](const std::string& service, std::optional<BuildFailure> failure) {
-                       supervisor_.find(service)->set_build_failure(std::move(failure));
-                     });
+  rebuilder_.emplace(settings_, terminal_, [this](const std::string& service, std::optional<BuildFailure> failure) {
+    if (SupervisedService* found = supervisor_.find(service)) found->set_build_failure(std::move(failure));
+  });
   return rebuilder_->build_all();
 }
 
@@ -146,7 +170,7 @@ Task<> DevSession::watch_sources() {
 
 Task<> DevSession::restart(std::string service) {
   const Result<DevSettings> current = co_await supervisor_.read_secrets().result();
-  supervisor_.restart(*supervisor_.find(service), current);
+  if (SupervisedService* found = supervisor_.find(service)) supervisor_.restart(*found, current);
 }
 
 // The gateway learns the paths of such a route only from a running instance.
@@ -203,21 +227,22 @@ Task<> DevSession::check_routes() {
   }
 }
 
-Result<> DevSession::announce(const StartupProgress& progress) {
+Task<> DevSession::announce(StartupProgress progress) {
   if (!progress.failures.empty()) {
-    return fail(Error::failed_precondition("all services failed to start:\n{}",
-                                           fmt::format("{}", fmt::join(progress.failures, "\n"))));
+    co_await Error::failed_precondition("all services failed to start:\n{}",
+                                        fmt::format("{}", fmt::join(progress.failures, "\n")));
   }
   const std::vector<std::string>& not_ready = progress.not_ready;
   const Endpoints& endpoints = platform_->endpoints();
-  if (Result<> written = write_endpoints(settings_.data, endpoints); !written) return written;
+  co_await write_endpoints(settings_.data, endpoints);
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_now() - started_);
   const std::string state = not_ready.empty() ? fmt::format("ready in {} ms", took.count())
                                               : fmt::format("running without {}", fmt::join(not_ready, ", "));
-  terminal_->say(fmt::format("{}: gateway {}  dashboard {}  registry {}  broker {}  (Ctrl-C stops)", state,
-                             endpoints.gateway, endpoints.dashboard, platform_->registry_url(), endpoints.kafka));
+  terminal_->say(fmt::format("{}: gateway {}  dashboard {}  registry {}  broker {}{}", state, endpoints.gateway,
+                             endpoints.dashboard, platform_->registry_url(), endpoints.kafka,
+                             settings_.options.is_production ? "" : "  (Ctrl-C stops)"));
   announced_.set();
-  return {};
+  co_await manager_.deliver("READY=1\nSTATUS=" + state);
 }
 
 Task<> DevSession::housekeeping() {
@@ -240,6 +265,7 @@ Task<> DevSession::housekeeping() {
 }
 
 Task<> DevSession::stop_everything() {
+  manager_.notify("STOPPING=1\nSTATUS=stopping");
   stop_.set();
   if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());
   co_await supervisor_.stop();

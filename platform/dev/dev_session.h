@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// DevSession is one run of `skerry dev`, from startup until the last process has exited.
+// DevSession is one run of `skerry dev` or `skerry run`, from startup until the last process has exited.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,9 @@
 #include <vector>
 
 #include "platform/dev/platform.h"
+#include "platform/dev/project_follower.h"
 #include "platform/dev/rebuilder.h"
+#include "platform/dev/service_manager.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/supervisor.h"
@@ -34,22 +36,26 @@ class DevSession {
   void request_stop() { stop_.set(); }
 
  private:
+  Task<> serve();
   Task<> start(Scope& scope);
   /// Runs the task in the background. If the task fails, the session stops.
   void run_beside(Scope& scope, std::function<Task<>()> task);
   Result<> lock_data_directory();
   PlatformOptions platform_options();
   Task<> issue_identities(Scope* scope, PlatformOptions* platform);
+  Task<> prepare(const DevSettings* next);
+  Task<> publish(gateway::SupervisedServices services);
   Task<> build_sources();
   Task<> watch_sources();
   Task<> restart(std::string service);
   Task<> watch_startup();
   void wake_for_rest_paths();
   Task<> check_routes();
-  Result<> announce(const StartupProgress& progress);
+  Task<> announce(StartupProgress progress);
   Task<> housekeeping();
   Task<> stop_everything();
 
+  /// As at the start; the supervisor has the current services.
   const DevSettings settings_;
   const std::shared_ptr<Terminal> terminal_;
   PlatformTelemetry& own_telemetry_;
@@ -57,6 +63,8 @@ class DevSession {
   std::optional<disk::DirectoryLock> lock_;
   std::optional<IdentityIssuer> issuer_;  // with mutual TLS
   Supervisor supervisor_;
+  const std::shared_ptr<ProjectFollower> follower_;
+  ServiceManager manager_;
   std::unique_ptr<Platform> platform_;
   std::optional<Rebuilder> rebuilder_;  // with --watch
   Event announced_;

@@ -21,6 +21,7 @@
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/spring_bus.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/http/middleware.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/port_in_use.h"
 #include "skerry/otlp/connect.h"
@@ -37,6 +38,17 @@ constexpr auto kExportGrace = 2s;
 
 net::Address loopback(std::uint16_t port) { return *net::Address::from_ip("127.0.0.1", port); }
 std::string url_of(const net::Address& address) { return "http://" + address.to_string(); }
+
+net::Address as_seen_locally(const net::Address& listening) {
+  if (listening.ip() == "0.0.0.0") return loopback(listening.port());
+  return listening.ip() == "::" ? *net::Address::from_ip("::1", listening.port()) : listening;
+}
+
+Task<http::Response> admit_change(std::string token, http::Request request, http::Next next) {
+  if (request.method != "GET" && request.method != "HEAD")
+    co_await auth::internal::PortGuard(std::move(token)).check_token(request);
+  co_return co_await next(std::move(request));
+}
 
 Error cannot_start(std::string_view what, const Error& error) {
   const bool taken = !error.detail(net::kPortInUseDetail).empty();
@@ -95,7 +107,17 @@ Task<std::unique_ptr<Platform>> Platform::start(PlatformOptions options) {
   co_return std::move(platform);
 }
 
+Task<> Platform::choose_tokens() {
+  query_token_ = co_await token_in_variable(kQueryTokenVariable);
+  if (!options_.requires_token) co_return;
+  admin_token_ = co_await token_in_variable(kAdminTokenVariable);
+  const PortToken shared = co_await port_token(kDashboardTokenVariable, true, options_.data / "dashboard");
+  if (query_token_.empty()) query_token_ = shared.token;
+  if (admin_token_.empty()) admin_token_ = shared.token;
+}
+
 Task<> Platform::open() {
+  co_await choose_tokens();
   co_await naming("registry", open_registry());
   co_await naming("trace collector", open_collector());
   co_await naming("gateway", open_gateway());
@@ -163,7 +185,7 @@ Task<> Platform::open_collector() {
                                       .settings = options_.telemetry,
                                       .registry = registry_,
                                       .directory = directory_};
-  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.query_token = query_token_;
   options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, "");
   collector_ = co_await collector::Collector::open(std::move(options));
   const collector::CollectorEndpoints listening = co_await collector_->listen();
@@ -204,7 +226,9 @@ Task<> Platform::open_gateway() {
                                                   .directory = directory_,
                                                   .centre = options_.config.value_or(""),
                                                   .bus = bus});
-  const net::Address address = co_await gateway_->gateway().listen(loopback(options_.ports.gateway));
+  net::Address address = loopback(options_.ports.gateway);
+  if (!options_.listen.empty()) address = co_await address_of(options_.listen);
+  address = as_seen_locally(co_await gateway_->gateway().listen(address));
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
 }
@@ -220,19 +244,16 @@ Task<> Platform::open_dashboard() {
   options.gateway = endpoints_.gateway;
   options.gateway_admin = endpoints_.admin;
   options.data = options_.data / "dashboard";
-  options.query_token = co_await token_in_variable(kQueryTokenVariable);
+  options.query_token = query_token_;
   options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, options_.dashboard_listen);
   net::Address address = loopback(options_.ports.dashboard);
   if (!options_.dashboard_listen.empty()) address = co_await address_of(options_.dashboard_listen);
-  const bool is_exposed = !address.is_loopback() || !options_.allowed_hosts.empty();
+  const bool is_exposed = options_.requires_token || !address.is_loopback() || !options_.allowed_hosts.empty();
   const PortToken access = co_await port_token(kDashboardTokenVariable, is_exposed, options.data);
   options.token = access.token;
-  add_operation_groups(options, options_.groups_scaled_to_zero);
+  add_operation_groups(options, options_.groups_scaled_to_zero, admin_token_);
   dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
-  address = co_await dashboard_->listen(address);
-  if (address.ip() == "0.0.0.0") address = loopback(address.port());
-  if (address.ip() == "::") address = *net::Address::from_ip("::1", address.port());
-  endpoints_.dashboard = url_of(address);
+  endpoints_.dashboard = url_of(as_seen_locally(co_await dashboard_->listen(address)));
   if (!access.token.empty()) options_.terminal->say("the dashboard asks for the token in " + access.source);
 }
 
@@ -242,8 +263,11 @@ Task<> Platform::open_admin() {
   add_health_routes(admin_routes_, *options_.own_telemetry->gateway, readiness_);
   add_debug_routes(admin_routes_);
   gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
+  const auto admit = [this](http::Request request, http::Next next) {
+    return admit_change(admin_token_, std::move(request), next);
+  };
   admin_server_ = std::make_unique<http::Server>(
-      auth::internal::PortGuard("", options_.allowed_hosts).around(admin_routes_.handler()));
+      auth::internal::PortGuard("", options_.allowed_hosts).around(http::wrap(admit, admin_routes_.handler())));
   const net::Address address = co_await admin_server_->listen(loopback(0));
   gateway_instance_.admin_address = address.to_string();
   endpoints_.admin = url_of(address);
@@ -280,6 +304,10 @@ Task<> Platform::deliver_events() {
   const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   const Mutex::Guard running = co_await triggers_running_.lock();
   events::internal::TriggerOptions options = gateway_triggers(options_.gateway_settings, directory_);
+  options.wake = [this, first = options.wake](const std::string& service) {
+    const auto latest = wake_.get();
+    return *latest ? (*latest)(service) : first(service);
+  };
   options.triggers = options_.triggers;
   options.client.tls = options_.service_tls;
   options.kafka = *broker_.get();
@@ -301,6 +329,14 @@ Task<> Platform::run() {
                         }).result();
     if (!stopping_.is_set()) co_await std::move(followed);
   });
+}
+
+Task<> Platform::set_supervised(gateway::SupervisedServices services) {
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
+  gateway::Sections sections;
+  sections.set(services);
+  wake_.set(gateway_triggers(sections, directory_).wake);
+  co_await gateway_->set_supervised(std::make_shared<gateway::SupervisedServices>(std::move(services)));
 }
 
 std::chrono::milliseconds Platform::drain_timeout() const {

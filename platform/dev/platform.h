@@ -22,6 +22,7 @@
 #include "platform/dashboard/dashboard.h"
 #include "platform/etcd/server.h"
 #include "platform/gateway/live_gateway.h"
+#include "platform/gateway/request_gate.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/platform_ports.h"
 #include "platform/kafka/server.h"
@@ -87,6 +88,11 @@ struct PlatformOptions {
   BrokerEntry broker = {};
   /// Required. The platform fills it.
   PlatformTelemetry* own_telemetry = nullptr;
+  /// "host:port", instead of `ports.gateway` on loopback. May be empty.
+  std::string listen = {};
+  /// The dashboard asks for its token on loopback too, and so do the query port and, for changes, the admin listener,
+  /// unless they have their own.
+  bool requires_token = false;
 };
 
 /// Belongs to the worker that started it.
@@ -111,6 +117,8 @@ class Platform {
 
   /// Runs the registry, the registry watch and the gateway's registration until stop(). Fails if any of them fails.
   Task<> run();
+  /// Replaces that section of `gateway_settings`, for routes and triggers.
+  Task<> set_supervised(gateway::SupervisedServices services);
   /// Stops the triggers, stops accepting external requests and drains those in flight for at most `limit`.
   Task<> stop_gateway(std::chrono::nanoseconds limit);
   /// Stops everything else, the registry last.
@@ -119,6 +127,7 @@ class Platform {
  private:
   explicit Platform(PlatformOptions options);
   Task<> open();
+  Task<> choose_tokens();
   Task<> open_registry();
   Task<> open_broker();
   Task<> open_collector();
@@ -133,6 +142,11 @@ class Platform {
 
   const PlatformOptions options_;
   Endpoints endpoints_;
+  /// Empty if the port needs none.
+  std::string query_token_;
+  std::string admin_token_;
+  /// Null until set_supervised().
+  const Live<events::internal::WakeService> wake_{events::internal::WakeService()};
   discovery::Instance gateway_instance_;
   Readiness readiness_;
   http::Routes admin_routes_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dev/rebuilder.h"
 
+#include <algorithm>
 #include <fstream>
 #include <utility>
 
@@ -23,23 +24,62 @@ bool is_script(const std::string& program) {
   return file.get() == '#' && file.get() == '!';
 }
 
+bool watches_sources(const ServiceEntry& service) {
+  return !service.build.empty() || !service.watch.empty() || !service.watch_files.empty();
+}
+
+bool is_watched_alike(const ServiceEntry& a, const ServiceEntry& b) {
+  return a.name == b.name && a.program == b.program && a.build == b.build && a.watch == b.watch &&
+         a.watch_files == b.watch_files && a.watch_ignore == b.watch_ignore;
+}
+
+// Precondition: they differ.
+std::filesystem::path first_difference(const SourceFiles& before, const SourceFiles& after) {
+  const auto [old_file, new_file] = std::ranges::mismatch(before, after);
+  if (old_file == before.end()) return new_file->first;
+  return new_file == after.end() ? old_file->first : std::min(old_file->first, new_file->first);
+}
+
 }  // namespace
 
-Rebuilder::Rebuilder(const std::vector<ServiceEntry>& services, std::string project_file,
-                     std::shared_ptr<Terminal> terminal, Report report)
-    : project_file_(std::move(project_file)),
+Rebuilder::Rebuilder(const DevSettings& settings, std::shared_ptr<Terminal> terminal, Report report)
+    : project_file_(settings.project_file),
       directory_(std::filesystem::absolute(project_file_).parent_path()),
       terminal_(std::move(terminal)),
-      report_(std::move(report)) {
-  for (const ServiceEntry& service : services) {
-    Watched& watched = watched_.emplace_back(Watched{.service = service});
-    if (service.watch.empty()) watched.paths.push_back(directory_);
-    for (const std::string& path : service.watch) {
-      std::error_code ignored;
-      if (!exists(watched.paths.emplace_back(directory_ / path), ignored)) {
-        say(watched, fmt::format("warning: the watched path {} does not exist", watched.paths.back().string()));
-      }
+      report_(std::move(report)),
+      skipped_{(settings.data / "").lexically_normal().parent_path()} {
+  for (const std::string& file : settings.project.source.files)
+    skipped_.push_back(std::filesystem::absolute(file).lexically_normal());
+  for (const ServiceEntry& service : settings.project.services) watched_.push_back(watch(service));
+}
+
+Rebuilder::Watched Rebuilder::watch(const ServiceEntry& service) {
+  Watched watched{.service = service,
+                  .filter = {service.watch_files, service.watch_ignore, directory_.lexically_normal(), skipped_}};
+  if (service.build.empty() && service.watch_files.empty()) watched.filter.files.emplace_back("*");
+  if (service.watch.empty()) watched.paths.push_back(directory_);
+  for (const std::string& path : service.watch) {
+    std::error_code ignored;
+    if (!exists(watched.paths.emplace_back(directory_ / path), ignored)) {
+      say(watched, fmt::format("warning: the watched path {} does not exist", watched.paths.back().string()));
     }
+  }
+  if (service.command.empty() || service.once) return watched;
+  if (!watches_sources(service))
+    say(watched, "its files are not watched; list them in `watch` to restart it when they change");
+  if (watched.filter.files.empty())
+    say(watched, "only C++ sources and build files are watched; name others in `watch_files`, such as \"*.go\"");
+  return watched;
+}
+
+Task<> Rebuilder::take_next_services() {
+  const std::vector<ServiceEntry> services = *std::exchange(next_services_, std::nullopt);
+  const std::vector<Watched> before = std::exchange(watched_, {});
+  for (const ServiceEntry& service : services) {
+    const auto same =
+        std::ranges::find_if(before, [&](const Watched& one) { return is_watched_alike(one.service, service); });
+    Watched& watched = watched_.emplace_back(same != before.end() ? *same : watch(service));
+    if (same == before.end()) watched.running = co_await program_stamp(watched);
   }
 }
 
@@ -63,6 +103,7 @@ Task<> Rebuilder::build_all() {
 Task<> Rebuilder::run(Restart restart) {
   for (;;) {
     co_await sleep(kWatchInterval);
+    if (next_services_) co_await take_next_services();
     for (Watched& watched : watched_) {
       const bool was_built = co_await build_if_changed(watched);
       const bool is_stale = co_await needs_restart(watched, was_built);
@@ -74,13 +115,19 @@ Task<> Rebuilder::run(Restart restart) {
 }
 
 Task<bool> Rebuilder::build_if_changed(Watched& watched) {
-  if (watched.service.build.empty()) co_return false;
-  SourceFiles now = co_await blocking([paths = watched.paths] { return list_source_files(paths); });
+  if (!watches_sources(watched.service)) co_return false;
+  SourceFiles now =
+      co_await blocking([&watched] { return list_source_files(watched.paths, kMaxWatchedEntries, watched.filter); });
   const bool is_due = !watched.built || (now != *watched.built && now == watched.seen);
   watched.seen = std::move(now);
   if (!is_due) co_return false;
   // A file that is saved during the build differs from this snapshot, and so causes another build.
-  watched.built = watched.seen;
+  const std::optional<SourceFiles> previous = std::exchange(watched.built, watched.seen);
+  if (watched.service.build.empty()) {
+    if (previous)
+      say(watched, first_difference(*previous, watched.seen).lexically_relative(directory_).string() + " has changed");
+    co_return previous.has_value();
+  }
   say(watched, "building");
   const auto started = steady_now();
   failure_ = {};
@@ -117,7 +164,7 @@ Task<bool> Rebuilder::needs_restart(Watched& watched, bool was_built) {
   const bool is_settled = std::exchange(watched.seen_program, now) == now || was_built;
   if (!now || !is_settled || watched.build_failed) co_return false;
   if (std::exchange(watched.running, now) != now) co_return true;
-  if (!was_built) co_return false;
+  if (!was_built || watched.service.build.empty()) co_return was_built;
   // The build may have changed a program that this script starts.
   co_return co_await blocking([program = watched.service.program, file = project_file_] {
     return is_script(find_program(program, file).value_or(""));

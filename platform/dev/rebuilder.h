@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "platform/dev/source_files.h"
-#include "platform/project/project_file.h"
+#include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/process.h"
 #include "platform/supervisor/service_status.h"
 #include "platform/terminal/terminal.h"
@@ -28,14 +28,15 @@ class Rebuilder {
   /// Called after each build, with nullopt if it succeeded.
   using Report = std::function<void(const std::string& service, std::optional<BuildFailure>)>;
 
-  Rebuilder(const std::vector<ServiceEntry>& services, std::string project_file, std::shared_ptr<Terminal> terminal,
-            Report report);
+  Rebuilder(const DevSettings& settings, std::shared_ptr<Terminal> terminal, Report report);
 
   /// Runs every build command. While a failed build leaves a service without any program, waits for a change and builds
   /// again.
   Task<> build_all();
   /// Watches until cancelled. Call after build_all().
   Task<> run(Restart restart);
+  /// Watches these services from the next poll on.
+  void follow(std::vector<ServiceEntry> services) { next_services_ = std::move(services); }
   /// Whether `pid` is the running build command.
   bool owns(pid_t pid) const { return build_ != nullptr && build_->pid() == pid; }
 
@@ -43,6 +44,7 @@ class Rebuilder {
   struct Watched {
     ServiceEntry service;
     std::vector<std::filesystem::path> paths = {};
+    SourceFilter filter = {};
     /// The sources when the last build began, and at the last poll.
     std::optional<SourceFiles> built = {};
     SourceFiles seen = {};
@@ -52,8 +54,10 @@ class Rebuilder {
     std::optional<FileStamp> seen_program = {};
   };
 
+  Watched watch(const ServiceEntry& service);
+  Task<> take_next_services();
   // The argument is an element of watched_.
-  /// Returns true if a build ran and succeeded.
+  /// Returns true if a build ran and succeeded, or the files of a service without one have changed.
   Task<bool> build_if_changed(Watched& watched);
   Task<bool> needs_restart(Watched& watched, bool was_built);
   Task<std::optional<FileStamp>> program_stamp(Watched& watched);
@@ -65,7 +69,9 @@ class Rebuilder {
   const std::filesystem::path directory_;
   const std::shared_ptr<Terminal> terminal_;
   const Report report_;
+  std::vector<std::filesystem::path> skipped_;
   std::vector<Watched> watched_;
+  std::optional<std::vector<ServiceEntry>> next_services_;
   std::unique_ptr<Process> build_;
   /// The output of the latest build, and its first error message.
   BuildFailure failure_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dev/source_files.h"
 
+#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -25,6 +26,36 @@ bool is_output_directory(const std::filesystem::path& directory) {
          directory.filename() == "node_modules" || stamp_of(directory / "CMakeCache.txt").has_value();
 }
 
+// A service that writes these next to its sources would otherwise restart without end.
+constexpr const char* kUsualOutputs[] = {"__pycache__", "*.pyc",     "*.log",     "*.pid", "*.tmp", "*.db",
+                                         "*.db-*",      "*.sqlite*", "nohup.out", "*~",    "#*#"};
+
+bool matches_any(const std::vector<std::string>& patterns, const std::filesystem::path& path,
+                 const std::filesystem::path& folder) {
+  return std::ranges::any_of(patterns, [&](std::string pattern) {
+    if (pattern.ends_with('/')) pattern.pop_back();
+    const std::filesystem::path subject =
+        pattern.contains('/') ? path.lexically_normal().lexically_relative(folder) : path.filename();
+    if (pattern.starts_with("./")) pattern.erase(0, 2);
+    // A single * crosses directories already, but "**/" also stands for none.
+    std::string direct = pattern;
+    if (direct.contains("**/")) direct.erase(direct.find("**/"), 3);
+    return ::fnmatch(pattern.c_str(), subject.c_str(), 0) == 0 || ::fnmatch(direct.c_str(), subject.c_str(), 0) == 0;
+  });
+}
+
+bool passes(const SourceFilter& filter, const std::filesystem::path& path, bool is_folder) {
+  const std::string name = path.filename().string();
+  if (matches_any(filter.ignored, path, filter.folder) || (is_folder && is_output_directory(path))) return false;
+  if (filter.files.empty()) return is_folder || is_source_name(name);
+  const auto is_named = [&name](const char* pattern) { return ::fnmatch(pattern, name.c_str(), 0) == 0; };
+  if (std::ranges::any_of(kUsualOutputs, is_named) || std::ranges::count(filter.skipped, path.lexically_normal()) > 0)
+    return false;
+  // These mark Python's virtual environments and Cargo's output.
+  if (is_folder) return !stamp_of(path / "pyvenv.cfg") && !stamp_of(path / "CACHEDIR.TAG");
+  return matches_any(filter.files, path, filter.folder);
+}
+
 }  // namespace
 
 std::optional<FileStamp> stamp_of(const std::filesystem::path& file) {
@@ -34,7 +65,8 @@ std::optional<FileStamp> stamp_of(const std::filesystem::path& file) {
                    status.st_mtim.tv_nsec};
 }
 
-Result<SourceFiles> list_source_files(const std::vector<std::filesystem::path>& paths, std::size_t max_entries) {
+Result<SourceFiles> list_source_files(const std::vector<std::filesystem::path>& paths, std::size_t max_entries,
+                                      const SourceFilter& filter) {
   SourceFiles files;
   std::vector<std::filesystem::path> directories;
   for (const std::filesystem::path& path : paths) {
@@ -58,8 +90,8 @@ Result<SourceFiles> list_source_files(const std::vector<std::filesystem::path>& 
       if (name.starts_with('.')) continue;
       std::error_code ignored;
       if (at->is_directory(ignored)) {
-        if (!at->is_symlink(ignored) && !is_output_directory(at->path())) directories.push_back(at->path());
-      } else if (const auto stamp = is_source_name(name) ? stamp_of(at->path()) : std::nullopt) {
+        if (!at->is_symlink(ignored) && passes(filter, at->path(), true)) directories.push_back(at->path());
+      } else if (const auto stamp = passes(filter, at->path(), false) ? stamp_of(at->path()) : std::nullopt) {
         files.emplace(at->path(), *stamp);
       }
     }

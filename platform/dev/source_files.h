@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "skerry/base/result.h"
@@ -23,12 +24,24 @@ inline constexpr std::size_t kMaxWatchedEntries = 100'000;
 using FileStamp = std::array<std::int64_t, 4>;
 using SourceFiles = std::map<std::filesystem::path, FileStamp>;
 
+/// A pattern is as for fnmatch(3). One with a slash is matched against the path from `folder`, and any other against
+/// the name.
+struct SourceFilter {
+  /// Empty: the sources and build files of C++. Otherwise, the usual outputs of programs and editors do not count.
+  std::vector<std::string> files = {};
+  /// Also for directories.
+  std::vector<std::string> ignored = {};
+  std::filesystem::path folder = {};
+  /// Absolute and normal: the project's own files, and the data directory.
+  std::vector<std::filesystem::path> skipped = {};
+};
+
 /// Nullopt unless the path is a regular file. Blocks.
 std::optional<FileStamp> stamp_of(const std::filesystem::path& file);
 
-/// Lists the files among `paths`, and the sources and build files below the directories among them, except in hidden
+/// Lists the files among `paths`, and those that pass the filter below the directories among them, except in hidden
 /// directories and build directories. Ignores missing paths. Blocks. Errors: RESOURCE_EXHAUSTED beyond `max_entries`.
 Result<SourceFiles> list_source_files(const std::vector<std::filesystem::path>& paths,
-                                      std::size_t max_entries = kMaxWatchedEntries);
+                                      std::size_t max_entries = kMaxWatchedEntries, const SourceFilter& filter = {});
 
 }  // namespace skerry::platform

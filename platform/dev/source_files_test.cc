@@ -25,5 +25,24 @@ TEST(SourceFiles, lists_sources_and_named_files_but_no_outputs_or_backups) {
   EXPECT_EQ(list_source_files({root.path()}, 3).error().code(), Code::kResourceExhausted);
 }
 
+TEST(SourceFiles, patterns_choose_the_files_of_any_language) {
+  const disk::TemporaryDirectory root;
+  for (const char* name : {"a.py", "app.log", "db.sqlite3", "__pycache__/a", "env/pyvenv.cfg", "data/x", "src/b.go",
+                           "src/c/d.go", "uploads/e.go"}) {
+    std::filesystem::create_directories((root.path() / name).parent_path());
+    std::ofstream(root.path() / name) << "x";
+  }
+  const auto listed = [&](const std::string& pattern, const std::string& ignored) {
+    const SourceFilter filter{{pattern}, {ignored}, root.path(), {root.path() / "data"}};
+    const SourceFiles files = list_source_files({root.path() / "."}, kMaxWatchedEntries, filter).value();
+    std::string names;
+    for (const auto& [path, stamp] : files) names += path.filename().string() + " ";
+    return names;
+  };
+  EXPECT_EQ(listed("*", "uploads/"), "a.py b.go d.go ");
+  EXPECT_EQ(listed("*.go", "./src/c"), "b.go e.go ");
+  EXPECT_EQ(listed("src/**/*.go", "none"), "b.go d.go ");
+}
+
 }  // namespace
 }  // namespace skerry::platform

@@ -11,6 +11,7 @@
 #include "platform/gateway/reload/documents.h"
 #include "platform/gateway/reload/referenced_files.h"
 #include "platform/gateway/reload/registry_config.h"
+#include "platform/gateway/request_gate.h"
 #include "platform/gateway/routing/advertised_routes.h"
 #include "platform/settings/project_source.h"
 #include "skerry/async/blocking.h"
@@ -161,7 +162,6 @@ Task<> LiveGateway::watch_file() {
     return all;
   };
   co_await blocking(list);
-  const auto read = [file = options_.file] { return read_gateway_section(file); };
   const std::string first = co_await blocking(sign);
   std::string seen = first;
   std::string loaded;
@@ -169,6 +169,10 @@ Task<> LiveGateway::watch_file() {
     co_await sleep(kFilePollInterval);
     const std::string now = co_await blocking(sign);
     if (std::exchange(seen, now) != now || now == loaded) continue;
+    // A project without a gateway section is saved for the sake of its services.
+    const auto read = [file = options_.file, had_none = file_.applied.is_null()] {
+      return read_gateway_section(file, had_none);
+    };
     Result<boost::json::value> section = co_await blocking(read).result();
     co_await blocking(list);
     const std::string after = co_await blocking(sign);
@@ -358,7 +362,14 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   if (has_registry_answered_ && !options_.copy_file.empty() && changed.back() != &file_) co_await save_copy();
 }
 
+Task<> LiveGateway::set_supervised(std::shared_ptr<const SupervisedServices> services) {
+  const Mutex::Guard guard = co_await publishing_.lock();
+  supervised_ = std::move(services);
+  co_await publish(settings_);
+}
+
 Task<> LiveGateway::publish(GatewayOptions settings) {
+  if (supervised_) settings.settings.set(*supervised_);
   settings.routes = with_advertised_routes(settings.routes, rest_paths_);
   return gateway_->reload(std::move(settings));
 }

@@ -31,6 +31,8 @@ class Directory;
 
 namespace skerry::platform::gateway {
 
+struct SupervisedServices;
+
 struct LiveGatewayOptions {
   /// The project file and its `gateway` section, with every scalar as a string.
   std::string file;
@@ -60,6 +62,8 @@ class LiveGateway {
   const std::vector<Route>& routes() const { return settings_.routes; }
   /// Applies changes until cancelled. Fails if the registry refuses access to the document.
   Task<> run();
+  /// Replaces that section of `base.settings`. After an error, it takes effect with the next reload.
+  Task<> set_supervised(std::shared_ptr<const SupervisedServices> services);
 
   /// False until the registry's document, if one is configured, has been applied or found missing.
   const Live<bool>& configured() const { return configured_; }
@@ -104,6 +108,7 @@ class LiveGateway {
   /// Without the advertised routes.
   GatewayOptions settings_;
   std::map<std::string, std::set<std::string>> rest_paths_;
+  std::shared_ptr<const SupervisedServices> supervised_;
   Document file_{"file"};
   /// The files that it refers to, with their signatures from before they were last read.
   std::map<std::string, std::string> references_;

@@ -46,7 +46,7 @@ Task<std::shared_ptr<const void>> RequestGate::enter() {
   const auto ticket = std::make_shared<Ticket>(shared_from_this());
   if (std::optional<Error> refused = enqueue(*ticket)) co_return *std::move(refused);
   if (!ticket->decided.is_set()) {
-    const Result<> decided = co_await with_timeout(options_.wait_timeout, ticket->decided.wait()).result();
+    const Result<> decided = co_await with_timeout(options().wait_timeout, ticket->decided.wait()).result();
     if (!decided) co_return timeout_error();
   }
   if (ticket->refusal) co_return Error(*ticket->refusal);
@@ -148,6 +148,16 @@ DemandSample RequestGate::take_sample() {
   const bool had_requests = std::exchange(is_active_, false);
   return {.concurrency = seconds > 0 ? total / seconds : 0,
           .is_active = had_requests || !waiting_.empty() || !in_flight_.empty()};
+}
+
+RequestGateOptions RequestGate::options() const {
+  const std::lock_guard lock(mutex_);
+  return options_;
+}
+
+void RequestGate::set_options(RequestGateOptions options) {
+  const std::lock_guard lock(mutex_);
+  options_ = std::move(options);
 }
 
 std::size_t RequestGate::waiting() const {

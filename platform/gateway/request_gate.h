@@ -64,7 +64,9 @@ class RequestGate : public std::enable_shared_from_this<RequestGate> {
   Event& wanted() { return wanted_; }
   DemandSample take_sample();
 
-  const RequestGateOptions& options() const { return options_; }
+  RequestGateOptions options() const;
+  /// Requests that are waiting keep their timeout.
+  void set_options(RequestGateOptions options);
   std::size_t waiting() const;
   std::size_t in_flight() const;
   /// Whether a request that was let through before `time` is still in flight.
@@ -81,9 +83,9 @@ class RequestGate : public std::enable_shared_from_this<RequestGate> {
   void integrate(TimePoint now);
   void admit_waiting(TimePoint now);
 
-  const RequestGateOptions options_;
   Event wanted_;
   mutable std::mutex mutex_;
+  RequestGateOptions options_;
   /// Both in order of arrival.
   std::list<Ticket*> waiting_;
   std::list<Ticket*> in_flight_;

@@ -96,12 +96,12 @@ Result<> IdentityIssuer::publish(const std::string& name, const net::TlsCertific
 }
 
 // The CA's key is read each time, so that it may be replaced, and does not stay in memory.
-Result<> IdentityIssuer::issue_all() const {
+Result<> IdentityIssuer::issue(const std::map<std::string, std::string>& subjects) const {
   const Result<std::string> chain = config::internal::read_secret(authority_ / internal::kIdentityAuthority);
   if (!chain) return fail(chain.error());
   const Result<std::string> key = config::internal::read_secret(authority_ / kAuthorityKey);
   if (!key) return fail(key.error());
-  for (const auto& [name, service] : subjects_) {
+  for (const auto& [name, service] : subjects) {
     Result<net::TlsCertificate> own = net::internal::issue_certificate(
         {name, {name, settings_.spiffe_id(service)}, -kClockSkew, settings_.certificate_lifetime}, {*chain, *key});
     if (!own) return fail(std::move(own).error().annotate(authority_.string()));
@@ -110,9 +110,18 @@ Result<> IdentityIssuer::issue_all() const {
   return {};
 }
 
+Task<> IdentityIssuer::add(std::map<std::string, std::string> subjects) {
+  const Mutex::Guard guard = co_await issuing_.lock();
+  std::erase_if(subjects, [this](const auto& subject) { return std::ranges::count(subjects_, subject) > 0; });
+  if (subjects.empty()) co_return;
+  co_await blocking([this, &subjects] { return issue(subjects); });
+  for (const auto& [name, service] : subjects) subjects_[name] = service;
+}
+
 Task<> IdentityIssuer::renew() {
+  const Mutex::Guard guard = co_await issuing_.lock();
   const auto now = system_now();
-  const Result<> issued = co_await blocking([this] { return issue_all(); }).result();
+  const Result<> issued = co_await blocking([this] { return issue(subjects_); }).result();
   if (issued) {
     if (*outage_.get()) say_("the certificate authority is back, and the certificates are renewed");
     outage_.set(std::nullopt);

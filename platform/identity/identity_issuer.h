@@ -13,6 +13,7 @@
 
 #include "platform/project/mtls_settings.h"
 #include "skerry/async/live.h"
+#include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 #include "skerry/net/tls.h"
 
@@ -36,6 +37,8 @@ class IdentityIssuer {
   Task<> start();
   /// Renews the certificates until cancelled.
   Task<> run();
+  /// Issues and renews certificates for these too. After an error, the subjects are as before.
+  Task<> add(std::map<std::string, std::string> subjects);
 
   /// The value of SKERRY_IDENTITY, for the data directory of `skerry dev`.
   static std::filesystem::path identity_of(const std::filesystem::path& data, const std::string& name) {
@@ -48,14 +51,16 @@ class IdentityIssuer {
   Task<> renew();
   // These block, and use only constant members.
   Result<> create_authority() const;
-  Result<> issue_all() const;
+  Result<> issue(const std::map<std::string, std::string>& subjects) const;
   Result<> publish(const std::string& name, const net::TlsCertificate& own, const std::string& authority) const;
 
   const MtlsSettings settings_;
   const std::filesystem::path data_;
   const std::filesystem::path directory_ = data_ / "mtls";
   const std::filesystem::path authority_;
-  const std::map<std::string, std::string> subjects_;
+  /// Held while certificates are written, and for changes of `subjects_`.
+  Mutex issuing_;
+  std::map<std::string, std::string> subjects_;
   const std::function<void(const std::string&)> say_;
   std::optional<std::chrono::system_clock::time_point> issued_at_;
   const Live<std::optional<Outage>> outage_{std::nullopt};

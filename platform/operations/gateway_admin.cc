@@ -18,9 +18,9 @@ Task<T> from_gateway(Task<T> call) {
   co_return *std::move(result);
 }
 
-http::ClientOptions gateway_admin_client() {
+http::ClientOptions gateway_admin_client(std::string token) {
   http::ClientOptions options{.total_timeout = kGatewayAdminTimeout};
-  const std::string token = process_variable("SKERRY_ADMIN_TOKEN").value_or("");
+  if (std::string own = process_variable("SKERRY_ADMIN_TOKEN").value_or(""); !own.empty()) token = std::move(own);
   // With an unfit token, the gateway says that it needs one.
   if (!token.empty()) (void)options.headers.set("authorization", "Bearer " + token);
   return options;
@@ -39,7 +39,8 @@ Task<gateway::MechanismStates> switch_then_read(http::Client& client, std::strin
 
 }  // namespace
 
-GatewayAdmin::GatewayAdmin(std::string url) : url_(std::move(url)), client_(gateway_admin_client()) {
+GatewayAdmin::GatewayAdmin(std::string url, std::string token)
+    : url_(std::move(url)), client_(gateway_admin_client(std::move(token))) {
   if (!url_.contains("://")) url_.insert(0, "http://");
   if (url_.ends_with('/')) url_.pop_back();
 }

@@ -15,7 +15,8 @@ namespace skerry::platform {
 class GatewayAdmin {
  public:
   /// `url` may lack the scheme.
-  explicit GatewayAdmin(std::string url);
+  /// SKERRY_ADMIN_TOKEN overrides `token`.
+  explicit GatewayAdmin(std::string url, std::string token = {});
 
   /// Sets the switch unless `position` is empty, and returns the mechanisms that `kind` and `name` select. An empty
   /// kind or name selects all, and a name without "@" includes its parts.

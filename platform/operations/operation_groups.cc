@@ -49,7 +49,8 @@ std::set<std::string> groups_scaled_to_zero(const ProjectFile& project) {
   return groups;
 }
 
-void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero) {
+void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero,
+                          const std::string& admin_token) {
   const skerry::kafka::ConnectionOptions connection{options.kafka, "skerry-dashboard", options.kafka_properties};
   const auto broker = std::make_shared<BrokerAccess>(
       [connection, registry = options.read_registry] { return BrokerSession::open(connection, registry); });
@@ -70,7 +71,8 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
   options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry));
   options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry));
   if (options.etcd) options.groups.push_back(std::make_shared<ConfigRoutes>(options.etcd));
-  if (!options.gateway_admin.empty()) options.groups.push_back(std::make_shared<GatewayRoutes>(options.gateway_admin));
+  if (!options.gateway_admin.empty())
+    options.groups.push_back(std::make_shared<GatewayRoutes>(options.gateway_admin, admin_token));
 }
 
 }  // namespace skerry::platform

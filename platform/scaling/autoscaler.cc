@@ -37,6 +37,12 @@ Autoscaler::Autoscaler(ScalePolicy policy, TimePoint now) : policy_(policy), dec
       policy_.min == 0 ? "no requests or events yet" : fmt::format("no load yet; the minimum is {}", policy_.min);
 }
 
+void Autoscaler::set_policy(ScalePolicy policy) {
+  policy_ = policy;
+  if (!active_at_) return rest();
+  apply_bounds(decision_);
+}
+
 std::chrono::milliseconds Autoscaler::interval() const {
   return std::max(std::min(policy_.window / kDecisionsPerWindow, policy_.idle_timeout / kDecisionsPerIdleTimeout),
                   kMinDecisionInterval);

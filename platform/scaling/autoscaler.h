@@ -55,6 +55,8 @@ class Autoscaler {
   /// Starts idle, with `policy.min` instances.
   Autoscaler(ScalePolicy policy, TimePoint now);
 
+  /// Keeps what it knows about the load.
+  void set_policy(ScalePolicy policy);
   /// Call it every interval(), and at once when a request arrives while there are no instances.
   const ScaleDecision& decide(TimePoint now, const ServiceLoad& load, std::uint32_t ready);
   const ScaleDecision& decision() const { return decision_; }

@@ -100,8 +100,10 @@ std::optional<std::size_t> index_of_namesake(const json::array& services, const 
 
 Result<> merge_overlay(json::value& project, const json::value& overlay) {
   if (project.is_null()) project.emplace_object();
+  // It may be in the middle of being written, and may be what protects the routes.
+  if (overlay.is_null()) return fail(invalid_field("the top level", "the overlay is empty; write {} if that is meant"));
   // The reader refuses a project that is no mapping.
-  if (overlay.is_null() || !project.is_object()) return {};
+  if (!project.is_object()) return {};
   if (!overlay.is_object())
     return fail(invalid_field("the top level", "expected a mapping with sections of the project file"));
   for (const auto& section : overlay.get_object()) {

@@ -20,6 +20,7 @@ std::string overlaid(std::string_view project, std::string_view overlay) {
 TEST(Overlay, merges_mappings_replaces_lists_and_removes_null) {
   EXPECT_EQ(overlaid("s: {a: 1.10, b: [1, 2], c: 3}", "s: {b: [3], c: null, d: 4}"), "{s:{a:1.10,b:[3],d:4}}");
   EXPECT_EQ(overlaid("s: {a: 1}", "s:"), "{s:{a:1}}");
+  EXPECT_TRUE(overlaid("s: {a: 1}", "").contains("the overlay is empty"));
 }
 
 TEST(Overlay, matches_services_and_variables_by_name) {

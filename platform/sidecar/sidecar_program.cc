@@ -151,6 +151,8 @@ Task<> SidecarProgram::probe_forever() {
     const std::string& reason = probed.error().message();
     if (failures == check.failures) log::warning("the program is unhealthy", {{"reason", reason}});
     set_problem("fails its health check: " + reason);
+    // The time at a breakpoint does not count.
+    if (kernel_state_of(process_->pid()) == 't') last_success = steady_now();
     if (settings_.unhealthy_timeout > 0ms && steady_now() - last_success >= settings_.unhealthy_timeout) {
       co_await Error::unavailable("unhealthy for {} ms (--unhealthy-timeout): {}", settings_.unhealthy_timeout.count(),
                                   reason);

@@ -21,9 +21,9 @@ constexpr std::size_t kRelayBufferBytes = 16 * 1024;
 
 }  // namespace
 
-Activator::Activator(SupervisorContext& context, ScalePolicy policy, std::shared_ptr<gateway::RequestGate> gate,
+Activator::Activator(SupervisorContext& context, std::shared_ptr<gateway::RequestGate> gate,
                      std::function<void()> on_change)
-    : policy_(policy), gate_(std::move(gate)), listing_(context, std::move(on_change)) {}
+    : gate_(std::move(gate)), listing_(context, std::move(on_change)) {}
 
 Task<> Activator::run(std::string service) {
   const net::ListenAddress bound = co_await net::bind_listen_address(*net::Address::from_ip("127.0.0.1", 0));
@@ -61,14 +61,15 @@ void Activator::set_target(std::string address, bool has_failed) {
 
 // A failure closes the connection, which the caller's client reports as UNAVAILABLE.
 Task<> Activator::serve(std::unique_ptr<net::Stream> caller) {
-  if (connections_ >= policy_.max_waiting && target_.get()->address.empty()) co_return;
+  if (connections_ >= gate_->options().max_waiting && target_.get()->address.empty()) co_return;
   ++connections_;
   const Defer closed([this] { --connections_; });
   (void)co_await relay(caller.get()).result();
 }
 
 Task<> Activator::relay(net::Stream* caller) {
-  const std::unique_ptr<net::Stream> instance = co_await with_timeout(policy_.start_timeout, connect_to_instance());
+  const std::unique_ptr<net::Stream> instance =
+      co_await with_timeout(gate_->options().wait_timeout, connect_to_instance());
   const std::uint16_t port = instance->local_address().port();
   CallState state = CallState::kAnswered;
   const auto entry = relayed_.emplace(port, &state);

@@ -13,7 +13,6 @@
 #include <string_view>
 
 #include "platform/gateway/request_gate.h"
-#include "platform/scaling/scale_policy.h"
 #include "platform/supervisor/direct_calls.h"
 #include "platform/supervisor/listing.h"
 #include "skerry/discovery/internal/activator_metadata.h"
@@ -26,8 +25,8 @@ using discovery::kActivatorMetadata;
 
 class Activator {
  public:
-  Activator(SupervisorContext& context, ScalePolicy policy, std::shared_ptr<gateway::RequestGate> gate,
-            std::function<void()> on_change);
+  /// Connections wait within the limits of the gate's options.
+  Activator(SupervisorContext& context, std::shared_ptr<gateway::RequestGate> gate, std::function<void()> on_change);
 
   /// Serves until cancelled. Fails if it cannot listen.
   Task<> run(std::string service);
@@ -50,7 +49,6 @@ class Activator {
   Task<std::unique_ptr<net::Stream>> connect_to_instance();
   static Task<> copy(net::Stream* from, net::Stream* to, CallState* state, CallState after_data);
 
-  const ScalePolicy policy_;
   const std::shared_ptr<gateway::RequestGate> gate_;
   Listing listing_;
   const Live<Target> target_{Target{{}, false}};

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The command line of `skerry dev`.
+// The command line of `skerry dev` and `skerry run`.
 #pragma once
 
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "platform/supervisor/control_groups.h"
 
 namespace skerry::platform {
 
@@ -35,6 +37,17 @@ struct DevOptions {
   std::string dashboard_listen = {};
   /// Host names by which the dashboard, the query port and the admin listener are reached.
   std::vector<std::string> allowed_hosts = {};
+  /// The gateway's "host:port". Empty: its usual port on loopback.
+  std::string listen = {};
+  /// The command is `skerry run`.
+  bool is_production = false;
+  /// "auto" or "manual": whether a changed project file applies without `skerry ctl apply`.
+  std::string apply = "manual";
+  /// "text" or "json".
+  std::string output = "text";
+  /// --cgroups, and what has come of it.
+  bool uses_cgroups = false;
+  Controllers controllers = {};
 };
 
 }  // namespace skerry::platform

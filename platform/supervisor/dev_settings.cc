@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "platform/hosting/port_access.h"
 #include "platform/hosting/registry_access.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/project/sidecar_entry.h"
@@ -19,6 +20,7 @@ namespace skerry::platform {
 namespace {
 
 constexpr int kMaxStartTimeoutSeconds = 86'400;
+constexpr const char* kProductionUnresponsiveTimeout = "1m";
 constexpr const char* kOtlpEndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
 std::string variable_in(const Environment& environment, const std::string& name) {
@@ -149,6 +151,11 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
 
   for (std::size_t index = 0; index < settings.project.services.size(); ++index) {
     wake_for_subscriptions(settings.project.services[index]);
+    std::string& timeout = settings.project.services[index].unresponsive_timeout;
+    if (options.is_production && timeout.empty()) timeout = kProductionUnresponsiveTimeout;
+    for (const std::string& limit : unenforced_limits(settings.project.services[index].limits, options.controllers)) {
+      settings.project.warnings.push_back(fmt::format("{}: {}", settings.project.services[index].name, limit));
+    }
     Result<> applied = apply_service_env(settings, settings.project.services[index]);
     if (applied) continue;
     return fail(std::move(applied).error().annotate(fmt::format("{}: services[{}].env", options.project_file, index)));
@@ -206,6 +213,10 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
                                    const Endpoints& endpoints) {
   ProcessOptions options;
   options.environment = service.env;
+  if (settings.options.is_production) {
+    options.withheld = {"NOTIFY_SOCKET",         "WATCHDOG_USEC",     "WATCHDOG_PID",
+                        kDashboardTokenVariable, kQueryTokenVariable, kAdminTokenVariable};
+  }
   const auto set_default = [&options](const char* name, const std::string& value) {
     if (!value.empty()) options.environment.try_emplace(name, value);
   };

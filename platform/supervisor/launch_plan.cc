@@ -6,6 +6,7 @@
 
 #include "platform/hosting/this_program.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/project/sidecar_settings.h"
 
 namespace skerry::platform {
 namespace {
@@ -25,17 +26,23 @@ Result<std::string> find_command(const DevSettings& settings, const ServiceEntry
   return path;
 }
 
-void plan_command(const ServiceEntry& service, const Endpoints& endpoints, InstanceOptions& instance) {
+// A sidecar must not end a program at a breakpoint sooner than the service's own key allows.
+ServiceEntry with_patient_sidecar(ServiceEntry service) {
+  const Result<std::chrono::milliseconds> timeout = parse_duration_setting(service.unresponsive_timeout);
+  const bool is_longer = timeout && (timeout->count() == 0 || *timeout > SidecarSettings().unhealthy_timeout);
+  if (is_longer && sidecar_option(service, "--unhealthy-timeout").empty()) {
+    service.sidecar->push_back(fmt::format("--unhealthy-timeout={}ms", timeout->count()));
+  }
+  return service;
+}
+
+void plan_command(const ServiceEntry& service, InstanceOptions& instance) {
   ProcessOptions& process = instance.program;
   process.arguments.assign(service.command.begin() + 1, service.command.end());
-  process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
-  process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);
-  // Python would hold back output that goes to a pipe.
-  process.environment.try_emplace("PYTHONUNBUFFERED", "1");
   instance.gets_instance_flag = false;
   if (service.sidecar) {
     process.program = this_program().string();
-    process.arguments = sidecar_arguments(service);
+    process.arguments = sidecar_arguments(with_patient_sidecar(service));
     return;
   }
   instance.gets_port = service.health_check != kNoHealthCheck;
@@ -53,6 +60,17 @@ bool speaks_http1(const ServiceEntry& service) {
   return !registers_itself(service) && !is_grpc;
 }
 
+ProcessOptions launch_environment(const DevSettings& settings, const ServiceEntry& service,
+                                  const Endpoints& endpoints) {
+  ProcessOptions process = service_environment(settings, service, endpoints);
+  if (service.command.empty()) return process;
+  process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
+  process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);
+  // Python would hold back output that goes to a pipe.
+  process.environment.try_emplace("PYTHONUNBUFFERED", "1");
+  return process;
+}
+
 Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints) {
   const Result<std::string> folder = working_directory_of(service, settings.project_file);
   if (!folder) return fail(folder.error());
@@ -64,13 +82,17 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
                   .registers_itself = registers_itself(service),
                   .speaks_http1 = speaks_http1(service)};
   ProcessOptions& process = plan.instance.program;
-  process = service_environment(settings, service, endpoints);
+  process = launch_environment(settings, service, endpoints);
   process.program = *std::move(path);
   process.working_directory = *folder;
   // The shell's PORT cannot be meant for all services.
   process.withheld.emplace_back("PORT");
+  plan.instance.restart.rule = service.restart;
+  plan.instance.runs_once = service.once;
+  plan.instance.limits = service.limits;
+  plan.instance.controllers = settings.options.controllers;
   plan.instance.exports_logs = exports_logs_to_platform(service);
-  if (!service.command.empty()) plan_command(service, endpoints, plan.instance);
+  if (!service.command.empty()) plan_command(service, plan.instance);
 
   // The project file has validated these.
   const discovery::TraitTexts traits{service.version, service.zone,     service.weight,

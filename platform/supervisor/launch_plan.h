@@ -33,6 +33,9 @@ bool registers_itself(const ServiceEntry& service);
 /// Whether the gateway calls the service over HTTP/1.1.
 bool speaks_http1(const ServiceEntry& service);
 
+/// Like service_environment(), with the further variables of a command.
+ProcessOptions launch_environment(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints);
+
 /// NOT_FOUND if the program or the working directory does not exist.
 Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& service, const Endpoints& endpoints);
 

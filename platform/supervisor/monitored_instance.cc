@@ -2,7 +2,6 @@
 #include "platform/supervisor/monitored_instance.h"
 
 #include <algorithm>
-#include <fstream>
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
@@ -64,23 +63,15 @@ std::string last_error_in(const std::vector<std::string>& lines) {
   return fmt::format(", after \"{}\"", quoted);
 }
 
-// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
-char kernel_state_of(pid_t pid) {
-  std::string stat;
-  std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
-  const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
-  return after_name.size() > 1 ? after_name[1] : '?';
-}
-
 bool is_suspended(pid_t pid) { return std::string_view("Tt").contains(kernel_state_of(pid)); }
 
 }  // namespace
 
-MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPlan& plan, MonitoringOptions options)
+MonitoredInstance::MonitoredInstance(SupervisorContext& context, LaunchPlan plan, MonitoringOptions options)
     : context_(context),
-      plan_(plan),
+      plan_(std::move(plan)),
       options_(std::move(options)),
-      process_(numbered_instance(plan, options_), context.terminal,
+      process_(numbered_instance(plan_, options_), context.terminal,
                {.while_running = [this] { return watch_process(); },
                 .on_exit = [this](const std::string& cause) { record_exit(cause); }}),
       listing_(context, [] {}),
@@ -90,7 +81,7 @@ MonitoredInstance::MonitoredInstance(SupervisorContext& context, const LaunchPla
 Task<> MonitoredInstance::run() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return process_.run(); });
-    scope.go([this] { return race(report_slow_start(), retiring_.wait()); });
+    if (!plan_.instance.runs_once) scope.go([this] { return race(report_slow_start(), retiring_.wait()); });
     co_await retiring_.wait();
     const std::chrono::milliseconds limit = options_.drain_timeout();
     co_await drain(limit);
@@ -188,6 +179,8 @@ Task<> MonitoredInstance::watch_health() {
     co_await watch_own_registration();
   } else if (plan_.health_check) {
     co_await register_and_watch();
+  } else if (plan_.instance.runs_once) {
+    step_ = Step::kRunning;
   } else {
     mark_ready();
   }
@@ -339,6 +332,7 @@ Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string
 }
 
 void MonitoredInstance::mark_ready() {
+  has_served_ = !address_.empty();
   step_ = Step::kRunning;
   step_since_ = system_now();
   const std::string& label = process_.options().label;
@@ -357,6 +351,11 @@ void MonitoredInstance::mark_ready() {
 }
 
 void MonitoredInstance::record_exit(const std::string& cause) {
+  if (process_.has_succeeded()) {
+    step_since_ = system_now();
+    started_.set();
+    return options_.on_change();
+  }
   if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
   if (crashes_++ == 0) crashing_since_ = system_now();
   const std::vector<std::string> lines = process_.shown_lines();
@@ -393,7 +392,9 @@ Task<> MonitoredInstance::report_slow_start() {
   options_.on_change();
 }
 
-bool MonitoredInstance::is_serving() const { return step_ == Step::kRunning && !probe_failure_ && !is_retiring(); }
+bool MonitoredInstance::is_serving() const {
+  return step_ == Step::kRunning && !probe_failure_ && !is_retiring() && !plan_.instance.runs_once;
+}
 
 bool MonitoredInstance::has_failed_to_start() const {
   return !process_.was_ready() && (has_timed_out_ || process_.failure());
@@ -438,6 +439,13 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
   const std::string cause = obstacle.empty() ? "" : ": " + obstacle;
   if (is_retiring()) {
     status.state = RunState::kStopping;
+  } else if (process_.has_succeeded()) {
+    status.state = has_served_ ? RunState::kStopped : RunState::kCompleted;
+    status.reason = has_served_ ? "exited with code 0, and is not restarted (see restart)" : "exited with code 0";
+  } else if (process_.has_finished()) {
+    status.state = RunState::kFailed;
+    status.reason = exit_cause_;
+    status.since = format_time(crashing_since_);
   } else if (is_launching && (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
     status.state = RunState::kStuck;
     status.reason = fmt::format("did not {} within {:g} s{}", awaited_step(),
@@ -459,7 +467,7 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
 }
 
 void MonitoredInstance::describe_running(ProcessStatus& status) const {
-  status.state = RunState::kReady;
+  status.state = plan_.instance.runs_once ? RunState::kRunning : RunState::kReady;
   if (probe_failure_) {
     status.state = is_unresponsive() ? RunState::kUnresponsive : RunState::kUnready;
     status.reason = is_suspended(process_.pid()) ? "is suspended by a signal or a debugger" : probe_->result;

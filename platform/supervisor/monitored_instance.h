@@ -41,8 +41,7 @@ struct MonitoringOptions {
 
 class MonitoredInstance {
  public:
-  /// `plan` must outlive the instance.
-  MonitoredInstance(SupervisorContext& context, const LaunchPlan& plan, MonitoringOptions options);
+  MonitoredInstance(SupervisorContext& context, LaunchPlan plan, MonitoringOptions options);
 
   /// Runs until the instance has been retired and its processes have ended.
   Task<> run();
@@ -52,6 +51,8 @@ class MonitoredInstance {
 
   /// Whether it should get requests.
   bool is_serving() const;
+  /// Whether it has done its work and exited. A server that has exited has not.
+  bool is_completed() const { return process_.has_succeeded() && !has_served_; }
   /// Whether it has never been ready, and has either exited repeatedly or exceeded the start timeout.
   bool has_failed_to_start() const;
   /// Whether it has never been ready, and its current process has taken twice the start timeout.
@@ -102,13 +103,14 @@ class MonitoredInstance {
   void describe_running(ProcessStatus& status) const;
 
   SupervisorContext& context_;
-  const LaunchPlan& plan_;
+  const LaunchPlan plan_;
   const MonitoringOptions options_;
   SupervisedInstance process_;
   Listing listing_;
   Event retiring_;
   /// Set once the instance has been ready, or keeps exiting.
   Event started_;
+  bool has_served_ = false;
   bool has_timed_out_ = false;
   bool has_ended_ = false;
   bool can_list_connections_ = true;

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <fmt/core.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
@@ -16,6 +17,7 @@
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <sstream>
 
 #include "skerry/async/internal/ready_wait.h"
@@ -56,6 +58,7 @@ std::vector<char*> pointers_to(std::vector<std::string>& texts) {
 // What a child reports if it cannot run the program. The child finds the cause, because that reads the disk.
 struct ExecFailure {
   int number = 0;
+  bool has_limits = false;
   bool has_entered_directory = false;
   bool has_bad_interpreter = false;
 };
@@ -76,6 +79,16 @@ void close_private_descriptors(int kept) {
       if (fd != kept && fd != folder.get() && ::fcntl(fd, F_GETFD) == FD_CLOEXEC) ::close(fd);
     }
   }
+}
+
+// Runs between fork and exec.
+bool take_on_limits(const ProcessOptions& options) {
+  for (const std::string& path : options.control_groups) {
+    const UniqueFd members(::open(path.c_str(), O_WRONLY | O_CLOEXEC));
+    if (!members || ::write(members.get(), "0", 1) != 1) return false;
+  }
+  const rlimit files{options.max_open_files, options.max_open_files};
+  return options.max_open_files == 0 || ::setrlimit(RLIMIT_NOFILE, &files) == 0;
 }
 
 // The parent is multithreaded, so only async-signal-safe calls are allowed between fork and exec. Never returns.
@@ -106,9 +119,11 @@ void close_private_descriptors(int kept) {
   close_private_descriptors(failure);
   // This byte lets start() return. Only what follows reads the disk.
   if (::write(failure, "", 1) != 1) ::_exit(127);
-  const bool has_entered = options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0;
+  const bool has_limits = take_on_limits(options);
+  const bool has_entered =
+      has_limits && (options.working_directory.empty() || ::chdir(options.working_directory.c_str()) == 0);
   if (has_entered) ::execve(options.program.c_str(), arguments, environment);
-  ExecFailure report{.number = errno, .has_entered_directory = has_entered};
+  ExecFailure report{.number = errno, .has_limits = has_limits, .has_entered_directory = has_entered};
   report.has_bad_interpreter =
       report.number == ENOEXEC || (report.number == ENOENT && ::access(options.program.c_str(), F_OK) == 0);
   [[maybe_unused]] const auto ignored = ::write(failure, &report, sizeof report);
@@ -116,6 +131,7 @@ void close_private_descriptors(int kept) {
 }
 
 Error exec_error(const ExecFailure& failure, const std::string& program, const std::string& working_directory) {
+  if (!failure.has_limits) return system_error(failure.number, "cannot apply the limits of " + program);
   if (!failure.has_entered_directory) {
     return system_error(failure.number, "cannot enter the working directory " + working_directory);
   }
@@ -153,6 +169,19 @@ Result<std::string> find_executable(const std::string& name, const Environment& 
   }
   return fail(Error::not_found("there is no executable \"{}\" in {}; install it, or correct the command", name,
                                name.contains('/') ? folder : "PATH"));
+}
+
+char kernel_state_of(pid_t pid) {
+  std::string stat;
+  std::getline(std::ifstream(fmt::format("/proc/{}/stat", pid)), stat);
+  const std::string_view after_name = std::string_view(stat).substr(stat.rfind(')') + 1);
+  return after_name.size() > 1 ? after_name[1] : '?';
+}
+
+std::uint64_t open_files_allowed() {
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  return limit.rlim_max;
 }
 
 void reap_orphans(const std::function<bool(pid_t)>& is_owned) {

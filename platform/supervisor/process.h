@@ -12,6 +12,7 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -37,6 +38,12 @@ void reap_orphans(const std::function<bool(pid_t)>& is_owned);
 /// PATH of `variables`. NOT_FOUND says where it was looked for.
 Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder);
 
+/// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
+char kernel_state_of(pid_t pid);
+
+/// The highest ProcessOptions::max_open_files that needs no privilege.
+std::uint64_t open_files_allowed();
+
 struct ProcessOptions {
   /// A path; it is not looked up in PATH.
   std::string program;
@@ -48,6 +55,10 @@ struct ProcessOptions {
   std::vector<std::string> withheld = {};
   /// Empty: that of this process.
   std::string working_directory = {};
+  /// The soft and the hard limit. Zero: those of this process.
+  std::uint64_t max_open_files = 0;
+  /// The cgroup.procs files of the control groups that it joins before the program is loaded.
+  std::vector<std::string> control_groups = {};
 };
 
 struct ProcessExit {

@@ -43,6 +43,18 @@ std::optional<DevSettings> settings_from_files(const DevSettings& settings) {
   return *std::move(current);
 }
 
+// On a developer's machine, the warning at the start is enough.
+void add_limit_problems(const DevSettings& settings, std::vector<dashboard::Problem>& found) {
+  if (!settings.options.is_production) return;
+  for (const ServiceEntry& service : settings.project.services) {
+    const std::vector<std::string> unenforced = unenforced_limits(service.limits, settings.options.controllers);
+    if (unenforced.empty()) continue;
+    found.push_back({.id = "service/limits/" + service.name,
+                     .title = service.name + " runs without its limits",
+                     .cause = fmt::format("{}", fmt::join(unenforced, ". "))});
+  }
+}
+
 }  // namespace
 
 void ProjectRoutes::add_routes(http::Routes& routes) {
@@ -90,7 +102,11 @@ Task<http::Response> ProjectRoutes::control(std::string name, std::string done, 
     co_await Error::failed_precondition("{} is not in the project file, so skerry dev does not control it", name);
   }
   Result<> outcome;
-  co_await on_supervisor([&] { outcome = command(*supervisor_.find(name)); });
+  co_await on_supervisor([&] {
+    SupervisedService* service = supervisor_.find(name);
+    outcome =
+        service != nullptr ? command(*service) : Result<>(fail(Error::not_found("{} has just been removed", name)));
+  });
   co_await std::move(outcome);
   co_return dashboard::describe_change(http::json(to_json(co_await show(name))), done);
 }
@@ -100,7 +116,7 @@ Task<http::Response> ProjectRoutes::restart(std::string name) {
   const ProjectService before = co_await show(name);
   std::shared_ptr<discovery::Registry> registry;
   co_await on_supervisor([&] {
-    if (!before.managed || before.ready == 0) return;
+    if (supervisor_.find(name) == nullptr || before.ready == 0) return;
     const ServiceEntry& entry = supervisor_.find(name)->entry();
     if (entry.restart_order != "start_first" && entry.health_check != kNoHealthCheck) registry = supervisor_.registry();
   });
@@ -115,7 +131,8 @@ Task<http::Response> ProjectRoutes::restart(std::string name) {
   const Result<DevSettings> current = co_await supervisor_.read_secrets().result();
   const Command command = [this, &current](SupervisedService& service) {
     supervisor_.restart(service, current);
-    return start_service(service);
+    service.resume();
+    return Result<>();
   };
   co_return co_await control(name, "restarted " + name, command);
 }
@@ -156,8 +173,9 @@ Task<std::vector<dashboard::Problem>> ProjectRoutes::problems() {
   for (const ProjectService& service : all.services) {
     if (service.managed) std::ranges::move(problems_of(service, slow_since), std::back_inserter(found));
   }
+  add_limit_problems(*supervisor_.settings(), found);
   const std::optional<DevSettings> current =
-      co_await blocking([this] { return settings_from_files(supervisor_.settings()); });
+      co_await blocking([this] { return settings_from_files(*supervisor_.settings()); });
   co_await on_supervisor([&] {
     if (!current) return;
     for (const auto& [name, variables] : supervisor_.outdated_variables(*current)) {

@@ -29,7 +29,7 @@ std::optional<StateProblem> problem_in_state(const ProjectService& service, cons
     case RunState::kUnresponsive:
       return StateProblem{"does not respond"};
     case RunState::kFailed:
-      return StateProblem{"cannot be woken"};
+      return StateProblem{service.scaling ? "cannot be woken" : "has failed"};
     case RunState::kRestarting:
       return StateProblem{"has exited and is restarting"};
     case RunState::kUnready:
@@ -37,7 +37,9 @@ std::optional<StateProblem> problem_in_state(const ProjectService& service, cons
     case RunState::kStopped:
       return StateProblem{"is stopped", Severity::kWarning};
     case RunState::kWaiting:
-      if (is_slow) return StateProblem{"has not been started", Severity::kError};
+      if (is_slow)
+        return StateProblem{service.instances.empty() ? "has not been started" : "has not been updated",
+                            Severity::kError};
       return std::nullopt;
     case RunState::kStarting:
       if (is_slow) return StateProblem{"is slow to start", Severity::kWarning};
@@ -89,9 +91,9 @@ std::vector<Problem> problems_of(const ProjectService& service, const std::strin
 }
 
 std::string map_state_of(const ProjectService& service) {
-  if (service.state == RunState::kSleeping) return "idle";
+  if (service.state == RunState::kSleeping || service.state == RunState::kCompleted) return "idle";
   if (service.state == RunState::kStopped || service.state == RunState::kStopping) return "stopped";
-  if (service.ready > 0) return "ready";
+  if (service.ready > 0 || service.state == RunState::kRunning) return "ready";
   return service.state == RunState::kStarting || service.state == RunState::kWaiting ? "starting" : "down";
 }
 

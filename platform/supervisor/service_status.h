@@ -26,11 +26,13 @@ enum class RunState : std::uint8_t {
   kStarting,
   kStopped,
   kReady,
+  kRunning,
+  kCompleted,
   kSleeping,
   kStopping,
 };
 BOOST_DESCRIBE_ENUM(RunState, kCrashLoop, kStuck, kUnresponsive, kFailed, kRestarting, kUnready, kWaiting, kStarting,
-                    kStopped, kReady, kSleeping, kStopping)
+                    kStopped, kReady, kRunning, kCompleted, kSleeping, kStopping)
 
 struct ProbeStatus {
   bool passed = false;
@@ -147,5 +149,35 @@ struct ScaleRequest {
   bool reset = false;
 };
 BOOST_DESCRIBE_STRUCT(ScaleRequest, (), (instances, reset))
+
+/// What applying the project file does to a service.
+enum class ChangeAction : std::uint8_t {
+  kStart,
+  /// Its processes keep running.
+  kAdjust,
+  /// Its instances are replaced one at a time.
+  kReplace,
+  /// All its instances are replaced at once.
+  kRecreate,
+  kRemove,
+};
+BOOST_DESCRIBE_ENUM(ChangeAction, kStart, kAdjust, kReplace, kRecreate, kRemove)
+
+struct ServiceChange {
+  std::string service;
+  ChangeAction action = ChangeAction::kStart;
+  /// "replace the instances of web, one at a time (changed: env.MODE)". It quotes no value.
+  std::string description = {};
+};
+BOOST_DESCRIBE_STRUCT(ServiceChange, (), (service, action, description))
+
+/// The response of GET /api/project/changes and POST /api/project/apply.
+struct ProjectChanges {
+  std::vector<ServiceChange> changes;
+  /// The parts of the file that have changed, but take effect only when skerry starts again.
+  std::vector<std::string> needs_restart = {};
+  std::vector<std::string> warnings = {};
+};
+BOOST_DESCRIBE_STRUCT(ProjectChanges, (), (changes, needs_restart, warnings))
 
 }  // namespace skerry::platform

@@ -44,27 +44,46 @@ Task<> SupervisedInstance::run() {
   const RestartPolicy& policy = options_.restart;
   Backoff backoff({.first = policy.first, .max = policy.longest, .jitter = 0});
   Defer announce([this] { ended_.set(); });
-  while (!stopping_.is_set()) {
+  for (std::uint64_t restarts = 0; !stopping_.is_set(); ++restarts) {
     const auto started = steady_now();
     const Result<ProcessExit> exit = co_await run_once().result();
     process_.reset();
     if (stopping_.is_set()) co_return;
     last_run_ = steady_now() - started;
-    if (!was_ready_) count_failed_start(exit);
     if (last_run_ >= policy.healthy) backoff.reset();
     const auto delay = std::chrono::round<std::chrono::milliseconds>(backoff.next());
     std::string cause = std::exchange(kill_cause_, {});
     if (cause.empty()) cause = exit ? exit->to_string() : exit.error().message();
+    has_exited_cleanly_ = exit && exit->clean();
+    if (has_exited_cleanly_ ? !policy.rule.after_success : restarts == policy.rule.max_retries) {
+      finish(cause);
+      co_return;
+    }
+    if (!was_ready_ && !policy.rule.max_retries) count_failed_start(exit);
     terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
     if (hooks_.on_exit) hooks_.on_exit(cause);
     (void)co_await with_timeout(delay, stopping_.wait()).result();
   }
 }
 
+void SupervisedInstance::finish(const std::string& cause) {
+  has_finished_ = true;
+  if (has_exited_cleanly_) {
+    mark_ready();
+    terminal_->note(options_.label, "completed");
+  } else {
+    if (!was_ready_) failure_ = Error::failed_precondition("{} failed: {}. {}", options_.label, cause, last_lines());
+    terminal_->note(options_.label, fmt::format("{}; to try again, run skerry ctl start {}", cause, options_.service),
+                    Tone::kError);
+  }
+  if (hooks_.on_exit) hooks_.on_exit(cause);
+}
+
 ProcessOptions SupervisedInstance::options_for(const std::string& id) const {
   ProcessOptions program = options_.program;
   if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
+  program.max_open_files = std::min<std::uint64_t>(options_.limits.open_files, open_files_allowed());
   if (!options_.gets_port) return program;
   program.environment["PORT"] = std::to_string(port_);
   insert_port(program.arguments, port_);
@@ -87,7 +106,10 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   CommandPort port;
   if (options_.gets_port) port = co_await choose_command_port(options_.port);
   port_ = port.number;
-  const ProcessOptions program = options_for(id);
+  ControlGroup group;
+  co_await group.create(options_.controllers, id, options_.limits);
+  ProcessOptions program = options_for(id);
+  program.control_groups = group.member_files();
   process_ = co_await Process::start(program);
   co_await process_->started();
   id_.set(std::move(id));
@@ -100,7 +122,12 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   }).result();
   process_->close_output();
   co_await show_output();
-  co_return co_await process_->wait();
+  const ProcessExit exit = co_await process_->wait();
+  if (!exit.clean() && kill_cause_.empty() && group.ran_out_of_memory()) {
+    kill_cause_ =
+        fmt::format("ran out of memory (limits.memory is {}) and {}", options_.limits.memory.text(), exit.to_string());
+  }
+  co_return exit;
 }
 
 Task<> SupervisedInstance::end_group() {

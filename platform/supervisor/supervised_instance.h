@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/supervisor/control_groups.h"
 #include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/live.h"
@@ -37,6 +38,7 @@ struct RestartPolicy {
   int max_failed_starts = 3;
   /// The time between SIGTERM and SIGKILL for the processes that an exited program leaves behind.
   std::chrono::milliseconds leftover_timeout{5'000};
+  RestartRule rule = {};
 };
 
 struct InstanceOptions {
@@ -53,6 +55,10 @@ struct InstanceOptions {
   /// Passes a port in PORT, and in place of ${PORT} in the arguments: `port`, or a free one for each process.
   bool gets_port = false;
   std::uint16_t port = 0;
+  /// It counts as ready when it has succeeded.
+  bool runs_once = false;
+  ResourceLimits limits = {};
+  Controllers controllers = {};
 };
 
 /// Both are optional.
@@ -79,7 +85,8 @@ class SupervisedInstance {
   SupervisedInstance(const SupervisedInstance&) = delete;
   SupervisedInstance& operator=(const SupervisedInstance&) = delete;
 
-  /// Keeps the program running until stop(). The whole process group has ended before each restart.
+  /// Keeps the program running until stop(), or until its rule allows no restart. The whole process group has ended
+  /// before each restart.
   Task<> run();
   /// Sends SIGTERM to the process group, SIGKILL after `limit`, and waits until the group has ended.
   Task<> stop(std::chrono::nanoseconds limit);
@@ -91,6 +98,9 @@ class SupervisedInstance {
   /// Records that the instance has reported ready.
   void mark_ready();
   bool was_ready() const { return was_ready_; }
+  /// Whether the program has exited and will not restart, and whether that exit was clean.
+  bool has_finished() const { return has_finished_; }
+  bool has_succeeded() const { return has_finished_ && has_exited_cleanly_; }
   /// Set while the instance has never been ready and cannot be run or keeps exiting. Includes its last lines.
   const std::optional<Error>& failure() const { return failure_; }
   /// "Its last lines:" and the latest output, indented.
@@ -115,6 +125,7 @@ class SupervisedInstance {
   Task<> end_group();
   void terminate();
   Task<> show_output();
+  void finish(const std::string& cause);
   void count_failed_start(const Result<ProcessExit>& exit);
 
   const InstanceOptions options_;
@@ -127,10 +138,12 @@ class SupervisedInstance {
   std::chrono::nanoseconds last_run_{0};
   bool was_ready_ = false;
   int failed_starts_ = 0;
+  bool has_finished_ = false;
+  bool has_exited_cleanly_ = false;
   std::optional<Error> failure_;
   /// The current process group has received SIGTERM.
   bool terminated_ = false;
-  /// Why kill() has ended the current process, or empty.
+  /// Why kill() or the kernel has ended the current process, or empty.
   std::string kill_cause_;
   std::chrono::nanoseconds stop_timeout_{0};
   Event stopping_;

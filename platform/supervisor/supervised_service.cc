@@ -27,7 +27,8 @@ std::vector<InstanceFacts> facts_of(const SupervisedService::Instances& instance
     facts.push_back({.number = instance->number(),
                      .is_serving = instance->is_serving(),
                      .was_ready = instance->process().was_ready(),
-                     .has_failed_to_start = instance->has_failed_to_start(),
+                     .has_failed_to_start = instance->has_failed_to_start() ||
+                                            (instance->process().has_finished() && !instance->is_outdated),
                      .is_outdated = instance->is_outdated,
                      .is_retiring = instance->is_retiring()});
   }
@@ -41,38 +42,86 @@ SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEn
     : context_(context),
       entry_(entry),
       supervision_(supervision),
-      policy_(entry.scale ? entry.scale->policy() : ScalePolicy()),
-      start_timeout_(entry.scale ? policy_.start_timeout : start_timeout),
-      gate_(std::make_shared<gateway::RequestGate>(
-          gateway::RequestGateOptions{.service = entry.name,
-                                      .max_waiting = policy_.max_waiting,
-                                      .wait_timeout = start_timeout_,
-                                      .counts_streams = entry.scale.has_value()})),
+      usual_start_timeout_(start_timeout),
+      gate_(std::make_shared<gateway::RequestGate>(gateway::RequestGateOptions{.service = entry.name})),
       desired_since_(system_now()) {
-  if (!entry.scale) {
-    gate_->set_capacity(kUnlimitedCapacity);
-    return;
+  set_up_scaling(std::nullopt);
+  if (!entry.scale) gate_->set_capacity(kUnlimitedCapacity);
+}
+
+bool SupervisedService::uses_activator() const {
+  return entry_.scale && policy_.min == 0 && entry_.health_check != kNoHealthCheck;
+}
+
+void SupervisedService::set_up_scaling(const std::optional<LagEntry>& previous_lag) {
+  policy_ = entry_.scale ? entry_.scale->policy() : ScalePolicy();
+  start_timeout_ = entry_.scale ? policy_.start_timeout : usual_start_timeout_;
+  gate_->set_options({.service = entry_.name,
+                      .max_waiting = policy_.max_waiting,
+                      .wait_timeout = start_timeout_,
+                      .counts_streams = entry_.scale.has_value()});
+  if (!entry_.scale) {
+    autoscaler_.reset();
+    has_autoscaler_.reset();
+  } else if (autoscaler_) {
+    autoscaler_->set_policy(policy_);
+  } else {
+    autoscaler_.emplace(policy_, steady_now());
+    has_autoscaler_.set();
+    // A service that is running sleeps only after it has been seen idle.
+    if (!instances_.empty()) (void)autoscaler_->decide(steady_now(), {.is_active = true}, 0);
   }
-  autoscaler_.emplace(policy_, steady_now());
-  if (policy_.min == 0 && entry.health_check != kNoHealthCheck) {
-    activator_ = std::make_unique<Activator>(context, policy_, gate_, [this] { changed_.set(); });
-  }
-  if (entry.scale->lag) {
-    lag_watcher_ =
-        std::make_unique<LagWatcher>(*entry.scale->lag, policy_.lag_interval, [this] { gate_->note_demand(); });
+  if (uses_activator() && !activator_)
+    activator_ = std::make_unique<Activator>(context_, gate_, [this] { changed_.set(); });
+  const std::optional<LagEntry> lag = entry_.scale ? entry_.scale->lag : std::nullopt;
+  if (lag == previous_lag) return;
+  lag_watcher_.reset();
+  if (lag) lag_watcher_ = std::make_shared<LagWatcher>(*lag, policy_.lag_interval, [this] { gate_->note_demand(); });
+  lag_changed_.set();
+}
+
+void SupervisedService::adjust(const ServiceEntry& entry, const Supervision& supervision) {
+  const ServiceEntry before = std::exchange(entry_, entry);
+  supervision_ = supervision;
+  changed_.set();
+  if (entry.instances != before.instances || entry.scale != before.scale || entry.port != before.port || entry.once)
+    pinned_.reset();
+  if (entry.scale == before.scale && entry.health_check == before.health_check) return;
+  // The requests that wait for the service to wake must go on waiting.
+  if (before.scale && !entry.scale) is_restarting_ = true;
+  set_up_scaling(before.scale ? before.scale->lag : std::nullopt);
+  knows_program_ = false;
+  gate_->wanted().set();
+}
+
+void SupervisedService::set_plan(LaunchPlan plan) {
+  if (is_held_) {
+    plan_ = std::move(plan);
+  } else {
+    next_plan_ = std::move(plan);
+    desired_since_ = system_now();
   }
 }
 
-Task<> SupervisedService::run(LaunchPlan plan, skerry::kafka::ConnectionOptions broker) {
-  plan_ = std::move(plan);
+Task<> SupervisedService::watch_lag(skerry::kafka::ConnectionOptions broker) {
+  while (!shutting_down_.is_set()) {
+    lag_changed_.reset();
+    if (const std::shared_ptr<LagWatcher> watcher = lag_watcher_) co_await watcher->run(broker, &lag_changed_);
+    co_await lag_changed_.wait();
+  }
+}
+
+Task<> SupervisedService::run(skerry::kafka::ConnectionOptions broker) {
   const Defer announce([this] { ended_.set(); });
   // The activator relays calls for as long as an instance may be serving them.
   Event drained;
   co_await with_scope([&](Scope& scope) -> Task<> {
-    if (autoscaler_) scope.go([this] { return race(keep_scaling(), shutting_down_.wait()); });
-    if (activator_) scope.go([this, &drained] { return race(activator_->run(entry_.name), drained.wait()); });
-    if (lag_watcher_) scope.go([this, &broker] { return lag_watcher_->run(broker, &shutting_down_); });
-    for (;;) {
+    scope.go([this] { return race(keep_scaling(), shutting_down_.wait()); });
+    scope.go([this, &broker] { return watch_lag(broker); });
+    for (bool runs_activator = false;;) {
+      if (activator_ && !std::exchange(runs_activator, true)) {
+        scope.go([this, &drained] { return race(activator_->run(entry_.name), drained.wait()); });
+      }
       changed_.reset();
       reconcile(scope);
       context_.changed.set();
@@ -95,7 +144,7 @@ ServiceGoal SupervisedService::goal() const {
           .starts_first = supervision_.starts_first,
           .is_off = is_stopped_ || shutting_down_.is_set(),
           .is_held = is_held(),
-          .awaits_activator = activator_ && !activator_->listing().is_registered(),
+          .awaits_activator = uses_activator() && !activator_->listing().is_registered(),
           .is_restarting = is_restarting_};
 }
 
@@ -116,19 +165,19 @@ void SupervisedService::reconcile(Scope& scope) {
   std::erase_if(instances_, [](const auto& instance) { return instance->has_ended(); });
   if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) wake_failure_.clear();
   const Reconciliation decided = reconcile_instances(goal(), facts_of(instances_));
-  if (activator_) activator_->listing().set_wanted(decided.lists_activator);
+  // An activator that is no longer used stays listed until an instance serves.
+  if (activator_)
+    activator_->listing().set_wanted(decided.lists_activator &&
+                                     (uses_activator() || activator_->listing().is_registered()));
   for (const std::uint32_t number : decided.retire) {
     retire(**std::ranges::find(instances_, number, &MonitoredInstance::number));
   }
   for (const std::uint32_t number : decided.start) add_instance(scope, number);
   if (decided.repeats) changed_.set();
   is_restarting_ = decided.is_restarting;
-  if (autoscaler_) {
-    direct_requests();
-  } else {
-    // Requests that pass may reach instances that were started elsewhere, and fail at once if there is none.
-    gate_->set_capacity(decided.holds_requests ? 0 : kUnlimitedCapacity);
-  }
+  direct_requests();
+  // Requests that pass may reach instances that were started elsewhere, and fail at once if there is none.
+  if (!autoscaler_) gate_->set_capacity(decided.holds_requests ? 0 : kUnlimitedCapacity);
 }
 
 void SupervisedService::retire(MonitoredInstance& instance) {
@@ -166,6 +215,7 @@ void SupervisedService::direct_requests() {
   const auto serving = std::ranges::find_if(running, &MonitoredInstance::is_serving);
   const bool has_failed = !running.empty() && std::ranges::all_of(running, &MonitoredInstance::has_failed_to_start);
   if (activator_) activator_->set_target(serving == running.end() ? "" : (*serving)->address(), has_failed);
+  if (!autoscaler_) return;
   // Clients of the gateway see these messages, so they hold no paths and no output.
   if (is_stopped_) {
     gate_->refuse(entry_.name + " has been stopped", "STOPPED");
@@ -192,15 +242,19 @@ Task<> SupervisedService::look_for_jobs() {
 
 Task<> SupervisedService::keep_scaling() {
   for (auto measured_at = steady_now();;) {
+    co_await has_autoscaler_.wait();
     if (!std::exchange(knows_program_, true)) co_await look_for_jobs();
-    const std::uint32_t before = autoscaler_->decision().instances;
-    if (before == 0 && !pinned_) {
+    // adjust() may remove the autoscaler whenever this task waits.
+    if (!autoscaler_) continue;
+    if (autoscaler_->decision().instances == 0 && !pinned_) {
       if (!has_jobs_) co_await gate_->wanted().wait();
     } else {
       co_await sleep(autoscaler_->interval());
     }
     const auto now = steady_now();
     const ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
+    if (!autoscaler_) continue;
+    const std::uint32_t before = autoscaler_->decision().instances;
     if (load.is_active || load.has_jobs || load.lag.records > 0) replace_hanging();
     const auto ready = static_cast<std::uint32_t>(std::ranges::count_if(instances_, &MonitoredInstance::is_serving));
     const ScaleDecision& decision = autoscaler_->decide(now, load, ready);
@@ -243,6 +297,7 @@ void SupervisedService::record_exit(ExitStatus exit) {
 
 void SupervisedService::shut_down() {
   shutting_down_.set();
+  lag_changed_.set();
   changed_.set();
 }
 
@@ -250,6 +305,16 @@ void SupervisedService::hold(std::string reason) { hold_reason_ = std::move(reas
 
 void SupervisedService::release() {
   hold_reason_.clear();
+  is_held_ = false;
+  if (next_plan_) {
+    const bool can_mix =
+        plan_.speaks_http1 == next_plan_->speaks_http1 && plan_.instance.runs_once == next_plan_->instance.runs_once;
+    plan_ = *std::exchange(next_plan_, std::nullopt);
+    replace_all();
+    for (const auto& instance : instances_) {
+      if (!can_mix) instance->retire();
+    }
+  }
   changed_.set();
 }
 
@@ -261,11 +326,15 @@ void SupervisedService::command(std::string_view text) {
 
 void SupervisedService::restart(const Result<Environment>& current) {
   if (current) {
-    for (const auto& [name, value] : *current) plan_.instance.program.environment[name] = value;
+    (next_plan_ ? *next_plan_ : plan_).instance.program.environment = *current;
   } else {
     context_.terminal->note(entry_.name, "restarting with the previous secrets: " + current.error().message(),
                             Tone::kWarning);
   }
+  replace_all();
+}
+
+void SupervisedService::replace_all() {
   is_restarting_ = is_restarting_ || std::ranges::any_of(instances_, &MonitoredInstance::is_serving);
   for (const auto& instance : instances_) {
     instance->is_outdated = true;
@@ -283,9 +352,17 @@ void SupervisedService::stop() {
 }
 
 void SupervisedService::start() {
-  const bool was_stopped = std::exchange(is_stopped_, false);
-  if (was_stopped || is_held()) command("starting on request");
+  if (awaits_release() && !is_stopped_) command("starting on request");
   release();
+  resume();
+}
+
+void SupervisedService::resume() {
+  if (std::exchange(is_stopped_, false)) command("starting on request");
+  for (const auto& instance : instances_) {
+    if (instance->process().has_finished()) instance->retire();
+  }
+  changed_.set();
   if (!autoscaler_) return;
   // Deciding here lets the response show the instance that is about to start.
   if (autoscaler_->decision().instances == 0) (void)autoscaler_->decide(steady_now(), {.is_active = true}, 0);
@@ -301,6 +378,8 @@ Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
     return fail(Error::invalid_argument(
         "{} has the fixed port {}, so only one instance can run; let it listen on $PORT", entry_.name, entry_.port));
   }
+  if (instances > 1U && entry_.once)
+    return fail(Error::invalid_argument("{} runs once, so it has one instance", entry_.name));
   pinned_ = instances;
   is_stopped_ = false;
   gate_->wanted().set();
@@ -309,6 +388,8 @@ Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
 }
 
 bool SupervisedService::is_available() const {
+  const auto is_done = [](const auto& instance) { return instance->is_completed() && !instance->is_retiring(); };
+  if (!instances_.empty() && std::ranges::all_of(instances_, is_done)) return true;
   if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) return true;
   return autoscaler_ && !is_held() && !is_stopped_ && desired() == 0 && goal().can_sleep();
 }
@@ -329,10 +410,11 @@ ProjectService SupervisedService::status(bool detailed) const {
                         .build_failure = build_failure_};
   for (const auto& instance : instances_) {
     status.instances.push_back(instance->status(detailed));
+    if (instance->is_completed() && !instance->is_retiring() && status.desired > 0) --status.desired;
     status.ready += instance->is_serving() ? 1 : 0;
     status.changing = status.changing || instance->is_outdated || instance->is_retiring();
   }
-  status.changing = status.changing || is_starting() || instances_.size() != desired();
+  status.changing = status.changing || (next_plan_ && !is_stopped_) || is_starting() || instances_.size() != desired();
   const auto recent = steady_now() - kRecentExitsWindow;
   for (const auto& time : recent_exits_) status.recent_restarts += time > recent ? 1 : 0;
   if (detailed) {
@@ -361,7 +443,10 @@ ProjectService SupervisedService::status(bool detailed) const {
 // A service is in the state of its worst instance.
 void SupervisedService::describe(ProjectService& status) const {
   const auto worst = std::ranges::min_element(status.instances, {}, &ProcessStatus::state);
-  if (worst != status.instances.end() && worst->state != RunState::kStopping && !is_stopped_) {
+  if (next_plan_ && !is_stopped_ && (worst == status.instances.end() || worst->state > RunState::kWaiting)) {
+    status.state = RunState::kWaiting;
+    status.reason = "its new version is " + hold_reason_;
+  } else if (worst != status.instances.end() && worst->state != RunState::kStopping && !is_stopped_) {
     status.state = worst->state;
     status.since = worst->since;
     if (!worst->reason.empty()) status.reason = worst->name + ": " + worst->reason;

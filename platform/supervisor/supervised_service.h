@@ -26,40 +26,51 @@ class SupervisedService {
  public:
   using Instances = std::vector<std::shared_ptr<MonitoredInstance>>;
 
-  /// `entry` must outlive the service. `start_timeout` applies unless the service has a `scale`.
+  /// `start_timeout` applies unless the service has a `scale`.
   SupervisedService(SupervisorContext& context, const ServiceEntry& entry, const Supervision& supervision,
                     std::chrono::milliseconds start_timeout);
 
+  /// Takes a new version of the entry. Its processes keep running.
+  void adjust(const ServiceEntry& entry, const Supervision& supervision);
+  /// Takes effect with the next release(), which replaces the instances. Call it before run() too.
+  void set_plan(LaunchPlan plan);
+
   /// Runs until shut_down() has ended all instances. `broker` is for a service that is scaled by lag.
-  Task<> run(LaunchPlan plan, skerry::kafka::ConnectionOptions broker);
+  Task<> run(skerry::kafka::ConnectionOptions broker);
   void shut_down();
   Event& ended() { return ended_; }
 
-  /// No instance starts while this reason is set, as it is at first.
+  /// Says why release() has not been called yet.
   void hold(std::string reason);
   void release();
-  bool is_held() const { return !hold_reason_.empty(); }
+  /// No instance starts until the first release().
+  bool is_held() const { return is_held_; }
+  bool awaits_release() const { return is_held_ || next_plan_; }
 
   /// Replaces the instances one at a time. If a replacement does not become ready, the remaining ones keep running.
   /// The new ones get the `current` variables, or the previous ones after an error.
   void restart(const Result<Environment>& current);
   void stop();
-  /// Undoes stop(), stops waiting for dependencies, and wakes a sleeping service.
+  /// Undoes stop(), runs what has finished again, and wakes a sleeping service.
+  void resume();
+  /// Like resume(), but also stops waiting for dependencies.
   void start();
   /// Overrides the number of instances; nullopt returns to the project file. INVALID_ARGUMENT if it cannot run.
   Result<> scale(std::optional<std::uint32_t> instances);
   void set_build_failure(std::optional<BuildFailure> failure) { build_failure_ = std::move(failure); }
 
   const ServiceEntry& entry() const { return entry_; }
-  /// What the instances get until the next restart(). Empty before run().
-  const Environment& environment() const { return plan_.instance.program.environment; }
+  /// What the instances get until the next restart(). Empty before set_plan().
+  const Environment& environment() const { return (next_plan_ ? *next_plan_ : plan_).instance.program.environment; }
+  /// How the gateway must call the instances, which may still be those of an earlier entry.
+  bool is_http1() const { return is_held_ ? speaks_http1(entry_) : plan_.speaks_http1; }
   /// How long an instance that stops may take to finish its requests.
   std::chrono::milliseconds drain_timeout() const;
   /// Without a `scale`, it holds requests only while a restart leaves no instance to serve them.
   const std::shared_ptr<gateway::RequestGate>& gate() const { return gate_; }
   /// By number.
   const Instances& instances() const { return instances_; }
-  /// Whether a call would be served, if only after waking the service.
+  /// Whether a call would be served, if only after waking the service, or its work is done.
   bool is_available() const;
   /// Whether an instance that is desired has neither been ready nor failed yet.
   bool is_starting() const;
@@ -75,7 +86,11 @@ class SupervisedService {
   void retire(MonitoredInstance& instance);
   void add_instance(Scope& scope, std::uint32_t number);
   void replace_hanging();
+  void replace_all();
   void direct_requests();
+  void set_up_scaling(const std::optional<LagEntry>& previous_lag);
+  bool uses_activator() const;
+  Task<> watch_lag(skerry::kafka::ConnectionOptions broker);
   Task<> keep_scaling();
   Task<> look_for_jobs();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
@@ -84,11 +99,13 @@ class SupervisedService {
   void command(std::string_view text);
 
   SupervisorContext& context_;
-  const ServiceEntry& entry_;
-  const Supervision supervision_;
-  const ScalePolicy policy_;
-  const std::chrono::milliseconds start_timeout_;
+  ServiceEntry entry_;
+  Supervision supervision_;
+  ScalePolicy policy_;
+  const std::chrono::milliseconds usual_start_timeout_;
+  std::chrono::milliseconds start_timeout_{0};
   LaunchPlan plan_;
+  std::optional<LaunchPlan> next_plan_;
   Instances instances_;
   const std::shared_ptr<gateway::RequestGate> gate_;
   Event changed_;
@@ -96,6 +113,7 @@ class SupervisedService {
   Event ended_;
 
   std::string hold_reason_ = "the platform is starting";
+  bool is_held_ = true;
   bool is_stopped_ = false;
   /// From restart() until the new instances serve, or have failed to.
   bool is_restarting_ = false;
@@ -105,8 +123,12 @@ class SupervisedService {
 
   // For a service with a `scale`; the last two only if it has a minimum of zero, and a `lag`.
   std::optional<Autoscaler> autoscaler_;
+  /// Stays when it is no longer used, because it may be relaying calls.
   std::unique_ptr<Activator> activator_;
-  std::unique_ptr<LagWatcher> lag_watcher_;
+  std::shared_ptr<LagWatcher> lag_watcher_;
+  Event has_autoscaler_;
+  /// Stops the lag watcher that is running.
+  Event lag_changed_;
   /// Why the latest attempt to wake the service failed, or empty.
   std::string wake_failure_;
   /// Whether look_for_jobs() has seen the current program, and what it has found.

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/supervisor/listing.h"
+#include "platform/supervisor/service_change.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
@@ -22,6 +23,7 @@ namespace {
 
 constexpr std::chrono::seconds kAdminStandInGrace{1};
 constexpr std::chrono::seconds kSecretsInterval{1};
+constexpr std::chrono::milliseconds kLeavingPollInterval{20};
 
 // An entry is only registered while it is healthy, so being asked about it is the answer.
 Task<http::Response> answer_as_admin(http::Request request) {
@@ -45,20 +47,37 @@ RegistrationStatus registration_status(const discovery::Instance& entry) {
   return status;
 }
 
+void add_after_dependencies(const ProjectFile& project, const ServiceEntry& entry,
+                            std::vector<const ServiceEntry*>& ordered) {
+  if (std::ranges::count(ordered, &entry) > 0) return;
+  for (const std::string& name : entry.depends_on) {
+    add_after_dependencies(project, *std::ranges::find(project.services, name, &ServiceEntry::name), ordered);
+  }
+  ordered.push_back(&entry);
+}
+
+std::vector<const ServiceEntry*> in_starting_order(const ProjectFile& project) {
+  std::vector<const ServiceEntry*> ordered;
+  for (const ServiceEntry& entry : project.services) add_after_dependencies(project, entry, ordered);
+  return ordered;
+}
+
 }  // namespace
 
 Supervisor::Supervisor(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
-    : settings_(settings), context_{.terminal = std::move(terminal)} {
-  for (const ServiceEntry& entry : settings.project.services) add_in_order(entry);
+    : settings_(std::make_shared<DevSettings>(settings)), context_{.terminal = std::move(terminal)} {
+  for (const ServiceEntry* entry : in_starting_order(settings.project))
+    services_.push_back(make_service(settings, *entry));
 }
 
-void Supervisor::add_in_order(const ServiceEntry& entry) {
-  if (find(entry.name) != nullptr) return;
-  for (const std::string& name : entry.depends_on) {
-    add_in_order(*std::ranges::find(settings_.project.services, name, &ServiceEntry::name));
-  }
-  services_.push_back(std::make_unique<SupervisedService>(context_, entry, supervision_of(settings_.project, entry),
-                                                          settings_.start_timeout));
+Supervisor::ServicePtr Supervisor::make_service(const DevSettings& settings, const ServiceEntry& entry) {
+  return std::make_shared<SupervisedService>(context_, entry, supervision_of(settings.project, entry),
+                                             settings.start_timeout);
+}
+
+std::shared_ptr<const DevSettings> Supervisor::settings() const {
+  const std::lock_guard lock(settings_mutex_);
+  return settings_;
 }
 
 SupervisedService* Supervisor::find(std::string_view name) const {
@@ -72,12 +91,14 @@ gateway::SupervisedServices Supervisor::gateway_settings() const {
   gateway::SupervisedServices supervised;
   for (const auto& service : services_) {
     supervised.gates.emplace(service->entry().name, service->gate());
-    if (speaks_http1(service->entry())) supervised.http1.insert(service->entry().name);
+    if (service->is_http1()) supervised.http1.insert(service->entry().name);
   }
   return supervised;
 }
 
-void Supervisor::follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout) {
+void Supervisor::follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout,
+                        Publish publish) {
+  publish_ = std::move(publish);
   context_.directory = &directory;
   context_.gateway_drain_timeout = std::move(drain_timeout);
 }
@@ -95,37 +116,104 @@ std::chrono::milliseconds Supervisor::gateway_drain_timeout() const {
 
 Result<> Supervisor::plan(const Endpoints& endpoints) {
   endpoints_ = endpoints;
-  for (const auto& service : services_) {
-    Result<LaunchPlan> planned = plan_launch(settings_, service->entry(), endpoints);
+  Result<std::map<std::string, LaunchPlan>> plans = plans_for(*settings_);
+  if (!plans) return fail(std::move(plans));
+  for (auto& [name, planned] : *plans) find(name)->set_plan(std::move(planned));
+  return {};
+}
+
+Result<std::map<std::string, LaunchPlan>> Supervisor::plans_for(const DevSettings& next) const {
+  std::map<std::string, LaunchPlan> plans;
+  for (const ServiceEntry& entry : next.project.services) {
+    Result<LaunchPlan> planned = plan_launch(next, entry, endpoints_);
     if (!planned) return fail(std::move(planned));
-    plans_.push_back(*std::move(planned));
+    plans.emplace(entry.name, *std::move(planned));
   }
+  return plans;
+}
+
+std::vector<ServiceChange> Supervisor::changes_for(const DevSettings& next) const {
+  std::vector<ServiceChange> changes;
+  for (const ServiceEntry* entry : in_starting_order(next.project)) {
+    const SupervisedService* running = find(entry->name);
+    if (running == nullptr) {
+      changes.push_back({entry->name, ChangeAction::kStart, "start " + entry->name});
+      continue;
+    }
+    const Environment wanted = launch_environment(next, *entry, endpoints_).environment;
+    if (auto change = change_between(running->entry(), running->environment(), *entry, wanted))
+      changes.push_back(*std::move(change));
+  }
+  for (const auto& service : services_) {
+    const std::string& name = service->entry().name;
+    if (std::ranges::count(next.project.services, name, &ServiceEntry::name) > 0) continue;
+    changes.push_back({name, ChangeAction::kRemove, fmt::format("stop and remove {}; its data stays", name)});
+  }
+  return changes;
+}
+
+Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans) {
+  if (scope_ == nullptr || stopping_.is_set()) return fail(Error::unavailable("the platform is starting or stopping"));
+  const std::vector<ServiceChange> changes = changes_for(next);
+  std::map<std::string, ServicePtr> by_name;
+  for (const auto& service : services_) by_name[service->entry().name] = service;
+  for (const auto& [name, action, description] : changes) {
+    context_.terminal->say("applying: " + description);
+    ServicePtr& service = by_name[name];
+    if (action == ChangeAction::kStart)
+      service = make_service(next, *std::ranges::find(next.project.services, name, &ServiceEntry::name));
+    if (action == ChangeAction::kRemove) {
+      leaving_.push_back(service);
+      context_.run_in_background([this, service] { return stop_when_unused(service); });
+    } else if (action != ChangeAction::kAdjust) {
+      service->set_plan(std::move(plans.at(name)));
+    }
+    if (action == ChangeAction::kStart) launch(service);
+  }
+  services_.clear();
+  for (const ServiceEntry* entry : in_starting_order(next.project)) {
+    services_.emplace_back(by_name.at(entry->name))->adjust(*entry, supervision_of(next.project, *entry));
+  }
+  for (const auto& service : services_) release_if_due(*service);
+  context_.changed.set();
+  const std::lock_guard lock(settings_mutex_);
+  settings_ = std::make_shared<DevSettings>(next);
   return {};
 }
 
 Task<DevSettings> Supervisor::read_secrets() const {
-  return blocking([this] { return with_current_secrets(settings_); });
+  return blocking([applied = settings()] { return with_current_secrets(*applied); });
+}
+
+bool Supervisor::is_current(const DevSettings& read) const {
+  return read.project.text == settings_->project.text &&
+         read.project.source.variables == settings_->project.source.variables;
 }
 
 void Supervisor::restart(SupervisedService& service, const Result<DevSettings>& current) {
   // Until plan(), there is no instance to replace, and the endpoints are unknown.
-  if (plans_.empty()) return;
+  if (service.environment().empty()) return;
   if (!current) return service.restart(fail(current.error()));
+  if (!is_current(*current)) return service.restart(service.environment());
   const std::vector<ServiceEntry>& entries = current->project.services;
   const auto entry = std::ranges::find(entries, service.entry().name, &ServiceEntry::name);
   if (entry == entries.end()) return service.restart(fail(Error::not_found("the service has another name now")));
-  service.restart(service_environment(*current, *entry, endpoints_).environment);
+  service.restart(launch_environment(*current, *entry, endpoints_).environment);
 }
 
 std::map<std::string, std::vector<std::string>> Supervisor::outdated_variables(const DevSettings& current) const {
   std::map<std::string, std::vector<std::string>> outdated;
+  if (!is_current(current)) return outdated;
   for (const ServiceEntry& entry : current.project.services) {
     const SupervisedService* service = find(entry.name);
-    if (service == nullptr || service->environment().empty()) continue;
+    if (service == nullptr || entry.once || service->environment().empty()) continue;
     const Environment& given = service->environment();
-    const ProcessOptions wanted = service_environment(current, entry, endpoints_);
+    const ProcessOptions wanted = launch_environment(current, entry, endpoints_);
     for (const auto& [name, value] : wanted.environment) {
       if (!given.contains(name) || given.at(name) != value) outdated[entry.name].push_back(name);
+    }
+    for (const auto& [name, value] : given) {
+      if (!wanted.environment.contains(name)) outdated[entry.name].push_back(name);
     }
   }
   return outdated;
@@ -148,33 +236,69 @@ Task<> Supervisor::run_services(Scope& scope) {
     if (stopping_.is_set()) return;
     scope.go([this, task = std::move(task)] { return race(task(), stopping_.wait()); });
   };
+  scope_ = &scope;
+  published_ = gateway_settings();
+  for (const auto& service : services_) launch(service);
+  context_.run_in_background([this] { return follow_secrets(); });
+  co_await race(release_dependents(), stopping_.wait());
+  for (const auto& old : leaving_) old->shut_down();
+  for (const auto& service : services_) scope.go([this, &service] { return stop_after_dependents(service.get()); });
+}
+
+void Supervisor::launch(const ServicePtr& service) {
   skerry::kafka::ConnectionOptions broker;
   broker.brokers = endpoints_.kafka;
-  const auto& properties = settings_.project.platform.kafka_properties;
+  const auto& properties = settings_->project.platform.kafka_properties;
   broker.properties.insert(properties.begin(), properties.end());
-  for (std::size_t i = 0; i < services_.size(); ++i) {
-    scope.go([this, i, broker] { return services_[i]->run(plans_[i], broker); });
+  scope_->go([service, broker] { return service->run(broker); });
+}
+
+std::vector<std::string> Supervisor::awaited_dependencies(const SupervisedService& service) const {
+  std::vector<std::string> awaited = service.entry().depends_on;
+  std::erase_if(awaited, [this](const std::string& name) {
+    const SupervisedService& dependency = *find(name);
+    return dependency.is_available() && !dependency.awaits_release();
+  });
+  return awaited;
+}
+
+void Supervisor::release_if_due(SupervisedService& service) {
+  if (!service.awaits_release()) return;
+  const std::vector<std::string> awaited = awaited_dependencies(service);
+  if (!awaited.empty()) return service.hold(fmt::format("waiting for {}", fmt::join(awaited, ", ")));
+  for (const auto& old : leaving_) {
+    const ServiceEntry& other = old->entry();
+    if (other.name != service.entry().name && (other.port == 0 || other.port != service.entry().port)) continue;
+    return service.hold(fmt::format("waiting for the previous {} to stop", other.name));
   }
-  if (std::ranges::any_of(settings_.project.services, &ServiceEntry::restart_on_secret_change)) {
-    context_.run_in_background([this] { return follow_secrets(); });
-  }
-  co_await race(release_dependents(), stopping_.wait());
-  for (const auto& service : services_) scope.go([this, &service] { return stop_after_dependents(service.get()); });
+  service.release();
+}
+
+Task<> Supervisor::update_gateway() {
+  const gateway::SupervisedServices before = std::exchange(published_, gateway_settings());
+  if (before.gates == published_.gates && before.http1 == published_.http1) co_return;
+  const Result<> taken = co_await publish_(published_).result();
+  if (taken) co_return;
+  context_.terminal->say(
+      fmt::format("the gateway has not taken the changed services: {}; correct that and save the project file again",
+                  taken.error().message()),
+      Tone::kError);
+}
+
+Task<> Supervisor::stop_when_unused(ServicePtr service) {
+  // The gateway stops using the gate, which limits how long each one waits.
+  while (service->gate()->waiting() > 0) co_await sleep(kLeavingPollInterval);
+  service->shut_down();
+  co_await service->ended().wait();
+  std::erase(leaving_, service);
+  context_.changed.set();
 }
 
 Task<> Supervisor::release_dependents() {
   for (;;) {
     context_.changed.reset();
-    for (const auto& service : services_) {
-      if (!service->is_held()) continue;
-      std::vector<std::string> awaited = service->entry().depends_on;
-      std::erase_if(awaited, [this](const std::string& name) { return find(name)->is_available(); });
-      if (awaited.empty()) {
-        service->release();
-      } else {
-        service->hold(fmt::format("waiting for {}", fmt::join(awaited, ", ")));
-      }
-    }
+    for (const auto& service : services_) release_if_due(*service);
+    co_await update_gateway();
     changes_.set(*changes_.get() + 1);
     co_await context_.changed.wait();
   }
@@ -184,6 +308,7 @@ Task<> Supervisor::follow_secrets() {
   std::map<std::string, Environment> seen;
   for (std::string reported;;) {
     co_await sleep(kSecretsInterval);
+    if (std::ranges::none_of(settings_->project.services, &ServiceEntry::restart_on_secret_change)) continue;
     const Result<> followed = co_await restart_for_new_secrets(&seen).result();
     const std::string problem = followed ? std::string() : followed.error().message();
     if (std::exchange(reported, problem) == problem || followed) continue;
@@ -192,22 +317,25 @@ Task<> Supervisor::follow_secrets() {
 }
 
 Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* seen) {
-  auto read = [&settings = settings_]() -> Result<DevSettings> {
-    if (!has_piped_secrets(settings)) return with_current_secrets(settings);
+  auto read = [applied = settings_]() -> Result<DevSettings> {
+    if (!has_piped_secrets(*applied)) return with_current_secrets(*applied);
     return fail(Error::failed_precondition("a secret comes from a pipe, which can be read only once; use a file"));
   };
   const DevSettings current = co_await blocking(std::move(read));
   const std::map<std::string, std::vector<std::string>> outdated = outdated_variables(current);
   for (const ServiceEntry& entry : current.project.services) {
     if (!entry.restart_on_secret_change) continue;
-    const Environment wanted = service_environment(current, entry, endpoints_).environment;
+    const Environment wanted = launch_environment(current, entry, endpoints_).environment;
     // A file that is being written is empty at first, and then keeps changing.
     const bool has_settled = std::exchange((*seen)[entry.name], wanted) == wanted;
     if (!has_settled || !outdated.contains(entry.name)) continue;
     const std::vector<std::string>& variables = outdated.at(entry.name);
-    if (std::ranges::any_of(variables, [&](const std::string& name) { return wanted.at(name).empty(); })) continue;
+    if (std::ranges::any_of(variables,
+                            [&](const std::string& name) { return !wanted.contains(name) || wanted.at(name).empty(); }))
+      continue;
     const std::string trouble = co_await registry_trouble(registry(), entry.name);
     if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
+    if (!is_current(current) || find(entry.name)->environment() == wanted) co_return;
     context_.terminal->note(entry.name,
                             fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
     find(entry.name)->restart(wanted);
@@ -227,9 +355,10 @@ Task<> Supervisor::stop() {
 }
 
 bool Supervisor::owns(pid_t pid) const {
-  return std::ranges::any_of(services_, [pid](const auto& service) {
+  const auto is_owner = [pid](const ServicePtr& service) {
     return std::ranges::any_of(service->instances(), [pid](const auto& one) { return one->process().owns(pid); });
-  });
+  };
+  return std::ranges::any_of(services_, is_owner) || std::ranges::any_of(leaving_, is_owner);
 }
 
 StartupProgress Supervisor::startup_progress() const {
@@ -296,9 +425,20 @@ ProjectService Supervisor::unmanaged_status(const std::string& name) const {
 ProjectServices Supervisor::status() const {
   ProjectServices all;
   for (const auto& service : services_) add_registrations(all.services.emplace_back(service->status(false)));
+  const auto is_listed = [&all](const std::string& name) {
+    return std::ranges::count(all.services, name, &ProjectService::name) > 0;
+  };
+  for (const auto& old : leaving_) {
+    if (is_listed(old->entry().name)) continue;
+    ProjectService& removed = all.services.emplace_back(old->status(false));
+    removed.managed = false;
+    removed.changing = true;
+    removed.state = RunState::kStopping;
+    removed.reason = "removed from the project file";
+  }
   if (context_.directory != nullptr) {
     for (const std::string& name : context_.directory->services()) {
-      if (find(name) == nullptr) all.services.push_back(unmanaged_status(name));
+      if (!is_listed(name)) all.services.push_back(unmanaged_status(name));
     }
   }
   // Rows would jump if services that merely start, stop or sleep were sorted by their state.
@@ -319,7 +459,7 @@ Result<ProjectService> Supervisor::status_of(const std::string& name) const {
     return unmanaged_status(name);
   }
   std::vector<std::string_view> names;
-  for (const ServiceEntry& entry : settings_.project.services) names.emplace_back(entry.name);
+  for (const ServiceEntry& entry : settings_->project.services) names.emplace_back(entry.name);
   return fail(Error::not_found("there is no service \"{}\"; the project file has {}", name,
                                names.empty() ? "none" : fmt::format("{}", fmt::join(names, ", "))));
 }

@@ -8,6 +8,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,7 +32,9 @@ struct StartupProgress {
 /// Use only on the worker that created it.
 class Supervisor {
  public:
-  /// `settings` must outlive the supervisor.
+  /// Gives the gateway a new value of gateway_settings().
+  using Publish = std::function<Task<>(gateway::SupervisedServices)>;
+
   Supervisor(const DevSettings& settings, std::shared_ptr<Terminal> terminal);
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
@@ -39,7 +42,8 @@ class Supervisor {
   /// For the gateway's options.
   gateway::SupervisedServices gateway_settings() const;
   /// `directory` must outlive all other calls. `drain_timeout` returns what the gateway's current routes need.
-  void follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout);
+  void follow(discovery::Directory& directory, std::function<std::chrono::milliseconds()> drain_timeout,
+              Publish publish);
   /// How long the gateway should wait for the requests that it has now. Precondition: follow() has been called.
   std::chrono::milliseconds gateway_drain_timeout() const;
   /// Finds the programs. NOT_FOUND says which one is missing.
@@ -49,15 +53,23 @@ class Supervisor {
   /// Stops the services, and waits until their processes have ended.
   Task<> stop();
 
-  /// Null if the project file has no such service.
+  /// What apply() would do. Precondition: plan() has been called.
+  std::vector<ServiceChange> changes_for(const DevSettings& next) const;
+  /// The plans by service. NOT_FOUND says which program is missing. Blocks; any thread may call it after plan().
+  Result<std::map<std::string, LaunchPlan>> plans_for(const DevSettings& next) const;
+  /// Begins to carry out changes_for(next), each when the service's dependencies are available. UNAVAILABLE unless the
+  /// services are running.
+  Result<> apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans);
+
+  /// Null if the project file has no such service. Valid until the caller suspends.
   SupervisedService* find(std::string_view name) const;
   /// Includes the services that are only registered.
   ProjectServices status() const;
   /// NOT_FOUND lists the services there are.
   Result<ProjectService> status_of(const std::string& name) const;
   StartupProgress startup_progress() const;
-  /// Constant, so any thread may read them.
-  const DevSettings& settings() const { return settings_; }
+  /// As of the last apply(). Any thread may call it.
+  std::shared_ptr<const DevSettings> settings() const;
   /// Runs with_current_secrets() on the blocking pool. Any worker may call it.
   Task<DevSettings> read_secrets() const;
   /// Restarts one of the services with the outcome of read_secrets().
@@ -73,7 +85,16 @@ class Supervisor {
   std::shared_ptr<discovery::Registry> registry() const { return context_.directory->registry(); }
 
  private:
-  void add_in_order(const ServiceEntry& entry);
+  using ServicePtr = std::shared_ptr<SupervisedService>;
+
+  ServicePtr make_service(const DevSettings& settings, const ServiceEntry& entry);
+  void launch(const ServicePtr& service);
+  std::vector<std::string> awaited_dependencies(const SupervisedService& service) const;
+  void release_if_due(SupervisedService& service);
+  Task<> update_gateway();
+  Task<> stop_when_unused(ServicePtr service);
+  /// Whether `read` is from the version of the project that is applied.
+  bool is_current(const DevSettings& read) const;
   Task<> run_services(Scope& scope);
   Task<> release_dependents();
   Task<> follow_secrets();
@@ -83,11 +104,17 @@ class Supervisor {
   void add_registrations(ProjectService& status) const;
   ProjectService unmanaged_status(const std::string& name) const;
 
-  const DevSettings& settings_;
+  mutable std::mutex settings_mutex_;
+  std::shared_ptr<const DevSettings> settings_;
   SupervisorContext context_;
-  /// Each after its dependencies. `plans_` is in the same order.
-  std::vector<std::unique_ptr<SupervisedService>> services_;
-  std::vector<LaunchPlan> plans_;
+  /// Each after its dependencies.
+  std::vector<ServicePtr> services_;
+  /// Removed from the project, but not ended yet.
+  std::vector<ServicePtr> leaving_;
+  Publish publish_;
+  gateway::SupervisedServices published_;
+  /// Set once the services run.
+  Scope* scope_ = nullptr;
   Endpoints endpoints_;
   const Live<std::uint64_t> changes_{0};
   bool is_running_ = false;

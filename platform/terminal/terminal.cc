@@ -15,6 +15,7 @@
 #include <ctime>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/process/options.h"
@@ -126,7 +127,32 @@ std::string field_text(const json::value& value) {
   return value.is_string() ? std::string(value.get_string()) : json::serialize(value);
 }
 
+json::object record_of(std::string_view source, std::string_view text, Tone tone,
+                       std::chrono::system_clock::time_point now) {
+  std::string message;
+  append_valid_utf8(message, text);
+  json::object record;
+  record["time"] = format_rfc3339<std::chrono::microseconds>(now);
+  record["level"] = tone == Tone::kError ? "error" : tone == Tone::kWarning ? "warning" : "info";
+  record["message"] = message;
+  record["source"] = source;
+  return record;
+}
+
 }  // namespace
+
+std::string json_line(std::string_view label, std::string_view line, std::chrono::system_clock::time_point now) {
+  line = trim_end(line, " \t\r\n");
+  boost::system::error_code failed;
+  const json::value parsed = json::parse(json::string_view(line.data(), line.size()), failed);
+  if (failed || !parsed.is_object() || parsed.get_object().empty() || line.contains('\r')) {
+    const std::string text = last_drawn(line);
+    return json::serialize(record_of(label, text, tone_of(text), now));
+  }
+  // The text is kept, because serializing it again would round its numbers.
+  const char* key = parsed.get_object().contains("source") ? "skerry_source" : "source";
+  return fmt::format("{},\"{}\":{}}}", line.substr(0, line.size() - 1), key, json::serialize(json::string(label)));
+}
 
 std::string readable_line(std::string_view line, std::chrono::minutes utc_offset) {
   boost::system::error_code failed;
@@ -156,8 +182,9 @@ std::string local_time_zone() {
                      minutes % 60);
 }
 
-Terminal::Terminal()
-    : is_terminal_(::isatty(STDOUT_FILENO) == 1),
+Terminal::Terminal(OutputFormat format)
+    : format_(format),
+      is_terminal_(::isatty(STDOUT_FILENO) == 1),
       has_colors_(is_terminal_ && process_variable("NO_COLOR").value_or("").empty() &&
                   process_variable("TERM") != "dumb"),
       sink_(telemetry::make_stream_sink(telemetry::LogTarget::kStdout)) {}
@@ -169,17 +196,25 @@ LineLayout Terminal::layout() const {
   return {.columns = size.ws_col, .has_colors = has_colors_};
 }
 
+void Terminal::print_own(std::string_view label, std::string_view text, Tone tone) {
+  if (format_ == OutputFormat::kText) return sink_->write(lay_out(label, text, tone, layout()));
+  json::object record = record_of("skerry", text, tone, system_now());
+  if (!label.empty()) record["about"] = label;
+  sink_->write(json::serialize(record));
+}
+
 void Terminal::say(std::string_view line, Tone tone) {
-  sink_->write(lay_out({}, line, line.starts_with("warning: ") ? Tone::kWarning : tone, layout()));
+  print_own({}, line, line.starts_with("warning: ") ? Tone::kWarning : tone);
   output_.add({"skerry"}, line);
 }
 
 void Terminal::note(std::string_view label, std::string_view text, Tone tone) {
-  sink_->write(lay_out(label, text, tone, layout()));
+  print_own(label, text, tone);
   output_.add({"skerry"}, lay_out(label, text, tone, {}));
 }
 
 void Terminal::show(std::string_view label, std::string_view line) {
+  if (format_ == OutputFormat::kJson) return sink_->write(json_line(label, line, system_now()));
   const std::string text = readable_line(line, local_utc_offset());
   sink_->write(lay_out(label, text, has_colors_ ? tone_of(text) : Tone::kPlain, layout()));
 }

@@ -33,10 +33,16 @@ std::string readable_line(std::string_view line, std::chrono::minutes utc_offset
 std::chrono::minutes local_utc_offset();
 std::string local_time_zone();
 
+/// The line as one JSON object, with the label under "source". An object keeps its members, and any other text becomes
+/// the message of a record.
+std::string json_line(std::string_view label, std::string_view line, std::chrono::system_clock::time_point now);
+
+enum class OutputFormat : std::uint8_t { kText, kJson };
+
 /// Thread-safe. A dedicated thread writes the lines, so a stalled terminal does not block callers.
 class Terminal {
  public:
-  Terminal();
+  explicit Terminal(OutputFormat format = OutputFormat::kText);
 
   /// Prints a message from `skerry dev` itself.
   void say(std::string_view line, Tone tone = Tone::kPlain);
@@ -51,7 +57,9 @@ class Terminal {
 
  private:
   LineLayout layout() const;
+  void print_own(std::string_view label, std::string_view text, Tone tone);
 
+  const OutputFormat format_;
   const bool is_terminal_;
   const bool has_colors_;
   std::unique_ptr<telemetry::LogSink> sink_;

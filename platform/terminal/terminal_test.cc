@@ -6,6 +6,14 @@
 namespace skerry::platform {
 namespace {
 
+TEST(JsonLine, keeps_objects_as_written_and_wraps_everything_else) {
+  EXPECT_EQ(json_line("a-1", "{\"n\": 1.10}\r", {}), R"({"n": 1.10,"source":"a-1"})");
+  EXPECT_EQ(json_line("a-1", R"({"source":1})", {}), R"({"source":1,"skerry_source":"a-1"})");
+  EXPECT_EQ(json_line("a-1", "\x1b[31merror: \"\xff\"", {}),
+            R"({"time":"1970-01-01T00:00:00.000000Z","level":"error","message":"error: \"?\"","source":"a-1"})");
+  EXPECT_TRUE(json_line("a-1", "{}", {}).contains(R"("message":"{}")"));
+}
+
 TEST(Terminal, pretty_prints_log_lines) {
   EXPECT_EQ(readable_line(R"({"time":"2026-01-02T03:04:05.678901Z","level":"info","service":"order","trace_id":"4bf9",)"
                           R"("span_id":"00f0","message":"order stored","fields":{"order_id":"o1","total_cents":990}})"),

@@ -78,7 +78,8 @@ def etcdctl(endpoint, *words):
 class Running:
     """`skerry dev FILE` from entering to leaving. `data` is kept for the caller where it is given."""
 
-    def __init__(self, project, binaries, options=(), data=None, environment=None):
+    def __init__(self, project, binaries, options=(), data=None, environment=None, command="dev"):
+        self.command = command
         self.project = pathlib.Path(project)
         self.binaries = pathlib.Path(binaries)
         self.options = list(options)
@@ -92,7 +93,7 @@ class Running:
         self.endpoints = {}
 
     def start(self):
-        command = [str(self.binaries / "skerry"), "dev", str(self.project), "--ports", "auto", "--data", str(self.data)]
+        command = [self.binaries / "skerry", self.command, self.project, "--ports", "auto", "--data", self.data]
         self.process = Process(command + self.options, env=self.environment)
         return self
 

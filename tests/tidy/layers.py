@@ -47,7 +47,7 @@ PLATFORM: dict[str, set[str]] = {
     "sidecar": {"project", "supervisor"},
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
-    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor"},
+    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "check"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")

@@ -20,8 +20,8 @@ namespace {
 
 constexpr std::chrono::minutes kAnalysisTimeout{2};
 
-Task<std::string> fetch_analysis(std::string url) {
-  http::Client client({.headers = collector_headers(), .total_timeout = kAnalysisTimeout});
+Task<std::string> fetch_analysis(http::Headers headers, std::string url) {
+  http::Client client({.headers = std::move(headers), .total_timeout = kAnalysisTimeout});
   http::Response response = co_await http::error_for_status(co_await client.get(std::move(url)));
   co_return co_await response.body.read_all(kMaxJsonBytes);
 }
@@ -80,7 +80,9 @@ Task<> run_analyze_command(AnalyzeArguments arguments, std::string& output) {
   }
   const std::string collector = co_await collector_of(arguments, arguments.collector);
   Result<std::string> json =
-      co_await fetch_analysis(collector + "/api/analysis/" + arguments.analysis + "?" + query.to_string()).result();
+      co_await fetch_analysis(collector_headers(arguments, arguments.collector),
+                              collector + "/api/analysis/" + arguments.analysis + "?" + query.to_string())
+          .result();
   if (!json) co_await Error(json.error()).annotate("the collector");
   if (arguments.json) {
     output += *json + "\n";

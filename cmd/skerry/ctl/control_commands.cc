@@ -3,7 +3,9 @@
 
 #include <CLI/CLI.hpp>
 
+#include <algorithm>
 #include <csignal>
+#include <cstdio>
 
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/project_text.h"
@@ -11,6 +13,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::cmd {
@@ -39,6 +42,34 @@ bool cannot_start(const platform::ProjectService& service) {
          service.state == platform::RunState::kFailed || service.state == platform::RunState::kWaiting;
 }
 
+// Whether it cannot start, or waits for a service that will not become available without help.
+bool is_blocked(const platform::ProjectService& service, const std::vector<platform::ProjectService>& all) {
+  if (service.state != platform::RunState::kWaiting) return cannot_start(service);
+  return std::ranges::any_of(service.depends_on, [&](const std::string& name) {
+    const auto other = std::ranges::find(all, name, &platform::ProjectService::name);
+    return other != all.end() && (other->state == platform::RunState::kStopped || is_blocked(*other, all));
+  });
+}
+
+// Also waits for changes that began earlier, such as when the file was saved.
+Task<> wait_for_services(DashboardArguments target, std::string* output) {
+  for (const auto deadline = steady_now() + kChangeTimeout;; co_await sleep(kChangePollInterval)) {
+    const std::string json = co_await call_dashboard(target, "GET", std::string(kProjectServicesPath));
+    const platform::ProjectServices all = co_await parse_project_response<platform::ProjectServices>(json);
+    const auto is_under_way = [&all](const platform::ProjectService& one) {
+      return one.changing && !is_blocked(one, all.services);
+    };
+    if (std::ranges::any_of(all.services, is_under_way) && steady_now() < deadline) continue;
+    if (!target.json) *output += project_table(all.services);
+    for (const platform::ProjectService& service : all.services) {
+      if (!service.changing && !cannot_start(service)) continue;
+      co_await Error::unavailable("{0} has not reached the requested state: {1}; see skerry ctl ps {0}", service.name,
+                                  service.reason);
+    }
+    co_return;
+  }
+}
+
 }  // namespace
 
 ControlCommands::ControlCommands(CLI::App& app) {
@@ -53,6 +84,9 @@ ControlCommands::ControlCommands(CLI::App& app) {
   size->add_option("INSTANCES", scale_.instances, "The number of instances");
   size->add_flag("--reset", scale_.reset, "Return to the project file's instances or scale");
   size->require_option(1);
+  CLI::App* applying = add(ctl, "apply", "Check the project file, and apply its changed services");
+  applying->add_flag("--dry-run", is_dry_run_, "Only say what would be done");
+  applying->add_flag("--no-wait", no_wait_, "Do not wait until the changes have taken effect");
 }
 
 CLI::App* ControlCommands::add(CLI::App& ctl, const char* name, const char* what) {
@@ -106,12 +140,32 @@ Task<> ControlCommands::change(std::string* output) const {
   if (has_failed) co_await Error::unavailable("{} has not reached the requested state: {}", service_, service.reason);
 }
 
+Task<> ControlCommands::apply(std::string* output) const {
+  const std::string json =
+      co_await call_dashboard(arguments_, is_dry_run_ ? "GET" : "POST",
+                              is_dry_run_ ? "/api/project/changes" : "/api/project/apply", is_dry_run_ ? "" : "{}");
+  const platform::ProjectChanges found = co_await parse_project_response<platform::ProjectChanges>(json);
+  for (const std::string& warning : found.warnings) print_to(stderr, "warning: {}\n", warning);
+  for (const std::string& part : found.needs_restart)
+    print_to(stderr, "warning: the change of {} takes effect when skerry starts again\n", part);
+  if (found.changes.empty()) *output = "no service has changed\n";
+  for (const platform::ServiceChange& one : found.changes)
+    *output += fmt::format("{} {}\n", is_dry_run_ ? "would" : "will", one.description);
+  if (arguments_.json) *output = json + "\n";
+  if (is_dry_run_ || no_wait_) co_return;
+  if (print_to(stdout, "{}", *output) && std::fflush(stdout) == 0) output->clear();
+  co_await wait_for_services(arguments_, output);
+}
+
 std::optional<int> ControlCommands::run() const {
   if (command_.empty()) return std::nullopt;
   std::signal(SIGPIPE, SIG_IGN);
   Runtime runtime({.workers = 1});
   std::string output;
-  const Result<> outcome = runtime.run([&] { return command_ == "ps" ? show(&output) : change(&output); });
+  const Result<> outcome = runtime.run([&] {
+    if (command_ == "apply") return apply(&output);
+    return command_ == "ps" ? show(&output) : change(&output);
+  });
   return finish_ctl(command_, outcome, output);
 }
 

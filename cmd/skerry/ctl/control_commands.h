@@ -3,6 +3,7 @@
 // The commands to the supervisor of `skerry dev`, which go through the dashboard's API:
 //
 //   skerry ctl ps [SERVICE]       skerry ctl restart | stop | start SERVICE       skerry ctl scale SERVICE N | --reset
+//   skerry ctl apply [--dry-run]
 #pragma once
 
 #include <optional>
@@ -32,15 +33,17 @@ class ControlCommands {
  private:
   CLI::App* add(CLI::App& ctl, const char* name, const char* what);
   CLI::App* add_change(CLI::App& ctl, const char* name, const char* what);
-  // Both append to `output`, even if they fail.
+  // These append to `output`, even if they fail.
   Task<> show(std::string* output) const;
   Task<> change(std::string* output) const;
+  Task<> apply(std::string* output) const;
 
   DashboardArguments arguments_;
   /// The name of the parsed command.
   std::string command_;
   std::string service_;
   platform::ScaleRequest scale_;
+  bool is_dry_run_ = false;
   bool no_wait_ = false;
 };
 

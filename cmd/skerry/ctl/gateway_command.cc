@@ -26,7 +26,8 @@ std::string mechanisms_text(const std::vector<MechanismState>& mechanisms) {
 }  // namespace
 
 Task<> run_gateway_command(GatewayArguments arguments, std::string& output) {
-  platform::GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin));
+  platform::GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin),
+                               shared_token(arguments, arguments.admin));
   const platform::gateway::SwitchRequest request{arguments.kind, arguments.name, arguments.position};
   const MechanismStates states = co_await admin.switch_and_list(request);
   output += arguments.json ? to_json(states) + "\n" : mechanisms_text(states.mechanisms);

@@ -106,7 +106,8 @@ Task<LogsResponse> get_logs(http::Client* client, std::string url) {
 Task<> run_logs_command(LogsArguments arguments) {
   const std::string collector = co_await collector_of(arguments, arguments.collector);
   const std::string filters = "?" + log_filters(arguments).to_string();
-  http::Client client({.headers = collector_headers(), .total_timeout = kLogSearchTimeout});
+  http::Client client(
+      {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kLogSearchTimeout});
   std::vector<boost::json::value> lines;
   std::string follow_cursor;
   std::string cursor;

@@ -99,8 +99,8 @@ Result<std::string> promql_text(const PromqlData& data) {
 }
 
 // Stores the response's text in `body`, also if it reports an error.
-Task<PromqlResponse> post_promql(std::string url, http::Query form, std::string& body) {
-  http::Client client({.headers = collector_headers(), .total_timeout = kPromqlTimeout});
+Task<PromqlResponse> post_promql(http::Headers headers, std::string url, http::Query form, std::string& body) {
+  http::Client client({.headers = std::move(headers), .total_timeout = kPromqlTimeout});
   Result<http::Response> answer =
       co_await client.post(url, form.to_string(), "application/x-www-form-urlencoded").result();
   if (!answer) co_await Error(answer.error()).annotate("the collector's query port");
@@ -127,13 +127,15 @@ http::Query instant_form(std::string expression, const std::string& time) {
 Task<PromqlResponse> evaluate_promql(QueryArguments arguments, std::string& body) {
   const std::string url = co_await collector_of(arguments, arguments.collector) + "/api/v1/query";
   if (arguments.since.empty()) {
-    co_return co_await post_promql(url, instant_form(arguments.expression, arguments.time), body);
+    co_return co_await post_promql(collector_headers(arguments, arguments.collector), url,
+                                   instant_form(arguments.expression, arguments.time), body);
   }
   const Result<std::chrono::milliseconds> since = platform::parse_duration_setting(arguments.since);
   if (!since) co_await Error(since.error()).annotate("--since");
   const double length = std::chrono::duration<double>(*since).count();
   // The server reads the time, so that "now" is its own.
-  const PromqlResponse clock = co_await post_promql(url, instant_form("time()", arguments.time), body);
+  const PromqlResponse clock = co_await post_promql(collector_headers(arguments, arguments.collector), url,
+                                                    instant_form("time()", arguments.time), body);
   body.clear();
   const double end = point_seconds(co_await from_json<PromqlPoint>(clock.data.result));
   const double step = std::max(length / kDefaultPromqlSteps, 1.0);
@@ -141,7 +143,8 @@ Task<PromqlResponse> evaluate_promql(QueryArguments arguments, std::string& body
   form.add("start", fmt::format("{:.3f}", end - length));
   form.add("end", fmt::format("{:.3f}", end));
   form.add("step", arguments.step.empty() ? fmt::format("{:.3f}", step) : arguments.step);
-  co_return co_await post_promql(url + "_range", std::move(form), body);
+  co_return co_await post_promql(collector_headers(arguments, arguments.collector), url + "_range", std::move(form),
+                                 body);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/targets.h"
 
+#include <mutex>
 #include <vector>
 
 #include "platform/dev/dev_finder.h"
@@ -25,7 +26,8 @@ Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
   std::error_code ignored;
   const std::vector<platform::RunningDev> near = platform::devs_near(running, std::filesystem::current_path(ignored));
   if (near.size() == 1) {
-    print_to(stderr, "using --data {}\n", near.front().data.string());
+    static std::once_flag said;
+    std::call_once(said, [&near] { print_to(stderr, "using --data {}\n", near.front().data.string()); });
     return near.front().data;
   }
   std::string choices;
@@ -69,10 +71,16 @@ Result<std::string> collector_of(const CtlOptions& options, const std::string& c
   return url;
 }
 
-http::Headers collector_headers() {
+std::string shared_token(const CtlOptions& options, const std::string& address) {
+  if (!address.empty() || !process_variable("SKERRY_DASHBOARD").value_or("").empty()) return {};
+  return dashboard_of(options, {}).value_or(DashboardTarget()).token;
+}
+
+http::Headers collector_headers(const CtlOptions& options, const std::string& collector) {
   http::Headers headers;
   // With an unfit token, the port says that it needs one.
-  const std::string token = platform::token_in_variable(platform::kQueryTokenVariable).value_or("");
+  std::string token = platform::token_in_variable(platform::kQueryTokenVariable).value_or("");
+  if (token.empty()) token = shared_token(options, collector);
   if (!token.empty()) headers.add_validated("authorization", "Bearer " + token);
   return headers;
 }

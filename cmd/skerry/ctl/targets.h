@@ -49,8 +49,12 @@ Result<std::string> gateway_admin_of(const CtlOptions& options, const std::strin
 /// Errors: as for broker_of.
 Result<std::string> collector_of(const CtlOptions& options, const std::string& collector);
 
-/// The headers for the collector's query port: the token in SKERRY_QUERY_TOKEN, if that is set.
-http::Headers collector_headers();
+/// The dashboard's token, which `skerry run` also wants at its other ports. Empty if the user has given the `address`
+/// of the port, which may be another platform's.
+std::string shared_token(const CtlOptions& options, const std::string& address);
+
+/// The headers for the collector's query port: the token in SKERRY_QUERY_TOKEN, or else shared_token().
+http::Headers collector_headers(const CtlOptions& options, const std::string& collector);
 
 struct DashboardTarget {
   /// Without a final slash.

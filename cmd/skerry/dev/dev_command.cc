@@ -13,20 +13,36 @@
 #include "skerry/async/signals.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/config/internal/small_file.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::cmd {
 
-int run_dev(const platform::DevOptions& options) {
+platform::DevOptions production_defaults() {
+  platform::DevOptions options;
+  options.is_production = true;
+  options.apply = "auto";
+  options.output = "json";
+  return options;
+}
+
+int run_dev(platform::DevOptions options) {
+  const std::string_view command = options.is_production ? "run" : "dev";
+  if (options.uses_cgroups) {
+    constexpr std::size_t kMaxMembershipBytes = 64 * 1024;
+    const Result<std::string> membership = config::internal::read_small_file("/proc/self/cgroup", kMaxMembershipBytes);
+    options.controllers = platform::take_over_control_groups(membership.value_or(""), "/sys/fs/cgroup");
+  }
   SignalSet signals = platform::stop_signals();
   // If the parent left SIGCHLD ignored, the kernel would discard the exit status of every service.
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
-  auto terminal = std::make_shared<platform::Terminal>();
+  auto terminal = std::make_shared<platform::Terminal>(options.output == "json" ? platform::OutputFormat::kJson
+                                                                                : platform::OutputFormat::kText);
   Result<platform::DevSettings> settings = platform::combine_settings(
       platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
   if (!settings) {
-    print_to(stderr, "skerry dev: {}\n", settings.error().message());
+    print_to(stderr, "skerry {}: {}\n", command, settings.error().message());
     return 2;
   }
   platform::PlatformTelemetry own_telemetry;
@@ -34,8 +50,8 @@ int run_dev(const platform::DevOptions& options) {
   Result<> outcome = runtime.run([&]() -> Task<> {
     platform::DevSession session(*std::move(settings), terminal, own_telemetry);
     const auto stop = [&](int signal) {
-      terminal->say(
-          fmt::format("stopping ({}); press Ctrl-C to exit immediately", skerry::internal::signal_description(signal)));
+      terminal->say(fmt::format("stopping ({}){}", skerry::internal::signal_description(signal),
+                                options.is_production ? "" : "; press Ctrl-C to exit immediately"));
       session.request_stop();
     };
     co_await race(stop_by_signal(signals, stop), session.run());
@@ -46,7 +62,7 @@ int run_dev(const platform::DevOptions& options) {
     return 0;
   }
   terminal.reset();  // flushes queued output
-  print_to(stderr, "skerry dev: {}\n", outcome.error().message());
+  print_to(stderr, "skerry {}: {}\n", command, outcome.error().message());
   return 1;
 }
 

@@ -2,14 +2,17 @@
 //
 // `skerry dev FILE` runs the platform and supervises the services of a project file in one terminal. It prints a line
 // that starts with "ready" once every instance is registered and ready, and shuts down gracefully on SIGINT, SIGTERM or
-// SIGHUP. See docs/operate/dev.md.
+// SIGHUP. See docs/operate/dev.md. `skerry run` is the same with other defaults (docs/operate/run.md).
 #pragma once
 
 #include "platform/supervisor/dev_options.h"
 
 namespace skerry::cmd {
 
+/// The options of `skerry run` before its command line is read.
+platform::DevOptions production_defaults();
+
 /// Runs until stopped. Returns the exit code: 0 after a graceful shutdown.
-int run_dev(const platform::DevOptions& options);
+int run_dev(platform::DevOptions options);
 
 }  // namespace skerry::cmd

@@ -16,7 +16,7 @@ boost::json::value member_or_null(const boost::json::value& mapping, std::string
 
 }  // namespace
 
-Result<boost::json::value> read_gateway_section(const std::string& file) {
+Result<boost::json::value> read_gateway_section(const std::string& file, bool may_be_missing) {
   const Result<ProjectSource> source = read_project_source(file);
   if (!source) return fail(source.error());
   const Result<SettingsDocument> project = SettingsDocument::from_yaml(source->text);
@@ -25,7 +25,7 @@ Result<boost::json::value> read_gateway_section(const std::string& file) {
   project->root().expect_keys({kProjectSections.begin(), kProjectSections.end()}, {}, kFreeSectionPrefix);
   if (Result<> valid = project->check(); !valid) return fail(std::move(valid));
   boost::json::value section = project->root()["gateway"].json();
-  if (section.is_null())
+  if (section.is_null() && !may_be_missing)
     return fail(Error::invalid_argument("the gateway section is missing; write gateway: {{}} to remove all routes"));
   return section;
 }

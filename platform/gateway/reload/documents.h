@@ -14,7 +14,7 @@
 namespace skerry::platform::gateway {
 
 /// Fails if the section is missing, as in a file that is being rewritten, or if the file has an unknown one. Blocks.
-Result<boost::json::value> read_gateway_section(const std::string& file);
+Result<boost::json::value> read_gateway_section(const std::string& file, bool may_be_missing = false);
 
 /// Like read_settings(), with the registry's `document` (or null) applied. Blocks.
 Result<GatewayOptions> read_layered_settings(boost::json::value section, const boost::json::value& document,

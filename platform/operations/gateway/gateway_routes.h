@@ -14,7 +14,8 @@ namespace skerry::platform {
 
 class GatewayRoutes final : public dashboard::ApiGroup {
  public:
-  explicit GatewayRoutes(std::string admin_url) : admin_(std::move(admin_url)) {}
+  explicit GatewayRoutes(std::string admin_url, std::string token = {})
+      : admin_(std::move(admin_url), std::move(token)) {}
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the gateway"; }

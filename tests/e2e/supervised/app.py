@@ -3,7 +3,8 @@
 
 Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
 with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
-NAME.hold requests to paths that end in /hold wait. It prints when such a request, or a POST, has arrived.
+NAME.hold requests to paths that end in /hold wait. It prints when such a request, or a POST, has arrived. A path that
+ends in /env returns its variables.
 """
 
 import http.server
@@ -34,6 +35,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             wait_while("hold")
         sick = self.path == "/health" and flag("sick").exists()
         body = b"no database" if sick else json.dumps({"pid": os.getpid(), "folder": os.getcwd()}).encode()
+        if self.path.endswith("/env"):
+            body = json.dumps(dict(os.environ)).encode()
         self.send_response(503 if sick else 200)
         self.send_header("content-length", str(len(body)))
         self.end_headers()

@@ -13,6 +13,8 @@ export type RunState =
   | "starting"
   | "stopped"
   | "ready"
+  | "running"
+  | "completed"
   | "sleeping"
   | "stopping";
 
@@ -94,7 +96,7 @@ export function stateText(state: RunState): string {
 }
 
 export function toneOf(state: RunState): "good" | "warn" | "bad" | "quiet" {
-  if (state === "ready") return "good";
+  if (state === "ready" || state === "running" || state === "completed") return "good";
   if (state === "sleeping" || state === "stopped" || state === "stopping") return "quiet";
   return state === "starting" || state === "waiting" ? "warn" : "bad";
 }

@@ -20,7 +20,7 @@ interface ActionsProps {
 /** Start for a service that has no process, and otherwise Restart. */
 export function MainAction({ service: { name, state, managed }, onDone }: ActionsProps) {
   if (!managed) return null;
-  if (["stopped", "sleeping", "waiting", "failed"].includes(state)) {
+  if (["stopped", "sleeping", "waiting", "failed", "completed"].includes(state)) {
     return <ActionButton path={servicePath(name, "start")} label="Start" subject={name} onDone={onDone} />;
   }
   return (

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dev/project_follower.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/check/project_check.h"
+#include "platform/supervisor/listing.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/config/yaml.h"
+
+namespace skerry::platform {
+namespace {
+
+// A change counts once two polls agree, so that its writer can finish.
+constexpr std::chrono::milliseconds kProjectPollInterval{500};
+// What a refused version lacks may arrive later: a program, a secret, the registry.
+constexpr std::chrono::seconds kRefusedRetryInterval{5};
+
+std::vector<std::string> followed_files(const DevSettings& settings) {
+  std::vector<std::string> files = settings.project.source.files;
+  const std::filesystem::path folder = std::filesystem::path(settings.project_file).parent_path();
+  for (const ServiceEntry& service : settings.project.services) {
+    for (const EnvFile& file : service.env_files) files.push_back((folder / file.path).string());
+  }
+  return files;
+}
+
+// Blocks.
+SourceFiles stamps_of(const std::vector<std::string>& files) {
+  SourceFiles stamps;
+  for (const std::string& file : files) stamps[file] = stamp_of(file).value_or(FileStamp());
+  return stamps;
+}
+
+// `fetch-secrets >web.env` empties the file long before it writes it.
+Result<> check_none_emptied(const SourceFiles& before, const SourceFiles& now) {
+  for (const auto& [path, stamp] : now) {
+    const bool is_empty = stamp != FileStamp() && stamp[1] == 0;
+    if (!is_empty || !before.contains(path) || before.at(path)[1] == 0) continue;
+    return fail(
+        Error::failed_precondition("{} has become empty; run skerry ctl apply if that is meant", path.string()));
+  }
+  return {};
+}
+
+// The sections as written. `platform` lacks the URLs that only services use, and `slo` has that key of each service.
+boost::json::object comparable_sections(const ProjectFile& project) {
+  boost::json::value document = config::parse_yaml_as_strings(project.text).value_or(nullptr);
+  boost::json::object& sections = document.is_object() ? document.get_object() : document.emplace_object();
+  if (!sections["platform"].is_object()) sections["platform"].emplace_object();
+  for (const char* key : {"database", "redis"}) sections["platform"].get_object().erase(key);
+  boost::json::object objectives;
+  for (std::size_t i = 0; i < project.services.size(); ++i) {
+    const boost::json::value* slo = sections["services"].at(i).as_object().if_contains("slo");
+    if (slo != nullptr) objectives[project.services[i].name] = *slo;
+  }
+  sections["slo"] = std::move(objectives);
+  for (const char* key : {"services", "telemetry", "triggers"}) sections.emplace(key, nullptr);
+  return sections;
+}
+
+// Blocks.
+Result<DevSettings> read_next_version(const DevSettings& applied) {
+  std::error_code ignored;
+  const auto is_pipe = [&](const ProjectLayer& layer) { return std::filesystem::is_other(layer.path, ignored); };
+  if (has_piped_secrets(applied) || std::ranges::any_of(applied.project.source.layers, is_pipe)) {
+    return fail(Error::failed_precondition(
+        "the project or a secret comes from a pipe, which can be read only once; restart skerry"));
+  }
+  return combine_settings(read_checked_project(applied.project_file, {.flags = &applied.options}), applied.options,
+                          applied.inherited);
+}
+
+// Fails if the services cannot be applied without the rest.
+Result<std::vector<std::string>> parts_that_need_a_restart(const ProjectFile& first, const ProjectFile& applied,
+                                                           const ProjectFile& next) {
+  const boost::json::object before = comparable_sections(first);
+  const boost::json::object after = comparable_sections(next);
+  if (after.at("services").is_null() && !applied.services.empty()) {
+    return fail(
+        Error::failed_precondition("the services section is missing; write services: [] to remove all services"));
+  }
+  if (before.at("platform") != after.at("platform")) {
+    return fail(Error::failed_precondition("the platform section has changed; restart skerry, or undo that change"));
+  }
+  std::vector<std::string> parts{"telemetry", "triggers", "slo"};
+  std::erase_if(parts, [&](const std::string& key) { return before.at(key) == after.at(key); });
+  return parts;
+}
+
+std::string descriptions_of(const std::vector<ServiceChange>& changes) {
+  std::string all;
+  for (const ServiceChange& change : changes) all.append(all.empty() ? "" : "; ").append(change.description);
+  return all;
+}
+
+}  // namespace
+
+ProjectFollower::ProjectFollower(Supervisor& supervisor, std::shared_ptr<Terminal> terminal, Prepare prepare)
+    : supervisor_(supervisor),
+      worker_(*Worker::current()),
+      terminal_(std::move(terminal)),
+      prepare_(std::move(prepare)),
+      first_(supervisor.settings()),
+      files_(followed_files(*first_)),
+      taken_(stamps_of(files_)) {}
+
+void ProjectFollower::add_routes(http::Routes& routes) {
+  routes.get("/api/project/changes", [this](http::Request) { return answer(false); });
+  routes.post("/api/project/apply", [this](http::Request) { return answer(true); });
+}
+
+Task<std::vector<dashboard::Problem>> ProjectFollower::problems() { co_return *problems_.get(); }
+
+Task<http::Response> ProjectFollower::answer(bool applies) {
+  Result<ProjectChanges> outcome;
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go_on(worker_, [this, applies, &outcome] { return take(applies, &outcome); });
+    co_return;
+  });
+  if (!outcome) co_await Error::failed_precondition("the services are unchanged: {}", outcome.error().message());
+  http::Response response = http::json(to_json(*outcome));
+  if (!applies) co_return std::move(response);
+  const std::string done = outcome->changes.empty() ? "no change" : descriptions_of(outcome->changes);
+  co_return dashboard::describe_change(std::move(response), "applied the project file: " + done);
+}
+
+Task<> ProjectFollower::run() {
+  is_running_ = true;
+  const Defer ended([this] { is_running_ = false; });
+  SourceFiles seen = taken_;
+  for (auto taken_at = steady_now();;) {
+    co_await sleep(kProjectPollInterval);
+    const Result<SourceFiles> now = co_await stamps().result();
+    if (!now || std::exchange(seen, *now) != *now) continue;
+    if (seen == taken_ && (!is_unapplied_ || steady_now() - taken_at < kRefusedRetryInterval)) continue;
+    if (Result<> whole = check_none_emptied(taken_, seen); !whole) {
+      report(fail(std::move(whole)), false);
+      continue;
+    }
+    taken_ = seen;
+    taken_at = steady_now();
+    Result<ProjectChanges> outcome;
+    co_await take(first_->options.apply == "auto", &outcome);
+  }
+}
+
+Task<SourceFiles> ProjectFollower::stamps() const {
+  return blocking([files = files_] { return stamps_of(files); });
+}
+
+Task<> ProjectFollower::take(bool applies, Result<ProjectChanges>* outcome) {
+  const Mutex::Guard guard = co_await examining_.lock();
+  if (!is_running_) co_await Error::unavailable("the platform is starting or stopping; try again later");
+  *outcome = co_await examine(applies).result();
+  // A dry run must not start or end the retries of a version that applies by itself.
+  if (applies || first_->options.apply != "auto") report(*outcome, applies);
+}
+
+Task<ProjectChanges> ProjectFollower::examine(bool applies) {
+  const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+  const SourceFiles before = co_await stamps();
+  const DevSettings next = co_await blocking([&applied] { return read_next_version(*applied); });
+  const SourceFiles after = co_await stamps();
+  if (before != after) co_await Error::unavailable("a file is still being written");
+  // This version may yet be refused.
+  files_ = followed_files(next);
+  std::ranges::move(followed_files(*applied), std::back_inserter(files_));
+  ProjectChanges found{.changes = supervisor_.changes_for(next), .warnings = next.project.warnings};
+  found.needs_restart =
+      co_await blocking([&] { return parts_that_need_a_restart(first_->project, applied->project, next.project); });
+  if (applies) co_await prepare_(&next);
+  std::map<std::string, LaunchPlan> plans = co_await blocking([this, &next] { return supervisor_.plans_for(next); });
+  if (!applies) co_return std::move(found);
+  co_await check_registry(found.changes);
+  co_await supervisor_.apply(next, std::move(plans));
+  taken_ = after;
+  files_ = followed_files(next);
+  for (const std::string& warning : found.warnings) {
+    if (std::ranges::count(applied->project.warnings, warning) == 0) terminal_->say("warning: " + warning);
+  }
+  co_return std::move(found);
+}
+
+// During an outage, nothing would take the place of an instance that stops.
+Task<> ProjectFollower::check_registry(std::vector<ServiceChange> changes) {
+  const auto replaced = std::ranges::find_if(changes, [](const ServiceChange& change) {
+    return change.action == ChangeAction::kReplace || change.action == ChangeAction::kRecreate;
+  });
+  if (replaced == changes.end()) co_return;
+  const std::string trouble = co_await registry_trouble(supervisor_.registry(), replaced->service);
+  if (!trouble.empty()) co_await Error::unavailable("{}, so new instances could not register", trouble);
+}
+
+void ProjectFollower::report(const Result<ProjectChanges>& outcome, bool applies) {
+  std::vector<dashboard::Problem> found;
+  if (!outcome) {
+    found.push_back({.id = "project/refused",
+                     .title = "The services keep the previous version of the project file",
+                     .cause = outcome.error().message()});
+  } else if (!applies && !outcome->changes.empty()) {
+    found.push_back({.id = "project/pending",
+                     .title = "The project file has changes that are not applied",
+                     .cause = "run skerry ctl apply to " + descriptions_of(outcome->changes)});
+  }
+  is_unapplied_ = !found.empty();
+  if (outcome && !outcome->needs_restart.empty()) {
+    found.push_back({.id = "project/restart",
+                     .title = "The project file has changes that need a restart of skerry",
+                     .cause = fmt::format("{}", fmt::join(outcome->needs_restart, ", "))});
+  }
+  for (const dashboard::Problem& problem : found) {
+    if (std::ranges::count(*problems_.get(), problem.cause, &dashboard::Problem::cause) > 0) continue;
+    terminal_->say(fmt::format("warning: {}: {}", problem.title, problem.cause));
+  }
+  problems_.set(std::move(found));
+}
+
+}  // namespace skerry::platform

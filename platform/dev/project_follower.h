@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ProjectFollower notices that the project file has changed, checks it, and has the supervisor apply its services: at
+// once, or when `skerry ctl apply` asks. Whatever is not applied is printed, and is a problem on the overview.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "platform/dashboard/api_group.h"
+#include "platform/dev/source_files.h"
+#include "platform/supervisor/supervisor.h"
+
+namespace skerry::platform {
+
+class ProjectFollower final : public dashboard::ApiGroup {
+ public:
+  /// Provides what the services of a new version need before they start, such as certificates.
+  using Prepare = std::function<Task<>(const DevSettings*)>;
+
+  /// Create it on the supervisor's worker. The supervisor must outlive the dashboard's last request.
+  ProjectFollower(Supervisor& supervisor, std::shared_ptr<Terminal> terminal, Prepare prepare);
+
+  /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
+  Task<> run();
+
+  void add_routes(http::Routes& routes) override;
+  std::string subject() const override { return "the project file"; }
+  Task<std::vector<dashboard::Problem>> problems() override;
+
+ private:
+  Task<http::Response> answer(bool applies);
+  /// Runs examine() and reports its outcome.
+  Task<> take(bool applies, Result<ProjectChanges>* outcome);
+  Task<ProjectChanges> examine(bool applies);
+  Task<> check_registry(std::vector<ServiceChange> changes);
+  Task<SourceFiles> stamps() const;
+  void report(const Result<ProjectChanges>& outcome, bool applies);
+
+  Supervisor& supervisor_;
+  Worker& worker_;
+  const std::shared_ptr<Terminal> terminal_;
+  const Prepare prepare_;
+  /// What the platform's servers were started with.
+  const std::shared_ptr<const DevSettings> first_;
+  /// The files of the last version that could be read.
+  std::vector<std::string> files_;
+  /// Their state when they were last examined by run(), or applied.
+  SourceFiles taken_;
+  Mutex examining_;
+  bool is_running_ = false;
+  bool is_unapplied_ = false;
+  const Live<std::vector<dashboard::Problem>> problems_{std::vector<dashboard::Problem>()};
+};
+
+}  // namespace skerry::platform

@@ -1,0 +1,303 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`skerry run`, changes of a running project, commands that run once, restart policies, env files and overlays."""
+
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import socket
+import subprocess
+import tempfile
+import threading
+
+from running import LIMIT_SECONDS, EndToEnd, Running, clean_environment, free_address, is_alive, main, wait_until
+from supervision import Supervised, app
+
+
+def script(name, command, **entry):
+    return {"name": name, "command": command, "health_check": "none", **entry}
+
+
+class Project(Supervised):
+    """Each test starts its own platform."""
+
+    @classmethod
+    def setUpClass(cls):
+        pass
+
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-")))
+
+    def write(self, name, text):
+        (self.folder / ".new").write_text(text)
+        (self.folder / ".new").rename(self.folder / name)
+
+    def save(self, *services, **sections):
+        routes = [{"path_prefix": "/" + name, "service": name} for name in ("web", "extra", "hello")]
+        self.write("skerry.yaml", json.dumps({"gateway": {"routes": routes}, "services": services, **sections}))
+
+    def start(self, command, *options, **environment):
+        self.dev = Running(self.folder / "skerry.yaml", EndToEnd.binaries.resolve(), options, None, environment,
+                           command).start()
+        self.addCleanup(self.dev.__exit__)
+        self.dev.process.wait_for("(ready in|running without) .*: gateway")
+        self.dev.endpoints = json.loads((self.dev.data / "endpoints.json").read_text())
+        token = self.dev.data / "dashboard/token"
+        self.headers = {"authorization": "Bearer " + token.read_text().strip()} if token.exists() else {}
+
+    def api(self, path):
+        return self.dev.request("GET", path, headers=self.headers, to="dashboard").json
+
+    def wait_for_cause(self, problem, cause):
+        wait_until(cause, lambda: any(one["id"] == problem and cause in one["cause"]
+                                      for one in self.api("/api/overview")["problems"]))
+
+    def variables(self, name="web"):
+        return self.dev.request("GET", f"/{name}/env").json
+
+    def pids(self, name):
+        return {instance["pid"] for instance in self.service(name)["instances"]}
+
+    def runs(self, name):
+        return (self.folder / name).read_text().count("\n")
+
+    @contextlib.contextmanager
+    def no_request_fails(self, path):
+        done = threading.Event()
+
+        def ask():
+            answers = []
+            while not done.wait(0.01):
+                answers.append(self.dev.request("GET", path))
+            return {answer.status == 200 or answer.body for answer in answers}
+
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            outcomes = pool.submit(ask)
+            try:
+                yield
+            finally:
+                done.set()
+        self.assertEqual(outcomes.result(), {True}, self.dev.output())
+
+
+class Production(Project):
+    def test_notifies_systemd_logs_json_and_wants_a_token(self):
+        manager = self.enterContext(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
+        manager.bind(str(self.folder / "notify"))
+        manager.settimeout(LIMIT_SECONDS)
+        self.save(app("web", limits={"open_files": 99, "memory": "1GiB"}), {"name": "hello", "program": "hello"})
+        address = free_address()
+        self.start("run", "--listen", address, NOTIFY_SOCKET=manager.getsockname(), WATCHDOG_USEC="3000000")
+        self.assertEqual(self.dev.endpoints["gateway"], "http://" + address)
+        wait_until("it is ready", lambda: manager.recv(999).startswith(b"READY=1\nSTATUS=ready"))
+        self.assertNotIn("NOTIFY_SOCKET", self.variables())
+        self.assertRegex(pathlib.Path(f"/proc/{self.pids('web').pop()}/limits").read_text(), "open files +99 +99 ")
+        self.wait_for_cause("service/limits/web", "limits.memory has no effect")
+
+        for port, path in (("dashboard", "/api/project/apply"), ("admin", "/gateway/switch"),
+                           ("trace_query", "/api/v2/silences")):
+            self.assertEqual(self.dev.request("POST", path, {}, to=port).status, 401, port)
+            self.assertIn(self.dev.request("POST", path, {}, self.headers, to=port).status, (200, 400, 404), port)
+        self.ctl("query", "1")
+        self.ctl("logs")
+        # The gateway says that it has no such mechanism only to those who have the token.
+        switch = {"kind": "rate_limit", "name": "none", "position": "off"}
+        answer = self.dev.request("POST", "/api/gateway/switch", switch, self.headers, to="dashboard")
+        self.assertEqual(answer.status, 404, answer.body)
+        self.assertIn(answer.error["message"], self.ctl("gateway", "disable", "rate_limit", "none", code=1))
+        self.assertEqual(manager.recv(999), b"WATCHDOG=1")
+        manager.setblocking(False)
+        with contextlib.suppress(BlockingIOError):
+            while manager.recv(999):
+                pass
+        self.assertEqual(self.dev.stop(), 0)
+        wait_until("it stops", lambda: manager.recv(999).startswith(b"STOPPING=1"))
+        records = [json.loads(line) for line in self.dev.lines]
+        self.assertIn(("web-1", "<b>connecting</b> to the database"), [(r["source"], r["message"]) for r in records])
+        self.assertIn(("hello-1", "hello"), [(r["source"], r.get("service")) for r in records])
+
+    def test_a_saved_file_applies_unless_it_fails_the_check(self):
+        self.write("web.env", "MODE=old\nGONE=1\n")
+        web = app("web", env_file="web.env")
+        self.save(web, script("legacy", "exec sleep 600"))
+        self.start("run")
+        before, legacy = self.pids("web"), self.pids("legacy").pop()
+        with self.no_request_fails("/web"):
+            self.save(web | {"instanses": 2})
+            self.wait_for_cause("project/refused", "did you mean instances")
+            self.save(web, {"name": "extra", "program": "missing"})
+            self.assertIn('"missing" was not found', self.ctl("apply", code=1))
+            self.save(web, platform={"kafka": free_address()})
+            self.assertIn("the platform section has changed", self.ctl("apply", code=1))
+            self.write("skerry.yaml", "")
+            self.assertIn("the services section is missing", self.ctl("apply", code=1))
+            self.assertTrue(is_alive(legacy))
+
+            self.save(web | {"instances": 2}, app("extra", scale={"min": 0}), telemetry={"min_free_space": "1MiB"})
+            self.wait_for("web", ready=2)
+            self.assertLess(before, self.pids("web"))
+            wait_until("the removed service has ended", lambda: not is_alive(legacy))
+            self.assertEqual(self.variables("extra")["OTEL_SERVICE_NAME"], "extra")
+            self.wait_for_cause("project/restart", "telemetry")
+
+            self.write("web.env", "")
+            self.wait_for_cause("project/refused", "web.env has become empty")
+            self.write("web.env", "MODE=hunter2\n")
+            self.dev.process.wait_for(r"applying: replace the instances of web.*env.GONE, env.MODE\)")
+            self.wait_for("web", changing=False)
+        self.assertEqual((self.variables()["MODE"], self.variables().get("GONE")), ("hunter2", None))
+        self.assertNotIn("hunter2", self.dev.output())
+        self.assertEqual(self.dev.stop(), 0)
+
+
+class Changes(Project):
+    def test_dev_only_reports_a_change_and_a_failed_migration_holds_it_back(self):
+        def save(migration, mode, **entry):
+            self.save(script("migrate", migration, once=True),
+                      app("web", depends_on="migrate", env={"MODE": mode}, restart_order="start_first", **entry))
+
+        save("true", "old")
+        self.start("dev")
+        with self.no_request_fails("/web"):
+            save("exit 4", "new")
+            self.dev.process.wait_for("run skerry ctl apply to run migrate again")
+            self.assertIn("would replace the instances of web", self.ctl("apply", "--dry-run"))
+            self.assertEqual(self.service("migrate")["state"], "completed")
+            self.assertIn("exited with code 4", self.ctl("apply", code=1))
+            self.assertEqual(self.variables()["MODE"], "old")
+            save("exit 0", "new")
+            self.ctl("apply")
+            self.assertEqual(self.variables()["MODE"], "new")
+
+            save("exit 5", "scaled", scale={"min": 0})
+            self.assertIn("replace the instances of web", self.ctl("apply", code=1))
+            self.assertEqual(self.service("web")["ready"], 1)
+            self.assertEqual(self.variables()["MODE"], "new")
+            save("true", "scaled", scale={"min": 1})
+            self.ctl("apply")
+            self.assertEqual(self.variables()["MODE"], "scaled")
+            before = self.pids("web")
+            save("true", "scaled", scale={"min": 2})
+            self.ctl("apply")
+            self.assertLess(before, self.pids("web"))
+            save("true", "fixed")
+            self.ctl("apply")
+            self.assertEqual(self.variables()["MODE"], "fixed")
+        save("true", "fixed", scale={"min": 0, "idle_timeout": "100ms"})
+        self.ctl("apply")
+        self.wait_for("web", state="sleeping")
+        self.assertEqual(self.variables()["MODE"], "fixed")
+        save("true", "fixed", protocol="http2")
+        self.assertIn("all instances of web at once", self.ctl("apply"))
+        self.assertNotEqual(self.dev.request("GET", "/web").status, 200)
+        save("true", "fixed")
+        self.ctl("apply")
+        self.assertEqual(self.dev.request("GET", "/web").status, 200)
+
+    def test_a_project_needs_no_gateway_section_to_change(self):
+        self.write("skerry.yaml", "services: []")
+        self.start("dev", "--apply", "auto")
+        self.write("skerry.yaml", "services: [{name: job, command: 'true', once: true}]")
+        self.dev.process.wait_for("job-1 +completed")
+        self.assertNotIn("refused", self.dev.output())
+
+    def test_an_added_service_gets_a_certificate(self):
+        self.save(platform={"mtls": True})
+        self.start("dev")
+        self.save({"name": "hello", "program": "hello"}, platform={"mtls": True})
+        self.ctl("apply")
+        self.assertEqual(self.dev.request("GET", "/hello/world").status, 200)
+
+    def test_watch_works_for_any_language(self):
+        (self.folder / "src").mkdir()
+        self.save(app("web", watch="src", sidecar=True, unresponsive_timeout=0),
+                  script("built", "exec sleep 600", build="echo >>builds", watch_files="*.go"),
+                  script("other", "exec sleep 600"))
+        self.start("dev", "--watch")
+        self.assertRegex(self.dev.output(), "other +its files are not watched")
+        web, built, other = (self.pids(name).pop() for name in ("web", "built", "other"))
+        self.assertIn("--unhealthy-timeout=0ms", pathlib.Path(f"/proc/{web}/cmdline").read_text())
+        self.write("src/views.py", "")
+        wait_until("web restarts", lambda: not is_alive(web))
+        self.dev.process.wait_for("src/views.py has changed")
+        self.write("main.go", "")
+        wait_until("built restarts", lambda: not is_alive(built))
+        self.assertEqual((self.runs("builds"), self.pids("other")), (2, {other}))
+
+
+class Lifetimes(Project):
+    def test_dependents_wait_for_success_and_policies_end_restarts(self):
+        migration = "echo >>migrated; test -e fixed || exit 4; while test -e slow; do sleep 0.02; done"
+        self.save(script("migrate", migration, once=True), app("web", depends_on="migrate"),
+                  script("never", "echo >>never; exit 1", restart="no"),
+                  script("twice", "echo >>twice; exit 1", restart="on-failure:2"),
+                  script("flaky", "echo >>flaky; test $(wc -l <flaky) = 2", restart="on-failure"),
+                  script("always", "echo >>always"))
+        self.start("dev")
+        self.wait_for("twice", state="failed")
+        self.wait_for("flaky", state="completed")
+        wait_until("the default is to restart", lambda: self.runs("always") > 3)
+        self.assertEqual([self.runs(name) for name in ("migrated", "never", "twice", "flaky")], [1, 1, 3, 2])
+        self.wait_for_problem("migrate", "migrate has failed")
+        self.assertEqual(self.problems("flaky"), [])
+
+        self.assertIn("waiting for migrate", self.ctl("restart", "web", code=1))
+        self.flag("fixed")
+        slow = self.flag("slow")
+        self.ctl("start", "migrate", "--no-wait")
+        self.wait_for("migrate", state="running")
+        self.assertEqual(self.service("web")["instances"], [])
+        slow.unlink()
+        self.wait_for("web", state="ready")
+        self.assertIn("completed", self.ctl("restart", "migrate"))
+        self.assertEqual(self.runs("migrated"), 3)
+
+
+class Environments(Project):
+    def check(self, *options):
+        done = subprocess.run([EndToEnd.binaries.resolve() / "skerry", "check", *options], cwd=self.folder, text=True,
+                              env=clean_environment(), capture_output=True, timeout=LIMIT_SECONDS, check=False)
+        return done.stdout + done.stderr
+
+    def test_variables_and_overlays_reach_services_and_the_gateway(self):
+        odd = "file:}`id`${HOME}$"
+        (self.folder / ".env").write_text(f"ODD='{odd}'\r\nAT=/one\r\nPATH=no\r\nPORT=1\r\nUNUSED=1\r\n", "utf-16")
+        self.write("web.env", "A=file\nB=${AT}/b\nPORT=3000\n")
+        self.save(app("web", env_file=["web.env", {"path": "none", "required": False}], config={"n": 1, "s": "1"},
+                      env=["A=own", "C=${ODD}", "D=${PATH}", "AT", "DEBUG=1"]),
+                  script("shell", 'printf %s "${ODD}" >odd', once=True), script("mock", "true"), env_file=".env")
+        overlay = ("services: [{name: mock, remove: true}, {name: web, env: {DEBUG: null, V: 1.10}, config: {m: 2}}]\n"
+                   "gateway: {routes: [{path_prefix: '${AT}', service: web}]}\n")
+        self.write("skerry.live.yaml", overlay)
+        self.start("dev", "--overlay", "live")
+        got = self.variables("one")
+        self.assertEqual([got.get(name) for name in ("A", "B", "C", "D", "AT", "V", "DEBUG", "UNUSED")],
+                         ["own", "/one/b", odd, os.environ["PATH"], "/one", "1.10", None, None])
+        self.assertEqual(json.loads(got["SKERRY_SERVICE_CONFIG"]), {"n": 1, "s": "1", "m": 2})
+        self.assertEqual((self.folder / "odd").read_text(), odd)
+        self.assertNotIn("mock", self.ctl("ps"))
+        self.write(".env", "AT=/two\n")
+        wait_until("the gateway follows the variable", lambda: self.dev.request("GET", "/two").status == 200)
+        self.write("skerry.live.yaml", overlay.replace("${AT}", "/three"))
+        wait_until("the gateway follows the overlay", lambda: self.dev.request("GET", "/three").status == 200)
+
+    def test_a_mistake_is_reported_in_the_file_that_holds_it(self):
+        self.write("skerry.yaml", "services:\n- {name: a, command: x}\n- {name: b, command: x, port: many}\n")
+        self.write("skerry.one.yaml", "services:\n- name: b\n  instances: 0\n")
+        self.write("two.yaml", "services: [{name: a, remove: true}]\n")
+        output = self.check("--overlay", "one", "--overlay", "two.yaml")
+        self.assertIn("skerry.yaml: line 3, column 25: services[1].port", output)
+        self.assertIn("skerry.one.yaml: line 3, column 3: services[0].instances", output)
+        self.assertIn("skerry.none.yaml", self.check("--overlay", "none"))
+
+    def test_dot_env_is_read_only_on_request(self):
+        self.write(".env", "COUNT=0\n")
+        self.save(app("web", instances="${COUNT:-1}"))
+        self.assertRegex(self.check(), "(?s)is valid.*add the line `env_file: .env`")
+        self.save(app("web", instances="${COUNT:-1}"), env_file=".env")
+        self.assertIn("instances: expected 1 to", self.check())
+
+
+if __name__ == "__main__":
+    main()
