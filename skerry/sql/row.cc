@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/row.h"
 
-#include <algorithm>
 #include <array>
 
 #include "skerry/base/internal/number.h"
@@ -67,8 +66,7 @@ Error undecodable(const Error& error) { return {Code::kInternal, error.message()
 
 const Value* Row::find(std::string_view column) const {
   for (std::size_t i = 0; i < values_.size(); ++i) {
-    // Names are so short that a loop is faster than a call of memcmp.
-    if (std::ranges::equal((*columns_)[i], column, [](char a, char b) { return a == b; })) return &values_[i];
+    if ((*columns_)[i] == column) return &values_[i];
   }
   // PostgreSQL turns an unquoted name into lower case.
   for (std::size_t i = 0; i < values_.size(); ++i) {

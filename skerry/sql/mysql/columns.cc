@@ -103,14 +103,6 @@ Value read_binary_value(FieldReader& fields, ColumnType column) {
   }
 }
 
-// Converts to the field's value, so that emplace_back() builds it in place. Moving a Value costs as much as reading it.
-struct BinaryField {
-  FieldReader* fields;
-  ColumnType column;
-  bool is_null;
-  operator Value() const { return is_null ? Value() : read_binary_value(*fields, column); }
-};
-
 }  // namespace
 
 std::string_view read_column(FieldReader& fields, ColumnType& column) {
@@ -132,7 +124,7 @@ std::vector<Value> read_binary_row(FieldReader& fields, std::span<const ColumnTy
   std::vector<Value> row;
   row.reserve(columns.size());
   for (std::size_t i = 0, bit = kReservedBits; i < columns.size() && !fields.failed(); ++i, ++bit) {
-    row.emplace_back(BinaryField{&fields, columns[i], (nulls[bit / 8] >> (bit % 8) & 1) != 0});
+    row.push_back((nulls[bit / 8] >> (bit % 8) & 1) != 0 ? Value() : read_binary_value(fields, columns[i]));
   }
   return row;
 }

@@ -10,7 +10,6 @@ namespace {
 
 constexpr std::uint64_t kMoreResults = 0x08, kCursorExists = 0x40, kLastRowSent = 0x80;
 constexpr std::uint64_t kMaxColumns = 0xffff;
-constexpr std::size_t kMaxReservedRows = 128;
 // A longer packet with the same first byte is a row.
 constexpr std::size_t kMaxEofBytes = 8;
 
@@ -98,7 +97,6 @@ void Reply::take_eof(FieldReader& fields) {
     expected_ = statement_->has_open_cursor ? Part::kNothing : Part::kRow;
     return;
   }
-  statement_->last_rows = result_.rows.size();
   if (statement_->text.kind == StatementKind::kWrite) result_.changes = std::ssize(result_.rows);  // RETURNING
   expected_ = (status & kMoreResults) != 0 ? Part::kStart : Part::kNothing;
 }
@@ -111,7 +109,6 @@ Result<> Reply::take_row(FieldReader& fields) {
   }
   std::vector<Value> row = (command_ == Command::kQuery ? read_text_row : read_binary_row)(fields, statement_->types);
   if (fields.failed()) return fail(malformed_reply());
-  if (result_.rows.empty()) result_.rows.reserve(std::min(statement_->last_rows, kMaxReservedRows));
   result_.rows.emplace_back(statement_->names, std::move(row));
   return {};
 }

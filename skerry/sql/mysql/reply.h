@@ -24,8 +24,6 @@ struct KnownStatement {
   Columns names = nullptr;
   std::vector<ColumnType> types = {};
   bool has_open_cursor = false;
-  /// The size of its last result.
-  std::size_t last_rows = 0;
 };
 using StatementPtr = std::shared_ptr<KnownStatement>;
 

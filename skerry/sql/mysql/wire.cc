@@ -46,6 +46,14 @@ bool is_plain_decimal(std::string_view text) {
 
 }  // namespace
 
+std::uint64_t FieldReader::integer(std::size_t size) {
+  const std::string_view taken = bytes(size);
+  std::uint64_t value = 0;
+  for (std::size_t i = 0; i < taken.size(); ++i)
+    value |= std::uint64_t{static_cast<unsigned char>(taken[i])} << (8 * i);
+  return value;
+}
+
 std::uint64_t FieldReader::length() {
   const std::uint64_t first = integer(1);
   if (first < 0xfb) return first;

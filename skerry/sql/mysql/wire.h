@@ -4,9 +4,7 @@
 #pragma once
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
-#include <cstring>
 #include <optional>
 #include <span>
 #include <string>
@@ -66,12 +64,7 @@ class FieldReader {
     return taken;
   }
   /// Little-endian, of up to 8 bytes.
-  std::uint64_t integer(std::size_t size) {
-    const std::string_view taken = bytes(size);
-    std::uint64_t value = 0;
-    if (!taken.empty()) std::memcpy(&value, taken.data(), size);
-    return std::endian::native == std::endian::little ? value : std::byteswap(value);
-  }
+  std::uint64_t integer(std::size_t size);
   /// A length-encoded integer, and a string that starts with one.
   std::uint64_t length();
   std::string_view string() { return bytes(length()); }
