@@ -89,10 +89,10 @@ TEST(JsonParse, rejects_duplicate_key) {
 }
 
 TEST(JsonParse, tells_similar_keys_from_equal_ones) {
-  using Numbers = std::map<std::string, int>;
-  EXPECT_EQ(parse_json<Numbers>(R"({"ab":1,"":2,"ac":3,"ad":4})").value().size(), 4U);
-  EXPECT_FALSE(parse_json<Numbers>(R"({"ab":1,"ac":2,"ad":3,"ac":4})"));
-  EXPECT_FALSE(parse_json<Numbers>(R"({"":1,"":2})"));
+  using ByKey = std::map<std::string, int>;
+  EXPECT_EQ(parse_json<ByKey>(R"({"ab":1,"":2,"ac":3,"ad":4})").value().size(), 4U);
+  EXPECT_FALSE(parse_json<ByKey>(R"({"ab":1,"ac":2,"ad":3,"ac":4})"));
+  EXPECT_FALSE(parse_json<ByKey>(R"({"":1,"":2})"));
 }
 
 TEST(JsonParse, rejects_oversized_input_before_parsing) {

@@ -78,10 +78,13 @@ class TlsRenewal : public ::testing::Test {
   /// Whether the third connection is resumed, a day after the second one was.
   Task<bool> resumes_a_day_later(std::chrono::hours server_life, std::chrono::hours client_life) const {
     MovedClock clock;
-    const std::shared_ptr<TlsServer> server = co_await TlsServer::make(
-        {.certificates = {authority_.issue({.valid_until = server_life})}, .client_ca = authority_.certificate()});
-    const std::shared_ptr<TlsClient> client = co_await TlsClient::make(
-        {.ca = authority_.certificate(), .certificate = authority_.issue({.valid_until = client_life})});
+    const std::shared_ptr<TlsServer> server =
+        TlsServer::make(
+            {.certificates = {authority_.issue({.valid_until = server_life})}, .client_ca = authority_.certificate()})
+            .value();
+    const std::shared_ptr<TlsClient> client =
+        TlsClient::make({.ca = authority_.certificate(), .certificate = authority_.issue({.valid_until = client_life})})
+            .value();
     Address address = *Address::from_ip("127.0.0.1", 0);
     bool resumed = false;
     for (int i = 0; i < 3; ++i) {
