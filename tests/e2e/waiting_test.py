@@ -206,7 +206,7 @@ class ExposedAdminPort(standalone.Standalone):
             courier.wait_for('"admin":')
             courier.wait_until("it is ready", courier.ready)
             for method, path, expected in (("GET", "", 200), ("GET", "/counts", 200), ("GET", "/outbox", status),
-                                           ("POST", "/scheduled/send-all", status), ("POST", "/dismiss-gaps", status)):
+                                           ("POST", "/outbox/send-all", status), ("POST", "/dismiss-gaps", status)):
                 answer = running.request(courier.admin, method, f"/debug/waiting-events{path}")
                 self.assertEqual(answer.status, expected, (path, answer.body))
             courier.send_signal(signal.SIGTERM)
