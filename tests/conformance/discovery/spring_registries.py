@@ -129,6 +129,8 @@ class Eureka(Registry):
                     "client.fetch-registry": False, "server.my-url": f"{self.url(member)}/eureka/",
                     "client.service-url.defaultZone": ",".join(f"{self.url(one)}/eureka/" for one in range(self.size)),
                     "server.use-read-only-response-cache": False, "server.eviction-interval-timer-in-ms": 500,
+                    # A list that is built while an instance registers would stay cached without it for 3 minutes.
+                    "server.response-cache-auto-expiration-in-seconds": 1,
                     "server.enable-self-preservation": self.preserves,
                     "instance.registry.default-open-for-traffic-count": 10_000}
         return [*spring_peers.java("peer.EurekaServer", ["eureka-server"], self.folder), "--server.address=127.0.0.1",
