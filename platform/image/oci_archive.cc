@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/image/oci_archive.h"
 
+#include <boost/json/value.hpp>
 #include <fmt/format.h>
 #include <re2/re2.h>
 
