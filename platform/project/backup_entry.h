@@ -13,7 +13,7 @@ namespace skerry::platform {
 
 struct BackupEntry {
   FilePath directory;
-  std::string schedule = "@daily";
+  std::string schedule = "0 0 * * *";
   std::string zone = "UTC";
   std::uint16_t keep = 7;
   std::uint16_t keep_daily = 0;

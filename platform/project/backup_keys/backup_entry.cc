@@ -8,7 +8,7 @@ namespace skerry::platform {
 
 void BackupEntry::declare(Fields& fields) {
   fields.required("directory", directory, "Where the backups go, each into a folder of its own.");
-  fields.add("schedule", schedule, "A cron expression, or an interval such as @every 6h.");
+  fields.add("schedule", schedule, "A cron expression or an interval, as for recurring jobs.");
   fields.add("zone", zone, "The time zone of the schedule.");
   fields.add("keep", keep, "How many of the newest backups to keep.");
   fields.add("keep_daily", keep_daily, "Also keep the last backup of this many days.");
