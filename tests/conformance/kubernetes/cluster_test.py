@@ -11,6 +11,7 @@ import yaml
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 sys.path[:0] = [str(ROOT / "tests/e2e"), str(ROOT / "tests/conformance")]
 
+import peers  # noqa: E402
 import running  # noqa: E402
 import standalone  # noqa: E402
 from cluster import Cluster  # noqa: E402
@@ -200,5 +201,7 @@ class Ipv6(Ipv4):
 
 
 if __name__ == "__main__":
+    for peer in ("kube-apiserver", "kubectl", "coredns", "helm"):
+        peers.program(peer)
     isolate()
     running.main()
