@@ -129,7 +129,7 @@ class Eureka(Registry):
                     "client.fetch-registry": False, "server.my-url": f"{self.url(member)}/eureka/",
                     "client.service-url.defaultZone": ",".join(f"{self.url(one)}/eureka/" for one in range(self.size)),
                     "server.use-read-only-response-cache": False, "server.eviction-interval-timer-in-ms": 500,
-                    # A list that is built while an instance registers would stay cached without it for 3 minutes.
+                    # So that a cached list which lacks an instance cannot outlast the wait of a test.
                     "server.response-cache-auto-expiration-in-seconds": 1,
                     "server.enable-self-preservation": self.preserves,
                     "instance.registry.default-open-for-traffic-count": 10_000}
