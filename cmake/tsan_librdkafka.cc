@@ -66,7 +66,11 @@ const char* __tsan_default_suppressions() {
   //
   // It hands new objects over to other threads in the same way, so that the first lock of a mutex in one looks like a
   // race with its initialisation. Nobody else uses C11's mutexes.
+  //
+  // Only librdkafka can join its threads, and it does not in a client that hangs and is abandoned, as after a topic was
+  // deleted (see kMaxDestroyWait).
   return "called_from_lib:librdkafka.so\n"
+         "thread:^thrd_create$\n"
          "race:^mtx_\n"
          "race:^cnd_\n";
 }
