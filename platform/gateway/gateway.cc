@@ -117,7 +117,8 @@ Gateway::Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics
                       [this](http::Request& request) {
                         if (request.headers.contains("tracestate")) screen_trace_state(request, chain()->options());
                       },
-                  .handler = [this](http::Request&& request) { return Chain::handle(chain(), std::move(request)); }},
+                  .handler = [this](http::Request&& request) { return Chain::handle(chain(), std::move(request)); },
+                  .has_successor = [this] { return has_successor_.load(); }},
               chain()->options().server) {}
 
 Gateway::~Gateway() { stopping_->set(); }

@@ -23,6 +23,7 @@
 // retried if the connection breaks before the response. Nothing is retried once part of a streamed body has been sent.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <memory>
 #include <mutex>
@@ -56,6 +57,9 @@ class Gateway {
   Task<net::Address> listen(net::Address address);
   /// Stops accepting requests and waits for those in flight. After `limit`, cancels the rest, both here and upstream.
   Task<> stop(std::chrono::nanoseconds limit);
+  /// Says that another process accepts from the same sockets, so that stop() moves idle clients there without a
+  /// failure.
+  void expect_successor() { has_successor_ = true; }
 
   /// Replaces the configuration for new requests, except for `server`. Connections and requests in flight are not
   /// affected. Fails like make() and then changes nothing. Call it inside a task, on any worker.
@@ -87,6 +91,7 @@ class Gateway {
   /// For the components' background tasks. `stopped_` is null until they start.
   const std::shared_ptr<Event> stopping_ = std::make_shared<Event>();
   std::shared_ptr<Event> stopped_;
+  std::atomic<bool> has_successor_{false};
   http::Server server_;
 };
 

@@ -132,6 +132,17 @@ Task<> LiveGateway::run() {
   return with_scope([this](Scope& scope) { return follow(&scope); });
 }
 
+Task<> LiveGateway::wait_until_informed() {
+  Live<bool>::Watcher watcher = configured_.watch();
+  while (!*configured_.get()) (void)co_await watcher.changed();
+  co_await options_.directory->ready();
+  for (const Route& route : std::vector(settings_.routes)) {
+    if (route.service.empty()) continue;
+    co_await options_.directory->listed(route.service);
+    if (route.pattern().empty() && rest_paths_.contains(route.service)) co_await advertise(route.service);
+  }
+}
+
 Task<> LiveGateway::follow(Scope* scope) {
   scope->go([this] { return watch_file(); });
   scope->go([this] { return watch_references(); });
@@ -295,17 +306,18 @@ Task<> LiveGateway::save_copy() {
 Task<> LiveGateway::watch_rest_paths(std::string service) {
   const Live<discovery::Endpoints> live = options_.directory->endpoints(service);
   Live<discovery::Endpoints>::Watcher watcher = live.watch();
-  for (auto endpoints = live.get();; endpoints = co_await watcher.changed()) {
-    std::set<std::string> paths = rest_paths_of(*endpoints);
-    if (paths.empty() || paths == rest_paths_[service]) continue;
-    const Mutex::Guard guard = co_await publishing_.lock();
-    rest_paths_[service].swap(paths);
-    const Result<> published = co_await publish(settings_).result();
-    if (!published) {
-      rest_paths_[service].swap(paths);
-      log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
-    }
-  }
+  for (;; (void)co_await watcher.changed()) co_await advertise(service);
+}
+
+Task<> LiveGateway::advertise(std::string service) {
+  const Mutex::Guard guard = co_await publishing_.lock();
+  std::set<std::string> paths = rest_paths_of(*options_.directory->endpoints(service).get());
+  if (paths.empty() || paths == rest_paths_[service]) co_return;
+  rest_paths_[service].swap(paths);
+  const Result<> published = co_await publish(settings_).result();
+  if (published) co_return;
+  rest_paths_[service].swap(paths);
+  log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
 }
 
 Task<> LiveGateway::take(Document* document) {

@@ -62,6 +62,8 @@ class LiveGateway {
   const std::vector<Route>& routes() const { return settings_.routes; }
   /// Applies changes until cancelled. Fails if the registry refuses access to the document.
   Task<> run();
+  /// Waits, while run() runs, until the gateway has all its routes and knows their instances.
+  Task<> wait_until_informed();
   /// Replaces that section of `base.settings`. After an error, it takes effect with the next reload.
   Task<> set_supervised(std::shared_ptr<const SupervisedServices> services);
 
@@ -93,6 +95,7 @@ class LiveGateway {
   Task<> fall_back_on_copy();
   Task<> save_copy();
   Task<> watch_rest_paths(std::string service);
+  Task<> advertise(std::string service);
   Task<> follow(Scope* scope);
   Task<> take(Document* document);
   Task<> apply(std::vector<Document*> changed);

@@ -196,11 +196,27 @@ LineLayout Terminal::layout() const {
   return {.columns = size.ws_col, .has_colors = has_colors_};
 }
 
+void Terminal::write(std::string_view line) {
+  const std::lock_guard lock(sink_mutex_);
+  sink_->write(line);
+}
+
+std::uint64_t Terminal::dropped() const {
+  const std::lock_guard lock(sink_mutex_);
+  return sink_->dropped();
+}
+
+void Terminal::flush() {
+  std::unique_ptr<telemetry::LogSink> next = telemetry::make_stream_sink(telemetry::LogTarget::kStdout);
+  const std::lock_guard lock(sink_mutex_);
+  sink_ = std::move(next);
+}
+
 void Terminal::print_own(std::string_view label, std::string_view text, Tone tone) {
-  if (format_ == OutputFormat::kText) return sink_->write(lay_out(label, text, tone, layout()));
+  if (format_ == OutputFormat::kText) return write(lay_out(label, text, tone, layout()));
   json::object record = record_of("skerry", text, tone, system_now());
   if (!label.empty()) record["about"] = label;
-  sink_->write(json::serialize(record));
+  write(json::serialize(record));
 }
 
 void Terminal::say(std::string_view line, Tone tone) {
@@ -214,9 +230,9 @@ void Terminal::note(std::string_view label, std::string_view text, Tone tone) {
 }
 
 void Terminal::show(std::string_view label, std::string_view line) {
-  if (format_ == OutputFormat::kJson) return sink_->write(json_line(label, line, system_now()));
+  if (format_ == OutputFormat::kJson) return write(json_line(label, line, system_now()));
   const std::string text = readable_line(line, local_utc_offset());
-  sink_->write(lay_out(label, text, has_colors_ ? tone_of(text) : Tone::kPlain, layout()));
+  write(lay_out(label, text, has_colors_ ? tone_of(text) : Tone::kPlain, layout()));
 }
 
 namespace {

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 
@@ -51,17 +52,21 @@ class Terminal {
   /// A line of a service's output.
   void show(std::string_view label, std::string_view line);
   /// The number of lines that were dropped because standard output was too slow.
-  std::uint64_t dropped() const { return sink_->dropped(); }
+  std::uint64_t dropped() const;
+  /// Blocks until the queued lines have been written.
+  void flush();
   /// What goes to the collector. say() and terminal_sink() add their lines to it, and show() does not.
   OutputQueue& output() { return output_; }
 
  private:
   LineLayout layout() const;
+  void write(std::string_view line);
   void print_own(std::string_view label, std::string_view text, Tone tone);
 
   const OutputFormat format_;
   const bool is_terminal_;
   const bool has_colors_;
+  mutable std::mutex sink_mutex_;
   std::unique_ptr<telemetry::LogSink> sink_;
   OutputQueue output_;
 };

@@ -4,11 +4,14 @@
 #include <sys/socket.h>
 
 #include <cerrno>
+#include <map>
+#include <mutex>
 #include <string>
 #include <utility>
 
 #include "skerry/async/internal/worker.h"
 #include "skerry/async/sleep.h"
+#include "skerry/net/internal/offered_listeners.h"
 #include "skerry/net/internal/port_in_use.h"
 #include "skerry/net/network.h"
 #include "skerry/net/socket/socket_file.h"
@@ -34,6 +37,45 @@ Result<UniqueFd> bound_socket(const Address& address, Sharing sharing) {
   }
   return fail(system_error(errno, "cannot listen on " + address.to_string()));
 }
+
+Result<Address> address_of_socket(const UniqueFd& fd) {
+  sockaddr_storage storage{};
+  socklen_t size = sizeof storage;
+  if (::getsockname(fd.get(), reinterpret_cast<sockaddr*>(&storage), &size) != 0) {
+    return fail(system_error(errno, "getsockname"));
+  }
+  return Address(reinterpret_cast<const sockaddr*>(&storage), size);
+}
+
+class OfferedListeners {
+ public:
+  static OfferedListeners& of_process() {
+    static OfferedListeners offered;
+    return offered;
+  }
+  void replace(std::vector<UniqueFd> sockets) {
+    const std::lock_guard lock(mutex_);
+    by_address_.clear();
+    for (UniqueFd& fd : sockets) {
+      if (const Result<Address> address = address_of_socket(fd))
+        by_address_.emplace(address->to_string(), std::move(fd));
+    }
+  }
+  bool has(const Address& address) {
+    const std::lock_guard lock(mutex_);
+    return by_address_.contains(address.to_string());
+  }
+  /// Empty if none is left.
+  UniqueFd take(const Address& address) {
+    const std::lock_guard lock(mutex_);
+    auto entry = by_address_.extract(address.to_string());
+    return entry ? std::move(entry.mapped()) : UniqueFd();
+  }
+
+ private:
+  std::mutex mutex_;
+  std::multimap<std::string, UniqueFd> by_address_;
+};
 
 bool is_out_of_descriptors(int error) {
   return error == EMFILE || error == ENFILE || error == ENOBUFS || error == ENOMEM;
@@ -94,6 +136,8 @@ std::unique_ptr<Stream> SocketListener::accept_waiting() {
 
 }  // namespace
 
+void offer_listeners(std::vector<UniqueFd> sockets) { OfferedListeners::of_process().replace(std::move(sockets)); }
+
 Result<ListenAddress> bind_listen_address(const Address& address) {
   if (Network* network = Network::current()) return network->bind_listen_address(address);
   if (address.is_unix()) {
@@ -101,16 +145,14 @@ Result<ListenAddress> bind_listen_address(const Address& address) {
     if (!socket) return fail(std::move(socket));
     return ListenAddress{address, *std::move(socket)};
   }
+  if (OfferedListeners::of_process().has(address)) return ListenAddress{address, nullptr};
   // A system-chosen port is never one that is shared, so it can be held with SO_REUSEPORT right away.
   const Sharing sharing = address.port() == 0 ? Sharing::kReusePort : Sharing::kExclusive;
   Result<UniqueFd> fd = bound_socket(address, sharing);
   if (!fd) return fail(std::move(fd));
-  sockaddr_storage storage{};
-  socklen_t size = sizeof storage;
-  if (::getsockname(fd->get(), reinterpret_cast<sockaddr*>(&storage), &size) != 0) {
-    return fail(system_error(errno, "getsockname"));
-  }
-  ListenAddress bound{Address(reinterpret_cast<const sockaddr*>(&storage), size), nullptr};
+  const Result<Address> chosen = address_of_socket(*fd);
+  if (!chosen) return fail(chosen.error());
+  ListenAddress bound{*chosen, nullptr};
   if (sharing == Sharing::kReusePort) bound.holder = std::make_shared<UniqueFd>(std::move(*fd));
   return bound;
 }
@@ -119,7 +161,8 @@ Result<std::unique_ptr<Listener>> Listener::open(const ListenAddress& bound) {
   if (Network* network = Network::current()) return network->open_listener(bound);
   std::shared_ptr<UniqueFd> socket = bound.holder;
   if (!bound.address.is_unix()) {
-    Result<UniqueFd> fd = bound_socket(bound.address, Sharing::kReusePort);
+    Result<UniqueFd> fd = OfferedListeners::of_process().take(bound.address);
+    if (!*fd) fd = bound_socket(bound.address, Sharing::kReusePort);
     if (!fd) return fail(std::move(fd));
     socket = std::make_shared<UniqueFd>(std::move(*fd));
   }

@@ -15,6 +15,9 @@ struct ScreenedHandler {
   /// Called on all workers. Must not throw.
   std::function<void(Request&)> screen;
   Handler handler;
+  /// Asked on all workers during a stop. If another server goes on serving the port, an idle HTTP/1.1 connection stays
+  /// open for a moment, because closing it would fail a request that is on its way. May be null.
+  std::function<bool()> has_successor = nullptr;
 
   Task<Response> operator()(Request&& request) const { return handler(std::move(request)); }
 };

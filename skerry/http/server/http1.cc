@@ -12,6 +12,8 @@ namespace {
 constexpr std::size_t kMaxBufferedBodyBytes = 64 * 1024;
 /// How long a request may continue after a half-close, which can mean either a disconnect or just the end of input.
 constexpr std::chrono::milliseconds kHalfCloseGrace{100};
+/// How long a stopping server with a successor waits for the request that it can answer with Connection: close.
+constexpr std::chrono::seconds kLastRequestGrace{1};
 
 }  // namespace
 
@@ -227,13 +229,19 @@ void Http1Server::on_deadline(TimePoint) {
   if (head_begun_ && message_ended_) {
     return refuse(limit_error("header_timeout", 408, "timed out waiting for the request headers"));
   }
-  worker_.telemetry->count_limit("idle_timeout");
+  if (!draining_) worker_.telemetry->count_limit("idle_timeout");
   connection_.close_after_flush();
 }
 
 void Http1Server::drain() {
   draining_ = true;
-  if (phase_ == Phase::kIdle && !head_begun_ && message_ended_) connection_.close_after_flush();
+  if (phase_ != Phase::kIdle || head_begun_ || !message_ended_) return;
+  if (!has_successor()) return connection_.close_after_flush();
+  connection_.set_deadline(steady_now() + kLastRequestGrace);
+}
+
+bool Http1Server::has_successor() const {
+  return worker_.screened != nullptr && worker_.screened->has_successor && worker_.screened->has_successor();
 }
 
 void Http1Server::on_closed() {
@@ -348,9 +356,9 @@ void Http1Server::finish_response() {
   if (inbound_) std::exchange(inbound_, nullptr)->detach(request_over());
   phase_ = Phase::kIdle;
   answered_count_ = request_count_;
-  if (!keep_alive_ || draining_) return connection_.close_after_flush();
+  if (!keep_alive_ || (draining_ && !has_successor())) return connection_.close_after_flush();
   connection_.schedule_flush();
-  connection_.set_deadline(in(options_.idle_timeout));
+  connection_.set_deadline(draining_ ? steady_now() + kLastRequestGrace : in(options_.idle_timeout));
   if (reading_) return;
   read_held();
   start_head_clock();

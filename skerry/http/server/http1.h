@@ -82,6 +82,7 @@ class Http1Server final : public ConnectionProtocol, public ServerExchange, publ
   void say_continue();
   void end_sink();
   static Error request_over() { return Error::failed_precondition("the request has already finished"); }
+  bool has_successor() const;
   TimePoint in(std::chrono::milliseconds duration) const { return connection_.turn_time() + duration; }
 
   Connection& connection_;

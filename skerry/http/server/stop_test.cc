@@ -4,6 +4,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/scope.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/testing/socket.h"
 
 namespace skerry::http {
@@ -59,6 +60,31 @@ TEST(ServerStop, requests_in_flight_are_finished_over_http1) {
       EXPECT_FALSE(response.keep_alive);
     });
     EXPECT_EQ(served.server.counters().open_connections, 0U);
+  });
+}
+
+TEST(ServerStop, with_a_successor_an_idle_connection_may_send_a_last_request) {
+  HeldRequests held;
+  held.release.set();
+  Event asked;
+  const auto has_successor = [&asked] {
+    asked.set();
+    return true;
+  };
+  const internal::ScreenedHandler handler{[](Request&) {}, held.handler(), has_successor};
+  run_served(handler, [&](Served served) -> Task<> {
+    auto connection = co_await RawConnection::open(served.address);
+    co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+    const auto first = co_await connection->response();
+    EXPECT_TRUE(first.keep_alive);
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> { co_await served.server.stop(20s); });
+      co_await asked.wait();
+      co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+      const auto last = co_await connection->response();
+      EXPECT_EQ(last.body, "finished");
+      EXPECT_FALSE(last.keep_alive);
+    });
   });
 }
 
