@@ -17,6 +17,7 @@
 #include "cmd/skerry/ctl/console_commands.h"
 #include "cmd/skerry/ctl/control_commands.h"
 #include "cmd/skerry/ctl/ctl_command.h"
+#include "cmd/skerry/ctl/release_commands.h"
 #include "cmd/skerry/dashboard/dashboard_command.h"
 #include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
@@ -456,6 +457,14 @@ std::optional<int> parse_arguments(CLI::App& app, int argc, char** argv) {
   return std::nullopt;
 }
 
+/// The exit code of the group whose command was parsed, if any.
+template <class... Groups>
+std::optional<int> run_parsed(Groups&... groups) {
+  std::optional<int> exit_code;
+  (void)((exit_code = groups.run()) || ...);
+  return exit_code;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -498,6 +507,7 @@ int main(int argc, char** argv) {
   AlertingCommands alerting(app);
   ConsoleCommands console(app);
   ControlCommands control(app);
+  ReleaseCommands releases(app);
   BackupCommands backups(app);
 
   RulesOptions rules;
@@ -522,9 +532,6 @@ int main(int argc, char** argv) {
   if (dashboard_command->parsed()) return run_dashboard(dashboard);
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
   if (mcp_command->parsed()) return serve_mcp(mcp);
-  if (const std::optional<int> exit_code = console.run()) return *exit_code;
-  if (const std::optional<int> exit_code = control.run()) return *exit_code;
-  if (const std::optional<int> exit_code = alerting.run()) return *exit_code;
-  if (const std::optional<int> exit_code = backups.run()) return *exit_code;
+  if (const std::optional<int> code = run_parsed(console, control, releases, alerting, backups)) return *code;
   return run_ctl(ctl);
 }

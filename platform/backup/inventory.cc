@@ -19,7 +19,7 @@ constexpr std::string_view kSqliteHeader("SQLite format 3\0", 16);
 bool is_left_out(const Path& name) {
   const std::string& text = name.native();
   return text == "traces" || text == "lock" || text == kElsewhereFolder || text.starts_with("restore.") ||
-         text == "kafka/lock" || text.starts_with("endpoints.") ||
+         text == "kafka/lock" || text.starts_with("endpoints.") || text.starts_with("incoming.") ||
          (name.parent_path() == "mtls" && text != "mtls/authority") || name.filename() == "lost+found" ||
          name.filename() == "registry-cache.json";
 }

@@ -15,6 +15,8 @@ skerry_library(collector_settings
   DEPS skerry::base skerry::platform_settings
   PRIVATE_DEPS skerry::config)
 
+skerry_library(collector_metrics_text SRCS internal/metrics_text.cc DEPS skerry::collector_scrape)
+
 skerry_library(platform_collector
   SRCS
     collector.cc

@@ -8,17 +8,14 @@
 #include <set>
 #include <utility>
 
-#include "platform/dashboard/find_page.h"
 #include "platform/dev/disk_problems.h"
-#include "platform/hosting/this_program.h"
+#include "platform/dev/platform_options.h"
 #include "platform/identity/authority_problems.h"
-#include "platform/operations/operation_groups.h"
 #include "platform/supervisor/project_routes.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/process/internal/identity.h"
 
 namespace skerry::platform {
 namespace {
@@ -37,23 +34,29 @@ std::map<std::string, std::string> subjects_of(const ProjectFile& project) {
 
 }  // namespace
 
-DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry)
+DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry,
+                       std::optional<Handover> handover)
     : settings_(std::move(settings)),
       terminal_(std::move(terminal)),
       own_telemetry_(own_telemetry),
       supervisor_(settings_, terminal_),
       follower_(std::make_shared<ProjectFollower>(supervisor_, terminal_,
                                                   [this](const DevSettings* next) { return prepare(next); })),
+      releases_(std::make_shared<release::ReleaseManager>(supervisor_, terminal_)),
+      upgrader_(std::make_shared<Upgrader>(supervisor_, *follower_, terminal_, std::move(handover))),
       manager_(settings_.options.is_production ? settings_.inherited : Environment(), terminal_) {}
 
 Task<> DevSession::run() { return race(serve(), manager_.feed_watchdog()); }
 
 Task<> DevSession::serve() {
-  co_await lock_data_directory();
-  co_await backup::prepare_data_directory(settings_);
-  remove_endpoints(settings_.data);
+  Result<> prepared = lock_data_directory();
+  if (prepared) prepared = backup::prepare_data_directory(settings_);
+  if (!prepared) upgrader_->give_back(prepared.error());
+  co_await std::move(prepared);
+  if (upgrader_->handover() == nullptr) remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();
+    if (!started) upgrader_->give_back(started.error());
     if (!started && !failure_) failure_ = std::move(started).error();
     if (!failure_) co_await stop_.wait();
     // This also ends the tasks in the scope.
@@ -78,35 +81,14 @@ Result<> DevSession::lock_data_directory() {
 }
 
 PlatformOptions DevSession::platform_options() {
-  PlatformOptions platform{.data = settings_.data,
-                           .project_file = settings_.project_file,
-                           .gateway = settings_.project.gateway,
-                           .terminal = terminal_};
-  platform.own_telemetry = &own_telemetry_;
-  if (settings_.free_ports) platform.ports = PlatformPorts::free();
-  platform.etcd = settings_.project.platform.etcd;
-  platform.otlp = settings_.project.platform.otlp.value_or("");
-  platform.registry = settings_.project.platform.registry;
-  platform.config = settings_.project.platform.config;
-  platform.etcd_tls = settings_.etcd_tls;
-  platform.kafka = settings_.project.platform.kafka;
-  platform.telemetry = settings_.project.telemetry;
-  platform.broker = settings_.project.broker;
-  platform.dashboard.kafka_properties = settings_.project.platform.kafka_properties;
-  platform.dashboard.amqp = settings_.project.platform.amqp.value_or("");
-  platform.triggers = settings_.project.triggers;
-  platform.kafka_properties = settings_.project.platform.kafka_properties;
-  platform.groups_scaled_to_zero = groups_scaled_to_zero(settings_.project);
-  platform.dashboard_listen = settings_.dashboard_listen;
-  platform.allowed_hosts = settings_.allowed_hosts;
-  platform.page = dashboard::find_page(this_program());
+  PlatformOptions platform = platform_options_of(settings_, terminal_, &own_telemetry_, upgrader_->handover());
   platform.gateway_settings.set(supervisor_.gateway_settings());
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
   platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
   platform.dashboard.groups.push_back(backups_);
   platform.dashboard.groups.push_back(follower_);
-  platform.listen = settings_.options.listen;
-  platform.requires_token = settings_.options.is_production;
+  platform.dashboard.groups.push_back(releases_);
+  platform.dashboard.groups.push_back(upgrader_);
   return platform;
 }
 
@@ -115,9 +97,7 @@ Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
                   [this](const std::string& text) { terminal_->say(text); });
   co_await issuer_->start();
   run_beside(*scope, [this] { return race(issuer_->run(), stop_.wait()); });
-  const internal::Identity own =
-      co_await internal::load_identity(IdentityIssuer::identity_of(settings_.data, kPlatformIdentity));
-  platform->service_tls = own.client;
+  platform->service_tls = co_await platform_identity(settings_.data);
   platform->dashboard.groups.push_back(std::make_shared<AuthorityProblems>(issuer_->outage()));
 }
 
@@ -136,7 +116,9 @@ Task<> DevSession::start(Scope& scope) {
   if (settings_.watch) co_await race(build_sources(), stop_.wait());
   if (stop_.is_set()) co_return;
   co_await supervisor_.plan(platform_->endpoints());
+  co_await releases_->load();
   co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
+  upgrader_->adopt();
   wake_for_rest_paths();
   run_beside(scope, [this] { return supervisor_.run(); });
   run_beside(scope, [this] { return race(housekeeping(), stop_.wait()); });
@@ -145,6 +127,8 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope,
              [this] { return race(backups_->run(&announced_, &own_telemetry_.gateway->metrics()), stop_.wait()); });
   run_beside(scope, [this] { return race(follower_->run(), stop_.wait()); });
+  run_beside(scope, [this] { return race(releases_->run(), stop_.wait()); });
+  run_beside(scope, [this] { return upgrader_->run(platform_.get(), &announced_, &stop_); });
   if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), stop_.wait()); });
 }
 
@@ -255,7 +239,8 @@ Task<> DevSession::housekeeping() {
   for (;;) {
     co_await sleep(kHousekeepingInterval);
     reap_orphans([this](pid_t pid) {
-      return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid) || backups_->owns(pid);
+      return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid) || backups_->owns(pid) ||
+             releases_->owns(pid) || upgrader_->owns(pid);
     });
     if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
       terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
@@ -274,6 +259,7 @@ Task<> DevSession::stop_everything() {
   manager_.notify("STOPPING=1\nSTATUS=stopping");
   stop_.set();
   if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());
+  co_await upgrader_->ended();
   co_await supervisor_.stop();
   if (platform_ != nullptr) co_await platform_->stop();
 }

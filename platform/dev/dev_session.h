@@ -13,7 +13,9 @@
 #include "platform/dev/project_follower.h"
 #include "platform/dev/rebuilder.h"
 #include "platform/dev/service_manager.h"
+#include "platform/dev/upgrader.h"
 #include "platform/identity/identity_issuer.h"
+#include "platform/release/release_manager.h"
 #include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/supervisor.h"
 #include "platform/terminal/terminal.h"
@@ -24,10 +26,12 @@
 
 namespace skerry::platform {
 
-/// Use only on the worker that created it.
+/// Use only on the main thread, which an upgrade needs.
 class DevSession {
  public:
-  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry);
+  /// With a `handover`, it continues the session of the previous version of skerry.
+  DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal, PlatformTelemetry& own_telemetry,
+             std::optional<Handover> handover = std::nullopt);
   DevSession(const DevSession&) = delete;
   DevSession& operator=(const DevSession&) = delete;
 
@@ -65,6 +69,8 @@ class DevSession {
   std::optional<IdentityIssuer> issuer_;  // with mutual TLS
   Supervisor supervisor_;
   const std::shared_ptr<ProjectFollower> follower_;
+  const std::shared_ptr<release::ReleaseManager> releases_;
+  const std::shared_ptr<Upgrader> upgrader_;
   ServiceManager manager_;
   std::unique_ptr<Platform> platform_;
   std::optional<Rebuilder> rebuilder_;  // with --watch

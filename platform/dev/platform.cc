@@ -116,13 +116,23 @@ Task<> Platform::choose_tokens() {
   if (admin_token_.empty()) admin_token_ = shared.token;
 }
 
+void Platform::connect_broker() {
+  broker_.set({.brokers = endpoints_.kafka, .client_id = "gateway", .properties = options_.kafka_properties});
+}
+
 Task<> Platform::open() {
   co_await choose_tokens();
   co_await naming("registry", open_registry());
+  if (options_.stands_in_for) {
+    endpoints_ = *options_.stands_in_for;
+    co_await naming("gateway", open_gateway());
+    connect_broker();
+    co_return;
+  }
   co_await naming("trace collector", open_collector());
   co_await naming("gateway", open_gateway());
   co_await naming("event broker", open_broker());
-  broker_.set({.brokers = endpoints_.kafka, .client_id = "gateway", .properties = options_.kafka_properties});
+  connect_broker();
   co_await naming("admin listener", open_admin());
   co_await naming("dashboard", open_dashboard());
 }
@@ -226,11 +236,22 @@ Task<> Platform::open_gateway() {
                                                   .directory = directory_,
                                                   .centre = options_.config.value_or(""),
                                                   .bus = bus});
-  net::Address address = loopback(options_.ports.gateway);
-  if (!options_.listen.empty()) address = co_await address_of(options_.listen);
-  address = as_seen_locally(co_await gateway_->gateway().listen(address));
+  gateway_address_ = loopback(options_.ports.gateway);
+  if (!options_.listen.empty()) gateway_address_ = co_await address_of(options_.listen);
+  if (!options_.is_successor) co_await open_gateway_port();
+  const net::Address address = as_seen_locally(gateway_address_);
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
+}
+
+Task<> Platform::open_gateway_port() {
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
+  gateway_address_ = co_await gateway_->gateway().listen(gateway_address_);
+}
+
+Task<> Platform::wait_until_informed() {
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
+  co_await gateway_->wait_until_informed();
 }
 
 Task<> Platform::open_dashboard() {
@@ -268,7 +289,7 @@ Task<> Platform::open_admin() {
   };
   admin_server_ = std::make_unique<http::Server>(
       auth::internal::PortGuard("", options_.allowed_hosts).around(http::wrap(admit, admin_routes_.handler())));
-  const net::Address address = co_await admin_server_->listen(loopback(0));
+  const net::Address address = co_await admin_server_->listen(loopback(options_.ports.admin));
   gateway_instance_.admin_address = address.to_string();
   endpoints_.admin = url_of(address);
 }
@@ -281,10 +302,12 @@ Task<> Platform::register_gateway() {
 Task<> Platform::follow_registry() {
   const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
   // In an external registry, they may belong to another `skerry dev`.
-  if (etcd_ != nullptr) (void)co_await remove_entries_of_killed_instances(registry_).result();
+  if (etcd_ != nullptr && !options_.is_successor) {
+    (void)co_await remove_entries_of_killed_instances(registry_).result();
+  }
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
-    scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
+    if (!options_.stands_in_for) scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
     scope.go(net::internal::watch_certificates);
     co_await directory_->run();
   });
@@ -319,10 +342,10 @@ Task<> Platform::run() {
     if (etcd_ != nullptr) servers.go([this] { return etcd_->run(); });
     servers.go([this] { return output_exporter_->run(); });
     if (kafka_ != nullptr) servers.go([this] { return run_broker(); });
-    servers.go([this] { return deliver_events(); });
+    if (!options_.stands_in_for) servers.go([this] { return deliver_events(); });
     Result<> followed = co_await with_scope([this](Scope& followers) -> Task<> {
                           followers.go([this] { return follow_registry(); });
-                          followers.go([this] { return register_gateway(); });
+                          if (!options_.stands_in_for) followers.go([this] { return register_gateway(); });
                           followers.go([this] { return follow_gateway_configuration(); });
                           co_await stopping_.wait();
                           followers.cancel();
@@ -348,6 +371,11 @@ Task<> Platform::stop_gateway(std::chrono::nanoseconds limit) {
   triggers_stopping_.set();
   if (gateway_ != nullptr) co_await gateway_->gateway().stop(limit);
   const Mutex::Guard triggers_ended = co_await triggers_running_.lock();
+}
+
+Task<> Platform::hand_over_gateway(std::chrono::nanoseconds limit) {
+  gateway_->gateway().expect_successor();
+  return stop_gateway(limit);
 }
 
 Task<> Platform::stop() {

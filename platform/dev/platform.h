@@ -93,6 +93,11 @@ struct PlatformOptions {
   /// The dashboard asks for its token on loopback too, and so do the query port and, for changes, the admin listener,
   /// unless they have their own.
   bool requires_token = false;
+  /// The instances of the previous version of skerry are still running, and another process serves the gateway's port
+  /// until open_gateway_port().
+  bool is_successor = false;
+  /// If set, only the gateway runs, and uses these servers.
+  std::optional<Endpoints> stands_in_for = {};
 };
 
 /// Belongs to the worker that started it.
@@ -112,6 +117,8 @@ class Platform {
   const std::vector<gateway::Route>& gateway_routes() const { return gateway_->routes(); }
   /// How long the gateway's routes need to finish their requests.
   std::chrono::milliseconds drain_timeout() const;
+  /// As it is bound.
+  const net::Address& gateway_address() const { return gateway_address_; }
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 
@@ -121,6 +128,11 @@ class Platform {
   Task<> set_supervised(gateway::SupervisedServices services);
   /// Stops the triggers, stops accepting external requests and drains those in flight for at most `limit`.
   Task<> stop_gateway(std::chrono::nanoseconds limit);
+  /// The same while another process accepts from the gateway's sockets.
+  Task<> hand_over_gateway(std::chrono::nanoseconds limit);
+  /// For a successor, while run() runs: waits until the gateway can route every request; and begins to accept them.
+  Task<> wait_until_informed();
+  Task<> open_gateway_port();
   /// Stops everything else, the registry last.
   Task<> stop();
 
@@ -130,6 +142,7 @@ class Platform {
   Task<> choose_tokens();
   Task<> open_registry();
   Task<> open_broker();
+  void connect_broker();
   Task<> open_collector();
   Task<> open_gateway();
   Task<> open_dashboard();
@@ -147,6 +160,7 @@ class Platform {
   std::string admin_token_;
   /// Null until set_supervised().
   const Live<events::internal::WakeService> wake_{events::internal::WakeService()};
+  net::Address gateway_address_;
   discovery::Instance gateway_instance_;
   Readiness readiness_;
   http::Routes admin_routes_;

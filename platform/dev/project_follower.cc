@@ -153,6 +153,12 @@ Task<> ProjectFollower::run() {
   }
 }
 
+Task<ProjectChanges> ProjectFollower::preview() {
+  Result<ProjectChanges> outcome;
+  co_await take(false, &outcome);
+  co_return co_await std::move(outcome);
+}
+
 Task<SourceFiles> ProjectFollower::stamps() const {
   return blocking([files = files_] { return stamps_of(files); });
 }

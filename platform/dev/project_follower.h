@@ -25,6 +25,8 @@ class ProjectFollower final : public dashboard::ApiGroup {
 
   /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
   Task<> run();
+  /// What `skerry ctl apply` would do. Only on the supervisor's worker.
+  Task<ProjectChanges> preview();
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the project file"; }

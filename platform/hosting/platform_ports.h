@@ -16,6 +16,7 @@ struct PlatformPorts {
   std::uint16_t otlp_grpc = 4317;
   std::uint16_t otlp_http = 4318;
   std::uint16_t trace_query = 16686;
+  std::uint16_t admin = 0;
 
   static PlatformPorts free() { return {0, 0, 0, 0, 0, 0, 0}; }
 };

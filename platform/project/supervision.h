@@ -40,6 +40,9 @@ struct Supervision {
 /// Takes missing keys from ReadingRules::defaults. Precondition: `port` and `sidecar` have been read.
 void declare_supervision(Fields& fields, ServiceEntry& service);
 
+/// Whether two of its processes would need the same port.
+bool has_fixed_port(const ServiceEntry& service);
+
 /// Precondition: the project is valid.
 Supervision supervision_of(const ProjectFile& project, const ServiceEntry& service);
 

@@ -21,7 +21,7 @@ constexpr std::uint32_t kCommandPorts = 3'000;
 
 // The claim is the name of an abstract socket. Like the port, that belongs to the network namespace, and the kernel
 // releases it when the process dies. Where such sockets are forbidden, the port goes unclaimed.
-Result<CommandPort> claim_port(std::uint16_t port) {
+Result<UniqueFd> claim_name(std::uint16_t port) {
   UniqueFd claim(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_un name{};
   name.sun_family = AF_UNIX;
@@ -31,9 +31,15 @@ Result<CommandPort> claim_port(std::uint16_t port) {
     return fail(Error::failed_precondition(
         "cannot listen on 127.0.0.1:{}: the port is in use by another service; choose another port", port));
   }
+  return claim;
+}
+
+Result<CommandPort> claim_port(std::uint16_t port) {
+  Result<UniqueFd> claim = claim_name(port);
+  if (!claim) return fail(std::move(claim));
   const Result<net::ListenAddress> bound = net::bind_listen_address(*net::Address::from_ip("127.0.0.1", port));
   if (!bound) return fail(bound.error());
-  return CommandPort{.number = port, .claim = std::move(claim)};
+  return CommandPort{.number = port, .claim = *std::move(claim)};
 }
 
 // Takes the ports in turn, so that callers have forgotten an instance before its port is used again.
@@ -52,5 +58,7 @@ Result<CommandPort> next_free_port() {
 Result<CommandPort> choose_command_port(std::uint16_t fixed) {
   return fixed == 0 ? next_free_port() : claim_port(fixed);
 }
+
+CommandPort keep_command_port(std::uint16_t port) { return {port, claim_name(port).value_or(UniqueFd())}; }
 
 }  // namespace skerry::platform

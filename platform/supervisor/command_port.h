@@ -20,4 +20,7 @@ struct CommandPort {
 /// the other program for the command.
 Result<CommandPort> choose_command_port(std::uint16_t fixed);
 
+/// Claims the port of a command that is running already.
+CommandPort keep_command_port(std::uint16_t port);
+
 }  // namespace skerry::platform

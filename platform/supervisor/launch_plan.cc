@@ -11,6 +11,8 @@
 namespace skerry::platform {
 namespace {
 
+constexpr const char* kShellCharacters = "|&;<>()$`\\\"'*?[#~={";
+
 Result<std::string> working_directory_of(const ServiceEntry& service, const std::string& project_file) {
   if (service.working_directory.empty() && service.command.empty()) return std::string();
   const std::filesystem::path path = std::filesystem::absolute(project_file).parent_path() / service.working_directory;
@@ -49,7 +51,45 @@ void plan_command(const ServiceEntry& service, InstanceOptions& instance) {
   instance.port = service.port;
 }
 
+bool is_shell_command(const std::vector<std::string>& command) {
+  return command.size() == 3 && command[0] == "/bin/sh" && command[1] == "-c";
+}
+
+std::string quoted_for_shell(std::string_view word) {
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return quoted + "'";
+}
+
 }  // namespace
+
+std::string releasable_program(const ServiceEntry& service) {
+  if (service.command.empty()) return service.program;
+  std::string word = service.command.front();
+  if (is_shell_command(service.command)) {
+    const std::string& line = service.command.back();
+    word = line.substr(0, line.find_first_of(" \t\n"));
+    if (word.find_first_of(kShellCharacters) != std::string::npos) return {};
+  }
+  return word.contains('/') ? word : std::string();
+}
+
+LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version) {
+  if (version.number == 0) return plan;
+  ProcessOptions& process = plan.instance.program;
+  const std::string name = fmt::format("r{}", version.number);
+  process.environment.try_emplace("SKERRY_SERVICE_VERSION", name);
+  if (plan.traits.version.empty()) plan.traits.version = name;
+  std::vector<std::string>& command = plan.entry.command;
+  if (is_shell_command(command)) {
+    command.back().replace(0, version.replaces.size(), quoted_for_shell(version.path));
+  } else {
+    process.program = version.path;
+    if (!command.empty()) command.front() = version.path;
+  }
+  if (!command.empty()) plan_command(plan.entry, plan.instance);
+  return plan;
+}
 
 bool registers_itself(const ServiceEntry& service) { return service.command.empty() || service.sidecar.has_value(); }
 
@@ -80,7 +120,11 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
 
   LaunchPlan plan{.instance = {.label = {}, .service = service.name, .program = {}},
                   .registers_itself = registers_itself(service),
-                  .speaks_http1 = speaks_http1(service)};
+                  .speaks_http1 = speaks_http1(service),
+                  .entry = service};
+  if (const std::string own = releasable_program(service); !own.empty()) {
+    plan.own_program = service.command.empty() ? *path : (std::filesystem::path(*folder) / own).string();
+  }
   ProcessOptions& process = plan.instance.program;
   process = launch_environment(settings, service, endpoints);
   process.program = *std::move(path);

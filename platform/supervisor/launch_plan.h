@@ -24,7 +24,27 @@ struct LaunchPlan {
   discovery::InstanceTraits traits = {};
   /// See speaks_http1().
   bool speaks_http1 = false;
+  /// What the plan was made from.
+  ServiceEntry entry = {};
+  /// The path of releasable_program(entry), or empty.
+  std::string own_program = {};
 };
+
+/// A program that has been released, and runs in place of the project file's.
+struct ProgramVersion {
+  /// Zero stands for the project file's program.
+  std::uint32_t number = 0;
+  std::string path = {};
+  /// The releasable_program() that it replaces. It does not apply to a service that names another.
+  std::string replaces = {};
+};
+
+/// The file that a release replaces, as the project file writes it: the `program`, or the first word of a `command` if
+/// that is a path. Otherwise empty.
+std::string releasable_program(const ServiceEntry& service);
+
+/// Precondition: the version is zero, or replaces the plan's program.
+LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version);
 
 /// Whether the service's processes register under SKERRY_INSTANCE, serve HTTP/2 and have an admin listener, as those
 /// that use the Skerry library do. The supervisor registers the others.

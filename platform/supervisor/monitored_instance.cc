@@ -100,6 +100,31 @@ void MonitoredInstance::retire() {
   listing_.set_wanted(false);
 }
 
+void MonitoredInstance::adopt(const HandedInstance& handed) {
+  process_.adopt(handed);
+  is_outdated = handed.is_outdated;
+  has_served_ = handed.has_served;
+  is_adopted_ = handed.process.has_value();
+  if (is_adopted_) return;
+  exit_cause_ = handed.failure;
+  crashing_since_ = system_now();
+  has_timed_out_ = !handed.failure.empty();
+  started_.set();
+}
+
+std::optional<HandedInstance> MonitoredInstance::hand_over() const {
+  HandedInstance handed{.number = number(),
+                        .version = version,
+                        .is_outdated = is_outdated,
+                        .has_served = has_served_,
+                        .id = *process_.id().get(),
+                        .port = process_.port()};
+  if (process_.current() != nullptr) handed.process = process_.current()->hand_over();
+  if (is_retiring() || (!handed.process && !process_.has_finished())) return std::nullopt;
+  if (process_.has_finished() && !process_.has_succeeded()) handed.failure = exit_cause_;
+  return handed;
+}
+
 // Many programs exit at once on SIGTERM.
 Task<> MonitoredInstance::drain(std::chrono::milliseconds limit) {
   if (step_ != Step::kRunning) co_return;
@@ -152,7 +177,7 @@ Task<> MonitoredInstance::watch_process() {
   step_since_ = system_now();
   probe_.reset();
   probe_failure_.reset();
-  served_ = {};
+  if (!std::exchange(is_adopted_, false)) served_.emplace();
   registered_as_ = plan_.instance.service;
   const Defer exited([this] {
     if (plan_.registers_itself) withdraw_ended_process();
@@ -415,9 +440,10 @@ Task<ServedRequests> MonitoredInstance::take_served_requests() {
       co_await context_.prober.read(admin_address_, "/metrics", kMetricsReadTimeout).result();
   // It may be too busy to answer. If it hangs, its probes will say so.
   if (!metrics) co_return ServedRequests{.is_any_in_flight = true};
-  const ServedRequests before = std::exchange(served_, read_served_requests(*metrics));
-  co_return ServedRequests{std::max(served_.count - before.count, 0.0), std::max(served_.seconds - before.seconds, 0.0),
-                           served_.is_any_in_flight};
+  const ServedRequests now = read_served_requests(*metrics);
+  const ServedRequests before = std::exchange(served_, now).value_or(now);
+  co_return ServedRequests{std::max(now.count - before.count, 0.0), std::max(now.seconds - before.seconds, 0.0),
+                           now.is_any_in_flight};
 }
 
 ProcessStatus MonitoredInstance::status(bool with_lines) const {

@@ -46,6 +46,10 @@ class MonitoredInstance {
   /// Runs until the instance has been retired and its processes have ended.
   Task<> run();
   void retire();
+  /// Continues where a predecessor has left off. Call it before run().
+  void adopt(const HandedInstance& handed);
+  /// Unset if a successor is to start the instance afresh, or has no use for it.
+  std::optional<HandedInstance> hand_over() const;
   bool is_retiring() const { return retiring_.is_set(); }
   bool has_ended() const { return has_ended_; }
 
@@ -59,6 +63,10 @@ class MonitoredInstance {
   bool hangs_at_start() const;
   /// Whether it has never been ready, and has not failed yet either.
   bool is_starting() const { return !process_.was_ready() && !has_failed_to_start(); }
+  /// Whether it has been ready, and now fails its probes.
+  bool is_unhealthy() const { return probe_failure_.has_value(); }
+  /// The cause of its latest exit that nobody asked for, or empty.
+  const std::string& exit_cause() const { return exit_cause_; }
   /// Why it cannot register, or empty. Only known if the service can sleep.
   const std::string& registration_obstacle() const { return registry_trouble_; }
 
@@ -66,6 +74,8 @@ class MonitoredInstance {
   const SupervisedInstance& process() const { return process_; }
   /// Where the latest process serves requests. May be empty.
   const std::string& address() const { return address_; }
+  /// Where it serves its metrics. Empty for a plain command.
+  const std::string& admin_address() const { return admin_address_; }
   /// What it has served since the previous call. Without an admin listener, only whether it is serving a call.
   Task<ServedRequests> take_served_requests();
   /// Without the registration.
@@ -73,6 +83,8 @@ class MonitoredInstance {
 
   /// Set by a restart of the service: the instance is to be replaced.
   bool is_outdated = false;
+  /// The number of the ProgramVersion that it runs.
+  std::uint32_t version = 0;
 
  private:
   using Clock = std::chrono::system_clock;
@@ -128,7 +140,9 @@ class MonitoredInstance {
   std::optional<Error> probe_failure_;
   Clock::time_point failing_since_;
   std::chrono::steady_clock::time_point answered_at_;
-  ServedRequests served_;
+  /// Unset until the first reading from an adopted process.
+  std::optional<ServedRequests> served_;
+  bool is_adopted_ = false;
 
   /// Exits in a row after short runs, the time of the first, and the cause of the last.
   int crashes_ = 0;

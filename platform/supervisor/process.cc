@@ -24,6 +24,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/encoding.h"
 #include "skerry/base/internal/old_glibc.h"
 
 extern char** environ;
@@ -116,6 +117,7 @@ bool take_on_limits(const ProcessOptions& options) {
   ::dup2(nothing, STDIN_FILENO);
   ::dup2(output, STDOUT_FILENO);
   ::dup2(output, STDERR_FILENO);
+  for (const int inherited : options.descriptors) ::fcntl(inherited, F_SETFD, 0);
   close_private_descriptors(failure);
   // This byte lets start() return. Only what follows reads the disk.
   if (::write(failure, "", 1) != 1) ::_exit(127);
@@ -192,6 +194,15 @@ void reap_orphans(const std::function<bool(pid_t)>& is_owned) {
   }
 }
 
+Error replace_this_program(const ProcessOptions& options, const std::string& name) {
+  std::vector<std::string> arguments{name};
+  arguments.insert(arguments.end(), options.arguments.begin(), options.arguments.end());
+  std::vector<std::string> environment = merged_environment(options);
+  for (const int inherited : options.descriptors) ::fcntl(inherited, F_SETFD, 0);
+  ::execve(options.program.c_str(), pointers_to(arguments).data(), pointers_to(environment).data());
+  return system_error(errno, "cannot run " + options.program);
+}
+
 std::string ProcessExit::to_string() const {
   if (signal != 0)
     return fmt::format("was terminated by signal {} ({})", signal, skerry::internal::signal_description(signal));
@@ -239,6 +250,24 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
                                               std::move(output->read_end), *std::move(lifeline)));
 }
 
+std::unique_ptr<Process> Process::adopt(const HandedProcess& handed) {
+  const auto copy = [&handed](std::size_t index) {
+    return UniqueFd(::fcntl(handed.descriptors.at(index), F_DUPFD_CLOEXEC, 0));
+  };
+  UniqueFd pidfd(static_cast<int>(::syscall(kPidfdOpenCall, handed.pid, 0)));
+  std::unique_ptr<Process> adopted(new Process({}, handed.pid, std::move(pidfd), {}, copy(0), {copy(1), copy(2)}));
+  adopted->is_loaded_ = true;
+  adopted->buffer_ = base64_decode(handed.unshown).value_or("");
+  return adopted;
+}
+
+std::optional<HandedProcess> Process::hand_over() const {
+  if (!is_loaded_ || exit_) return std::nullopt;
+  return HandedProcess{.pid = pid_,
+                       .descriptors = {output_.get(), lifeline_.read_end.get(), lifeline_.write_end.get()},
+                       .unshown = base64_encode(buffer_)};
+}
+
 Process::Process(const ProcessOptions& options, pid_t pid, UniqueFd pidfd, UniqueFd failure, UniqueFd output,
                  Pipe lifeline)
     : program_(options.program),
@@ -260,7 +289,8 @@ Task<> Process::started() {
   internal::ScopedWatch watch(pipe.get());
   ExecFailure failure;
   while (::read(pipe.get(), &failure, sizeof failure) < 0 && errno == EAGAIN) co_await watch.readable();
-  if (failure.number == 0) co_return;
+  is_loaded_ = failure.number == 0;
+  if (is_loaded_) co_return;
   co_await wait_for_group();
   co_await exec_error(failure, program_, working_directory_);
 }

@@ -20,6 +20,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/supervisor/handed_over.h"
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 
@@ -59,7 +60,14 @@ struct ProcessOptions {
   std::uint64_t max_open_files = 0;
   /// The cgroup.procs files of the control groups that it joins before the program is loaded.
   std::vector<std::string> control_groups = {};
+  /// Descriptors that it inherits, under the same numbers.
+  std::vector<int> descriptors = {};
 };
+
+/// Runs the program in place of this one, with `name` as its argv[0]; of the options, only the arguments, the variables
+/// and the descriptors apply. Returns only if that fails. Children survive it only if the thread that started them
+/// calls.
+Error replace_this_program(const ProcessOptions& options, const std::string& name);
 
 struct ProcessExit {
   /// The exit code, or -1 when a signal ended the process.
@@ -82,6 +90,8 @@ class Process {
   /// Does not wait for the program to load; see started(). The object belongs to the calling worker.
   /// Makes this process a subreaper: it adopts the orphans among its descendants.
   static Result<std::unique_ptr<Process>> start(const ProcessOptions& options);
+  /// Takes over a child from the program that this process ran before an exec. Copies the descriptors.
+  static std::unique_ptr<Process> adopt(const HandedProcess& handed);
   /// Kills what is left of the process group.
   ~Process();
   Process(const Process&) = delete;
@@ -101,6 +111,9 @@ class Process {
   Task<> wait_for_group();
   /// Sends the signal to every process of the group.
   void signal(int number);
+  /// What adopt() needs; the descriptors must stay open across the exec. Unset before started() has
+  /// ended, and once the exit has been seen.
+  std::optional<HandedProcess> hand_over() const;
 
  private:
   struct Pipe {
@@ -124,6 +137,7 @@ class Process {
   /// The kernel kills the group when this pipe is closed.
   Pipe lifeline_;
   std::string buffer_;
+  bool is_loaded_ = false;
   bool output_ended_ = false;
   /// The text returned last had no line end.
   bool mid_line_ = false;

@@ -20,6 +20,8 @@ struct InstanceFacts {
   /// A restart is to replace it.
   bool is_outdated = false;
   bool is_retiring = false;
+  /// It runs a new version on trial, beside the desired instances.
+  bool is_candidate = false;
 };
 
 /// What the project file, the autoscaler and the operator ask for.
@@ -39,6 +41,9 @@ struct ServiceGoal {
   bool awaits_activator = false;
   /// From the restart of a serving service until Reconciliation::is_restarting is false.
   bool is_restarting = false;
+  std::uint32_t candidates = 0;
+  /// No instance may retire unless the service is off, because requests reach it that the supervisor cannot see.
+  bool is_frozen = false;
 
   std::uint32_t desired() const { return is_off ? 0 : pinned.value_or(planned); }
   /// The last instance leaves only when callers can find the activator instead.
@@ -49,6 +54,7 @@ struct Reconciliation {
   /// Numbers of instances.
   std::vector<std::uint32_t> retire = {};
   std::vector<std::uint32_t> start = {};
+  std::vector<std::uint32_t> start_candidates = {};
   /// Reconcile again at once: there may be room for the successor of an outdated instance.
   bool repeats = false;
   /// Whether the activator, if there is one, belongs in the registry.

@@ -17,13 +17,33 @@ InstanceFacts outdated(std::uint32_t number) {
   return {.number = number, .is_serving = true, .was_ready = true, .is_outdated = true};
 }
 
-/// "-1+2" retires the first instance and starts the second.
+/// "-1+2?3" retires the first instance, starts the second, and starts the third as a candidate.
 std::string steps_for(const ServiceGoal& goal, std::vector<InstanceFacts> instances) {
   const Reconciliation decided = reconcile_instances(goal, std::move(instances));
   std::string steps;
   for (const std::uint32_t number : decided.retire) steps.append("-").append(std::to_string(number));
   for (const std::uint32_t number : decided.start) steps.append("+").append(std::to_string(number));
+  for (const std::uint32_t number : decided.start_candidates) steps.append("?").append(std::to_string(number));
   return steps;
+}
+
+TEST(Reconciliation, candidates_run_beside_the_desired_instances_under_numbers_of_their_own) {
+  const InstanceFacts candidate{.number = 2, .is_serving = true, .was_ready = true, .is_candidate = true};
+  EXPECT_EQ(steps_for({.candidates = 1}, {serving(1)}), "?2");
+  EXPECT_EQ(steps_for({.planned = 2, .candidates = 2}, {serving(1), candidate}), "+3?4");
+  EXPECT_EQ(steps_for({}, {serving(1), candidate}), "-2");
+  EXPECT_EQ(steps_for({.is_off = true, .candidates = 1}, {serving(1), candidate}), "-1-2");
+}
+
+TEST(Reconciliation, promoted_candidates_outlast_the_outdated_instances) {
+  const ServiceGoal goal{.planned = 2, .starts_first = true};
+  EXPECT_EQ(steps_for(goal, {outdated(1), outdated(2), serving(3), serving(4)}), "-2");
+}
+
+TEST(Reconciliation, a_frozen_service_retires_nothing_unless_it_is_stopped) {
+  EXPECT_EQ(steps_for({.is_frozen = true}, {outdated(1), serving(2)}), "");
+  EXPECT_EQ(steps_for({.planned = 2, .is_frozen = true}, {serving(1)}), "+2");
+  EXPECT_EQ(steps_for({.is_off = true, .is_frozen = true}, {serving(1)}), "-1");
 }
 
 TEST(Reconciliation, a_stop_overrides_the_operators_number_which_overrides_the_plan) {

@@ -44,7 +44,7 @@ Task<> SupervisedInstance::run() {
   const RestartPolicy& policy = options_.restart;
   Backoff backoff({.first = policy.first, .max = policy.longest, .jitter = 0});
   Defer announce([this] { ended_.set(); });
-  for (std::uint64_t restarts = 0; !stopping_.is_set(); ++restarts) {
+  for (std::uint64_t restarts = 0; !has_finished_ && !stopping_.is_set(); ++restarts) {
     const auto started = steady_now();
     const Result<ProcessExit> exit = co_await run_once().result();
     process_.reset();
@@ -64,6 +64,15 @@ Task<> SupervisedInstance::run() {
     if (hooks_.on_exit) hooks_.on_exit(cause);
     (void)co_await with_timeout(delay, stopping_.wait()).result();
   }
+}
+
+void SupervisedInstance::adopt(const HandedInstance& handed) {
+  id_.set(handed.id);
+  port_ = handed.port;
+  if (handed.process) process_ = Process::adopt(*handed.process);
+  has_finished_ = !handed.process;
+  has_exited_cleanly_ = has_finished_ && handed.failure.empty();
+  was_ready_ = has_exited_cleanly_;
 }
 
 void SupervisedInstance::finish(const std::string& cause) {
@@ -99,20 +108,25 @@ Task<> SupervisedInstance::run_hook() {
 }
 
 Task<ProcessExit> SupervisedInstance::run_once() {
-  std::string id = fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
+  const bool is_adopted = process_ != nullptr;
+  std::string id =
+      is_adopted ? *id_.get() : fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
   last_lines_.clear();
   terminated_ = false;
   stop_timeout_ = {};
   CommandPort port;
-  if (options_.gets_port) port = co_await choose_command_port(options_.port);
+  if (options_.gets_port && is_adopted) port = keep_command_port(port_);
+  if (options_.gets_port && !is_adopted) port = co_await choose_command_port(options_.port);
   port_ = port.number;
   ControlGroup group;
   co_await group.create(options_.controllers, id, options_.limits);
-  ProcessOptions program = options_for(id);
-  program.control_groups = group.member_files();
-  process_ = co_await Process::start(program);
-  co_await process_->started();
-  id_.set(std::move(id));
+  if (!is_adopted) {
+    ProcessOptions program = options_for(id);
+    program.control_groups = group.member_files();
+    process_ = co_await Process::start(program);
+    co_await process_->started();
+    id_.set(std::move(id));
+  }
   // The end of the output says nothing about the program: its children may hold the pipe open.
   (void)co_await with_scope([this](Scope& scope) -> Task<> {
     scope.go([this] { return show_output(); });

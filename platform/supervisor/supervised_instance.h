@@ -92,6 +92,8 @@ class SupervisedInstance {
   Task<> stop(std::chrono::nanoseconds limit);
   /// Kills the current process group. The program restarts as after a crash, which has this cause.
   void kill(std::string cause);
+  /// Continues with the process or the outcome of a predecessor. Call it before run().
+  void adopt(const HandedInstance& handed);
 
   /// The id that the current process registers under; empty before the first start.
   const Live<std::string>& id() const { return id_; }
@@ -109,6 +111,8 @@ class SupervisedInstance {
   std::vector<std::string> shown_lines() const;
   /// Zero while there is no process.
   pid_t pid() const { return process_ != nullptr ? process_->pid() : 0; }
+  /// Null while there is none.
+  const Process* current() const { return process_.get(); }
   /// The PORT of the latest process.
   std::uint16_t port() const { return port_; }
   /// How long the last process that exited had run.

@@ -21,18 +21,8 @@ constexpr std::size_t kMaxRecentExits = 1'000;
 constexpr std::chrono::minutes kRecentExitsWindow{10};
 constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
-std::vector<InstanceFacts> facts_of(const SupervisedService::Instances& instances) {
-  std::vector<InstanceFacts> facts;
-  for (const auto& instance : instances) {
-    facts.push_back({.number = instance->number(),
-                     .is_serving = instance->is_serving(),
-                     .was_ready = instance->process().was_ready(),
-                     .has_failed_to_start = instance->has_failed_to_start() ||
-                                            (instance->process().has_finished() && !instance->is_outdated),
-                     .is_outdated = instance->is_outdated,
-                     .is_retiring = instance->is_retiring()});
-  }
-  return facts;
+void run_instance(Scope& scope, const std::shared_ptr<MonitoredInstance>& instance) {
+  scope.go([instance] { return instance->run(); });
 }
 
 }  // namespace
@@ -118,6 +108,7 @@ Task<> SupervisedService::run(skerry::kafka::ConnectionOptions broker) {
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([this] { return race(keep_scaling(), shutting_down_.wait()); });
     scope.go([this, &broker] { return watch_lag(broker); });
+    for (const auto& adopted : instances_) run_instance(scope, adopted);
     for (bool runs_activator = false;;) {
       if (activator_ && !std::exchange(runs_activator, true)) {
         scope.go([this, &drained] { return race(activator_->run(entry_.name), drained.wait()); });
@@ -141,11 +132,48 @@ ServiceGoal SupervisedService::goal() const {
   return {.planned = autoscaler_ ? autoscaler_->decision().instances : entry_.instances,
           .pinned = pinned_,
           .max_instances = autoscaler_ ? policy_.max : 0,
-          .starts_first = supervision_.starts_first,
+          .starts_first = supervision_.starts_first || is_releasing_ || runs_other_version(),
           .is_off = is_stopped_ || shutting_down_.is_set(),
           .is_held = is_held(),
           .awaits_activator = uses_activator() && !activator_->listing().is_registered(),
-          .is_restarting = is_restarting_};
+          .is_restarting = is_restarting_,
+          .candidates = candidates_,
+          .is_frozen = is_frozen_};
+}
+
+ProgramVersion SupervisedService::version() const {
+  const auto found = context_.versions.find(entry_.name);
+  const bool applies = found != context_.versions.end() && found->second.replaces == releasable_program(plan_.entry);
+  return applies ? found->second : ProgramVersion();
+}
+
+bool SupervisedService::is_candidate(const MonitoredInstance& instance) const {
+  return trial_ && instance.version == trial_->number;
+}
+
+bool SupervisedService::is_to_be_replaced(const MonitoredInstance& instance) const {
+  return instance.is_outdated || (!is_candidate(instance) && instance.version != version().number);
+}
+
+// After a rollback to a version that does not start, the other one must go on serving.
+bool SupervisedService::runs_other_version() const {
+  return std::ranges::any_of(instances_,
+                             [this](const auto& one) { return !one->is_outdated && is_to_be_replaced(*one); });
+}
+
+std::vector<InstanceFacts> SupervisedService::facts() const {
+  std::vector<InstanceFacts> facts;
+  for (const auto& instance : instances_) {
+    facts.push_back({.number = instance->number(),
+                     .is_serving = instance->is_serving(),
+                     .was_ready = instance->process().was_ready(),
+                     .has_failed_to_start = instance->has_failed_to_start() ||
+                                            (instance->process().has_finished() && !instance->is_outdated),
+                     .is_outdated = is_to_be_replaced(*instance),
+                     .is_retiring = instance->is_retiring(),
+                     .is_candidate = is_candidate(*instance)});
+  }
+  return facts;
 }
 
 std::string SupervisedService::desired_reason() const {
@@ -164,7 +192,7 @@ SupervisedService::Instances SupervisedService::active() const {
 void SupervisedService::reconcile(Scope& scope) {
   std::erase_if(instances_, [](const auto& instance) { return instance->has_ended(); });
   if (std::ranges::any_of(instances_, &MonitoredInstance::is_serving)) wake_failure_.clear();
-  const Reconciliation decided = reconcile_instances(goal(), facts_of(instances_));
+  const Reconciliation decided = reconcile_instances(goal(), facts());
   // An activator that is no longer used stays listed until an instance serves.
   if (activator_)
     activator_->listing().set_wanted(decided.lists_activator &&
@@ -172,7 +200,8 @@ void SupervisedService::reconcile(Scope& scope) {
   for (const std::uint32_t number : decided.retire) {
     retire(**std::ranges::find(instances_, number, &MonitoredInstance::number));
   }
-  for (const std::uint32_t number : decided.start) add_instance(scope, number);
+  for (const std::uint32_t number : decided.start) run_instance(scope, add_instance(number, version()));
+  for (const std::uint32_t number : decided.start_candidates) run_instance(scope, add_instance(number, *trial_));
   if (decided.repeats) changed_.set();
   is_restarting_ = decided.is_restarting;
   direct_requests();
@@ -185,9 +214,10 @@ void SupervisedService::retire(MonitoredInstance& instance) {
   instance.retire();
 }
 
-void SupervisedService::add_instance(Scope& scope, std::uint32_t number) {
-  const auto instance = std::make_shared<MonitoredInstance>(
-      context_, plan_,
+std::shared_ptr<MonitoredInstance> SupervisedService::add_instance(std::uint32_t number,
+                                                                   const ProgramVersion& version) {
+  auto instance = std::make_shared<MonitoredInstance>(
+      context_, with_version(plan_, version),
       MonitoringOptions{.number = number,
                         .start_timeout = start_timeout_,
                         .supervision = supervision_,
@@ -197,7 +227,8 @@ void SupervisedService::add_instance(Scope& scope, std::uint32_t number) {
                         .on_change = [this] { changed_.set(); },
                         .on_exit = [this](ExitStatus exit) { record_exit(std::move(exit)); }});
   instances_.insert(std::ranges::lower_bound(instances_, number, {}, &MonitoredInstance::number), instance);
-  scope.go([instance] { return instance->run(); });
+  instance->version = version.number;
+  return instance;
 }
 
 // Refused requests keep the service from falling asleep, so nothing else would end such a process.
@@ -234,8 +265,9 @@ void SupervisedService::direct_requests() {
 
 Task<> SupervisedService::look_for_jobs() {
   if (policy_.min > 0 || !entry_.command.empty()) co_return;
-  const Result<bool> found =
-      co_await blocking([path = plan_.instance.program.program] { return program_has_jobs(path); }).result();
+  const Result<bool> found = co_await blocking([path = with_version(plan_, version()).instance.program.program] {
+                               return program_has_jobs(path);
+                             }).result();
   if (!found) context_.terminal->note(entry_.name, found.error().message(), Tone::kWarning);
   has_jobs_ = found.value_or(has_jobs_);
 }
@@ -281,8 +313,9 @@ Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elaps
   const gateway::DemandSample demand = gate_->take_sample();
   // The idle timeout does not run while an instance starts.
   const bool is_launching = std::ranges::any_of(running, &MonitoredInstance::is_starting);
+  const bool stays_awake = is_launching || is_releasing_ || is_frozen_;
   co_return ServiceLoad{.concurrency = std::max(demand.concurrency, direct),
-                        .is_active = demand.is_active || served.count > 0 || served.is_any_in_flight || is_launching,
+                        .is_active = demand.is_active || served.count > 0 || served.is_any_in_flight || stays_awake,
                         .lag = lag_watcher_ ? lag_watcher_->lag() : ConsumerLag(),
                         .has_jobs = has_jobs_};
 }
@@ -362,12 +395,80 @@ void SupervisedService::resume() {
   for (const auto& instance : instances_) {
     if (instance->process().has_finished()) instance->retire();
   }
+  wake();
+}
+
+void SupervisedService::wake() {
   changed_.set();
   if (!autoscaler_) return;
   // Deciding here lets the response show the instance that is about to start.
   if (autoscaler_->decision().instances == 0) (void)autoscaler_->decide(steady_now(), {.is_active = true}, 0);
   gate_->note_demand();
   gate_->wanted().set();
+}
+
+void SupervisedService::set_releasing(bool is_releasing) {
+  is_releasing_ = is_releasing;
+  if (!is_releasing) trial_.reset();
+  wake();
+}
+
+void SupervisedService::name_version(const ProgramVersion& version) {
+  const std::uint32_t before = this->version().number;
+  context_.versions[entry_.name] = version;
+  for (const auto& instance : instances_) {
+    if (instance->version == before) instance->version = version.number;
+  }
+}
+
+void SupervisedService::try_version(const ProgramVersion& version, std::uint32_t instances) {
+  trial_ = version;
+  candidates_ = instances;
+  changed_.set();
+}
+
+void SupervisedService::switch_version(const ProgramVersion& version) {
+  context_.versions[entry_.name] = version;
+  candidates_ = 0;
+  if (trial_ && trial_->number == version.number) trial_.reset();
+  for (const auto& instance : instances_) {
+    if (instance->version == version.number) continue;
+    is_restarting_ = is_restarting_ || !is_candidate(*instance);
+    if (!instance->is_serving()) instance->retire();
+  }
+  recent_exits_.clear();
+  knows_program_ = false;
+  changed_.set();
+}
+
+void SupervisedService::set_frozen(bool is_frozen) {
+  is_frozen_ = is_frozen;
+  wake();
+}
+
+bool SupervisedService::is_at_rest() const {
+  return !std::ranges::any_of(instances_, &MonitoredInstance::is_retiring) &&
+         (!autoscaler_ || is_held_ || !is_starting());
+}
+
+HandedService SupervisedService::hand_over() const {
+  HandedService handed{.name = entry_.name, .is_stopped = is_stopped_, .pinned = pinned_, .restarts = restarts_};
+  for (const auto& instance : instances_) {
+    if (std::optional<HandedInstance> one = instance->hand_over()) handed.instances.push_back(*std::move(one));
+  }
+  return handed;
+}
+
+void SupervisedService::adopt(const HandedService& handed) {
+  is_stopped_ = handed.is_stopped;
+  pinned_ = handed.pinned;
+  restarts_ = handed.restarts;
+  if (!handed.instances.empty()) release();
+  for (const HandedInstance& one : handed.instances) {
+    const std::shared_ptr<MonitoredInstance> instance = add_instance(one.number, version());
+    instance->adopt(one);
+    instance->version = one.version;
+  }
 }
 
 Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
@@ -412,7 +513,7 @@ ProjectService SupervisedService::status(bool detailed) const {
     status.instances.push_back(instance->status(detailed));
     if (instance->is_completed() && !instance->is_retiring() && status.desired > 0) --status.desired;
     status.ready += instance->is_serving() ? 1 : 0;
-    status.changing = status.changing || instance->is_outdated || instance->is_retiring();
+    status.changing = status.changing || is_to_be_replaced(*instance) || instance->is_retiring();
   }
   status.changing = status.changing || (next_plan_ && !is_stopped_) || is_starting() || instances_.size() != desired();
   const auto recent = steady_now() - kRecentExitsWindow;

@@ -59,7 +59,31 @@ class SupervisedService {
   Result<> scale(std::optional<std::uint32_t> instances);
   void set_build_failure(std::optional<BuildFailure> failure) { build_failure_ = std::move(failure); }
 
+  /// While a release is under way, the service stays awake, and new instances start before old ones stop.
+  void set_releasing(bool is_releasing);
+  bool is_releasing() const { return is_releasing_; }
+  /// The released program, if there is one for the program that the project file names.
+  ProgramVersion version() const;
+  /// Says that the running instances, and those that start later, have this version.
+  void name_version(const ProgramVersion& version);
+  /// Runs so many instances of another version beside the desired ones.
+  void try_version(const ProgramVersion& version, std::uint32_t instances);
+  /// Ends a trial, and replaces the instances of all other versions.
+  void switch_version(const ProgramVersion& version);
+
+  /// While it is frozen, the service stays awake, and no instance stops unless the whole service does.
+  void set_frozen(bool is_frozen);
+  /// Whether no instance is stopping, and none is being woken.
+  bool is_at_rest() const;
+  HandedService hand_over() const;
+  /// Call it between set_plan() and run().
+  void adopt(const HandedService& handed);
+
   const ServiceEntry& entry() const { return entry_; }
+  /// What the instances start from, apart from their version.
+  const LaunchPlan& plan() const { return plan_; }
+  bool is_stopped() const { return is_stopped_; }
+  std::uint32_t desired() const { return goal().desired(); }
   /// What the instances get until the next restart(). Empty before set_plan().
   const Environment& environment() const { return (next_plan_ ? *next_plan_ : plan_).instance.program.environment; }
   /// How the gateway must call the instances, which may still be those of an earlier entry.
@@ -79,12 +103,16 @@ class SupervisedService {
 
  private:
   ServiceGoal goal() const;
-  std::uint32_t desired() const { return goal().desired(); }
+  bool is_candidate(const MonitoredInstance& instance) const;
+  bool is_to_be_replaced(const MonitoredInstance& instance) const;
+  bool runs_other_version() const;
+  std::vector<InstanceFacts> facts() const;
+  void wake();
   std::string desired_reason() const;
   Instances active() const;
   void reconcile(Scope& scope);
   void retire(MonitoredInstance& instance);
-  void add_instance(Scope& scope, std::uint32_t number);
+  std::shared_ptr<MonitoredInstance> add_instance(std::uint32_t number, const ProgramVersion& version);
   void replace_hanging();
   void replace_all();
   void direct_requests();
@@ -117,6 +145,11 @@ class SupervisedService {
   bool is_stopped_ = false;
   /// From restart() until the new instances serve, or have failed to.
   bool is_restarting_ = false;
+  bool is_releasing_ = false;
+  bool is_frozen_ = false;
+  /// The version on trial, and the number of its instances.
+  std::optional<ProgramVersion> trial_;
+  std::uint32_t candidates_ = 0;
   std::optional<std::uint32_t> pinned_;
   /// When the desired number of instances last changed.
   std::chrono::system_clock::time_point desired_since_;

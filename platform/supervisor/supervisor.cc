@@ -154,7 +154,13 @@ std::vector<ServiceChange> Supervisor::changes_for(const DevSettings& next) cons
 
 Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans) {
   if (scope_ == nullptr || stopping_.is_set()) return fail(Error::unavailable("the platform is starting or stopping"));
+  if (is_frozen_) return fail(Error::unavailable("skerry is being upgraded"));
   const std::vector<ServiceChange> changes = changes_for(next);
+  for (const ServiceChange& change : changes) {
+    const SupervisedService* service = find(change.service);
+    if (service != nullptr && service->is_releasing() && change.action != ChangeAction::kAdjust)
+      return fail(Error::unavailable("a release of {} is under way", change.service));
+  }
   std::map<std::string, ServicePtr> by_name;
   for (const auto& service : services_) by_name[service->entry().name] = service;
   for (const auto& [name, action, description] : changes) {
@@ -179,6 +185,42 @@ Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, Launch
   const std::lock_guard lock(settings_mutex_);
   settings_ = std::make_shared<DevSettings>(next);
   return {};
+}
+
+Result<> Supervisor::check_can_hand_over() const {
+  if (!leaving_.empty()) return fail(Error::failed_precondition("{} is being removed", leaving_.front()->entry().name));
+  for (const auto& service : services_) {
+    const std::string& name = service->entry().name;
+    if (service->is_releasing()) return fail(Error::failed_precondition("a release of {} is under way", name));
+    if (service->awaits_release() && !service->is_held())
+      return fail(Error::failed_precondition("a change of {} waits for its dependencies", name));
+  }
+  return {};
+}
+
+void Supervisor::set_frozen(bool is_frozen) {
+  is_frozen_ = is_frozen;
+  for (const auto& service : services_) service->set_frozen(is_frozen);
+}
+
+Task<> Supervisor::wait_until_at_rest() const {
+  while (!std::ranges::all_of(services_, &SupervisedService::is_at_rest)) co_await sleep(kLeavingPollInterval);
+}
+
+std::vector<HandedService> Supervisor::hand_over() const {
+  std::vector<HandedService> handed;
+  for (const auto& service : services_) handed.push_back(service->hand_over());
+  return handed;
+}
+
+void Supervisor::adopt(const std::vector<HandedService>& services) {
+  for (const HandedService& handed : services) {
+    if (SupervisedService* service = find(handed.name)) {
+      service->adopt(handed);
+    } else {
+      context_.terminal->say(fmt::format("warning: {} is no longer in the project file, and is killed", handed.name));
+    }
+  }
 }
 
 Task<DevSettings> Supervisor::read_secrets() const {

@@ -61,6 +61,20 @@ class Supervisor {
   /// services are running.
   Result<> apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans);
 
+  /// Makes the service run a released program, also if it joins the project later. Call it before run().
+  void set_version(const std::string& service, const ProgramVersion& version) { context_.versions[service] = version; }
+
+  /// FAILED_PRECONDITION if the services are in the middle of a change that a successor could not finish.
+  Result<> check_can_hand_over() const;
+  /// See SupervisedService::set_frozen(). Meanwhile, apply() is refused.
+  void set_frozen(bool is_frozen);
+  bool is_frozen() const { return is_frozen_; }
+  /// Waits until that is true of each service. Precondition: the services are frozen.
+  Task<> wait_until_at_rest() const;
+  std::vector<HandedService> hand_over() const;
+  /// Takes over the processes of a predecessor. Call it between plan() and run().
+  void adopt(const std::vector<HandedService>& services);
+
   /// Null if the project file has no such service. Valid until the caller suspends.
   SupervisedService* find(std::string_view name) const;
   /// Includes the services that are only registered.
@@ -118,6 +132,7 @@ class Supervisor {
   Endpoints endpoints_;
   const Live<std::uint64_t> changes_{0};
   bool is_running_ = false;
+  bool is_frozen_ = false;
   Event stopping_;
   Event stopped_;
 };

@@ -5,9 +5,11 @@
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
+#include "platform/supervisor/launch_plan.h"
 #include "platform/supervisor/prober.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/sync.h"
@@ -27,6 +29,8 @@ struct SupervisorContext {
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.
   std::string admin_address = {};
+  /// The released programs, by service. They outlast the removal of a service from the project.
+  std::map<std::string, ProgramVersion> versions = {};
   /// Set when the state of any service may have changed.
   Event changed = {};
 };

@@ -2,6 +2,7 @@
 """The Services page in a browser, with real services that crash and sleep. Skipped where there is no Chromium."""
 
 import shutil
+import sys
 import unittest
 
 import chromium
@@ -12,7 +13,7 @@ SLEEPING = 197
 
 
 class ServicesPage(Supervised):
-    SERVICES = [{"name": "hello", "program": "hello", "zone": "eu-1", "tags": ["blue"]}, app("broken"),
+    SERVICES = [{"name": "hello", "program": "hello", "zone": "eu-1", "tags": ["blue"]}, app("broken"), app("shipped"),
                 app("lazy", scale={}), *[app(f"spare-{number}", scale={}) for number in range(SLEEPING)]]
     FILES = ["broken.crash"]
     UNTIL = "running without"
@@ -49,6 +50,16 @@ class ServicesPage(Supervised):
         page.click('a[href="#/services/broken"]')
         page.wait_for_text("exited with code 3", ".why")
         page.wait_for_text("<b>connecting</b> to the database\nerror: the disk is on fire", ".last-lines")
+        self.assertEqual(page.problems, [])
+
+    def test_a_release_shows_its_progress_and_can_be_rolled_back(self) -> None:
+        (self.folder / "python").write_text(f'#!/bin/sh\nexec {sys.executable} "$@"\n')
+        self.ctl("release", "shipped", str(self.folder / "python"), "--step-duration", "1h", "--no-wait")
+        page = self.open("#/services/shipped")
+        page.wait_for_text("release 2 gets 10% of the requests", ".releases")
+        page.click('button[aria-label="Roll back release 2"]')
+        page.click("dialog button[type=submit]")
+        page.wait_for_text("From release 1 to 2: rolled back", ".releases")
         self.assertEqual(page.problems, [])
 
     def test_200_services_are_listed_worst_first_and_a_sleeping_one_can_be_started(self) -> None:

@@ -49,7 +49,9 @@ PLATFORM: dict[str, set[str]] = {
     "image": {"hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
-    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check"},
+    "release": {"collector", "dashboard", "terminal", "project", "supervisor", "backup", "image"},
+    "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check",
+                      "release"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")

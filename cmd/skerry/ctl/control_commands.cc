@@ -23,9 +23,6 @@ constexpr std::string_view kProjectServicesPath = "/api/project/services";
 constexpr std::chrono::milliseconds kChangePollInterval{50};
 constexpr std::chrono::minutes kChangeTimeout{10};
 
-// An empty name would address the list, for example because of an unset shell variable.
-std::string check_service_name(const std::string& name) { return name.empty() ? "must not be empty" : ""; }
-
 std::string project_service_path(const std::string& name) {
   return fmt::format("{}/{}", kProjectServicesPath, http::percent_encode(name));
 }
@@ -102,7 +99,7 @@ CLI::App* ControlCommands::add_change(CLI::App& ctl, const char* name, const cha
   CLI::App* command = add(ctl, name, what);
   command->add_option("SERVICE", service_, "A service of the project file")
       ->required()
-      ->check(check_service_name, "", "");
+      ->check(refuse_empty_name, "", "");
   command->add_flag("--no-wait", no_wait_, "Do not wait until the change has taken effect");
   return command;
 }

@@ -16,7 +16,6 @@
 #include "skerry/process/tls_files.h"
 
 namespace skerry::cmd {
-namespace {
 
 // Commands change data, so a platform is chosen only if it is the one that belongs to the current directory.
 Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
@@ -35,6 +34,8 @@ Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
   return fail(Error::not_found("{} in this directory; choose one of:{}",
                                near.empty() ? "no platform is running" : "several platforms are running", choices));
 }
+
+namespace {
 
 Result<std::string> address_of_part(const CtlOptions& options, std::string_view option, const std::string& given,
                                     std::string platform::Endpoints::* part) {

@@ -38,6 +38,9 @@ struct CtlOptions {
   std::string registry = {};
 };
 
+/// Returns --data, or else the data directory of the platform that belongs to the current directory.
+Result<std::filesystem::path> data_directory_of(const CtlOptions& options);
+
 /// Returns the broker address. Errors: NOT_FOUND, with a hint, if the option is unset and no platform is running;
 /// INVALID_ARGUMENT for "none", which means no broker.
 Result<std::string> broker_of(const CtlOptions& options);

@@ -6,6 +6,7 @@
 
 #include "platform/check/project_check.h"
 #include "platform/dev/dev_session.h"
+#include "platform/dev/stand_in.h"
 #include "platform/hosting/stop_signals.h"
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/async/race.h"
@@ -28,7 +29,15 @@ platform::DevOptions production_defaults() {
 
 int run_dev(platform::DevOptions options) {
   const std::string_view command = options.is_production ? "run" : "dev";
-  if (options.uses_cgroups) {
+  const Result<std::optional<platform::Handover>> received = platform::receive_handover();
+  if (!received) {
+    print_to(stderr, "skerry {}: {}\n", command, received.error().message());
+    return 1;
+  }
+  const std::optional<platform::Handover>& handover = *received;
+  if (handover) {
+    options.controllers = {handover->memory.controller(), handover->cpu.controller()};
+  } else if (options.uses_cgroups) {
     constexpr std::size_t kMaxMembershipBytes = 64 * 1024;
     const Result<std::string> membership = config::internal::read_small_file("/proc/self/cgroup", kMaxMembershipBytes);
     options.controllers = platform::take_over_control_groups(membership.value_or(""), "/sys/fs/cgroup");
@@ -42,13 +51,20 @@ int run_dev(platform::DevOptions options) {
   Result<platform::DevSettings> settings = platform::combine_settings(
       platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
   if (!settings) {
+    if (handover) platform::return_to_previous_program(*handover, settings.error());
     print_to(stderr, "skerry {}: {}\n", command, settings.error().message());
     return 2;
   }
   platform::PlatformTelemetry own_telemetry;
-  Runtime runtime({.stall_threshold = kStallThreshold});
+  Runtime runtime({.workers = handover ? handover->workers : 0, .stall_threshold = kStallThreshold});
   Result<> outcome = runtime.run([&]() -> Task<> {
-    platform::DevSession session(*std::move(settings), terminal, own_telemetry);
+    if (handover && handover->is_for_stand_in) {
+      Event stopping;
+      co_return co_await race(
+          stop_by_signal(signals, [&stopping](int) { stopping.set(); }),
+          platform::serve_as_stand_in(*std::move(settings), *handover, terminal, &own_telemetry, &stopping));
+    }
+    platform::DevSession session(*std::move(settings), terminal, own_telemetry, handover);
     const auto stop = [&](int signal) {
       terminal->say(fmt::format("stopping ({}){}", skerry::internal::signal_description(signal),
                                 options.is_production ? "" : "; press Ctrl-C to exit immediately"));

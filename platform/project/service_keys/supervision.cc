@@ -25,12 +25,6 @@ std::chrono::milliseconds sidecar_timeout(const ServiceEntry& service, std::stri
   return given.value_or(otherwise);
 }
 
-// Two processes cannot listen on it at once.
-bool has_fixed_port(const ServiceEntry& service) {
-  const std::string api_port = sidecar_option(service, "--api-port");
-  return service.port != 0 || (!api_port.empty() && api_port != "0");
-}
-
 /// `choose` gets each key with its value in this mapping, and returns the value to read.
 template <class Choose>
 void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choose) {
@@ -59,6 +53,11 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
 }
 
 }  // namespace
+
+bool has_fixed_port(const ServiceEntry& service) {
+  const std::string api_port = sidecar_option(service, "--api-port");
+  return service.port != 0 || (!api_port.empty() && api_port != "0");
+}
 
 // Any route may lead to the service, through other services.
 std::chrono::milliseconds Supervision::drain_timeout_behind(std::chrono::milliseconds gateway) const {

@@ -2,15 +2,11 @@
 #include "skerry/service/lifecycle/request_counts.h"
 
 #include <algorithm>
-#include <array>
 #include <numeric>
 #include <set>
 
 namespace skerry::internal {
 namespace {
-
-constexpr std::array<std::string_view, 7> kServerFaults{
-    "Unknown", "DeadlineExceeded", "ResourceExhausted", "Unimplemented", "Internal", "Unavailable", "DataLoss"};
 
 std::string_view label_of(const telemetry::MetricSnapshot& metric, const telemetry::MetricSnapshot::Sample& sample,
                           std::string_view name) {
@@ -19,10 +15,6 @@ std::string_view label_of(const telemetry::MetricSnapshot& metric, const telemet
 }
 
 }  // namespace
-
-bool is_probe_path(std::string_view path) {
-  return path == "/health" || path == "/ready" || path == "/metrics" || path.starts_with("/grpc.health.v1.Health/");
-}
 
 config::RequestCounts count_requests(const std::vector<telemetry::MetricSnapshot>& metrics) {
   config::RequestCounts counts;
@@ -36,7 +28,7 @@ config::RequestCounts count_requests(const std::vector<telemetry::MetricSnapshot
     const auto label = [&](std::string_view name) { return label_of(*calls, calls->samples[i], name); };
     const std::string& path = *methods.insert(fmt::format("/{}/{}", label("grpc_service"), label("grpc_method"))).first;
     if (is_probe_path(path)) continue;
-    add(static_cast<std::uint64_t>(calls->samples[i].value), std::ranges::count(kServerFaults, label("grpc_code")) > 0);
+    add(static_cast<std::uint64_t>(calls->samples[i].value), is_server_fault_code(label("grpc_code")));
   }
   const auto requests =
       std::ranges::find(metrics, "http_server_request_duration_seconds", &telemetry::MetricSnapshot::name);
@@ -44,7 +36,7 @@ config::RequestCounts count_requests(const std::vector<telemetry::MetricSnapshot
   for (const telemetry::MetricSnapshot::Sample& sample : requests->samples) {
     const std::string_view route = label_of(*requests, sample, "http_route");
     const std::string_view status = label_of(*requests, sample, "http_response_status_code");
-    const bool is_error = status.starts_with('5') || status == "429";
+    const bool is_error = is_server_fault_status(status);
     // A request without a route matched none, or was refused by a limit before it could.
     if (is_probe_path(route) || methods.contains(route) || (route.empty() && !is_error)) continue;
     add(std::accumulate(sample.bucket_counts.begin(), sample.bucket_counts.end(), std::uint64_t{0}), is_error);

@@ -7,12 +7,10 @@
 #include <vector>
 
 #include "skerry/config/subscriber.h"
+#include "skerry/telemetry/internal/request_kinds.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::internal {
-
-/// Whether an orchestrator or a monitor, rather than a caller, requests this path.
-bool is_probe_path(std::string_view path);
 
 /// Errors are the HTTP statuses 5xx and 429 and the corresponding gRPC codes. Probes do not count.
 config::RequestCounts count_requests(const std::vector<telemetry::MetricSnapshot>& metrics);

@@ -8,6 +8,7 @@ import { plural } from "../model/format";
 import { servicePath, toneOf, type Exit, type ProjectInstance, type ProjectService } from "../model/project";
 import { DataTable, type Column } from "../parts/data_table";
 import { Card, Live, PageHead } from "../parts/live";
+import { ReleaseList } from "../parts/release_list";
 import { RunStatus, ServiceActions } from "../parts/service_actions";
 import { Age, Time } from "../parts/small";
 import { TaskList } from "../parts/task_list";
@@ -44,6 +45,7 @@ function Details({ service }: { service: ProjectService }) {
           <Lines lines={build.output} label="Output of the build" />
         </Card>
       )}
+      {service.managed && <ReleaseList service={name} />}
       <Output service={service} />
       <Card title="Instances">
         <DataTable label="Instances" columns={kColumns} rows={instances} rowKey={(one) => one.name} empty="None." />

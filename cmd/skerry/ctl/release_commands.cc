@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cmd/skerry/ctl/release_commands.h"
+
+#include <CLI/CLI.hpp>
+
+#include <csignal>
+#include <cstdio>
+
+#include "cmd/skerry/ctl/console_commands.h"
+#include "cmd/skerry/ctl/conventions.h"
+#include "cmd/skerry/ctl/text_table.h"
+
+#include "platform/dev/upgrade_status.h"
+#include "platform/release/release_status.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/internal/quantity.h"
+#include "skerry/base/internal/standard_streams.h"
+#include "skerry/http/uri.h"
+
+namespace skerry::cmd {
+namespace {
+
+using platform::release::Phase;
+using platform::release::ServiceReleases;
+
+constexpr const char* kUpgradePath = "/api/project/upgrade";
+constexpr std::chrono::milliseconds kProgressPollInterval{100};
+// The dashboard restarts during an upgrade.
+constexpr std::chrono::seconds kMaxUpgradeSilence{30};
+constexpr std::size_t kShownChecksumDigits = 12;
+
+std::string releases_path(const std::string& service, std::string_view last) {
+  return fmt::format("/api/project/services/{}/{}", http::percent_encode(service), last);
+}
+
+void add_duration(CLI::App& command, const char* name, std::chrono::milliseconds& value, const char* what,
+                  const char* usual) {
+  const auto take = [&value](const std::string& text) {
+    const std::optional<std::chrono::milliseconds> parsed = parse_flag_duration(text, std::chrono::hours(24));
+    if (parsed) value = *parsed;
+    return parsed ? std::string() : std::string("expected a duration with a unit, up to 24h, such as 30s");
+  };
+  command.add_option(name)->description(what)->type_name("DURATION")->default_str(usual)->check(take, "", "");
+}
+
+std::string releases_table(const std::vector<ServiceReleases>& services) {
+  TextTable table({"SERVICE", "RELEASE", "STATE", "TIME", "BY", "SHA-256", "SOURCE", "REASON"});
+  for (const ServiceReleases& service : services) {
+    for (const platform::release::Release& one : service.releases) {
+      std::string state = to_json(one.state);
+      std::erase(state, '"');
+      table.add({service.service, std::to_string(one.number), state, one.time, one.actor,
+                 one.sha256.substr(0, kShownChecksumDigits), one.source, one.reason});
+    }
+  }
+  return table.empty() ? "nothing has been released; see skerry ctl release --help\n" : table.text();
+}
+
+const char* upgrade_progress(platform::UpgradePhase phase) {
+  if (phase == platform::UpgradePhase::kPreparing) return "starting a stand-in for the gateway";
+  if (phase == platform::UpgradePhase::kHandingOver) return "the old gateway finishes its requests";
+  return "the platform has restarted, and the stand-in finishes its requests";
+}
+
+}  // namespace
+
+ReleaseCommands::ReleaseCommands(CLI::App& app) {
+  CLI::App& ctl = *app.get_subcommand("ctl");
+  add_release(ctl);
+  CLI::App* back = add(ctl, "rollback", "Return a service to its previous release, or abort the release under way");
+  back->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
+  back->add_option("--to", rollback_.to, "The number of another release that is kept");
+  back->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  add(ctl, "releases", "List the programs that have been released, newest first")
+      ->add_option("SERVICE", service_, "Only those of this service");
+  add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
+}
+
+CLI::App* ReleaseCommands::add(CLI::App& ctl, const char* name, const char* what) {
+  CLI::App* command = ctl.add_subcommand(name, what);
+  add_dashboard_options(*command, arguments_);
+  command->add_flag("--json", arguments_.json, "Print JSON");
+  command->preparse_callback([this, name](std::size_t) { command_ = name; });
+  return command;
+}
+
+void ReleaseCommands::add_release(CLI::App& ctl) {
+  CLI::App& command =
+      *add(ctl, "release", "Start a new program beside the old one, shift the requests, and keep the better one");
+  command.add_option("SERVICE", service_, "A service of the project file")
+      ->required()
+      ->check(refuse_empty_name, "", "");
+  command.add_option("PROGRAM", program_, "The new executable; it is copied into the data directory")->required();
+  command.add_option("--steps", request_.steps, "The new version's percentages of the requests; 100 always follows")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->default_str("10,50");
+  add_duration(command, "--step-duration", request_.step_duration, "How long each step is watched", "30s");
+  platform::release::Tolerances& tolerances = request_.tolerances;
+  command
+      .add_option("--max-error-increase", tolerances.max_error_increase,
+                  "Percentage points by which it may fail more often than the old version")
+      ->capture_default_str();
+  command
+      .add_option("--max-slowdown", tolerances.max_slowdown, "Factor by which it may be slower than the old version")
+      ->capture_default_str();
+  add_duration(command, "--fast-enough", tolerances.fast_enough, "A duration that never counts as slow", "50ms");
+  command
+      .add_option("--min-requests", request_.min_requests, "Roll back unless it has handled so many requests or events")
+      ->capture_default_str();
+  command.add_flag("!--no-migrate", request_.migrates, "Do not run the program with --migrate-only first");
+  command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+}
+
+void ReleaseCommands::show_progress(const std::string& line) const {
+  if (!arguments_.json && print_to(stdout, "{}\n", line)) (void)std::fflush(stdout);
+}
+
+Task<> ReleaseCommands::release(std::string* output) const {
+  // Without a platform, nothing is to be left in the directory.
+  (void)co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases"));
+  const std::filesystem::path data = co_await data_directory_of(arguments_);
+  platform::release::ReleaseRequest request = request_;
+  std::error_code ignored;
+  request.source = std::filesystem::absolute(program_, ignored).lexically_normal();
+  std::string json;
+  {
+    request.staged = co_await blocking([&] { return platform::release::stage_program(program_, data); });
+    const Defer unstage([&] { std::filesystem::remove(data / request.staged, ignored); });
+    co_await request.validate();
+    json = co_await call_dashboard(arguments_, "POST", releases_path(service_, "releases"), to_json(request));
+  }
+  co_await follow(std::move(json), output);
+}
+
+Task<> ReleaseCommands::roll_back(std::string* output) const {
+  std::string json =
+      co_await call_dashboard(arguments_, "POST", releases_path(service_, "rollback"), to_json(rollback_));
+  co_await follow(std::move(json), output);
+}
+
+Task<> ReleaseCommands::follow(std::string json, std::string* output) const {
+  const ServiceReleases first = co_await parse_json<ServiceReleases>(json);
+  if (!first.rollout) co_await Error::failed_precondition("the response is not that of skerry; check --dashboard");
+  platform::release::RolloutStatus rollout = *first.rollout;
+  // An abort has nothing to do with what came before it.
+  std::size_t shown = command_ == "rollback" ? rollout.notes.size() : 0;
+  for (;; co_await sleep(kProgressPollInterval)) {
+    for (; shown < rollout.notes.size(); ++shown) show_progress(rollout.notes[shown].text);
+    if (no_wait_ || rollout.has_ended()) break;
+    Result<std::string> next = co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases")).result();
+    if (!next) co_await std::move(next).error().annotate("the outcome is unknown; see skerry ctl releases");
+    json = *std::move(next);
+    const ServiceReleases now = co_await parse_json<ServiceReleases>(json);
+    if (!now.rollout || now.rollout->id != rollout.id)
+      co_await Error::aborted("another release has followed this one; see skerry ctl releases {}", service_);
+    rollout = *now.rollout;
+  }
+  if (arguments_.json) *output = json + "\n";
+  if (no_wait_ && !arguments_.json) *output = fmt::format("see skerry ctl releases {} for the outcome\n", service_);
+  if (rollout.phase != Phase::kRolledBack || (command_ == "rollback" && rollout.was_aborted)) co_return;
+  if (!rollout.last_lines.empty()) show_progress("Its last lines:");
+  for (const std::string& line : rollout.last_lines) show_progress("    " + line);
+  co_await Error::aborted("release {} of {} was rolled back: {}", rollout.to, service_, rollout.reason);
+}
+
+Task<> ReleaseCommands::list(std::string* output) const {
+  const std::string path = service_.empty() ? "/api/project/releases" : releases_path(service_, "releases");
+  const std::string json = co_await call_dashboard(arguments_, "GET", path);
+  platform::release::AllReleases all;
+  if (service_.empty()) {
+    all = co_await parse_json<platform::release::AllReleases>(json);
+  } else {
+    all.services.push_back(co_await parse_json<ServiceReleases>(json));
+  }
+  *output = arguments_.json ? json + "\n" : releases_table(all.services);
+  for (const ServiceReleases& one : all.services) {
+    if (arguments_.json || !one.rollout || one.rollout->has_ended() || one.rollout->notes.empty()) continue;
+    *output += fmt::format("{}: {}\n", one.service, one.rollout->notes.back().text);
+  }
+}
+
+Task<> ReleaseCommands::upgrade(std::string* output) const {
+  using platform::UpgradePhase;
+  Result<std::string> json = co_await call_dashboard(arguments_, "POST", kUpgradePath, "{}").result();
+  if (!json && json.error().code() == Code::kNotFound && dashboard_of(arguments_, arguments_.dashboard))
+    co_await Error::failed_precondition("the running skerry is too old to hand over; stop it and start the new one");
+  platform::UpgradeStatus status = co_await parse_json<platform::UpgradeStatus>(co_await std::move(json));
+  const std::string before = status.version;
+  auto heard_at = steady_now();
+  for (UpgradePhase shown = UpgradePhase::kNone; status.phase != UpgradePhase::kDone;) {
+    if (status.phase == UpgradePhase::kFailed)
+      co_await Error::failed_precondition("skerry {} goes on running: {}", status.version, status.failure);
+    if (status.phase == UpgradePhase::kNone) co_await Error::aborted("skerry has been restarted; see its log");
+    if (std::exchange(shown, status.phase) != status.phase) show_progress(upgrade_progress(status.phase));
+    co_await sleep(kProgressPollInterval);
+    json = co_await call_dashboard(arguments_, "GET", kUpgradePath).result();
+    if (!json && steady_now() - heard_at < kMaxUpgradeSilence) continue;
+    if (!json) co_await std::move(json).error().annotate("skerry has not come back; see its log");
+    heard_at = steady_now();
+    status = co_await parse_json<platform::UpgradeStatus>(*json);
+  }
+  *output = arguments_.json ? to_json(status) + "\n" : fmt::format("upgraded from {} to {}\n", before, status.version);
+}
+
+std::optional<int> ReleaseCommands::run() const {
+  if (command_.empty()) return std::nullopt;
+  std::signal(SIGPIPE, SIG_IGN);
+  Runtime runtime({.workers = 1});
+  std::string output;
+  const Result<> outcome = runtime.run([&] {
+    if (command_ == "release") return release(&output);
+    if (command_ == "rollback") return roll_back(&output);
+    return command_ == "upgrade" ? upgrade(&output) : list(&output);
+  });
+  return finish_ctl(command_, outcome, output);
+}
+
+}  // namespace skerry::cmd

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The commands that change which programs run:
+//
+//   skerry ctl release SERVICE PROGRAM     skerry ctl rollback SERVICE     skerry ctl releases [SERVICE]
+//   skerry ctl upgrade
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cmd/skerry/ctl/dashboard_client.h"
+
+#include "platform/release/release_request.h"
+
+namespace CLI {
+class App;
+}
+
+namespace skerry::cmd {
+
+/// The parser keeps references to this object, which must outlive it.
+class ReleaseCommands {
+ public:
+  /// Precondition: the parser has the command `ctl`.
+  explicit ReleaseCommands(CLI::App& app);
+  ReleaseCommands(const ReleaseCommands&) = delete;
+  ReleaseCommands& operator=(const ReleaseCommands&) = delete;
+
+  /// If one of these commands was parsed, runs it and returns the exit code.
+  std::optional<int> run() const;
+
+ private:
+  CLI::App* add(CLI::App& ctl, const char* name, const char* what);
+  void add_release(CLI::App& ctl);
+  // These append to `output`, even if they fail.
+  Task<> release(std::string* output) const;
+  Task<> follow(std::string json, std::string* output) const;
+  Task<> roll_back(std::string* output) const;
+  Task<> list(std::string* output) const;
+  Task<> upgrade(std::string* output) const;
+  void show_progress(const std::string& line) const;
+
+  DashboardArguments arguments_;
+  /// The name of the parsed command.
+  std::string command_;
+  std::string service_;
+  std::string program_;
+  platform::release::ReleaseRequest request_;
+  platform::release::RollbackRequest rollback_;
+  bool no_wait_ = false;
+};
+
+}  // namespace skerry::cmd

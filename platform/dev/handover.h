@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What one version of skerry passes to the next during an upgrade (docs/adr/0033-an-upgrade-is-an-exec.md). It is JSON
+// in a descriptor that SKERRY_HANDOVER names. The two are different versions, so members may be added, but none may
+// change its meaning.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "platform/hosting/endpoints_file.h"
+#include "platform/hosting/platform_ports.h"
+#include "platform/supervisor/control_groups.h"
+#include "platform/supervisor/handed_over.h"
+#include "platform/supervisor/process.h"
+
+namespace skerry::platform {
+
+struct HandedController {
+  /// Empty if the limit cannot be enforced, for the reason in `problem`.
+  std::string directory = {};
+  bool is_version_2 = true;
+  std::string problem = {};
+
+  static HandedController of(const Result<Controller>& controller);
+  Result<Controller> controller() const;
+};
+BOOST_DESCRIBE_STRUCT(HandedController, (), (directory, is_version_2, problem))
+
+struct Handover {
+  std::uint32_t format = 1;
+  /// The receiver is only to serve the gateway's port, beside the sender.
+  bool is_for_stand_in = false;
+  /// The path by which skerry was started, and the arguments after it.
+  std::string program = {};
+  std::vector<std::string> arguments = {};
+  /// A descriptor of the sender's executable, to return to. Negative if the receiver is that.
+  std::int32_t previous_program = -1;
+  /// Why the receiver has been returned to.
+  std::string failure = {};
+  /// Each has a listening socket of its own for each port.
+  std::uint32_t workers = 0;
+  std::vector<std::int32_t> listeners = {};
+  Endpoints endpoints = {};
+  /// "host:port", as it is bound.
+  std::string gateway_listen = {};
+  HandedController memory = {};
+  HandedController cpu = {};
+  /// Of the project as it was applied.
+  std::string project_sha256 = {};
+  std::optional<HandedProcess> stand_in = {};
+  std::vector<HandedService> services = {};
+
+  /// All that it refers to.
+  std::vector<int> descriptors() const;
+  PlatformPorts ports() const;
+};
+BOOST_DESCRIBE_STRUCT(Handover, (),
+                      (format, is_for_stand_in, program, arguments, previous_program, failure, workers, listeners,
+                       endpoints, gateway_listen, memory, cpu, project_sha256, stand_in, services))
+
+/// Takes the handover out of the environment, and offers its sockets to the servers that are yet to start. Unset in a
+/// normal start. Call it before starting any thread.
+Result<std::optional<Handover>> receive_handover();
+
+/// Copies of this process's listening TCP sockets, which keep their ports open when the servers stop. With a `port`,
+/// only those of that one.
+std::vector<UniqueFd> copy_listeners(std::uint16_t port = 0);
+
+/// Starts `handover.program` as a child.
+Result<std::unique_ptr<Process>> start_with_handover(const Handover& handover);
+
+/// Replaces this process's program with `handover.program`, or else returns to the previous one. Returns only if
+/// neither can be run. Call it on the main thread.
+Error exec_with_handover(const Handover& handover);
+
+/// The same for a receiver that cannot start. Does nothing if there is no program to return to.
+void return_to_previous_program(Handover handover, const Error& failure);
+
+}  // namespace skerry::platform

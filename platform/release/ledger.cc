@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/release/ledger.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <map>
+
+#include "platform/backup/files.h"
+#include "platform/image/elf_program.h"
+#include "skerry/base/internal/number.h"
+#include "skerry/disk/internal/replace_file.h"
+
+namespace skerry::platform::release {
+namespace {
+
+constexpr const char* kReleasesFolder = "releases";
+constexpr const char* kLedgerFile = "releases.json";
+constexpr std::size_t kMaxProgramBytes = std::size_t{4} << 30;
+#ifdef __aarch64__
+constexpr std::string_view kOwnArchitecture = "arm64";
+#else
+constexpr std::string_view kOwnArchitecture = "amd64";
+#endif
+
+Result<> check_runs_here(const std::filesystem::path& program, std::uint64_t size) {
+  if (size > kMaxProgramBytes) return fail(Error::invalid_argument("it is larger than 4 GiB"));
+  const Result<std::string> bytes = disk::PosixDisk().read(program, 0, size);
+  if (!bytes) return fail(bytes.error());
+  if (bytes->starts_with("#!")) return {};
+  if (!bytes->starts_with("\177ELF"))
+    return fail(Error::invalid_argument("it is neither a Linux executable nor a script that starts with #!"));
+  const Result<image::ElfProgram> elf = image::read_elf_program(*bytes);
+  if (!elf) return fail(elf.error());
+  if (elf->architecture == kOwnArchitecture) return {};
+  return fail(Error::invalid_argument("it is built for {}, but this machine is {}; build it for that",
+                                      elf->architecture, kOwnArchitecture));
+}
+
+Result<Ledger> parse_ledger(const std::string& text, const std::string& service) {
+  Result<Ledger> ledger = parse_json<Ledger>(text);
+  if (!ledger) return ledger;
+  if (ledger->format != Ledger().format) return fail(Error::failed_precondition("a newer skerry has written it"));
+  if (ledger->current() == nullptr) return fail(Error::data_loss("it names no current release"));
+  ledger->status.service = service;
+  return ledger;
+}
+
+}  // namespace
+
+Release* Ledger::find(std::uint32_t number) {
+  const auto found = std::ranges::find(status.releases, number, &Release::number);
+  return found == status.releases.end() ? nullptr : &*found;
+}
+
+const Release* Ledger::current() const {
+  const auto found = std::ranges::find(status.releases, ReleaseState::kCurrent, &Release::state);
+  return found == status.releases.end() ? nullptr : &*found;
+}
+
+const Release* Ledger::previous() const {
+  const auto found = std::ranges::find_if(status.releases, [this](const Release& one) {
+    return one.state == ReleaseState::kReplaced && one.number < current()->number;
+  });
+  return found == status.releases.end() ? nullptr : &*found;
+}
+
+bool Ledger::has_content(std::string_view sha256) const {
+  return std::ranges::count(status.releases, sha256, &Release::sha256) > 0;
+}
+
+void Ledger::conclude(const std::string& reason) {
+  RolloutStatus& rollout = *status.rollout;
+  rollout.phase = reason.empty() ? Phase::kPromoted : Phase::kRolledBack;
+  rollout.percent = reason.empty() ? 100 : 0;
+  rollout.reason = reason;
+  for (Release& release : status.releases) {
+    if (reason.empty() && release.number == rollout.to) {
+      release.state = ReleaseState::kCurrent;
+      release.reason.clear();
+    } else if (reason.empty() && release.number == rollout.from) {
+      release.state = rollout.to > rollout.from ? ReleaseState::kReplaced : ReleaseState::kRolledBack;
+      if (rollout.to < rollout.from) release.reason = "on request";
+    } else if (release.state == ReleaseState::kOnTrial) {
+      release.state = ReleaseState::kRolledBack;
+      release.reason = reason;
+    }
+  }
+  std::map<ReleaseState, std::size_t> seen;
+  std::vector<Release> kept;
+  for (Release& release : status.releases) {
+    if (++seen[release.state] <= kKeptReleases) kept.push_back(std::move(release));
+  }
+  status.releases = std::move(kept);
+}
+
+std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
+                                     const Release& release) {
+  return data / kReleasesFolder / service / std::to_string(release.number) / release.file;
+}
+
+Result<> store_program(const std::filesystem::path& data, const std::string& service,
+                       const std::filesystem::path& program, Release& release) {
+  const std::filesystem::path path = stored_program(data, service, release);
+  const std::filesystem::path folder = path.parent_path();
+  Result<> done = backup::remove_tree(folder);
+  for (const auto& each : {data / kReleasesFolder, folder.parent_path(), folder}) {
+    if (done) done = backup::make_private_folder(each);
+  }
+  if (!done) return done;
+  const Result<backup::Content> content = backup::read_content(program, path);
+  if (!content) return fail(content.error());
+  release.sha256 = content->sha256;
+  if (Result<> runs = check_runs_here(path, content->bytes); !runs)
+    return fail(std::move(runs).error().annotate(release.source + " cannot be released"));
+  if (::chmod(path.c_str(), S_IRWXU) != 0) return fail(system_error(errno, "cannot make executable " + path.string()));
+  return disk::PosixDisk().sync_directory(folder);
+}
+
+Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger) {
+  const std::filesystem::path folder = data / kReleasesFolder / ledger.status.service;
+  Result<> done = disk::internal::replace_file(folder / kLedgerFile, to_json(ledger) + "\n");
+  if (done) done = disk::PosixDisk().sync_directory(folder);
+  if (done) remove_unlisted_programs(data, ledger);
+  return done;
+}
+
+// What cannot be removed now is tried again with the next change.
+void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger) {
+  const std::filesystem::path folder = data / kReleasesFolder / ledger.status.service;
+  for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
+    const std::optional<std::uint32_t> number = parse_number<std::uint32_t>(name);
+    if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0)
+      (void)backup::remove_tree(folder / name);
+  }
+}
+
+Result<std::vector<Ledger>> read_ledgers(const std::filesystem::path& data) {
+  std::vector<Ledger> ledgers;
+  const Result<std::vector<std::string>> services = backup::names_in(data / kReleasesFolder);
+  if (!services && services.error().code() == Code::kNotFound) return ledgers;
+  if (!services) return fail(services.error());
+  for (const std::string& service : *services) {
+    const std::filesystem::path path = data / kReleasesFolder / service / kLedgerFile;
+    std::error_code failed;
+    if (!std::filesystem::exists(path, failed) && !failed) continue;
+    const Result<std::string> text = disk::PosixDisk().read(path, 0, kMaxJsonBytes);
+    Result<Ledger> ledger = text ? parse_ledger(*text, service) : fail(text.error());
+    if (!ledger) {
+      return fail(Error::failed_precondition(
+          "cannot read {}: {}; restore it, or remove its folder to run the project file's program", path.string(),
+          ledger.error().message()));
+    }
+    ledgers.push_back(*std::move(ledger));
+  }
+  return ledgers;
+}
+
+}  // namespace skerry::platform::release

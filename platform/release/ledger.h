@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A service's releases on disk: DATA/releases/SERVICE/NUMBER/PROGRAM, and releases.json, whose replacement makes each
+// change take effect. A folder that the file does not list is left over from a crash.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "platform/release/release_status.h"
+#include "platform/release/traffic_shift.h"
+
+namespace skerry::platform::release {
+
+/// Of the releases that were replaced, and of those that were rolled back, so many each are kept.
+inline constexpr std::size_t kKeptReleases = 5;
+
+/// The content of releases.json.
+struct Ledger {
+  std::uint32_t format = 1;
+  ServiceReleases status = {};
+  /// See ProgramVersion::replaces.
+  std::string replaces = {};
+  /// The checksum of the project file's program when the latest rollout began.
+  std::string own_sha256 = {};
+  /// Set while the registry may hold weights of a rollout.
+  std::optional<ShiftRecord> shift = {};
+
+  /// Null if there is none.
+  Release* find(std::uint32_t number);
+  const Release* current() const;
+  /// The latest good release before the current one.
+  const Release* previous() const;
+  bool has_content(std::string_view sha256) const;
+  std::uint32_t next_number() const { return status.releases.empty() ? 1 : status.releases.front().number + 1; }
+  /// Ends the rollout: it has succeeded if the reason is empty. Forgets the releases that are no longer kept.
+  void conclude(const std::string& reason);
+};
+BOOST_DESCRIBE_STRUCT(Ledger, (), (format, status, replaces, own_sha256, shift))
+
+// The functions below block.
+
+std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
+                                     const Release& release);
+/// Copies the program into the folder of `release.number`, and fills in the checksum. INVALID_ARGUMENT if this machine
+/// cannot run it.
+Result<> store_program(const std::filesystem::path& data, const std::string& service,
+                       const std::filesystem::path& program, Release& release);
+/// Also removes the programs that it does not list.
+Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger);
+void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger);
+/// Of all services. Fails for a damaged one, because the service would otherwise fall back to an old program.
+Result<std::vector<Ledger>> read_ledgers(const std::filesystem::path& data);
+
+}  // namespace skerry::platform::release

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/release/ledger.h"
+
+#include <elf.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "skerry/base/ids.h"
+
+namespace skerry::platform::release {
+namespace {
+
+Ledger ledger_with_original() {
+  return {.status = {.service = "todo", .releases = {{.number = 1, .state = ReleaseState::kCurrent, .file = "todo"}}}};
+}
+
+void try_next(Ledger& ledger, const std::string& failure) {
+  const std::uint32_t number = ledger.next_number();
+  ledger.status.rollout = RolloutStatus{.id = "a", .from = ledger.current()->number, .to = number};
+  ledger.status.releases.insert(ledger.status.releases.begin(), Release{.number = number, .file = "todo"});
+  ledger.conclude(failure);
+}
+
+TEST(Ledger, failed_releases_never_displace_the_one_to_return_to) {
+  Ledger ledger = ledger_with_original();
+  try_next(ledger, "");
+  for (int i = 0; i < 20; ++i) try_next(ledger, "it crashed");
+  EXPECT_EQ(ledger.current()->number, 2U);
+  EXPECT_EQ(ledger.previous()->number, 1U);
+  EXPECT_EQ(ledger.next_number(), 23U);
+  EXPECT_EQ(ledger.status.releases.size(), kKeptReleases + 2);
+  EXPECT_EQ(ledger.status.releases.front().reason, "it crashed");
+}
+
+TEST(Ledger, a_second_rollback_goes_further_back) {
+  Ledger ledger = ledger_with_original();
+  try_next(ledger, "");
+  try_next(ledger, "");
+  ledger.status.rollout = RolloutStatus{.id = "b", .from = 3, .to = 2};
+  ledger.conclude("");
+  EXPECT_EQ(ledger.find(3)->state, ReleaseState::kRolledBack);
+  EXPECT_EQ(ledger.previous()->number, 1U);
+}
+
+class StoredReleases : public ::testing::Test {
+ protected:
+  StoredReleases() { std::filesystem::create_directory(data_); }
+  ~StoredReleases() override { std::filesystem::remove_all(data_); }
+
+  std::string refusal_of(const std::string& bytes) {
+    std::ofstream(data_ / "new") << bytes;
+    Release release{.number = 2, .file = "todo", .source = "/build/todo"};
+    const Result<> stored = store_program(data_, "todo", data_ / "new", release);
+    return stored ? "" : stored.error().message();
+  }
+
+  const std::filesystem::path data_ = std::filesystem::temp_directory_path() / ("skerry-releases-" + random_id());
+};
+
+TEST_F(StoredReleases, only_what_this_machine_can_run_is_stored) {
+  EXPECT_EQ(refusal_of("#!/bin/sh\n"), "");
+  EXPECT_TRUE(refusal_of("").contains("neither a Linux executable nor a script"));
+  EXPECT_TRUE(refusal_of("\177ELF").contains("cut short"));
+  Elf64_Ehdr header{};
+  std::ifstream("/proc/self/exe").read(reinterpret_cast<char*>(&header), sizeof header);
+  header.e_machine = header.e_machine == EM_X86_64 ? EM_AARCH64 : EM_X86_64;
+  header.e_shoff = header.e_shnum = 0;
+  const std::string foreign =
+      std::string(reinterpret_cast<const char*>(&header), sizeof header) + std::string(4096, '\0');
+  EXPECT_TRUE(refusal_of(foreign).contains("but this machine is")) << refusal_of(foreign);
+}
+
+TEST_F(StoredReleases, a_program_that_the_ledger_does_not_list_is_removed) {
+  EXPECT_EQ(refusal_of("#!/bin/sh\n"), "");
+  EXPECT_TRUE(read_ledgers(data_)->empty());
+  EXPECT_TRUE(std::filesystem::exists(data_ / "releases/todo/2/todo"));
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  EXPECT_FALSE(std::filesystem::exists(data_ / "releases/todo/2"));
+  EXPECT_EQ(read_ledgers(data_)->at(0).current()->number, 1U);
+}
+
+TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  for (const char* text : {"", "{}", R"({"format": 2})"}) {
+    std::ofstream(data_ / "releases/todo/releases.json") << text;
+    const auto ledgers = read_ledgers(data_);
+    ASSERT_FALSE(ledgers) << text;
+    EXPECT_TRUE(ledgers.error().message().contains("releases.json"));
+  }
+}
+
+}  // namespace
+}  // namespace skerry::platform::release

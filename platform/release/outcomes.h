@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reads from an instance's /metrics what it has handled, and how that went. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "platform/release/release_status.h"
+
+namespace skerry::platform::release {
+
+struct Outcomes {
+  /// False for events, tasks and jobs, which the versions do not get in equal mixtures.
+  bool is_request = false;
+  double count = 0;
+  /// The service's own failures.
+  double errors = 0;
+  /// Requests that it has blamed on the caller.
+  double refusals = 0;
+  /// How many took at most so many seconds. The last bound is infinite. Empty if they are not timed.
+  std::map<double, double> at_most = {};
+
+  /// A factor of -1 subtracts.
+  void add(const Outcomes& other, double factor = 1);
+  double timed() const { return at_most.empty() ? 0 : at_most.rbegin()->second; }
+  /// In seconds; zero if nothing was timed.
+  double quantile(double share) const;
+};
+
+/// By names such as "GET /orders/{id}" and "events of shop.orders".
+using Operations = std::map<std::string, Outcomes>;
+
+/// Leaves out probes and scrapes. INVALID_ARGUMENT unless the text is in Prometheus's format.
+Result<Operations> read_operations(std::string_view metrics);
+
+void add_operations(Operations& sum, const Operations& other, double factor = 1);
+
+Figures figures_of(const Operations& operations);
+
+}  // namespace skerry::platform::release

@@ -1,0 +1,352 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/release/release_manager.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/backup/files.h"
+#include "platform/supervisor/on_worker.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
+
+namespace skerry::platform::release {
+namespace {
+
+constexpr std::size_t kMaxReleaseRequestBytes = 16 * 1024;
+constexpr std::chrono::seconds kHelpTimeout{30};
+constexpr std::chrono::seconds kCleanUpInterval{1};
+constexpr std::chrono::hours kRollbackWarningTime{1};
+
+std::string obstacle_to_release(const SupervisedService& service) {
+  const ServiceEntry& entry = service.entry();
+  if (service.is_releasing()) return "another release of it is under way; wait for that, or run skerry ctl rollback";
+  if (entry.once) return "it runs once; change its command in the project file";
+  if (service.awaits_release()) return "it waits for its dependencies; see skerry ctl ps";
+  if (service.is_stopped()) return "it is stopped; start it first";
+  if (service.plan().own_program.empty())
+    return "its command does not start with the path of a program, such as ./server, which a release could replace";
+  if (has_fixed_port(entry)) return "two versions cannot share its fixed port; let it listen on $PORT";
+  if (entry.restart_order == "stop_first") return "two versions would run at once, which its restart_order forbids";
+  return {};
+}
+
+// A file that has been replaced lives on in the processes that run it. Blocks.
+std::filesystem::path running_program(const std::string& path, const std::vector<pid_t>& processes) {
+  const std::string replaced = backup::resolved(path).string() + " (deleted)";
+  for (const pid_t pid : processes) {
+    std::filesystem::path link = fmt::format("/proc/{}/exe", pid);
+    std::error_code ignored;
+    if (std::filesystem::read_symlink(link, ignored) == replaced) return link;
+  }
+  return path;
+}
+
+// Saves the project file's program as the current release, unless the ledger has one that counts. Blocks.
+Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan, const std::vector<pid_t>& processes,
+                       const std::filesystem::path& staged, Ledger& ledger) {
+  const bool applies = ledger.current() != nullptr && ledger.replaces == releasable_program(plan.entry);
+  if (applies && !ledger.current()->is_original) return {};
+  const std::filesystem::path source = running_program(plan.own_program, processes);
+  if (applies) {
+    const std::string sha256 = backup::read_content(source).value_or(backup::Content()).sha256;
+    if (sha256.empty() || ledger.has_content(sha256)) return {};
+    if (sha256 == backup::read_content(staged).value_or(backup::Content()).sha256) return {};
+  }
+  Release original{.number = ledger.next_number(),
+                   .state = ReleaseState::kCurrent,
+                   .file = std::filesystem::path(plan.own_program).filename(),
+                   .is_original = true,
+                   .source = plan.own_program,
+                   .time = dashboard::format_time(system_now())};
+  if (Result<> stored = store_program(data, ledger.status.service, source, original); !stored) return stored;
+  for (Release& earlier : ledger.status.releases) {
+    if (earlier.state == ReleaseState::kCurrent) earlier.state = ReleaseState::kReplaced;
+  }
+  ledger.status.releases.insert(ledger.status.releases.begin(), std::move(original));
+  ledger.replaces = releasable_program(plan.entry);
+  return {};
+}
+
+}  // namespace
+
+ReleaseManager::ReleaseManager(Supervisor& supervisor, std::shared_ptr<Terminal> terminal)
+    : context_{supervisor, terminal, supervisor.settings()->data, SideRuns(std::move(terminal))},
+      worker_(*Worker::current()) {}
+
+ReleaseManager::Entry& ReleaseManager::entry_of(const std::string& service) {
+  Entry& entry = entries_[service];
+  entry.ledger.status.service = service;
+  return entry;
+}
+
+Task<> ReleaseManager::load() {
+  std::vector<Ledger> ledgers = co_await blocking([this] { return read_ledgers(context_.data); });
+  for (Ledger& stored : ledgers) {
+    const std::string name = stored.status.service;
+    if (context_.supervisor.settings()->watch) {
+      context_.terminal->say(fmt::format("warning: with --watch, the releases of {} are not used", name));
+      continue;
+    }
+    Entry& entry = entry_of(name);
+    Ledger& ledger = entry.ledger = std::move(stored);
+    if (std::optional<RolloutStatus>& rollout = ledger.status.rollout; rollout && !rollout->has_ended()) {
+      const std::string text =
+          fmt::format("release {} was interrupted, so release {} stays current", rollout->to, rollout->from);
+      context_.terminal->note(name, text, Tone::kWarning);
+      rollout->notes.push_back({dashboard::format_time(system_now()), text});
+      ledger.conclude(rollout->reason.empty() ? "skerry stopped in the middle of it" : std::string(rollout->reason));
+      const Result<> saved = co_await save_ledger(&context_, ledger).result();
+      if (!saved) context_.terminal->say("warning: cannot record the rollback: " + saved.error().message());
+    }
+    const std::string own = co_await own_checksum(&entry);
+    context_.supervisor.set_version(name, version_of(ledger, *ledger.current(), own));
+  }
+}
+
+// The saved original runs only if the project's file has been overwritten with another release. In its
+// own place, a program finds what lies beside it.
+ProgramVersion ReleaseManager::version_of(const Ledger& ledger, const Release& release,
+                                          const std::string& own_sha256) const {
+  const std::string& name = ledger.status.service;
+  const SupervisedService* service = context_.supervisor.find(name);
+  const bool is_successor =
+      release.state == ReleaseState::kCurrent && !ledger.has_content(own_sha256) && own_sha256 != ledger.own_sha256;
+  const bool runs_in_place = release.is_original && service != nullptr && !own_sha256.empty() &&
+                             (own_sha256 == release.sha256 || is_successor);
+  return {release.number,
+          runs_in_place ? service->plan().own_program : stored_program(context_.data, name, release).string(),
+          ledger.replaces};
+}
+
+Task<std::string> ReleaseManager::own_checksum(Entry* entry) {
+  const SupervisedService* service = context_.supervisor.find(entry->ledger.status.service);
+  if (service == nullptr) co_return std::string();
+  const std::string path = service->plan().own_program;
+  const auto stamp = co_await blocking([&path] {
+    std::error_code ignored;
+    return std::pair(std::filesystem::file_size(path, ignored), std::filesystem::last_write_time(path, ignored));
+  });
+  if (stamp == entry->own_stamp) co_return entry->own_sha256;
+  entry->own_sha256 =
+      co_await blocking([&path] { return backup::read_content(path).value_or(backup::Content()).sha256; });
+  entry->own_stamp = stamp;
+  co_return entry->own_sha256;
+}
+
+Task<> ReleaseManager::run() {
+  return with_scope([this](Scope& scope) { return serve(scope); });
+}
+
+Task<> ReleaseManager::serve(Scope& scope) {
+  scope_ = &scope;
+  const Defer ended([this] { scope_ = nullptr; });
+  for (;; co_await sleep(kCleanUpInterval)) {
+    for (auto& [name, entry] : entries_) {
+      // find_problems() reports what is left.
+      if (entry.ledger.shift && entry.rollout == nullptr) (void)co_await clean_up(&entry).result();
+    }
+  }
+}
+
+Task<> ReleaseManager::clean_up(Entry* entry) {
+  co_await undo_shift(context_.supervisor.registry(), entry->ledger.status.service, *entry->ledger.shift);
+  Ledger clean = entry->ledger;
+  clean.shift.reset();
+  co_await save_ledger(&context_, std::move(clean));
+  entry->ledger.shift.reset();
+}
+
+void ReleaseManager::add_routes(http::Routes& routes) {
+  routes.get("/api/project/releases", [this](http::Request) -> Task<http::Response> {
+    co_return http::json(to_json(co_await on_worker<AllReleases>(&worker_, [this] { return list(); })));
+  });
+  http::RouteGroup group = routes.group("/api/project/services");
+  group.get("/{name}/releases", [this](http::Request request) -> Task<http::Response> {
+    const std::string name = request.param("name");
+    co_return http::json(to_json(co_await on_worker<ServiceReleases>(&worker_, [&] { return show(name); })));
+  });
+  group.post("/{name}/releases", [this](http::Request request) { return answer_change(std::move(request), false); });
+  group.post("/{name}/rollback", [this](http::Request request) { return answer_change(std::move(request), true); });
+}
+
+Task<http::Response> ReleaseManager::answer_change(http::Request request, bool is_rollback) {
+  const std::string name = request.param("name");
+  const std::string actor = dashboard::actor_of(request);
+  ServiceReleases status;
+  if (is_rollback) {
+    const RollbackRequest wanted = co_await http::read_json<RollbackRequest>(request, kMaxReleaseRequestBytes, true);
+    status = co_await on_worker<ServiceReleases>(&worker_, [&] { return roll_back(name, wanted, actor); });
+  } else {
+    const ReleaseRequest wanted = co_await http::read_json<ReleaseRequest>(request, kMaxReleaseRequestBytes, true);
+    status = co_await on_worker<ServiceReleases>(&worker_, [&] { return release(name, wanted, actor); });
+  }
+  const std::string done =
+      is_rollback ? "rolled back " + name : fmt::format("began release {} of {}", status.rollout->to, name);
+  co_return dashboard::describe_change(http::json(to_json(status)), done);
+}
+
+Task<AllReleases> ReleaseManager::list() {
+  AllReleases all;
+  for (const auto& [name, entry] : entries_) {
+    if (entry.ledger.current() != nullptr) all.services.push_back(entry.ledger.status);
+  }
+  co_return std::move(all);
+}
+
+Task<ServiceReleases> ReleaseManager::show(std::string name) {
+  if (entries_.contains(name)) co_return entries_.at(name).ledger.status;
+  (void)co_await context_.supervisor.status_of(name);
+  co_return ServiceReleases{.service = std::move(name)};
+}
+
+Result<SupervisedService*> ReleaseManager::reserve(const std::string& name) {
+  if (Result<ProjectService> known = context_.supervisor.status_of(name); !known) return fail(std::move(known));
+  SupervisedService* service = context_.supervisor.find(name);
+  std::string obstacle = service == nullptr ? "it is not in the project file" : obstacle_to_release(*service);
+  if (scope_ == nullptr) obstacle = "the platform is starting or stopping";
+  if (context_.supervisor.is_frozen()) obstacle = "skerry is being upgraded";
+  if (context_.supervisor.settings()->watch) obstacle = "with --watch, skerry runs what it builds";
+  if (obstacle.empty() && entry_of(name).ledger.shift)
+    obstacle = "the weights of its last release are not restored yet; see skerry ctl status";
+  if (!obstacle.empty()) return fail(Error::failed_precondition("{} is unchanged: {}", name, obstacle));
+  service->set_releasing(true);
+  return service;
+}
+
+Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest request, std::string actor) {
+  SupervisedService* service = co_await reserve(name);
+  Entry& entry = entry_of(name);
+  const Defer unused([&] {
+    if (entry.rollout == nullptr) service->set_releasing(false);
+  });
+  Result<Ledger> stored = co_await store(service, entry.ledger, &request, std::move(actor)).result();
+  Result<> begun = stored ? Result<>() : fail(stored.error());
+  if (stored) begun = co_await begin(service, *stored, stored->status.releases.front().number, request).result();
+  if (begun) co_return entry.ledger.status;
+  co_await blocking([this, ledger = entry.ledger] { remove_unlisted_programs(context_.data, ledger); });
+  co_return Error::failed_precondition("{} is unchanged: {}", name, begun.error().message());
+}
+
+Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, ReleaseRequest* request,
+                                   std::string actor) {
+  const LaunchPlan plan = service->plan();
+  std::vector<pid_t> processes;
+  for (const auto& instance : service->instances()) processes.push_back(instance->process().pid());
+  const std::filesystem::path staged = context_.data / request->staged;
+  Release added{.file = std::filesystem::path(plan.own_program).filename(),
+                .source = request->source,
+                .time = dashboard::format_time(system_now()),
+                .actor = std::move(actor)};
+  co_await blocking([&]() -> Result<> {
+    if (Result<> saved = save_original(context_.data, plan, processes, staged, ledger); !saved) return saved;
+    added.number = ledger.next_number();
+    return store_program(context_.data, ledger.status.service, staged, added);
+  });
+  ledger.status.releases.insert(ledger.status.releases.begin(), added);
+  if (!plan.entry.command.empty()) {
+    request->migrates = false;
+    co_return std::move(ledger);
+  }
+  // This also finds a missing library before anything has changed.
+  const ProgramVersion version{added.number, stored_program(context_.data, ledger.status.service, added),
+                               ledger.replaces};
+  Task<SideRunResult> asking = context_.side_runs.run(with_version(plan, version).instance.program, "--help", "");
+  Result<SideRunResult> help = co_await with_timeout(kHelpTimeout, std::move(asking)).result();
+  if (!help) co_await Error::failed_precondition("{} --help failed: {}", request->source, help.error().message());
+  if (!help->exit.clean()) {
+    const std::string output = help->lines.empty() ? "" : ": " + help->lines.back();
+    co_await Error::failed_precondition("{} --help {}{}", request->source, help->exit.to_string(), output);
+  }
+  request->migrates = request->migrates && help->has_printed("--migrate-only");
+  co_return std::move(ledger);
+}
+
+Task<ServiceReleases> ReleaseManager::roll_back(std::string name, RollbackRequest request, std::string actor) {
+  if (const auto found = entries_.find(name); found != entries_.end() && found->second.rollout && !request.to) {
+    found->second.rollout->abort(actor + " has asked for a rollback");
+    co_return found->second.ledger.status;
+  }
+  SupervisedService* service = co_await reserve(name);
+  Entry& entry = entry_of(name);
+  const Defer unused([&] {
+    if (entry.rollout == nullptr) service->set_releasing(false);
+  });
+  if (service->version().number == 0) co_await Error::failed_precondition("{} has not been released yet", name);
+  const Release* target = request.to ? entry.ledger.find(*request.to) : entry.ledger.previous();
+  if (target == nullptr || target == entry.ledger.current()) {
+    const char* problem = target == nullptr ? "has no such release" : "runs that release already";
+    if (!request.to) problem = "has no earlier release to return to";
+    co_await Error::failed_precondition("{0} {1}; see skerry ctl releases {0}", name, problem);
+  }
+  const ReleaseRequest at_once{.steps = {}, .step_duration = {}, .migrates = false};
+  co_await begin(service, entry.ledger, target->number, at_once);
+  co_return entry.ledger.status;
+}
+
+Task<> ReleaseManager::begin(SupervisedService* service, Ledger ledger, std::uint32_t to, ReleaseRequest request) {
+  Entry& entry = entry_of(ledger.status.service);
+  ledger.status.rollout = RolloutStatus{.id = random_id(),
+                                        .from = ledger.current()->number,
+                                        .to = to,
+                                        .phase = request.migrates ? Phase::kMigrating : Phase::kStarting};
+  const std::string own = co_await own_checksum(&entry);
+  ledger.own_sha256 = own;
+  const ProgramVersion origin = version_of(ledger, *ledger.current(), own);
+  const ProgramVersion target = version_of(ledger, *ledger.find(to), own);
+  co_await save_ledger(&context_, ledger);
+  if (scope_ == nullptr) co_await Error::unavailable("the platform is stopping");
+  entry.ledger = std::move(ledger);
+  service->name_version(origin);
+  entry.rollout = std::make_shared<Rollout>(context_, *service, entry.ledger, target, std::move(request));
+  scope_->go([this, service, &entry] { return carry_out(service, &entry); });
+}
+
+Task<> ReleaseManager::carry_out(SupervisedService* service, Entry* entry) {
+  const Defer ended([service, entry] {
+    entry->rollout.reset();
+    // After a cancellation, the services are stopping, and a version on trial must not take the other's place.
+    if (entry->ledger.status.rollout->has_ended()) service->set_releasing(false);
+  });
+  co_await entry->rollout->run();
+}
+
+Task<std::vector<dashboard::Problem>> ReleaseManager::problems() {
+  return on_worker<std::vector<dashboard::Problem>>(&worker_, [this] { return find_problems(); });
+}
+
+Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
+  std::vector<dashboard::Problem> found;
+  const std::string recent = dashboard::format_time(system_now() - kRollbackWarningTime);
+  for (auto& [name, entry] : entries_) {
+    const std::string own = co_await own_checksum(&entry);
+    const SupervisedService* service = context_.supervisor.find(name);
+    if (service == nullptr || service->version().number == 0 || entry.rollout != nullptr) continue;
+    const auto add = [&found, &name](std::string_view kind, std::string title, std::string cause) {
+      found.push_back({.id = fmt::format("release/{}/{}", kind, name),
+                       .title = std::move(title),
+                       .cause = std::move(cause),
+                       .link = "#/services/" + name,
+                       .link_text = "Show the releases"});
+    };
+    const Ledger& ledger = entry.ledger;
+    const std::optional<RolloutStatus>& last = ledger.status.rollout;
+    if (last && last->phase == Phase::kRolledBack && !last->was_aborted && !last->notes.empty() &&
+        last->notes.back().time > recent)
+      add("rolled-back", fmt::format("Release {} of {} was rolled back", last->to, name), last->reason);
+    if (ledger.shift)
+      add("weights", name + " still has the weights of a release", "the registry or the disk does not take changes");
+    const std::string& path = service->plan().own_program;
+    if (!own.empty() && !ledger.has_content(own) && service->version().path != path && own != ledger.own_sha256)
+      add("ignored", fmt::format("{} runs release {} although {} has changed", name, service->version().number, path),
+          fmt::format("to use that file, run skerry ctl release {} {}", name, path));
+  }
+  co_return std::move(found);
+}
+
+}  // namespace skerry::platform::release

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ReleaseManager keeps the releases of all services, and serves their routes (docs/reference/dashboard-api.md). It
+// refuses what cannot work before anything changes, starts the rollouts, and cleans up after a crash.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "platform/dashboard/api_group.h"
+#include "platform/release/rollout.h"
+
+namespace skerry::platform::release {
+
+class ReleaseManager final : public dashboard::ApiGroup {
+ public:
+  /// Create it on the supervisor's worker. The supervisor must outlive the dashboard's last request.
+  ReleaseManager(Supervisor& supervisor, std::shared_ptr<Terminal> terminal);
+
+  /// Tells the supervisor which programs to run. Call it between Supervisor::plan() and run().
+  Task<> load();
+  /// Runs the rollouts until cancelled.
+  Task<> run();
+  /// Whether `pid` is one of its processes. Only on the supervisor's worker.
+  bool owns(pid_t pid) const { return context_.side_runs.owns(pid); }
+
+  void add_routes(http::Routes& routes) override;
+  std::string subject() const override { return "the releases"; }
+  Task<std::vector<dashboard::Problem>> problems() override;
+
+ private:
+  struct Entry {
+    Ledger ledger;
+    std::shared_ptr<Rollout> rollout;
+    /// The checksum of the project file's program, and the size and time of the file that it was read from.
+    std::string own_sha256;
+    std::pair<std::uintmax_t, std::filesystem::file_time_type> own_stamp;
+  };
+
+  Task<> serve(Scope& scope);
+  Task<> clean_up(Entry* entry);
+  Task<http::Response> answer_change(http::Request request, bool is_rollback);
+  Task<AllReleases> list();
+  Task<ServiceReleases> show(std::string name);
+  Task<ServiceReleases> release(std::string name, ReleaseRequest request, std::string actor);
+  Task<ServiceReleases> roll_back(std::string name, RollbackRequest request, std::string actor);
+  /// Marks the service as releasing, unless something speaks against a rollout.
+  Result<SupervisedService*> reserve(const std::string& name);
+  Task<Ledger> store(SupervisedService* service, Ledger ledger, ReleaseRequest* request, std::string actor);
+  Task<> begin(SupervisedService* service, Ledger ledger, std::uint32_t to, ReleaseRequest request);
+  Task<> carry_out(SupervisedService* service, Entry* entry);
+  ProgramVersion version_of(const Ledger& ledger, const Release& release, const std::string& own_sha256) const;
+  Task<std::string> own_checksum(Entry* entry);
+  Task<std::vector<dashboard::Problem>> find_problems();
+  Entry& entry_of(const std::string& service);
+
+  RolloutContext context_;
+  Worker& worker_;
+  /// By service. None is ever removed.
+  std::map<std::string, Entry> entries_;
+  /// Set while run() runs.
+  Scope* scope_ = nullptr;
+};
+
+}  // namespace skerry::platform::release

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `skerry ctl release` and `skerry ctl rollback` ask for.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "skerry/base/json.h"
+
+namespace skerry::platform::release {
+
+/// How much worse than the old version a new one may be.
+struct Tolerances {
+  /// In percentage points.
+  double max_error_increase = 1;
+  /// A factor, for the median and the 95th percentile.
+  double max_slowdown = 2;
+  /// A shorter duration is never too slow.
+  std::chrono::milliseconds fast_enough{50};
+
+  Result<> validate() const;
+};
+BOOST_DESCRIBE_STRUCT(Tolerances, (), (max_error_increase, max_slowdown, fast_enough))
+
+struct ReleaseRequest {
+  /// The name of a file in the data directory, from stage_program(). The API takes neither a program nor a path, so
+  /// that only someone who can write to that directory can make the platform run new code.
+  std::string staged = {};
+  /// For the list of releases.
+  std::string source = {};
+  /// Rising percentages. A step of 100 always comes last.
+  std::vector<std::uint32_t> steps = {10, 50};
+  std::chrono::milliseconds step_duration{30'000};
+  /// How much the new version must have handled by the end of the last step.
+  std::uint64_t min_requests = 0;
+  bool migrates = true;
+  Tolerances tolerances = {};
+
+  Result<> validate() const;
+};
+BOOST_DESCRIBE_STRUCT(ReleaseRequest, (), (staged, source, steps, step_duration, min_requests, migrates, tolerances))
+
+struct RollbackRequest {
+  /// Unset: the release that the current one has replaced.
+  std::optional<std::uint32_t> to = {};
+};
+BOOST_DESCRIBE_STRUCT(RollbackRequest, (), (to))
+
+/// Copies the program into the data directory, and returns the name of the copy, which the caller removes. Blocks.
+Result<std::string> stage_program(const std::filesystem::path& program, const std::filesystem::path& data);
+
+}  // namespace skerry::platform::release

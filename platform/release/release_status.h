@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The releases of a service, as the dashboard's API reports them (docs/reference/dashboard-api.md) and as they are
+// stored. Times are in RFC 3339 format.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "skerry/base/json.h"
+
+namespace skerry::platform::release {
+
+enum class ReleaseState : std::uint8_t { kOnTrial, kCurrent, kReplaced, kRolledBack };
+BOOST_DESCRIBE_ENUM(ReleaseState, kOnTrial, kCurrent, kReplaced, kRolledBack)
+
+/// A program that is kept under a number.
+struct Release {
+  std::uint32_t number = 0;
+  ReleaseState state = ReleaseState::kOnTrial;
+  /// Its name in the folder of its number.
+  std::string file = {};
+  std::string sha256 = {};
+  /// Whether it is the program that the project file names, saved by the first release.
+  bool is_original = false;
+  /// The path that it was released from.
+  std::string source = {};
+  std::string time = {};
+  std::string actor = {};
+  /// Why it was rolled back.
+  std::string reason = {};
+};
+BOOST_DESCRIBE_STRUCT(Release, (), (number, state, file, sha256, is_original, source, time, actor, reason))
+
+/// What one version has handled during a rollout: requests, events, tasks and runs of jobs.
+struct Figures {
+  std::uint64_t count = 0;
+  std::uint64_t errors = 0;
+  /// Estimated from histograms; zero if nothing was timed.
+  double p50_ms = 0;
+  double p95_ms = 0;
+};
+BOOST_DESCRIBE_STRUCT(Figures, (), (count, errors, p50_ms, p95_ms))
+
+enum class Phase : std::uint8_t { kMigrating, kStarting, kShifting, kRollingBack, kPromoted, kRolledBack };
+BOOST_DESCRIBE_ENUM(Phase, kMigrating, kStarting, kShifting, kRollingBack, kPromoted, kRolledBack)
+
+struct RolloutNote {
+  std::string time;
+  std::string text = {};
+};
+BOOST_DESCRIBE_STRUCT(RolloutNote, (), (time, text))
+
+/// The move from one release to another.
+struct RolloutStatus {
+  std::string id;
+  std::uint32_t from = 0;
+  std::uint32_t to = 0;
+  Phase phase = Phase::kStarting;
+  /// The share of the requests that `to` gets.
+  std::uint32_t percent = 0;
+  Figures old_version = {};
+  Figures new_version = {};
+  /// Why it was rolled back, and whether an operator asked for that.
+  std::string reason = {};
+  bool was_aborted = false;
+  /// The output of the process that failed.
+  std::vector<std::string> last_lines = {};
+  /// Oldest first.
+  std::vector<RolloutNote> notes = {};
+
+  bool has_ended() const { return phase == Phase::kPromoted || phase == Phase::kRolledBack; }
+};
+BOOST_DESCRIBE_STRUCT(RolloutStatus, (),
+                      (id, from, to, phase, percent, old_version, new_version, reason, was_aborted, last_lines, notes))
+
+struct ServiceReleases {
+  std::string service;
+  /// Newest first.
+  std::vector<Release> releases = {};
+  /// The latest one.
+  std::optional<RolloutStatus> rollout = {};
+};
+BOOST_DESCRIBE_STRUCT(ServiceReleases, (), (service, releases, rollout))
+
+struct AllReleases {
+  std::vector<ServiceReleases> services;
+};
+BOOST_DESCRIBE_STRUCT(AllReleases, (), (services))
+
+}  // namespace skerry::platform::release
