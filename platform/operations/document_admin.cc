@@ -46,11 +46,13 @@ Task<VersionPair> DocumentAdmin::with_defaults(VersionPair versions) {
 
 Task<std::int64_t> DocumentAdmin::previous_version() {
   using enum config::Action;
-  const std::int64_t now = (co_await store_.status(key_)).version;
+  std::int64_t now = (co_await store_.status(key_)).version;
   for (const config::Change& change : co_await store_.history(key_)) {
     const config::Action action = change.action;
     const bool was_served = action == kPublish || action == kRollback || action == kGrayPromote || action == kAdopt;
     if (was_served && change.version != now) co_return change.version;
+    // This one has only encrypted the secrets of its source anew.
+    if (change.version == now && action == kPublish && change.source_version != 0) now = change.source_version;
   }
   co_return Error::not_found("{} has no earlier version", document_name(key_));
 }

@@ -52,7 +52,8 @@ struct Change {
   std::int64_t time_ms = 0;
   std::string author;
   std::string comment;
-  /// The version that a rollback restores, or the gray release that is changed, promoted or aborted. Otherwise 0.
+  /// The version that a rollback restores or that a publication only encrypts anew, or the gray release that is
+  /// changed, promoted or aborted. Otherwise 0.
   std::int64_t source_version = 0;
   /// Random, so that an author who missed the registry's response can recognise the change.
   std::string id;

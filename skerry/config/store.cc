@@ -254,7 +254,9 @@ Task<Store::Outcome> Store::reencrypt(ConfigKey key, WriteOptions options) {
   if (!options.if_revision) options.if_revision = current.revision;
   // The content stays the same, so the schema has no say.
   options.force = true;
-  co_return co_await publish(std::move(key), {.format = current.format, .text = current.text}, std::move(options));
+  Edit edit = edit_by(Action::kPublish, options, current.version);
+  edit.document = Document{.format = current.format, .text = current.text};
+  co_return co_await write(std::move(key), std::move(edit), std::move(options));
 }
 
 Task<Store::Outcome> Store::remove(ConfigKey key, WriteOptions options) {

@@ -51,6 +51,23 @@ class Start(Standalone):
         waiting.wait_for("waiting for a usable configuration")
         self.assertEqual(waiting.stop(), 0)
 
+    def test_a_rollback_looks_past_a_change_of_keys(self) -> None:
+        self.registry()
+
+        def config(*words: str, keys: str = "", text: str = "") -> str:
+            return subprocess.run([binary("skerry"), "ctl", "config", *words, "--etcd", self.address], input=text,
+                                  text=True, capture_output=True, check=True,
+                                  env=environment() | {"SKERRY_SECRET_KEYS": keys, "P": "secret"}).stdout
+
+        old, new = (subprocess.check_output([binary("skerry"), "ctl", "config", "keygen"], text=True).strip()
+                    for _ in range(2))
+        for number in (1, 2):
+            config("put", "shop/mail", "-", keys=old, text=json.dumps({"number": number, "password": "${secret:P}"}))
+        config("reencrypt", keys=f"{new},{old}")
+        config("rollback", "shop/mail", keys=f"{new},{old}")
+        self.assertEqual(json.loads(config("get", "shop/mail", "--decrypt", keys=new)),
+                         {"number": 1, "password": "secret"})
+
 
 if __name__ == "__main__":
     running.main()
