@@ -9,11 +9,13 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <csignal>
 #include <cstdlib>
 #include <utility>
 
 #include "platform/backup/files.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/net/address.h"
 #include "skerry/net/internal/offered_listeners.h"
@@ -23,6 +25,7 @@ namespace skerry::platform {
 namespace {
 
 constexpr const char* kHandoverVariable = "SKERRY_HANDOVER";
+constexpr int kRetryPauseSeconds = 2;
 constexpr std::size_t kMaxHandoverBytes = std::size_t{256} << 20;
 
 std::string path_of_descriptor(int fd) { return fmt::format("/proc/self/fd/{}", fd); }
@@ -141,11 +144,20 @@ Error exec_with_handover(const Handover& handover) {
 }
 
 void return_to_previous_program(Handover handover, const Error& failure) {
-  const int previous = std::exchange(handover.previous_program, -1);
-  if (previous < 0) return;
-  handover.failure = failure.message();
-  ::fcntl(previous, F_SETFD, FD_CLOEXEC);
-  (void)exec_program(path_of_descriptor(previous), handover);
+  if (handover.is_for_stand_in) return;
+  if (handover.failure.empty()) handover.failure = failure.message();
+  if (const int previous = std::exchange(handover.previous_program, -1); previous >= 0) {
+    ::fcntl(previous, F_SETFD, FD_CLOEXEC);
+    (void)exec_program(path_of_descriptor(previous), handover);
+    return;
+  }
+  print_to(stderr, "skerry cannot start, and tries again while the services and the stand-in go on: {}\n",
+           failure.message());
+  sigset_t stops;
+  ::sigemptyset(&stops);
+  for (const int signal : {SIGINT, SIGTERM}) ::sigaddset(&stops, signal);
+  const timespec pause{.tv_sec = kRetryPauseSeconds, .tv_nsec = 0};
+  if (::sigtimedwait(&stops, nullptr, &pause) < 0) (void)exec_program("/proc/self/exe", handover);
 }
 
 }  // namespace skerry::platform

@@ -48,8 +48,6 @@ struct Handover {
   std::string gateway_listen = {};
   HandedController memory = {};
   HandedController cpu = {};
-  /// Of the project as it was applied.
-  std::string project_sha256 = {};
   std::optional<HandedProcess> stand_in = {};
   std::vector<HandedService> services = {};
 
@@ -59,7 +57,7 @@ struct Handover {
 };
 BOOST_DESCRIBE_STRUCT(Handover, (),
                       (format, is_for_stand_in, program, arguments, previous_program, failure, workers, listeners,
-                       endpoints, gateway_listen, memory, cpu, project_sha256, stand_in, services))
+                       endpoints, gateway_listen, memory, cpu, stand_in, services))
 
 /// Takes the handover out of the environment, and offers its sockets to the servers that are yet to start. Unset in a
 /// normal start. Call it before starting any thread.
@@ -72,11 +70,13 @@ std::vector<UniqueFd> copy_listeners(std::uint16_t port = 0);
 /// Starts `handover.program` as a child.
 Result<std::unique_ptr<Process>> start_with_handover(const Handover& handover);
 
-/// Replaces this process's program with `handover.program`, or else returns to the previous one. Returns only if
-/// neither can be run. Call it on the main thread.
+/// Replaces this process's program with `handover.program`, or else returns to the previous one. Returns only for the
+/// reason below. Call it on the main thread, with the stop signals blocked.
 Error exec_with_handover(const Handover& handover);
 
-/// The same for a receiver that cannot start. Does nothing if there is no program to return to.
+/// For a receiver that cannot start: returns to the previous program. If this is that one, starts it again after a
+/// pause, because the services and the stand-in would end with this process. Returns only if a stop signal arrives, or
+/// nothing can be executed.
 void return_to_previous_program(Handover handover, const Error& failure);
 
 }  // namespace skerry::platform

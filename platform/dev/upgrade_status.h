@@ -10,15 +10,15 @@
 
 namespace skerry::platform {
 
-enum class UpgradePhase : std::uint8_t { kNone, kPreparing, kHandingOver, kTakingOver, kDone, kFailed };
-BOOST_DESCRIBE_ENUM(UpgradePhase, kNone, kPreparing, kHandingOver, kTakingOver, kDone, kFailed)
+enum class UpgradePhase : std::uint8_t { kNone, kPreparing, kHandingOver, kWaiting, kTakingOver, kDone, kFailed };
+BOOST_DESCRIBE_ENUM(UpgradePhase, kNone, kPreparing, kHandingOver, kWaiting, kTakingOver, kDone, kFailed)
 
 struct UpgradeStatus {
   UpgradePhase phase = UpgradePhase::kNone;
   /// The version that answers, and the file that an upgrade runs.
   std::string version = {};
   std::string program = {};
-  /// Why the previous version is still running.
+  /// Why it has failed, or what it waits for.
   std::string failure = {};
 };
 BOOST_DESCRIBE_STRUCT(UpgradeStatus, (), (phase, version, program, failure))

@@ -6,6 +6,7 @@
 #include <sys/auxv.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <fstream>
 #include <limits>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/version.h"
@@ -25,6 +27,7 @@ namespace skerry::platform {
 namespace {
 
 constexpr std::chrono::seconds kStandInStartTimeout{30};
+constexpr std::chrono::seconds kRestartCheckInterval{1};
 
 // Unlike /proc/self/exe, this still has the links that an installation may point elsewhere.
 std::string path_as_started() {
@@ -44,6 +47,15 @@ std::vector<std::string> own_arguments() {
 UpgradeStatus first_status(const std::optional<Handover>& handover) {
   if (!handover) return {.version = std::string(kVersion), .program = path_as_started()};
   return {UpgradePhase::kTakingOver, std::string(kVersion), handover->program, handover->failure};
+}
+
+// The new version takes the other instances to be what the project file says.
+void mark_outdated(std::vector<HandedService>& services, const std::vector<ServiceChange>& changes) {
+  for (HandedService& service : services) {
+    const auto change = std::ranges::find(changes, service.name, &ServiceChange::service);
+    if (change == changes.end() || change->action == ChangeAction::kAdjust) continue;
+    for (HandedInstance& instance : service.instances) instance.is_outdated = true;
+  }
 }
 
 Task<> follow_for_ever(StandIn* stand_in) {
@@ -68,6 +80,7 @@ void Upgrader::enter(UpgradePhase phase, std::string failure) {
   next.phase = phase;
   next.failure = std::move(failure);
   if (phase == UpgradePhase::kDone) terminal_->say("upgraded to skerry " + next.version);
+  if (phase == UpgradePhase::kWaiting) terminal_->say("warning: the upgrade waits: " + next.failure);
   if (phase == UpgradePhase::kFailed)
     terminal_->say(fmt::format("the upgrade failed, so skerry {} goes on: {}", next.version, next.failure),
                    Tone::kError);
@@ -85,9 +98,22 @@ void Upgrader::add_routes(http::Routes& routes) {
 
 Task<std::vector<dashboard::Problem>> Upgrader::problems() {
   std::vector<dashboard::Problem> found;
-  if (const auto status = status_.get(); status->phase == UpgradePhase::kFailed)
+  const auto status = status_.get();
+  if (status->phase == UpgradePhase::kFailed)
     found.push_back({.id = "upgrade/failed", .title = "The upgrade of skerry has failed", .cause = status->failure});
+  if (status->phase == UpgradePhase::kWaiting) {
+    found.push_back({.id = "upgrade/waiting",
+                     .severity = dashboard::Severity::kError,
+                     .title = "The upgrade of skerry waits, and so do the triggers",
+                     .cause = status->failure});
+  }
   co_return std::move(found);
+}
+
+// What fails here would keep either version from starting.
+Task<ProjectChanges> Upgrader::check_can_restart() {
+  co_await blocking([data = supervisor_.settings()->data] { return backup::check_space(data, 0); });
+  co_return co_await follower_.preview();
 }
 
 Task<UpgradeStatus> Upgrader::begin() {
@@ -97,8 +123,7 @@ Task<UpgradeStatus> Upgrader::begin() {
   if (supervisor_.settings()->watch) co_return refuse("with --watch, restart it instead");
   if (supervisor_.settings()->options.listen.starts_with(net::kUnixPrefix))
     co_return refuse("a Unix domain socket cannot be handed over; restart it instead");
-  // The new version takes the running services to be those of the file.
-  const Result<ProjectChanges> pending = co_await follower_.preview().result();
+  const Result<ProjectChanges> pending = co_await check_can_restart().result();
   if (!pending) co_return refuse(pending.error().message());
   if (!pending->changes.empty())
     co_return refuse(fmt::format("run skerry ctl apply first, to {}", pending->changes.front().description));
@@ -151,8 +176,7 @@ Handover Upgrader::describe_platform(const std::vector<UniqueFd>& listeners) con
                     .endpoints = platform_->endpoints(),
                     .gateway_listen = platform_->gateway_address().to_string(),
                     .memory = HandedController::of(settings->options.controllers.memory),
-                    .cpu = HandedController::of(settings->options.controllers.cpu),
-                    .project_sha256 = backup::sha256_of(settings->project.text)};
+                    .cpu = HandedController::of(settings->options.controllers.cpu)};
   for (const UniqueFd& listener : listeners) handover.listeners.push_back(listener.get());
   return handover;
 }
@@ -171,6 +195,11 @@ Task<> Upgrader::start_stand_in() {
 
 Task<> Upgrader::leave_to_stand_in() {
   co_await platform_->hand_over_gateway(supervisor_.gateway_drain_timeout());
+  for (;; co_await sleep(kRestartCheckInterval)) {
+    const Result<ProjectChanges> checked = co_await check_can_restart().result();
+    if (checked) break;
+    if (status_.get()->failure != checked.error().message()) enter(UpgradePhase::kWaiting, checked.error().message());
+  }
   co_await platform_->stop();
 }
 
@@ -180,10 +209,12 @@ Task<> Upgrader::hand_over() {
   const UniqueFd own_program(::open("/proc/self/exe", O_RDONLY | O_CLOEXEC));
   const std::vector<UniqueFd> listeners = co_await blocking([] { return copy_listeners(); });
   co_await race(leave_to_stand_in(), follow_for_ever(stand_in_.get()));
+  const Result<ProjectChanges> pending = co_await follower_.preview().result();
   Handover handover = describe_platform(listeners);
   handover.previous_program = own_program.get();
   handover.stand_in = stand_in_->process().hand_over();
   handover.services = supervisor_.hand_over();
+  if (pending) mark_outdated(handover.services, pending->changes);
   terminal_->flush();
   co_await exec_with_handover(handover);
 }
@@ -196,12 +227,6 @@ void Upgrader::give_back(const Error& failure) {
 
 void Upgrader::adopt() {
   if (!handover_) return;
-  if (handover_->project_sha256 != backup::sha256_of(supervisor_.settings()->project.text)) {
-    terminal_->say("warning: the project file has changed during the upgrade, so all instances will be replaced");
-    for (HandedService& service : handover_->services) {
-      for (HandedInstance& instance : service.instances) instance.is_outdated = true;
-    }
-  }
   supervisor_.adopt(handover_->services);
   supervisor_.set_frozen(true);
   if (handover_->stand_in) stand_in_ = std::make_unique<StandIn>(Process::adopt(*handover_->stand_in), terminal_);

@@ -25,7 +25,7 @@ class Upgrader final : public dashboard::ApiGroup {
 
   /// What the previous version has passed on. Null in a normal start, and after adopt().
   const Handover* handover() const { return handover_ ? &*handover_ : nullptr; }
-  /// Before adopt(), returns to the previous version if there is one, and then never returns itself.
+  /// Before adopt(), calls return_to_previous_program() if there is a handover.
   void give_back(const Error& failure);
   /// Takes over the processes. Call it between Supervisor::plan() and run().
   void adopt();
@@ -41,6 +41,7 @@ class Upgrader final : public dashboard::ApiGroup {
   Task<std::vector<dashboard::Problem>> problems() override;
 
  private:
+  Task<ProjectChanges> check_can_restart();
   Task<UpgradeStatus> begin();
   Task<> serve();
   Task<> take_over();

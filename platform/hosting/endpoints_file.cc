@@ -11,8 +11,11 @@ namespace skerry::platform {
 Result<> write_endpoints(const std::filesystem::path& data, const Endpoints& endpoints, const char* name) {
   const std::filesystem::path path = data / name;
   const std::filesystem::path fresh = data / (std::string(name) + ".new");
+  const std::string text = to_json(endpoints) + '\n';
+  // After an upgrade, it is still right, and the disk may be full.
+  if (config::internal::read_small_file(path, text.size()) == text) return {};
   std::ofstream file(fresh);
-  file << to_json(endpoints) << '\n';
+  file << text;
   file.close();
   if (!file) return fail(system_error(errno, "cannot write " + fresh.string()));
   std::error_code failed;

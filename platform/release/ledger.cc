@@ -60,9 +60,7 @@ const Release* Ledger::current() const {
 }
 
 const Release* Ledger::previous() const {
-  const auto found = std::ranges::find_if(status.releases, [this](const Release& one) {
-    return one.state == ReleaseState::kReplaced && one.number < current()->number;
-  });
+  const auto found = std::ranges::find(status.releases, current()->follows, &Release::number);
   return found == status.releases.end() ? nullptr : &*found;
 }
 
@@ -79,6 +77,7 @@ void Ledger::conclude(const std::string& reason) {
     if (reason.empty() && release.number == rollout.to) {
       release.state = ReleaseState::kCurrent;
       release.reason.clear();
+      if (rollout.to > rollout.from) release.follows = rollout.from;
     } else if (reason.empty() && release.number == rollout.from) {
       release.state = rollout.to > rollout.from ? ReleaseState::kReplaced : ReleaseState::kRolledBack;
       if (rollout.to < rollout.from) release.reason = "on request";
@@ -89,8 +88,9 @@ void Ledger::conclude(const std::string& reason) {
   }
   std::map<ReleaseState, std::size_t> seen;
   std::vector<Release> kept;
+  const std::uint32_t way_back = current()->follows;
   for (Release& release : status.releases) {
-    if (++seen[release.state] <= kKeptReleases) kept.push_back(std::move(release));
+    if (++seen[release.state] <= kKeptReleases || release.number == way_back) kept.push_back(std::move(release));
   }
   status.releases = std::move(kept);
 }

@@ -31,7 +31,7 @@ struct Ledger {
   /// Null if there is none.
   Release* find(std::uint32_t number);
   const Release* current() const;
-  /// The latest good release before the current one.
+  /// The release that the current one has replaced.
   const Release* previous() const;
   bool has_content(std::string_view sha256) const;
   std::uint32_t next_number() const { return status.releases.empty() ? 1 : status.releases.front().number + 1; }

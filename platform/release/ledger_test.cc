@@ -43,6 +43,15 @@ TEST(Ledger, a_second_rollback_goes_further_back) {
   EXPECT_EQ(ledger.previous()->number, 1U);
 }
 
+TEST(Ledger, a_rollback_returns_to_what_ran_last_even_if_that_is_the_oldest) {
+  Ledger ledger = ledger_with_original();
+  for (std::size_t i = 0; i < kKeptReleases; ++i) try_next(ledger, "");
+  ledger.status.rollout = RolloutStatus{.id = "b", .from = ledger.current()->number, .to = 1};
+  ledger.conclude("");
+  try_next(ledger, "");
+  EXPECT_EQ(ledger.previous()->number, 1U);
+}
+
 class StoredReleases : public ::testing::Test {
  protected:
   StoredReleases() { std::filesystem::create_directory(data_); }

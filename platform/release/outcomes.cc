@@ -141,6 +141,14 @@ void add_operations(Operations& sum, const Operations& other, double factor) {
   for (const auto& [name, outcomes] : other) sum[name].add(outcomes, factor);
 }
 
+Outcomes all_requests(const Operations& operations) {
+  Outcomes sum;
+  for (const auto& [name, outcomes] : operations) {
+    if (outcomes.is_request) sum.add(outcomes);
+  }
+  return sum;
+}
+
 Figures figures_of(const Operations& operations) {
   Outcomes all;
   for (const auto& [name, outcomes] : operations) all.add(outcomes);

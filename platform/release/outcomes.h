@@ -37,6 +37,7 @@ Result<Operations> read_operations(std::string_view metrics);
 
 void add_operations(Operations& sum, const Operations& other, double factor = 1);
 
+Outcomes all_requests(const Operations& operations);
 Figures figures_of(const Operations& operations);
 
 }  // namespace skerry::platform::release

@@ -61,14 +61,6 @@ std::optional<std::string> find_slowdown(std::string_view name, const Outcomes& 
   return std::nullopt;
 }
 
-Outcomes all_requests(const Operations& operations) {
-  Outcomes sum;
-  for (const auto& [name, outcomes] : operations) {
-    if (outcomes.is_request) sum.add(outcomes);
-  }
-  return sum;
-}
-
 Outcomes outcomes_of(const Operations& operations, const std::string& name) {
   const auto found = operations.find(name);
   return found == operations.end() ? Outcomes() : found->second;

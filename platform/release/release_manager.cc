@@ -2,11 +2,13 @@
 #include "platform/release/release_manager.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "platform/backup/files.h"
+#include "platform/hosting/this_program.h"
 #include "platform/supervisor/on_worker.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
@@ -25,7 +27,7 @@ constexpr std::chrono::hours kRollbackWarningTime{1};
 
 std::string obstacle_to_release(const SupervisedService& service) {
   const ServiceEntry& entry = service.entry();
-  if (service.is_releasing()) return "another release of it is under way; wait for that, or run skerry ctl rollback";
+  if (service.is_releasing()) return "another release of it is under way; see skerry ctl releases";
   if (entry.once) return "it runs once; change its command in the project file";
   if (service.awaits_release()) return "it waits for its dependencies; see skerry ctl ps";
   if (service.is_stopped()) return "it is stopped; start it first";
@@ -36,9 +38,34 @@ std::string obstacle_to_release(const SupervisedService& service) {
   return {};
 }
 
+struct RunningProcesses {
+  std::vector<pid_t> pids;
+  /// When the first of them became ready, or empty.
+  std::string since;
+};
+
+RunningProcesses processes_of(const SupervisedService& service) {
+  RunningProcesses running;
+  for (const auto& instance : service.instances()) {
+    if (!instance->is_serving()) continue;
+    running.pids.push_back(instance->process().pid());
+    const std::string since = instance->status(false).since;
+    if (running.since.empty() || (!since.empty() && since < running.since)) running.since = since;
+  }
+  return running;
+}
+
+// A move changes this time too. Blocks.
+bool has_changed_since(const std::filesystem::path& file, const std::string& time) {
+  struct stat status{};
+  if (time.empty() || ::stat(file.c_str(), &status) != 0) return false;
+  const auto changed = std::chrono::seconds(status.st_ctim.tv_sec) + std::chrono::nanoseconds(status.st_ctim.tv_nsec);
+  return dashboard::format_time(std::chrono::system_clock::time_point(changed)) > time;
+}
+
 // A file that has been replaced lives on in the processes that run it. Blocks.
 std::filesystem::path running_program(const std::string& path, const std::vector<pid_t>& processes) {
-  const std::string replaced = backup::resolved(path).string() + " (deleted)";
+  const std::string replaced = backup::resolved(path).string() + std::string(kReplacedSuffix);
   for (const pid_t pid : processes) {
     std::filesystem::path link = fmt::format("/proc/{}/exe", pid);
     std::error_code ignored;
@@ -48,15 +75,20 @@ std::filesystem::path running_program(const std::string& path, const std::vector
 }
 
 // Saves the project file's program as the current release, unless the ledger has one that counts. Blocks.
-Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan, const std::vector<pid_t>& processes,
+Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan, const RunningProcesses& running,
                        const std::filesystem::path& staged, Ledger& ledger) {
   const bool applies = ledger.current() != nullptr && ledger.replaces == releasable_program(plan.entry);
   if (applies && !ledger.current()->is_original) return {};
-  const std::filesystem::path source = running_program(plan.own_program, processes);
-  if (applies) {
-    const std::string sha256 = backup::read_content(source).value_or(backup::Content()).sha256;
-    if (sha256.empty() || ledger.has_content(sha256)) return {};
-    if (sha256 == backup::read_content(staged).value_or(backup::Content()).sha256) return {};
+  const std::filesystem::path source = running_program(plan.own_program, running.pids);
+  const std::string sha256 = backup::read_content(source).value_or(backup::Content()).sha256;
+  const bool is_the_new_one =
+      !sha256.empty() && sha256 == backup::read_content(staged).value_or(backup::Content()).sha256;
+  if (applies && (sha256.empty() || is_the_new_one || ledger.has_content(sha256))) return {};
+  if (is_the_new_one && source == plan.own_program && has_changed_since(source, running.since)) {
+    return fail(Error::failed_precondition(
+        "{} has been overwritten with the new program, so there is none to return to; put the old one back and release "
+        "from another path, or run skerry ctl restart",
+        plan.own_program));
   }
   Release original{.number = ledger.next_number(),
                    .state = ReleaseState::kCurrent,
@@ -66,7 +98,9 @@ Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan
                    .time = dashboard::format_time(system_now())};
   if (Result<> stored = store_program(data, ledger.status.service, source, original); !stored) return stored;
   for (Release& earlier : ledger.status.releases) {
-    if (earlier.state == ReleaseState::kCurrent) earlier.state = ReleaseState::kReplaced;
+    if (earlier.state != ReleaseState::kCurrent) continue;
+    earlier.state = ReleaseState::kReplaced;
+    original.follows = earlier.number;
   }
   ledger.status.releases.insert(ledger.status.releases.begin(), std::move(original));
   ledger.replaces = releasable_program(plan.entry);
@@ -236,8 +270,7 @@ Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest r
 Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, ReleaseRequest* request,
                                    std::string actor) {
   const LaunchPlan plan = service->plan();
-  std::vector<pid_t> processes;
-  for (const auto& instance : service->instances()) processes.push_back(instance->process().pid());
+  const RunningProcesses processes = processes_of(*service);
   const std::filesystem::path staged = context_.data / request->staged;
   Release added{.file = std::filesystem::path(plan.own_program).filename(),
                 .source = request->source,

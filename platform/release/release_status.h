@@ -25,6 +25,8 @@ struct Release {
   std::string sha256 = {};
   /// Whether it is the program that the project file names, saved by the first release.
   bool is_original = false;
+  /// The release that it has replaced, or zero.
+  std::uint32_t follows = 0;
   /// The path that it was released from.
   std::string source = {};
   std::string time = {};
@@ -32,7 +34,7 @@ struct Release {
   /// Why it was rolled back.
   std::string reason = {};
 };
-BOOST_DESCRIBE_STRUCT(Release, (), (number, state, file, sha256, is_original, source, time, actor, reason))
+BOOST_DESCRIBE_STRUCT(Release, (), (number, state, file, sha256, is_original, follows, source, time, actor, reason))
 
 /// What one version has handled during a rollout: requests, events, tasks and runs of jobs.
 struct Figures {

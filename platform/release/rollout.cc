@@ -18,6 +18,7 @@ namespace {
 constexpr std::chrono::milliseconds kInstanceCheckInterval{25};
 constexpr std::chrono::milliseconds kMeasureInterval{500};
 constexpr std::chrono::seconds kScrapeTimeout{5};
+constexpr double kMinRequestsDue = 20;
 // What Service prints for --migrate-only if it has a database, but no migrations of its own.
 constexpr std::string_view kNoMigrations = "the service has no migrations";
 
@@ -78,7 +79,7 @@ Task<> Rollout::try_out() {
                      target_.number, origin_.number));
   }
   // A service that slept has been woken.
-  co_await watch_until([this] { return !service_.is_starting(); });
+  co_await watch_until([this] { return !service_.entry().scale || !service_.is_starting(); });
   for (const std::uint32_t percent : request_.steps) {
     if (percent < 100) co_await take_share(percent);
   }
@@ -132,8 +133,14 @@ Task<> Rollout::take_over() {
 Task<> Rollout::hold() {
   if (request_.step_duration.count() == 0) co_return;
   const auto end = steady_now() + request_.step_duration;
+  co_await measure();
+  const double old_before = old_requests_;
   co_await watch_until([end] { return steady_now() >= end; });
   co_await measure();
+  // Callers turn to the old version if they cannot reach the new one, so no request fails until the old one has gone.
+  const double due = (old_requests_ - old_before) * status().percent / 100;
+  if (status().percent < 100 && new_requests_ == 0 && due >= kMinRequestsDue)
+    co_await Error::aborted("no request has reached it, although about {:.0f} should have", due);
   if (!unreadable_.empty()) co_await Error::unavailable("its metrics cannot be read: {}", unreadable_);
   if (!service_.plan().registers_itself) co_return;
   note(fmt::format("new: {}; old: {}", figures_text(status().new_version), figures_text(status().old_version)));
@@ -197,6 +204,9 @@ Result<> Rollout::check_instances() {
   if (service_.is_stopped()) return fail(Error::aborted("the service was stopped"));
   for (const auto& instance : service_.instances()) {
     if (instance->version != target_.number || instance->is_retiring()) continue;
+    if (instance->is_serving() && instance->registered_as() != ledger_.status.service) {
+      return fail(Error::aborted("it registers as {}; is it another service's program?", instance->registered_as()));
+    }
     const bool has_exited = !instance->exit_cause().empty();
     if (!has_exited && !instance->has_failed_to_start() && !instance->is_unhealthy() &&
         !instance->process().has_finished())
@@ -237,6 +247,8 @@ Task<> Rollout::measure() {
     add_operations(evidence.old_version, readings.first, -1);
     add_operations(evidence.earlier, readings.first);
   }
+  old_requests_ = all_requests(evidence.old_version).count;
+  new_requests_ = all_requests(evidence.new_version).count;
   status().old_version = figures_of(evidence.old_version);
   status().new_version = figures_of(evidence.new_version);
   const std::optional<std::string> found = find_regression(evidence, request_.tolerances);

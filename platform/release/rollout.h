@@ -81,6 +81,9 @@ class Rollout {
   /// By the id of the process.
   std::map<std::string, Readings> readings_;
   bool has_measured_ = false;
+  /// Without events, tasks and jobs.
+  double old_requests_ = 0;
+  double new_requests_ = 0;
   /// Why the metrics of a new instance could not be read the last time, or empty.
   std::string unreadable_;
   std::string abort_reason_;

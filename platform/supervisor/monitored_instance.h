@@ -74,6 +74,8 @@ class MonitoredInstance {
   const SupervisedInstance& process() const { return process_; }
   /// Where the latest process serves requests. May be empty.
   const std::string& address() const { return address_; }
+  /// The name under which the latest process has registered.
+  const std::string& registered_as() const { return registered_as_; }
   /// Where it serves its metrics. Empty for a plain command.
   const std::string& admin_address() const { return admin_address_; }
   /// What it has served since the previous call. Without an admin listener, only whether it is serving a call.

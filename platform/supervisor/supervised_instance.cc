@@ -5,6 +5,7 @@
 #include <csignal>
 #include <utility>
 
+#include "platform/hosting/this_program.h"
 #include "platform/project/project_file.h"
 #include "platform/supervisor/command_port.h"
 #include "skerry/async/race.h"
@@ -90,6 +91,7 @@ void SupervisedInstance::finish(const std::string& cause) {
 
 ProcessOptions SupervisedInstance::options_for(const std::string& id) const {
   ProcessOptions program = options_.program;
+  program.program = as_running(program.program);
   if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
   program.max_open_files = std::min<std::uint64_t>(options_.limits.open_files, open_files_allowed());

@@ -155,6 +155,7 @@ class Bad(Releases):
             self.assertRegex(shown, r"(?s)tabel.*rolled back: its migrations exited with code 1")
             dying = self.version("dying", '[ "$1" = --instance ] && echo "error: no licence" && exit 3')
             self.assertRegex(self.ctl("release", "moody", dying, *ENDLESS, code=1), "exited with code 3.*no licence")
+            self.assertIn("registers as hello", self.ctl("release", "moody", EndToEnd.binaries / "hello", code=1))
             self.assertIn("9999 were asked for",
                           self.ctl("release", "moody", self.version("fine"), *QUICK, "--steps", "100",
                                    "--min-requests", "9999", code=1))
@@ -172,6 +173,14 @@ class Bad(Releases):
             self.assertLessEqual(sum(status != 200 for status in statuses), len(statuses) / 8 * (mood == "failing"))
             self.assertEqual(self.pids("moody"), before)
             self.assert_registry_is_as_before()
+
+    def test_a_version_that_callers_cannot_reach_is_rolled_back(self):
+        self.launch(MOODY)
+        hidden = self.version("hidden", "export SKERRY_WEIGHT=0")
+        with self.repeating(self.mood, clients=6) as moods:
+            shown = self.ctl("release", "moody", hidden, *PATIENT, "--steps", "90", "--step-duration", "3s", code=1)
+        self.assertIn("no request has reached it", shown)
+        self.assertEqual(set(moods), {"original"})
 
     def test_a_consumer_is_judged_by_its_events_and_loses_none(self):
         self.launch(MOODY, {"name": "listener", "program": "./moody", "env": {"LISTENS": "1"}})
@@ -214,6 +223,8 @@ class Bad(Releases):
                                         ("moody", unlinked, "libx.so"), ("nobody", good, "there is no service"),
                                         ("web", good, "restart_order"), ("extra", good, "path of a program")):
             self.assertIn(cause, self.ctl("release", service, program, code=1))
+        shutil.copy(good, self.folder / "moody")
+        self.assertIn("none to return to", self.ctl("release", "moody", good, code=1))
         self.assertIn("rising", self.ctl("release", "moody", good, "--steps", "50,10", code=2))
         for staged in (good, "../new"):
             answer = self.dev.request("POST", "/api/project/services/moody/releases", {"staged": staged}, self.headers,

@@ -6,6 +6,7 @@ import contextlib
 import http.client
 import os
 import pathlib
+import shutil
 import signal
 import threading
 import urllib.parse
@@ -110,6 +111,42 @@ class Upgrade(Project):
             self.assertIn("cannot create the directory /dev/null/data", self.ctl("upgrade", code=1))
         self.assertEqual(self.processes(), before)
         self.assertEqual(self.dev.stop(), 0)
+
+    def test_a_mistake_in_the_project_holds_it_up_and_a_change_is_applied(self):
+        before, hold = self.processes(), self.flag("web.hold")
+        with concurrent.futures.ThreadPoolExecutor(2) as pool, self.no_request_fails("/hello/you"):
+            pool.submit(self.dev.request, "GET", "/web/hold")
+            self.dev.process.wait_for("holding /web/hold")
+            upgrade = pool.submit(self.ctl, "upgrade")
+            wait_until("it waits for the request", lambda: self.api("/api/project/upgrade")["phase"] == "handing_over")
+            self.save(*SERVICES, app("typo", instanses=2))
+            hold.unlink()
+            self.wait_for_cause("upgrade/waiting", "instanses")
+            self.save(*(one | {"env": {"X": "b"}} if one["name"] == "web" else one for one in SERVICES))
+            upgrade.result()
+        wait_until("web has its variable", lambda: self.variables().get("X") == "b")
+        self.assertEqual(self.pids("hello"), before["hello"])
+
+    def test_if_neither_version_can_start_the_services_go_on_until_one_can(self):
+        before, project = self.processes(), self.folder / "skerry.yaml"
+        self.install(f"[ $$ = {self.dev.process.pid} ] && mv {project} {project}.gone")
+        with concurrent.futures.ThreadPoolExecutor(1) as pool, self.no_client_notices():
+            upgrade = pool.submit(self.ctl, "upgrade", code=1)
+            self.dev.process.wait_for("tries again")
+            os.rename(f"{project}.gone", project)
+            self.assertIn("skerry.yaml", upgrade.result())
+        self.assertEqual(self.processes(), before)
+
+    def test_a_sidecar_does_not_start_from_a_file_that_was_refused(self):
+        self.assertEqual(self.dev.stop(), 0)
+        self.installed.unlink()
+        shutil.copy(self.real, self.installed)
+        self.save(app("web", sidecar={}))
+        self.start("run", binaries=self.installed.parent)
+        self.dev.binaries = self.real.parent
+        self.install("exit 2")
+        self.ctl("upgrade", code=1)
+        self.ctl("restart", "web")
 
     def test_a_stop_in_the_middle_finishes_the_requests(self):
         hold = self.flag("web.hold")

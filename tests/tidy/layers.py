@@ -49,7 +49,7 @@ PLATFORM: dict[str, set[str]] = {
     "image": {"hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
-    "release": {"collector", "dashboard", "terminal", "project", "supervisor", "backup", "image"},
+    "release": {"collector", "dashboard", "terminal", "hosting", "project", "supervisor", "backup", "image"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check",
                       "release"},
 }

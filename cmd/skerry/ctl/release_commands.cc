@@ -60,7 +60,9 @@ std::string releases_table(const std::vector<ServiceReleases>& services) {
   return table.empty() ? "nothing has been released; see skerry ctl release --help\n" : table.text();
 }
 
-const char* upgrade_progress(platform::UpgradePhase phase) {
+std::string upgrade_progress(const platform::UpgradeStatus& status) {
+  const platform::UpgradePhase phase = status.phase;
+  if (phase == platform::UpgradePhase::kWaiting) return "waiting until this is corrected: " + status.failure;
   if (phase == platform::UpgradePhase::kPreparing) return "starting a stand-in for the gateway";
   if (phase == platform::UpgradePhase::kHandingOver) return "the old gateway finishes its requests";
   return "the platform has restarted, and the stand-in finishes its requests";
@@ -196,7 +198,7 @@ Task<> ReleaseCommands::upgrade(std::string* output) const {
     if (status.phase == UpgradePhase::kFailed)
       co_await Error::failed_precondition("skerry {} goes on running: {}", status.version, status.failure);
     if (status.phase == UpgradePhase::kNone) co_await Error::aborted("skerry has been restarted; see its log");
-    if (std::exchange(shown, status.phase) != status.phase) show_progress(upgrade_progress(status.phase));
+    if (std::exchange(shown, status.phase) != status.phase) show_progress(upgrade_progress(status));
     co_await sleep(kProgressPollInterval);
     json = co_await call_dashboard(arguments_, "GET", kUpgradePath).result();
     if (!json && steady_now() - heard_at < kMaxUpgradeSilence) continue;
