@@ -22,7 +22,8 @@ skerry_library(events
        dead_letters/letter_format.cc internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
-       storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc
+       storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc bus/unsent_table.cc
+       internal/event_tables.cc internal/moved_events.cc
   DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
@@ -31,7 +32,7 @@ skerry_library(events
         subscriber/ordering_test.cc subscriber/span_test.cc subscriber/subscriber_test.cc testing/simulated_kafka.cc
         replay/replay_test.cc subscriber/retry_test.cc schedule/schedule_test.cc schema_test.cc
         subscriber/data_fit_test.cc subscriber/held_key_test.cc subscriber/interruption_test.cc
-        internal/waiting_events_test.cc subscriber/checkpoints_test.cc
+        internal/waiting_events_test.cc subscriber/checkpoints_test.cc internal/moved_events_test.cc
   ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
   TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 

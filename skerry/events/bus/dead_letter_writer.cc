@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "skerry/async/timeout.h"
+#include "skerry/events/bus/unsent_table.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/dead_letters.h"
 #include "skerry/events/dead_letters/letter_format.h"
@@ -14,7 +15,6 @@
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/sql/internal/database_clock.h"
-#include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
@@ -56,15 +56,7 @@ Task<std::optional<UnsentRow>> lease_oldest_letter(sql::Transaction& tx, std::st
 
 }  // namespace
 
-Task<> DeadLetterWriter::create_tables() {
-  co_await database_->fill_once("skerry_unsent_dead_letters_1", [](sql::Transaction& tx) -> Task<> {
-    co_await sql::internal::portable_script(
-        tx,
-        "create table skerry_unsent_dead_letters (id {serial}, topic {name} not null, "
-        "leased_until {int64} not null default 0, record {blob} not null) {strict};"
-        "create index skerry_unsent_dead_letters_by_topic on skerry_unsent_dead_letters (topic, id);");
-  });
-}
+Task<> DeadLetterWriter::create_tables() { return create_unsent_table(*database_); }
 
 kafka::TopicSpec DeadLetterWriter::spec_for(std::string queue) const {
   kafka::TopicSpec spec = spec_;

@@ -9,15 +9,15 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
+#include "skerry/events/outbox/shards.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events::internal {
 namespace {
 
-// Both numbers are part of the stored format: all instances must map a key to the same shard and lock.
-constexpr std::uint32_t kServerShards = 8;
-// Keys share locks, so that a transaction with many events does not overflow the server's lock table.
+// Keys share locks, so that a transaction with many events does not overflow the server's lock table. Part of the
+// stored format: all instances must map a key to the same lock.
 constexpr std::uint32_t kKeyLocks = 1'024;
 
 constexpr const char* kPostgresOutbox = R"(
@@ -129,14 +129,14 @@ Task<std::size_t> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event)
   if (on_mysql()) {
     if (lock) co_await tx.execute("select id from skerry_outbox_lock where id = ? for update", lock);
     co_await tx.execute("insert into skerry_outbox (created_at, record, shard, lane) values (?, ?, ?, ?)", now,
-                        std::move(stored), hash % kServerShards, crc32c(record.topic, hash));
-    co_return std::size_t{hash % kServerShards};
+                        std::move(stored), outbox_shard(hash), outbox_lane(record.topic, hash));
+    co_return std::size_t{outbox_shard(hash)};
   }
   co_await tx.execute(
       "insert into skerry_outbox (created_at, record, shard, lane) select ?, ?, ?, ? "
       "from pg_advisory_xact_lock('skerry_outbox'::regclass::integer, ?)",
-      now, std::move(stored), hash % kServerShards, crc32c(record.topic, hash), lock);
-  co_return std::size_t{hash % kServerShards};
+      now, std::move(stored), outbox_shard(hash), outbox_lane(record.topic, hash), lock);
+  co_return std::size_t{outbox_shard(hash)};
 }
 
 Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor cursor, std::size_t limit) {

@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/sql/internal/portable_script.h"
+#include "skerry/idempotency/internal/key_schema.h"
 
 namespace skerry::idempotency {
 namespace {
@@ -19,22 +19,13 @@ constexpr std::int64_t kCountedKeysPerAllowance = 100;
 // A caller that is forgotten is counted again.
 constexpr std::size_t kMaxAllowances = 4096;
 
-constexpr std::string_view kKeyTableScript =
-    "create table skerry_idempotency (caller {name} not null, id {name} not null, fingerprint text not null, "
-    "attempt text not null, leased_until {int64} not null, expires_at {int64} not null, status {int64} not null, "
-    "response {blob}, primary key (caller, id)) {strict};"
-    "create index skerry_idempotency_by_caller on skerry_idempotency (caller, expires_at);"
-    "create index skerry_idempotency_by_expiry on skerry_idempotency (expires_at);";
-
 }  // namespace
 
 BOOST_DESCRIBE_STRUCT(KeyRow, (), (fingerprint, attempt, is_leased, status, response))
 
 Task<std::optional<KeyRow>> KeyTable::find(const Attempt* attempt) {
   if (!exists_) {
-    co_await database_.fill_once("skerry_idempotency_1", [](sql::Transaction& tx) {
-      return sql::internal::portable_script(tx, kKeyTableScript);
-    });
+    co_await create_key_table(database_);
     exists_ = true;
   }
   const std::int64_t now = co_await clock_.synchronize(database_);

@@ -16,8 +16,6 @@ namespace skerry::queue::internal {
 namespace {
 
 constexpr std::string_view kContentTypeHeader = "content-type";
-// A dead task is removed by appending a record without a value, whose key is the task's offset.
-constexpr std::string_view kRemovalHeader = "skerry-removal";
 // A metadata request cannot be cancelled, so a worker's shutdown may have to wait this long.
 constexpr std::chrono::seconds kTopicRequestTimeout{2};
 constexpr std::chrono::milliseconds kMinRevokeTimeout = std::chrono::minutes(1);

@@ -12,6 +12,9 @@
 
 namespace skerry::queue::internal {
 
+/// A dead task is removed by appending a record without a value, whose key is the task's offset.
+inline constexpr std::string_view kRemovalHeader = "skerry-removal";
+
 class KafkaBroker;
 
 class KafkaStorage final : public Storage {
