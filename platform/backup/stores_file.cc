@@ -8,21 +8,20 @@
 namespace skerry::platform::backup {
 namespace {
 
-void add_service_stores(const DevSettings& settings, const ServiceEntry& service, Stores& stores) {
+Environment variables_of(const DevSettings& settings, const ServiceEntry& service) {
   Environment variables = service_environment(settings, service, {}).environment;
   variables.insert(settings.inherited.begin(), settings.inherited.end());
-  const bool changes_folder = !service.working_directory.empty() || !service.command.empty();
-  const Path folder = changes_folder ? Path(settings.project_file).parent_path() / service.working_directory : Path();
-  const Path own_data = variables["SKERRY_DATA"];
+  return variables;
+}
+
+void add_service_stores(const DevSettings& settings, const ServiceEntry& service, Stores& stores) {
+  Environment variables = variables_of(settings, service);
+  const auto [folder, own_data, database] = storage_of(settings, service);
   if (!own_data.empty() && !lies_within(own_data, settings.data)) stores.paths.insert(resolved(folder / own_data));
   if (!variables["SKERRY_REDIS"].empty()) stores.independent.insert("Redis");
   if (!variables["SKERRY_AMQP"].empty()) stores.independent.insert("RabbitMQ");
   if (const auto own = service.env.find("SKERRY_KAFKA"); own != service.env.end() && own->second.contains(':')) {
     stores.coupled.insert("Kafka");
-  }
-  std::string_view database = variables["SKERRY_DATABASE"];
-  for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
-    if (database.starts_with(scheme)) database.remove_prefix(scheme.size());
   }
   if (const sql::Engine engine = sql::engine_of(database); engine != sql::Engine::kSqlite) {
     stores.coupled.insert(engine == sql::Engine::kPostgres ? "PostgreSQL" : "MySQL");
@@ -34,6 +33,17 @@ void add_service_stores(const DevSettings& settings, const ServiceEntry& service
 }
 
 }  // namespace
+
+ServiceStorage storage_of(const DevSettings& settings, const ServiceEntry& service) {
+  Environment variables = variables_of(settings, service);
+  const bool changes_folder = !service.working_directory.empty() || !service.command.empty();
+  const Path folder = changes_folder ? Path(settings.project_file).parent_path() / service.working_directory : Path();
+  std::string_view database = variables["SKERRY_DATABASE"];
+  for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
+    if (database.starts_with(scheme)) database.remove_prefix(scheme.size());
+  }
+  return {folder, variables["SKERRY_DATA"], std::string(database)};
+}
 
 Result<> write_stores(const DevSettings& settings) {
   const ProjectFile& project = settings.project;

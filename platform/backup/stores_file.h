@@ -12,7 +12,8 @@
 
 namespace skerry::platform {
 struct DevSettings;
-}
+struct ServiceEntry;
+}  // namespace skerry::platform
 
 namespace skerry::platform::backup {
 
@@ -27,6 +28,16 @@ struct Stores {
   std::set<std::string> independent = {};
 };
 BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent))
+
+/// Where a service is told to keep its data.
+struct ServiceStorage {
+  /// What the two others are relative to; empty for this process's own.
+  Path working_directory;
+  Path data;
+  /// A URL or a path without a scheme. Empty: a file in `data`.
+  std::string database;
+};
+ServiceStorage storage_of(const DevSettings& settings, const ServiceEntry& service);
 
 Result<> write_stores(const DevSettings& settings);
 /// NOT_FOUND if no system has written the file.

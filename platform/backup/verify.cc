@@ -1,49 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/backup/verify.h"
 
-#include <memory>
-
+#include "platform/backup/discarding_disk.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/sqlite_snapshot.h"
 #include "platform/etcd/stored_data.h"
 #include "platform/kafka/stored_data.h"
-#include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
-namespace {
-
-class DiscardingFile final : public disk::File {
- public:
-  Result<> append(std::string_view) override { return {}; }
-  Result<> sync() override { return {}; }
-  Result<> reserve(std::uint64_t) override { return {}; }
-  Result<> truncate(std::uint64_t) override { return {}; }
-};
-
-/// Reads the real files, and drops the repairs that a store makes when it opens.
-class DiscardingDisk final : public disk::Disk {
- public:
-  Result<std::string> read(const std::string& path, std::uint64_t offset, std::size_t max_bytes) override {
-    return real_.read(path, offset, max_bytes);
-  }
-  Result<std::unique_ptr<disk::Reader>> open_reader(const std::string& path) override {
-    return real_.open_reader(path);
-  }
-  Result<std::uint64_t> size(const std::string& path) override { return real_.size(path); }
-  Result<std::vector<std::string>> list(const std::string& directory) override { return real_.list(directory); }
-
-  Result<std::unique_ptr<disk::File>> create(const std::string& path) override { return open(path); }
-  Result<std::unique_ptr<disk::File>> open(const std::string&) override { return std::make_unique<DiscardingFile>(); }
-  Result<> rename(const std::string&, const std::string&) override { return {}; }
-  Result<> remove(const std::string&) override { return {}; }
-  Result<> create_directories(const std::string&) override { return {}; }
-  Result<> sync_directory(const std::string&) override { return {}; }
-
- private:
-  disk::PosixDisk real_;
-};
-
-}  // namespace
 
 Result<> verify_file(const Path& backup, const Entry& entry, const Path& copy) {
   Result<Content> found = read_content(backup / kDataFolder / entry.path, copy);

@@ -31,4 +31,19 @@ Result<> revoke_stored_leases(disk::Disk& disk, const std::string& directory, st
   return (*opened)->append(entries);
 }
 
+Result<StoredKeys> read_stored_keys(disk::Disk& disk, const std::string& directory) {
+  StateMachine machine;
+  auto opened = DurableLog::open(disk, directory, machine, steady_now());
+  if (!opened) return fail(std::move(opened));
+  Result<MvccStore::RangeResult> all = machine.store().range(KeyRange::all(), {});
+  if (!all) return fail(std::move(all));
+  std::ranges::sort(all->kvs, {}, &KeyValue::mod_revision);
+  StoredKeys keys{.has_authentication = machine.auth().enabled()};
+  for (const KeyValuePointer& entry : all->kvs) {
+    if (entry->lease == kNoLease) keys.lasting.emplace_back(entry->key, entry->value);
+  }
+  keys.leased = all->kvs.size() - keys.lasting.size();
+  return keys;
+}
+
 }  // namespace skerry::platform::etcd

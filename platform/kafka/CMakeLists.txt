@@ -34,6 +34,11 @@ skerry_library(platform_kafka
     protocol/wire_test.cc
     testing/group_simulation.cc
     broker/security_test.cc broker/topic_ids_test.cc broker/broker_limits_test.cc)
+# Apart from the server, which needs no Kafka client.
+skerry_library(platform_kafka_stored_log
+  SRCS stored_log.cc
+  DEPS skerry::disk skerry::kafka
+  PRIVATE_DEPS skerry::platform_kafka_log skerry::platform_kafka_records)
 skerry_header_samples(platform_kafka SRC header_samples.cc)
 
 skerry_fuzzer(kafka_request SRC protocol/request_fuzzer.cc DEPS skerry::platform_kafka
