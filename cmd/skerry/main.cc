@@ -25,6 +25,7 @@
 #include "cmd/skerry/image/image_command.h"
 #include "cmd/skerry/kafka/kafka_command.h"
 #include "cmd/skerry/mcp/mcp_command.h"
+#include "cmd/skerry/migrate/migrate_command.h"
 #include "cmd/skerry/new/add_command.h"
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/rules/rules_command.h"
@@ -226,7 +227,8 @@ void add_overlay_options(CLI::App& app) {
   const auto choose = [](const std::string& names) {
     ::setenv(skerry::platform::kOverlayVariable, names.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): no threads yet
   };
-  for (const char* command : {kCheck, "dev", "run", "deploy", "image", "gateway", "collector", "dashboard"}) {
+  for (const char* command :
+       {kCheck, "dev", "run", "deploy", "image", "gateway", "collector", "dashboard", "migrate"}) {
     app.get_subcommand(command)
         ->add_option_function<std::string>("--overlay", choose,
                                            "Merge skerry.NAME.yaml, or the file at this path, into FILE; repeatable")
@@ -407,6 +409,26 @@ CLI::App* add_mcp_command(CLI::App& app, DashboardArguments& arguments) {
   return command;
 }
 
+CLI::App* add_migrate_command(CLI::App& app, MigrateCommand& options) {
+  CLI::App* command = app.add_subcommand("migrate", "Move a stopped system's data to PostgreSQL, Kafka and etcd");
+  command->add_option("FILE", options.system.project_file, "The project file")->capture_default_str();
+  command->add_option("--data", options.system.data, "Data directory; default: .skerry next to FILE");
+  command->add_option("--database", options.targets.database,
+                      "Move the SQLite databases to this postgres:// URL; PGPASSWORD and ~/.pgpass apply");
+  command->add_option("--kafka", options.targets.kafka, "Move the topics and the groups' positions to this host:port");
+  command->add_option("--etcd", options.targets.etcd, "Move the registry's keys to this URL; SKERRY_ETCD_USER applies");
+  command->add_flag("--dry-run", options.dry_run, "Check both sides and say what would move, without writing");
+  command->add_flag("--replace", options.replaces_rows, "Delete the rows that the services' schemas already hold");
+  command->add_option("--schema", options.schemas, "SERVICE=SCHEMA, for a service that chooses its schema; repeatable")
+      ->allow_extra_args(false);
+  command->add_option("--skip-table", options.skipped_tables, "SERVICE.TABLE to leave behind; repeatable")
+      ->allow_extra_args(false);
+  command->add_option("--timeout", options.timeout, "How long a target may take to answer")->capture_default_str();
+  add_etcd_tls_options(*command, options.system.etcd_ca, options.system.etcd_cert, options.system.etcd_key);
+  add_kafka_property_options(*command, options.system);
+  return command;
+}
+
 int run_rules_command(const CLI::App& command, const RulesOptions& options) {
   if (command.got_subcommand("print"))
     return print_rules(options.project_file.empty() ? "skerry.yaml" : options.project_file);
@@ -434,6 +456,14 @@ std::optional<int> run_service_command(int argc, char** argv) {
   if (command == "sidecar") return run_sidecar({argv + 2, argv + argc});
   if (command == "triggers") return run_triggers_command({argv + 2, argv + argc});
   return std::nullopt;
+}
+
+// Returns the exit code of the first group of commands that has run one.
+template <class... Groups>
+std::optional<int> run_parsed(Groups&... groups) {
+  std::optional<int> exit_code;
+  (void)((exit_code = groups.run()) || ...);
+  return exit_code;
 }
 
 std::string version_text() {
@@ -499,6 +529,8 @@ int main(int argc, char** argv) {
   ConsoleCommands console(app);
   ControlCommands control(app);
   BackupCommands backups(app);
+  MigrateCommand migrate;
+  CLI::App* migrate_command = add_migrate_command(app, migrate);
 
   RulesOptions rules;
   CLI::App* rules_command = add_rules_command(app, rules);
@@ -521,10 +553,8 @@ int main(int argc, char** argv) {
   if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
   if (dashboard_command->parsed()) return run_dashboard(dashboard);
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
+  if (migrate_command->parsed()) return run_migrate(migrate);
   if (mcp_command->parsed()) return serve_mcp(mcp);
-  if (const std::optional<int> exit_code = console.run()) return *exit_code;
-  if (const std::optional<int> exit_code = control.run()) return *exit_code;
-  if (const std::optional<int> exit_code = alerting.run()) return *exit_code;
-  if (const std::optional<int> exit_code = backups.run()) return *exit_code;
+  if (const std::optional<int> exit_code = run_parsed(console, control, alerting, backups)) return *exit_code;
   return run_ctl(ctl);
 }

@@ -49,6 +49,7 @@ PLATFORM: dict[str, set[str]] = {
     "image": {"hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
+    "migration": {"etcd", "kafka", "supervisor", "backup"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check"},
 }
 # The parts of the program that are a Service.
@@ -59,7 +60,7 @@ CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
     "nghttp2/": ("skerry/http/",),
     "librdkafka/": ("skerry/kafka/",),
-    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc"),
+    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/migration/database/sqlite_file.cc"),
     "libpq-fe.h": ("skerry/sql/",),
 }
 
