@@ -50,6 +50,7 @@ PLATFORM: dict[str, set[str]] = {
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
     "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
     "release": {"collector", "dashboard", "terminal", "hosting", "project", "supervisor", "backup", "image"},
+    "migration": {"etcd", "kafka", "supervisor", "backup", "release"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check",
                       "release"},
 }
@@ -61,7 +62,7 @@ CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
     "nghttp2/": ("skerry/http/",),
     "librdkafka/": ("skerry/kafka/",),
-    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc"),
+    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/migration/database/sqlite_file.cc"),
     "libpq-fe.h": ("skerry/sql/",),
 }
 
