@@ -533,7 +533,6 @@ int main(int argc, char** argv) {
   BackupCommands backups(app);
   MigrateCommand migrate;
   CLI::App* migrate_command = add_migrate_command(app, migrate);
-
   RulesOptions rules;
   CLI::App* rules_command = add_rules_command(app, rules);
   DashboardArguments mcp;

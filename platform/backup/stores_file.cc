@@ -25,6 +25,7 @@ void add_service_stores(const DevSettings& settings, const ServiceEntry& service
   }
   if (const sql::Engine engine = sql::engine_of(database); engine != sql::Engine::kSqlite) {
     stores.coupled.insert(engine == sql::Engine::kPostgres ? "PostgreSQL" : "MySQL");
+    stores.on_servers.insert(service.name);
   } else if (database.contains("://") || database.contains("password=")) {
     stores.coupled.insert("the database of " + service.name);
   } else if (!database.empty()) {

@@ -26,8 +26,10 @@ struct Stores {
   std::set<std::string> coupled = {};
   /// The other external engines.
   std::set<std::string> independent = {};
+  /// The services whose database is on a server. An SQLite file that they have is left over.
+  std::set<std::string> on_servers = {};
 };
-BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent))
+BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent, on_servers))
 
 /// Where a service is told to keep its data.
 struct ServiceStorage {

@@ -6,5 +6,5 @@ skerry_library(platform_migration
        database/target_schema.cc
   DEPS skerry::platform_backup skerry::platform_supervisor skerry::etcd skerry::events skerry::kafka skerry::sql
   PRIVATE_DEPS skerry::platform_etcd skerry::platform_kafka_stored_log skerry::idempotency skerry::process skerry::queue
-               skerry::saga skerry::schedule skerry_sqlite
+               skerry::platform_release skerry::saga skerry::schedule skerry_sqlite
   TESTS platform_line_test.cc broker/topic_plan_test.cc database/column_value_test.cc database/table_plan_test.cc)

@@ -204,11 +204,6 @@ Task<> migrate(DevSettings settings, MigrationOptions options, Report report) {
     co_return;
   }
   co_await migration.copy();
-  if (!options.targets.database.empty()) {
-    report.note(
-        "the SQLite files stay, and `skerry ctl outbox`, `scheduled` and `retries` use them unless you pass "
-        "--database");
-  }
   report.line(fmt::format("telemetry and the services' other files stay in {}", settings.data.string()));
   report.line(
       fmt::format("both sides are equal; put this into {}: {}", settings.project_file, platform_line(options.targets)));

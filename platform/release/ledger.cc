@@ -100,6 +100,29 @@ std::filesystem::path stored_program(const std::filesystem::path& data, const st
   return data / kReleasesFolder / service / std::to_string(release.number) / release.file;
 }
 
+// The saved original runs only if the project's file has been overwritten with another release. In its own place, a
+// program finds what lies beside it.
+ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledger, const Release& release,
+                          const OwnProgram& own) {
+  const bool is_successor =
+      release.state == ReleaseState::kCurrent && !ledger.has_content(own.sha256) && own.sha256 != ledger.own_sha256;
+  const bool runs_in_place =
+      release.is_original && !own.sha256.empty() && (own.sha256 == release.sha256 || is_successor);
+  return {release.number, runs_in_place ? own.path : stored_program(data, ledger.status.service, release).string(),
+          ledger.replaces};
+}
+
+Result<LaunchPlan> with_current_release(const std::filesystem::path& data, LaunchPlan plan) {
+  const Result<std::vector<Ledger>> ledgers = read_ledgers(data);
+  if (!ledgers) return fail(ledgers.error());
+  const auto ledger = std::ranges::find_if(*ledgers, [&plan](const Ledger& one) {
+    return one.status.service == plan.entry.name && one.replaces == releasable_program(plan.entry);
+  });
+  if (ledger == ledgers->end()) return plan;
+  const OwnProgram own{plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
+  return with_version(std::move(plan), version_of(data, *ledger, *ledger->current(), own));
+}
+
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
                        const std::filesystem::path& program, Release& release) {
   const std::filesystem::path path = stored_program(data, service, release);

@@ -11,6 +11,7 @@
 
 #include "platform/release/release_status.h"
 #include "platform/release/traffic_shift.h"
+#include "platform/supervisor/launch_plan.h"
 
 namespace skerry::platform::release {
 
@@ -40,7 +41,20 @@ struct Ledger {
 };
 BOOST_DESCRIBE_STRUCT(Ledger, (), (format, status, replaces, own_sha256, shift))
 
+/// The file that the project names. The checksum is empty if it cannot be read.
+struct OwnProgram {
+  std::string path;
+  std::string sha256;
+};
+
+/// What the supervisor is to run for this release.
+ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledger, const Release& release,
+                          const OwnProgram& own);
+
 // The functions below block.
+
+/// The plan as `skerry run` would carry it out: with the current release, if the service has one.
+Result<LaunchPlan> with_current_release(const std::filesystem::path& data, LaunchPlan plan);
 
 std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
                                      const Release& release);

@@ -89,6 +89,19 @@ TEST_F(StoredReleases, a_program_that_the_ledger_does_not_list_is_removed) {
   EXPECT_EQ(read_ledgers(data_)->at(0).current()->number, 1U);
 }
 
+TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replaced) {
+  Ledger ledger = ledger_with_original();
+  ledger.replaces = "todo";
+  try_next(ledger, "");
+  ASSERT_TRUE(write_ledger(data_, ledger));
+  LaunchPlan plan;
+  plan.entry.name = "todo";
+  plan.entry.program = plan.instance.program.program = "todo";
+  EXPECT_EQ(with_current_release(data_, plan)->instance.program.program, data_ / "releases/todo/2/todo");
+  plan.entry.program = plan.instance.program.program = "other";
+  EXPECT_EQ(with_current_release(data_, plan)->instance.program.program, "other");
+}
+
 TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {
   ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
   for (const char* text : {"", "{}", R"({"format": 2})"}) {

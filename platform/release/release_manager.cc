@@ -139,23 +139,10 @@ Task<> ReleaseManager::load() {
       if (!saved) context_.terminal->say("warning: cannot record the rollback: " + saved.error().message());
     }
     const std::string own = co_await own_checksum(&entry);
-    context_.supervisor.set_version(name, version_of(ledger, *ledger.current(), own));
+    const SupervisedService* service = context_.supervisor.find(name);
+    const OwnProgram program{service != nullptr ? service->plan().own_program : "", own};
+    context_.supervisor.set_version(name, version_of(context_.data, ledger, *ledger.current(), program));
   }
-}
-
-// The saved original runs only if the project's file has been overwritten with another release. In its
-// own place, a program finds what lies beside it.
-ProgramVersion ReleaseManager::version_of(const Ledger& ledger, const Release& release,
-                                          const std::string& own_sha256) const {
-  const std::string& name = ledger.status.service;
-  const SupervisedService* service = context_.supervisor.find(name);
-  const bool is_successor =
-      release.state == ReleaseState::kCurrent && !ledger.has_content(own_sha256) && own_sha256 != ledger.own_sha256;
-  const bool runs_in_place = release.is_original && service != nullptr && !own_sha256.empty() &&
-                             (own_sha256 == release.sha256 || is_successor);
-  return {release.number,
-          runs_in_place ? service->plan().own_program : stored_program(context_.data, name, release).string(),
-          ledger.replaces};
 }
 
 Task<std::string> ReleaseManager::own_checksum(Entry* entry) {
@@ -330,8 +317,9 @@ Task<> ReleaseManager::begin(SupervisedService* service, Ledger ledger, std::uin
                                         .phase = request.migrates ? Phase::kMigrating : Phase::kStarting};
   const std::string own = co_await own_checksum(&entry);
   ledger.own_sha256 = own;
-  const ProgramVersion origin = version_of(ledger, *ledger.current(), own);
-  const ProgramVersion target = version_of(ledger, *ledger.find(to), own);
+  const OwnProgram program{service->plan().own_program, own};
+  const ProgramVersion origin = version_of(context_.data, ledger, *ledger.current(), program);
+  const ProgramVersion target = version_of(context_.data, ledger, *ledger.find(to), program);
   co_await save_ledger(&context_, ledger);
   if (scope_ == nullptr) co_await Error::unavailable("the platform is stopping");
   entry.ledger = std::move(ledger);

@@ -52,7 +52,6 @@ class ReleaseManager final : public dashboard::ApiGroup {
   Task<Ledger> store(SupervisedService* service, Ledger ledger, ReleaseRequest* request, std::string actor);
   Task<> begin(SupervisedService* service, Ledger ledger, std::uint32_t to, ReleaseRequest request);
   Task<> carry_out(SupervisedService* service, Entry* entry);
-  ProgramVersion version_of(const Ledger& ledger, const Release& release, const std::string& own_sha256) const;
   Task<std::string> own_checksum(Entry* entry);
   Task<std::vector<dashboard::Problem>> find_problems();
   Entry& entry_of(const std::string& service);

@@ -148,6 +148,7 @@ class Systems(WithTargets):
             self.assertEqual(set(books.completed(self.data)), accepted)
             self.assertEqual(on_events.dead_letter_topics(kafka), [])
             self.assertEqual(books.rows(self.data, "payment", "select 1 from skerry_checkpoints where gap_end > 0"), [])
+            self.assertIn("is on a server", skerry("ctl", "outbox", "list", "order", "--data", self.data, code=1))
             self.assertEqual(ctl("config", "history", "mail", "--etcd", etcd), history)
             self.assertIn("sesame", ctl("config", "get", "mail", "--decrypt", "--etcd", etcd, "--key-file", str(keys)))
         on_events.project(self.folder)

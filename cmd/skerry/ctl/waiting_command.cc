@@ -13,6 +13,7 @@
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/backup/stores_file.h"
 #include "platform/operations/printable_text.h"
 #include "platform/operations/replies.h"
 #include "platform/operations/waiting_view.h"
@@ -44,8 +45,13 @@ Task<std::unique_ptr<sql::Database>> open_service_database(WaitingArguments argu
   constexpr std::string_view kScheme = "sqlite:";
   options.path = std::exchange(options.url, {});
   if (options.path.starts_with(kScheme)) options.path.erase(0, kScheme.size());
-  if (options.path.empty())
+  if (options.path.empty()) {
+    const Result<platform::backup::Stores> stores = platform::backup::read_stores(arguments.data);
+    if (stores && stores->on_servers.contains(arguments.service)) {
+      co_return Error::failed_precondition("the database of {} is on a server: pass its --database", arguments.service);
+    }
     options.path = arguments.data / "services" / arguments.service / (arguments.service + ".db");
+  }
   if (std::error_code ignored; !std::filesystem::is_regular_file(options.path, ignored)) {
     // A mistyped URL may hold a password.
     co_return Error::not_found("{} is not a database file: pass the service's --database",

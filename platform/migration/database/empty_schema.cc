@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 
+#include "platform/release/ledger.h"
 #include "platform/supervisor/launch_plan.h"
 #include "skerry/async/timeout.h"
 #include "skerry/events/internal/event_tables.h"
@@ -73,6 +74,7 @@ Result<std::vector<ProcessOptions>> plan_migrations(const DevSettings& settings,
   std::vector<ProcessOptions> commands;
   for (const ServiceEntry* service : database.entries) {
     Result<LaunchPlan> plan = plan_launch(settings, *service, unused);
+    if (plan) plan = release::with_current_release(settings.data, *std::move(plan));
     if (!plan) return fail(std::move(plan));
     ProcessOptions& command = commands.emplace_back(std::move(plan->instance.program));
     command.arguments.emplace_back("--migrate-only");
