@@ -256,7 +256,7 @@ Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest r
 
 Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, ReleaseRequest* request,
                                    std::string actor) {
-  const LaunchPlan plan = service->plan();
+  const LaunchPlan& plan = service->plan();
   const RunningProcesses processes = processes_of(*service);
   const std::filesystem::path staged = context_.data / request->staged;
   Release added{.file = std::filesystem::path(plan.own_program).filename(),

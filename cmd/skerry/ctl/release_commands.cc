@@ -114,7 +114,8 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
   command
       .add_option("--min-requests", request_.min_requests, "Roll back unless it has handled so many requests or events")
       ->capture_default_str();
-  command.add_flag("!--no-migrate", request_.migrates, "Do not run the program with --migrate-only first");
+  command.add_flag_callback(
+      "--no-migrate", [this] { request_.migrates = false; }, "Do not run the program with --migrate-only first");
   command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
 }
 
@@ -155,7 +156,7 @@ Task<> ReleaseCommands::follow(std::string json, std::string* output) const {
     for (; shown < rollout.notes.size(); ++shown) show_progress(rollout.notes[shown].text);
     if (no_wait_ || rollout.has_ended()) break;
     Result<std::string> next = co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases")).result();
-    if (!next) co_await std::move(next).error().annotate("the outcome is unknown; see skerry ctl releases");
+    if (!next) co_await Error(next.error()).annotate("the outcome is unknown; see skerry ctl releases");
     json = *std::move(next);
     const ServiceReleases now = co_await parse_json<ServiceReleases>(json);
     if (!now.rollout || now.rollout->id != rollout.id)
@@ -202,7 +203,7 @@ Task<> ReleaseCommands::upgrade(std::string* output) const {
     co_await sleep(kProgressPollInterval);
     json = co_await call_dashboard(arguments_, "GET", kUpgradePath).result();
     if (!json && steady_now() - heard_at < kMaxUpgradeSilence) continue;
-    if (!json) co_await std::move(json).error().annotate("skerry has not come back; see its log");
+    if (!json) co_await Error(json.error()).annotate("skerry has not come back; see its log");
     heard_at = steady_now();
     status = co_await parse_json<platform::UpgradeStatus>(*json);
   }
