@@ -46,6 +46,8 @@ struct Handover {
   Endpoints endpoints = {};
   /// "host:port", as it is bound.
   std::string gateway_listen = {};
+  /// If so, a project file without a gateway section is being written, or has lost it by mistake.
+  bool has_routes = false;
   HandedController memory = {};
   HandedController cpu = {};
   std::optional<HandedProcess> stand_in = {};
@@ -57,7 +59,7 @@ struct Handover {
 };
 BOOST_DESCRIBE_STRUCT(Handover, (),
                       (format, is_for_stand_in, program, arguments, previous_program, failure, workers, listeners,
-                       endpoints, gateway_listen, memory, cpu, stand_in, services))
+                       endpoints, gateway_listen, has_routes, memory, cpu, stand_in, services))
 
 /// Takes the handover out of the environment, and offers its sockets to the servers that are yet to start. Unset in a
 /// normal start. Call it before starting any thread.

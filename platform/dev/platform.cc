@@ -362,6 +362,14 @@ Task<> Platform::set_supervised(gateway::SupervisedServices services) {
   co_await gateway_->set_supervised(std::make_shared<gateway::SupervisedServices>(std::move(services)));
 }
 
+Result<> Platform::check_gateway_documents() const {
+  for (const gateway::MechanismState& one : gateway_->states()) {
+    if (one.kind == "configuration" && one.state == "refused")
+      return fail(Error::failed_precondition("the gateway has refused its configuration: {}", one.reason));
+  }
+  return {};
+}
+
 std::chrono::milliseconds Platform::drain_timeout() const {
   return drain_timeout_for(gateway_->gateway().route_summaries());
 }

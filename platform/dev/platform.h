@@ -115,6 +115,8 @@ class Platform {
   bool has_read_only_registry() const { return supervised_ != nullptr; }
   std::string registry_url() const { return endpoints_.registry.value_or(endpoints_.etcd); }
   const std::vector<gateway::Route>& gateway_routes() const { return gateway_->routes(); }
+  /// Fails if the gateway has refused the latest version of a document, which a new gateway would have to start from.
+  Result<> check_gateway_documents() const;
   /// How long the gateway's routes need to finish their requests.
   std::chrono::milliseconds drain_timeout() const;
   /// As it is bound.

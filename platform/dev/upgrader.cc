@@ -113,6 +113,7 @@ Task<std::vector<dashboard::Problem>> Upgrader::problems() {
 // What fails here would keep either version from starting.
 Task<ProjectChanges> Upgrader::check_can_restart() {
   co_await blocking([data = supervisor_.settings()->data] { return backup::check_space(data, 0); });
+  if (platform_ != nullptr) co_await platform_->check_gateway_documents();
   co_return co_await follower_.preview();
 }
 
@@ -175,6 +176,7 @@ Handover Upgrader::describe_platform(const std::vector<UniqueFd>& listeners) con
                     .workers = static_cast<std::uint32_t>(Runtime::current().worker_count()),
                     .endpoints = platform_->endpoints(),
                     .gateway_listen = platform_->gateway_address().to_string(),
+                    .has_routes = !platform_->gateway_routes().empty(),
                     .memory = HandedController::of(settings->options.controllers.memory),
                     .cpu = HandedController::of(settings->options.controllers.cpu)};
   for (const UniqueFd& listener : listeners) handover.listeners.push_back(listener.get());

@@ -4,6 +4,7 @@
 import concurrent.futures
 import contextlib
 import http.client
+import json
 import os
 import pathlib
 import shutil
@@ -42,6 +43,9 @@ class Upgrade(Project):
 
     def environment(self):
         return pathlib.Path(f"/proc/{self.dev.process.pid}/environ").read_bytes()
+
+    def gateway_refuses_the_file(self):
+        return '"refused"' in json.dumps(self.api("/api/gateway/mechanisms"))
 
     @contextlib.contextmanager
     def no_client_notices(self):
@@ -106,6 +110,12 @@ class Upgrade(Project):
             self.install("echo 'unknown key: services'; exit 2")
             self.assertRegex(self.ctl("upgrade", code=1), "exited with code 2: unknown key: services")
             self.wait_for_cause("upgrade/failed", "unknown key")
+            self.install(f"sed -i 's/\"gateway\"/\"x-gateway\"/' {self.folder}/skerry.yaml")
+            self.assertIn("the gateway section is missing", self.ctl("upgrade", code=1))
+            wait_until("the gateway has seen the file", self.gateway_refuses_the_file)
+            self.assertIn("the gateway section is missing", self.ctl("upgrade", code=1))
+            self.save(*SERVICES)
+            wait_until("the gateway has the file again", lambda: not self.gateway_refuses_the_file())
             # This one serves as the stand-in, but cannot open the data.
             self.install(f'[ $$ = {self.dev.process.pid} ] && set -- run "$2" --data /dev/null/data')
             self.assertIn("cannot create the directory /dev/null/data", self.ctl("upgrade", code=1))

@@ -50,6 +50,8 @@ int run_dev(platform::DevOptions options) {
                                                                                 : platform::OutputFormat::kText);
   Result<platform::DevSettings> settings = platform::combine_settings(
       platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
+  if (settings && handover && handover->has_routes && settings->project.gateway.is_null())
+    settings = fail(Error::invalid_argument("{}: the gateway section is missing", options.project_file));
   if (!settings) {
     if (handover) platform::return_to_previous_program(*handover, settings.error());
     print_to(stderr, "skerry {}: {}\n", command, settings.error().message());
