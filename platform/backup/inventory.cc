@@ -97,8 +97,10 @@ class Walk {
     if (!database) return fail(std::move(database));
     entry.kind = *database ? Kind::kDatabase : Kind::kFile;
     entry.bytes = static_cast<std::uint64_t>(status.st_size);
-    // A database is empty while it is created.
-    if (*database || entry.bytes == 0) with_journals_.insert(source);
+    // A database is also empty while it is created, but SQLite discards the journals of an empty one.
+    if (*database) with_journals_.insert(source);
+    if (!*database && entry.bytes == 0 && name.extension() == ".db")
+      found_.warnings.push_back(name.string() + " is empty; if it had data, keep the earlier backups");
     if (*database && !found_.databases.emplace(FileId(status.st_dev, status.st_ino), name).second) {
       return fail(Error::failed_precondition(
           "{} is a second hard link to a database, which SQLite does not support; remove one", source.string()));

@@ -165,6 +165,12 @@ class Contents(WithFolders):
         self.assertEqual([count_in(copy / name) for name in ("current", "old style?.sqlite3", "../b/b.db")], [1] * 3)
         self.assertIn("mount its disk", self.back_up(code=1))
 
+    def test_an_empty_file_hides_no_other_and_an_empty_database_is_reported(self):
+        for name, text in (("trade", ""), ("trade-journal", "sold"), ("lost.db", "")):
+            (self.service / name).write_text(text)
+        self.assertIn("lost.db is empty", skerry("backup", self.backups, "--data", self.data))
+        self.assertEqual([path.read_text() for path in self.backups.rglob("trade-journal")], ["sold"])
+
     def test_a_database_outside_the_data_directory_must_be_moved_back_before_a_start(self):
         outside = self.folder / "outside.db"
         self.database(outside)
