@@ -11,6 +11,7 @@
 #include "platform/backup/inventory.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/restore.h"
+#include "platform/backup/stores_file.h"
 #include "platform/migration/broker/broker_move.h"
 #include "platform/migration/database/database_move.h"
 #include "platform/migration/database/staying_database.h"
@@ -68,6 +69,24 @@ Result<> check_exists(const Path& folder, std::string_view flag) {
       Error::not_found("there is nothing to move in {}; correct --data, or leave out {}", folder.string(), flag));
 }
 
+// Once a system has run on an engine, what it has left in its data directory is out of date.
+Result<> check_not_moved_yet(const Path& data, const Targets& targets, const std::vector<ServiceDatabase>& databases) {
+  const Result<backup::Stores> stores = backup::read_stores(data);
+  if (!stores) return stores.error().code() == Code::kNotFound ? Result<>() : fail(stores.error());
+  const auto has_moved = [&stores](const ServiceDatabase& one) {
+    return !one.file.empty() && stores->on_servers.contains(one.service);
+  };
+  std::string_view flag;
+  if (!targets.etcd.empty() && stores->independent.contains("etcd")) flag = "--etcd";
+  if (!targets.kafka.empty() && stores->coupled.contains("Kafka")) flag = "--kafka";
+  if (!targets.database.empty() && std::ranges::any_of(databases, has_moved)) flag = "--database";
+  if (flag.empty()) return {};
+  return fail(Error::failed_precondition(
+      "the system has last run on an external engine, so the source of {0} is out of date; leave out {0}. To move that "
+      "old data all the same, remove {1}",
+      flag, (data / backup::kStoresFile).string()));
+}
+
 Task<> about(std::string subject, Task<> work) {
   Result<> done = co_await std::move(work).result();
   if (!done) co_await std::move(done).error().annotate(subject);
@@ -79,6 +98,9 @@ class Migration {
       : settings_(settings), options_(options), report_(report) {}
 
   Task<> check() {
+    std::vector<ServiceDatabase> databases;
+    if (!options_.targets.database.empty()) databases = co_await find_databases(settings_, options_.schemas);
+    co_await check_not_moved_yet(settings_.data, options_.targets, databases);
     if (!options_.targets.etcd.empty()) co_await about("registry", check_registry());
     if (!options_.targets.kafka.empty()) co_await about("broker", check_broker());
     co_await check_databases();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/migration/registry_move.h"
 
+#include <algorithm>
+
 #include "platform/backup/discarding_disk.h"
 
 namespace skerry::platform::migration {
@@ -8,6 +10,8 @@ namespace {
 
 // Other programs may share the cluster, so the target's keys outside this prefix matter only if the source has them.
 constexpr const char* kOwnKeys = "/skerry/";
+// Without it, a key that the target lacks has been deleted there, as when an API key is revoked.
+constexpr const char* kUnfinishedKey = "/skerry/unfinished-move";
 
 Error occupied_key(const std::string& key) {
   return Error::failed_precondition(
@@ -29,6 +33,7 @@ Task<RegistryMove::Values> RegistryMove::compare() const {
     if (entry.lease != 0) co_return occupied_key(entry.key);
     found.emplace(std::move(entry.key), std::move(entry.value));
   }
+  const bool is_unfinished = found.erase(kUnfinishedKey) > 0;
   Values shared;
   for (const auto& [key, value] : source_.lasting) {
     if (!key.starts_with(kOwnKeys)) {
@@ -41,6 +46,11 @@ Task<RegistryMove::Values> RegistryMove::compare() const {
     shared.insert(std::move(entry));
   }
   if (!found.empty()) co_return occupied_key(found.begin()->first);
+  const auto is_own = [](const auto& entry) { return entry.first.starts_with(kOwnKeys); };
+  if (is_unfinished || std::ranges::none_of(shared, is_own)) co_return shared;
+  for (const auto& entry : source_.lasting) {
+    if (!shared.contains(entry.first)) co_return occupied_key(entry.first);
+  }
   co_return shared;
 }
 
@@ -61,6 +71,7 @@ void RegistryMove::describe() const {
 // One key at a time keeps the order of their revisions, by which the configuration centre finds its newest schemas.
 Task<> RegistryMove::copy() {
   const Values present = co_await compare();
+  if (present.size() < source_.lasting.size()) (void)co_await target_->put(kUnfinishedKey, "");
   for (const auto& [key, value] : source_.lasting) {
     if (present.contains(key)) continue;
     skerry::etcd::Txn txn;
@@ -73,6 +84,7 @@ Task<> RegistryMove::copy() {
     co_await Error::data_loss("the target has only {} of {} after the copy; stop whatever deletes them", copied.size(),
                               counted(source_.lasting.size(), "key"));
   }
+  (void)co_await target_->remove(kUnfinishedKey);
   report_.line(fmt::format("registry: {} moved and compared, {} under leases left out", counted(copied.size(), "key"),
                            source_.leased));
 }

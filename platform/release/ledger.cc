@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <map>
+#include <ranges>
 
 #include "platform/backup/files.h"
 #include "platform/image/elf_program.h"
@@ -112,15 +113,20 @@ ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledge
           ledger.replaces};
 }
 
-Result<LaunchPlan> with_current_release(const std::filesystem::path& data, LaunchPlan plan) {
+Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan) {
   const Result<std::vector<Ledger>> ledgers = read_ledgers(data);
   if (!ledgers) return fail(ledgers.error());
   const auto ledger = std::ranges::find_if(*ledgers, [&plan](const Ledger& one) {
     return one.status.service == plan.entry.name && one.replaces == releasable_program(plan.entry);
   });
-  if (ledger == ledgers->end()) return plan;
+  if (ledger == ledgers->end()) return std::vector(1, plan);
   const OwnProgram own{plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
-  return with_version(std::move(plan), version_of(data, *ledger, *ledger->current(), own));
+  std::vector<LaunchPlan> plans;
+  for (const Release& release : std::views::reverse(ledger->status.releases)) {
+    if (release.number < ledger->current()->number) continue;
+    plans.push_back(with_version(plan, version_of(data, *ledger, release, own)));
+  }
+  return plans;
 }
 
 Result<> store_program(const std::filesystem::path& data, const std::string& service,

@@ -53,8 +53,9 @@ ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledge
 
 // The functions below block.
 
-/// The plan as `skerry run` would carry it out: with the current release, if the service has one.
-Result<LaunchPlan> with_current_release(const std::filesystem::path& data, LaunchPlan plan);
+/// The plan as `skerry run` would carry it out, and then with each later release that is kept, oldest first: these may
+/// have migrated the database before they were rolled back.
+Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan);
 
 std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
                                      const Release& release);

@@ -93,13 +93,17 @@ TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replace
   Ledger ledger = ledger_with_original();
   ledger.replaces = "todo";
   try_next(ledger, "");
+  try_next(ledger, "it crashed");
   ASSERT_TRUE(write_ledger(data_, ledger));
   LaunchPlan plan;
   plan.entry.name = "todo";
   plan.entry.program = plan.instance.program.program = "todo";
-  EXPECT_EQ(with_current_release(data_, plan)->instance.program.program, data_ / "releases/todo/2/todo");
+  const std::vector<LaunchPlan> plans = *plans_of_releases(data_, plan);
+  ASSERT_EQ(plans.size(), 2U);
+  EXPECT_EQ(plans[0].instance.program.program, data_ / "releases/todo/2/todo");
+  EXPECT_EQ(plans[1].instance.program.program, data_ / "releases/todo/3/todo");
   plan.entry.program = plan.instance.program.program = "other";
-  EXPECT_EQ(with_current_release(data_, plan)->instance.program.program, "other");
+  EXPECT_EQ(plans_of_releases(data_, plan)->at(0).instance.program.program, "other");
 }
 
 TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {

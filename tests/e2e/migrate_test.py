@@ -152,6 +152,9 @@ class Systems(WithTargets):
             self.assertEqual(ctl("config", "history", "mail", "--etcd", etcd), history)
             self.assertIn("sesame", ctl("config", "get", "mail", "--decrypt", "--etcd", etcd, "--key-file", str(keys)))
         on_events.project(self.folder)
+        for flag, target in zip(targets[::2], targets[1::2], strict=True):
+            self.assertIn(f"source of {flag} is out of date", self.migrate(flag, target, "--replace", code=1))
+        (self.data / "stores.json").unlink()
         self.assertIn("--replace", self.migrate("--database", self.postgres.url, code=1))
         self.assertIn("already holds data", self.migrate("--kafka", kafka, code=1))
 
@@ -254,6 +257,30 @@ class Records(WithTargets):
         self.assertEqual(etcdctl(etcd, "get", "--prefix", "").split(),
                          ["/skerry/api-keys/a", "1", "foreign", "2", "own", "1"])
 
+    def test_a_key_that_was_deleted_on_the_target_stays_deleted_unless_the_move_was_unfinished(self) -> None:
+        with server("etcd", self.data / "etcd") as source:
+            for key in "ab":
+                etcdctl(source, "put", f"/skerry/api-keys/{key}", "1")
+        etcd = self.start_etcd()
+        self.migrate("--etcd", etcd)
+        etcdctl(etcd, "del", "/skerry/api-keys/b")
+        self.assertIn("/skerry/api-keys/b is not as in the source", self.migrate("--etcd", etcd, code=1))
+        etcdctl(etcd, "put", "/skerry/unfinished-move", "")
+        self.migrate("--etcd", etcd)
+        self.assertEqual(etcdctl(etcd, "get", "--prefix", "--keys-only", "/").split(),
+                         ["/skerry/api-keys/a", "/skerry/api-keys/b"])
+
+    def test_the_migrations_of_a_release_that_was_rolled_back_move_too(self) -> None:
+        self.project.write_text("services: [{name: moody, program: e2e-moody}]\n")
+        with self.system():
+            for mood, code in (("misspelt", 1), ("migrating", 0)):
+                (self.folder / mood).write_text(f'#!/bin/sh\nMOOD={mood} exec {binary("e2e-moody")} "$@"\n')
+                skerry("ctl", "release", "moody", self.folder / mood, "--step-duration", "0s", "--data", self.data,
+                       code=code)
+            skerry("ctl", "rollback", "moody", "--data", self.data)
+        self.migrate("--database", self.postgres.url)
+        self.assertEqual(self.sql("select count(*) from moody.more"), "0")
+
 
 SQLITE_SCRIPT = """
 create table skerry_migrations as select 1 version, 'first' name;
@@ -350,6 +377,20 @@ class Refusals(WithTargets):
                       "print(d.execute('select * from kinds').fetchall()); signal.pause()", path]) as user:
             user.wait_for("new")
             self.assertIn(f"process {user.pid} still has", self.migrate(*words, code=1))
+
+    def test_a_value_that_a_type_would_change_is_refused(self) -> None:
+        path = self.make_service("exact")
+        words = ("--database", self.postgres.url, "--skip-table", "exact.search")
+        self.sql("create schema exact")
+        for kind, lossy, exact in (("timestamp", "'2024-01-01T10:00:00+02:00'", "'2024-01-01T10:00:00Z'"),
+                                   ("time", "'2024-01-01 10:00:00'", "'10:00:00'"), ("money", "1.005", "1.5"),
+                                   ("float8", "9007199254740993", "9007199254740992"),
+                                   ("name", f"'{'n' * 80}'", "'n'")):
+            self.sql(f"drop table if exists exact.x; create table exact.x (v {kind})")
+            self.change(path, f"drop table if exists x; create table x (v); insert into x values ({lossy})")
+            self.assertIn("would be rounded", self.migrate(*words, "--replace", code=1))
+            self.change(path, f"update x set v = {exact}")
+            self.migrate(*words, "--replace")
 
     def test_wrong_arguments_and_unreachable_targets(self) -> None:
         self.assertIn("name it with --data", skerry(*self.command("--kafka", "a:1"), code=1))

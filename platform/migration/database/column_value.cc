@@ -58,6 +58,10 @@ Result<sql::Value> value_for(const TargetColumn& column, const sql::Value& value
       return refuse("it is a number");
     }
     const auto* real = std::get_if<double>(&value);
+    if (real == nullptr && column.base == "double precision") {
+      const std::int64_t number = std::get<std::int64_t>(value);
+      if (integer_in(sql::Value(static_cast<double>(number))) != number) return refuse("it would be rounded");
+    }
     return sql::Value(real != nullptr ? fmt::format("{}", *real) : std::to_string(std::get<std::int64_t>(value)));
   }
   if (column.base == "bytea") return sql::Value(sql::Blob{*bytes});

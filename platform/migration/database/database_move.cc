@@ -96,6 +96,7 @@ Task<> DatabaseMove::compare(sql::Transaction& tx) {
 }
 
 Task<> DatabaseMove::check_target(sql::Transaction& tx) {
+  co_await tx.script(fmt::format("set local lock_timeout = {}", options_.timeout.count()));
   const std::optional<std::string> table = co_await find_occupied_table(tx);
   if (!table) co_return;
   if (options_.replaces_rows) {

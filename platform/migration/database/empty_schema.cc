@@ -74,12 +74,15 @@ Result<std::vector<ProcessOptions>> plan_migrations(const DevSettings& settings,
   std::vector<ProcessOptions> commands;
   for (const ServiceEntry* service : database.entries) {
     Result<LaunchPlan> plan = plan_launch(settings, *service, unused);
-    if (plan) plan = release::with_current_release(settings.data, *std::move(plan));
     if (!plan) return fail(std::move(plan));
-    ProcessOptions& command = commands.emplace_back(std::move(plan->instance.program));
-    command.arguments.emplace_back("--migrate-only");
-    command.environment["SKERRY_DATABASE"] = url;
-    command.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
+    Result<std::vector<LaunchPlan>> versions = release::plans_of_releases(settings.data, *plan);
+    if (!versions) return fail(std::move(versions));
+    for (LaunchPlan& version : *versions) {
+      ProcessOptions& command = commands.emplace_back(std::move(version.instance.program));
+      command.arguments.emplace_back("--migrate-only");
+      command.environment["SKERRY_DATABASE"] = url;
+      command.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
+    }
   }
   return commands;
 }
@@ -91,7 +94,9 @@ Task<> apply_migrations(std::vector<ProcessOptions> commands, const SqliteFile* 
   Ledger applied;
   for (const ProcessOptions& command : commands) {
     Result<> ran = co_await with_timeout(kMigrationsTimeout, run_to_end(command)).result();
-    if (!ran) co_await std::move(ran).error().annotate(command.program + " --migrate-only");
+    // A later program may be a release that was rolled back because its migrations failed.
+    if (!ran && (&command == &commands.front() || &command == &commands.back()))
+      co_await std::move(ran).error().annotate(command.program + " --migrate-only");
     applied = co_await read_target_ledger(target);
     if (first_missing(wanted, applied) == nullptr) break;
   }

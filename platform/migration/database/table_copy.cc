@@ -32,12 +32,21 @@ std::string shown_key(const sql::Value& value) {
   return text == nullptr ? "NULL" : fmt::format("{:?}", utf8_prefix(*text, kMaxShownKeyBytes));
 }
 
-// A cast rounds or cuts what does not fit, so its result is compared with that of a cast without limits.
-Task<std::vector<ServerForm>> server_forms(sql::Transaction& tx, TargetColumn column, std::vector<std::string> texts) {
+// A cast rounds or cuts what does not fit, so its result is compared with that of a wider one.
+std::string exactness_of(const TargetColumn& column) {
+  if (column.base == "date") return "cast(v as date) = cast(v as timestamp)";
+  if (column.base == "money") return "cast(cast(v as money) as numeric) = cast(v as numeric)";
+  if (column.base == "name") return "cast(cast(v as name) as text) = v";
   std::string is_exact = "true";
-  if (column.is_limited || column.base == "date") {
-    is_exact = fmt::format("cast(v as {}) = cast(v as {})", column.type, column.is_limited ? column.base : "timestamp");
-  }
+  if (column.is_limited) is_exact = fmt::format("cast(v as {}) = cast(v as {})", column.type, column.base);
+  // These drop an offset from UTC, and a date.
+  if (column.base == "timestamp without time zone") is_exact += " and cast(v as timestamp) = cast(v as timestamptz)";
+  if (column.base.starts_with("time with")) is_exact += " and v not like '____-__-__%'";
+  return is_exact;
+}
+
+Task<std::vector<ServerForm>> server_forms(sql::Transaction& tx, TargetColumn column, std::vector<std::string> texts) {
+  const std::string is_exact = exactness_of(column);
   const std::string query = fmt::format(
       "select cast(cast(v as {}) as text) as form, {} as is_exact "
       "from unnest(cast(? as text[])) with ordinality as given (v, n) order by n",
