@@ -10,6 +10,7 @@
 #include "platform/backup/stores_file.h"
 #include "platform/check/project_check.h"
 #include "platform/supervisor/listing.h"
+#include "platform/supervisor/on_worker.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -122,10 +123,7 @@ Task<std::vector<dashboard::Problem>> ProjectFollower::problems() { co_return *p
 
 Task<http::Response> ProjectFollower::answer(bool applies) {
   Result<ProjectChanges> outcome;
-  co_await with_scope([&](Scope& scope) -> Task<> {
-    scope.go_on(worker_, [this, applies, &outcome] { return take(applies, &outcome); });
-    co_return;
-  });
+  co_await on_worker<void>(&worker_, [&] { return take(applies, &outcome); });
   if (!outcome) co_await Error::failed_precondition("the services are unchanged: {}", outcome.error().message());
   http::Response response = http::json(to_json(*outcome));
   if (!applies) co_return std::move(response);

@@ -103,7 +103,7 @@ class Migration {
     co_await check_not_moved_yet(settings_.data, options_.targets, databases);
     if (!options_.targets.etcd.empty()) co_await about("registry", check_registry());
     if (!options_.targets.kafka.empty()) co_await about("broker", check_broker());
-    co_await check_databases();
+    co_await check_databases(std::move(databases));
   }
 
   Task<> describe() {
@@ -147,11 +147,12 @@ class Migration {
     co_await broker_->check(settings_.data / "kafka");
   }
 
-  Task<> check_databases() {
+  /// `found` is empty unless the databases move.
+  Task<> check_databases(std::vector<ServiceDatabase> found) {
     const bool moves = !options_.targets.database.empty();
     const events::internal::MovedEvents* renumbered = broker_ ? broker_->renumbered() : nullptr;
     if (!moves && renumbered == nullptr) co_return;
-    std::vector<ServiceDatabase> found = co_await find_databases(settings_, options_.schemas);
+    if (!moves) found = co_await find_databases(settings_, options_.schemas);
     std::vector<ServiceDatabase> staying = other_databases(found);
     for (const ServiceDatabase& other : staying) {
       if (moves)
