@@ -120,19 +120,23 @@ class Suite(DiscoveryTest):
 
     def test_a_ttl_check_needs_heartbeats_and_another_checker_takes_over(self) -> None:
         self.ctl("instances", "register", "ttl", "a", "127.0.0.1:1", "--check", "ttl", "--check-interval-ms", "1500")
+        # Consul lists a new reason minutes late unless the state changes too, so this one must not expire by itself.
+        self.ctl("instances", "register", "ttl", "b", "127.0.0.1:2", "--check", "ttl", "--check-interval-ms", "600000")
         first = self.checker()
         self.assertRegex(self.wait_for_instance("ttl", "a", healthy=False)["health_reason"], "TTL failed")
         if first:
             self.checker()
             first.close()
 
-        def shows(reason: str, *options: str) -> bool:
-            self.ctl("instances", "heartbeat", "ttl", "a", *options)
-            return bool(re.search(reason, self.listed("ttl")["a"]["health_reason"]))
+        def shows(name: str, reason: str, *options: str) -> bool:
+            self.ctl("instances", "heartbeat", "ttl", name, *options)
+            return bool(re.search(reason, self.listed("ttl")[name]["health_reason"]))
 
-        running.wait_until("the heartbeat counts", lambda: shows("TTL passed"))
-        running.wait_until("the problem is shown", lambda: shows("TTL failed.*disk full", "--fail", "disk full"))
-        self.ctl("instances", "deregister", "ttl", "a")
+        self.wait_for_instance("ttl", "b")
+        running.wait_until("the heartbeats count", lambda: shows("a", "TTL passed") and shows("b", "TTL passed"))
+        running.wait_until("the problem is shown", lambda: shows("b", "TTL failed.*disk full", "--fail", "disk full"))
+        for name in "ab":
+            self.ctl("instances", "deregister", "ttl", name)
 
     def test_a_killed_instance_costs_at_most_one_call_and_expires(self) -> None:
         victim, _ = self.instance("killed", "a"), self.instance("killed", "b")
