@@ -167,9 +167,12 @@ Task<Response> compressed(std::size_t min_bytes, std::size_t max_encoders, Reque
   const std::optional<ContentCoding> coding = internal::choose_coding(request.headers);
   const bool accepts_gzip = coding && internal::accepts_coding(request.headers, ContentCoding::kGzip);
   Response response = co_await next(std::move(request));
-  if (!may_compress(response, min_bytes)) co_return std::move(response);
-  response.headers.add_validated("vary", "accept-encoding");
-  if (coding) encode(response, *coding, accepts_gzip, max_encoders);
+  const bool compresses = may_compress(response, min_bytes);
+  // A cache takes the Vary of these two for that of the whole response.
+  const bool stands_for_one = (response.status == 304 && response.headers.contains("vary")) ||
+                              (response.status == 206 && is_compressible(media_type_of(response.headers)));
+  if (compresses || stands_for_one) response.headers.add_validated("vary", "accept-encoding");
+  if (compresses && coding) encode(response, *coding, accepts_gzip, max_encoders);
   co_return std::move(response);
 }
 

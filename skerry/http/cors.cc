@@ -40,10 +40,21 @@ Policy make_policy(const CorsOptions& options) {
   return policy;
 }
 
+bool covers_origin(std::string_view pattern, std::string_view origin) {
+  const std::size_t scheme_end = pattern.find("://*.");
+  if (scheme_end == std::string_view::npos) return pattern == origin;
+  const std::string_view start = pattern.substr(0, pattern.find('*', scheme_end));
+  const std::string_view end = pattern.substr(start.size() + 1);
+  if (origin.size() < pattern.size() || !origin.starts_with(start) || !origin.ends_with(end)) return false;
+  const std::string_view labels = origin.substr(start.size(), origin.size() - start.size() - end.size());
+  return labels.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-.") == std::string_view::npos;
+}
+
 /// Allows the origin to read the response. `origin` comes from the policy or from a header value.
 void allow_origin(const Policy& policy, std::string_view origin, Headers& headers) {
   if (!policy.every_origin) headers.add_validated("vary", "origin");
-  const bool allowed = policy.every_origin || std::ranges::find(policy.origins, origin) != policy.origins.end();
+  const auto covers = [origin](const std::string& pattern) { return covers_origin(pattern, origin); };
+  const bool allowed = policy.every_origin || std::ranges::any_of(policy.origins, covers);
   if (!allowed || origin.empty()) return;
   (void)headers.set("access-control-allow-origin", policy.every_origin ? "*" : origin);
   if (policy.credentials) (void)headers.set("access-control-allow-credentials", "true");

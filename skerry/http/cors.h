@@ -19,7 +19,7 @@ namespace skerry::http {
 
 struct CorsOptions {
   /// Allowed origins, such as "https://shop.example", with the port unless it is the default. "*" allows any origin,
-  /// for public resources.
+  /// for public resources, and "https://*.shop.example" every subdomain of shop.example.
   std::vector<std::string> origins;
   /// In this list and the next two, "*" stands for every name, also with `credentials`.
   std::vector<std::string> methods = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};

@@ -37,6 +37,21 @@ TEST(Cors, allowed_origin_can_read_responses_and_errors) {
   }
 }
 
+TEST(Cors, a_wildcard_origin_covers_only_subdomains_with_its_scheme_and_port) {
+  Routes routes;
+  routes.use(cors({.origins = {"https://*.shop.example"}, .credentials = true}));
+  routes.get("/users/{id}", answer_user);
+  const auto allowed = [&](std::string_view origin) {
+    return header(send_request(routes, "GET", "/users/1", {{"origin", origin}}), "access-control-allow-origin");
+  };
+  for (const char* origin : {"https://a.shop.example", "https://a.b-1.shop.example"})
+    EXPECT_EQ(allowed(origin), origin);
+  for (const char* origin :
+       {"https://shop.example", "https://.shop.example", "https://ashop.example", "http://a.shop.example",
+        "https://a.shop.example:8443", "https://a.example/.shop.example", "https://*.shop.example"})
+    EXPECT_EQ(allowed(origin), "(none)") << origin;
+}
+
 Response preflight_under(const CorsOptions& options, std::string_view method, std::string_view headers) {
   Routes routes;
   routes.use(cors(options));

@@ -53,9 +53,14 @@ Result<std::string> way_of(const Request& request, bool hidden) {
 }
 
 Validators validators_of(const OpenFile& file) {
-  const timespec& modified = file.status.st_mtim;
-  return {.entity_tag = fmt::format("\"{:x}.{:x}-{:x}\"", modified.tv_sec, modified.tv_nsec, file.status.st_size),
-          .last_modified = std::chrono::sys_seconds(std::chrono::seconds(modified.tv_sec))};
+  // Nix, npm and image builders give every version of a file the same time, from before 1986.
+  constexpr time_t kFirstRealTime = 504'921'600;
+  const bool is_fixed = file.status.st_mtim.tv_sec < kFirstRealTime;
+  const timespec& modified = is_fixed ? file.status.st_ctim : file.status.st_mtim;
+  const std::string inode = is_fixed ? fmt::format("-{:x}", file.status.st_ino) : "";
+  return {
+      .entity_tag = fmt::format("\"{:x}.{:x}-{:x}{}\"", modified.tv_sec, modified.tv_nsec, file.status.st_size, inode),
+      .last_modified = std::chrono::sys_seconds(std::chrono::seconds(modified.tv_sec))};
 }
 
 Response file_body(OpenFile file, int status, ByteRange range) {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/files.h"
 
+#include <fcntl.h>
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
 #include <fstream>
 
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/http/compress.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/testing/http.h"
@@ -60,6 +62,27 @@ TEST_F(Files, serves_content_type_and_validators) {
   write("site/a b.txt", "other");
   EXPECT_EQ(send_request(routes_, "GET", "/f/a%20b.txt", {{"if-none-match", tag}}).body.bytes(), "other");
   EXPECT_EQ(send_request(routes_, "POST", "/f/a%20b.txt").status, 405);
+}
+
+TEST_F(Files, tells_apart_versions_whose_time_a_build_has_fixed) {
+  const auto release = [this](std::string_view text) {
+    write("new", text);
+    const timespec times[] = {{.tv_sec = 1, .tv_nsec = 0}, {.tv_sec = 1, .tv_nsec = 0}};
+    ASSERT_EQ(::utimensat(AT_FDCWD, (root_ / "new").c_str(), times, 0), 0);
+    fs::rename(root_ / "new", root_ / "site/index.html");
+  };
+  release("v1");
+  const std::string tag = header(send_request(serve(), "GET", "/f/"), "etag");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/", {{"if-none-match", tag}}).status, 304);
+  release("v2");
+  EXPECT_EQ(send_request(routes_, "GET", "/f/", {{"if-none-match", tag}}).body.bytes(), "v2");
+}
+
+TEST_F(Files, a_range_varies_like_the_compressed_whole) {
+  routes_.use(compress());
+  const Response part = send_request(serve(), "GET", "/f/a%20b.txt", {{"range", "bytes=0-1"}});
+  EXPECT_EQ(part.status, 206);
+  EXPECT_EQ(header(part, "vary"), "accept-encoding");
 }
 
 TEST_F(Files, blocks_path_traversal) {

@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/number.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/client/exchange.h"
 #include "skerry/http/client/settings.h"
 #include "skerry/http/http1/framing.h"
@@ -23,6 +25,18 @@ bool authenticates_connection(Headers::Field field) {
   const std::string_view scheme = field.value.substr(0, field.value.find_first_of(" \t"));
   return equals_ignoring_case(scheme, "ntlm") || equals_ignoring_case(scheme, "negotiate") ||
          equals_ignoring_case(scheme, "kerberos");
+}
+
+/// A server may say when it closes an idle connection, as Node does. A request sent at that moment would be lost.
+std::chrono::milliseconds idle_timeout_after(const Headers& response, std::chrono::milliseconds usual) {
+  constexpr std::chrono::milliseconds kMargin{1000};
+  for (std::string_view rest = response.get("keep-alive").value_or(""); !rest.empty();) {
+    std::string_view parameter = skerry::trim(take_until(rest, ','));
+    if (!equals_ignoring_case(take_until(parameter, '='), "timeout")) continue;
+    const std::chrono::milliseconds limit = std::chrono::seconds(parse_number<std::uint32_t>(parameter).value_or(0));
+    if (limit.count() > 0) return std::min(usual, std::max(limit - kMargin, limit / 2));
+  }
+  return usual;
 }
 
 /// Handles one request at a time.
@@ -60,11 +74,12 @@ class Http1Client final : public ClientProtocol {
   void read_held();
   void finish_response();
   void fail(const Error& error);
-  void set_idle_deadline() { connection_.set_deadline(steady_now() + settings_.idle_timeout); }
+  void set_idle_deadline() { connection_.set_deadline(steady_now() + idle_timeout_); }
 
   Connection& connection_;
   ClientConnectionEvents& events_;
   const ClientSettings& settings_;
+  std::chrono::milliseconds idle_timeout_ = settings_.idle_timeout;
   ResponseParser parser_;
   std::string held_;
   std::shared_ptr<ClientExchange> exchange_;
@@ -171,10 +186,13 @@ bool Http1Client::take_step(const Http1Step& step) {
   switch (step.event) {
     case Http1Event::kNeedMore:
       return false;
-    case Http1Event::kHead:
+    case Http1Event::kHead: {
       keep_alive_ = parser_.keep_alive();
-      exchange_->on_head(parser_.take_head());
+      ResponseHead head = parser_.take_head();
+      idle_timeout_ = idle_timeout_after(head.headers, settings_.idle_timeout);
+      exchange_->on_head(std::move(head));
       return true;
+    }
     case Http1Event::kData:
       exchange_->inbound().push(step.data);
       return true;

@@ -242,6 +242,24 @@ TEST(ClientHttp1, does_not_reuse_connection_after_connection_close) {
   });
 }
 
+TEST(ClientHttp1, closes_an_idle_connection_by_the_timeout_that_the_server_announces) {
+  run_limited([]() -> Task<> {
+    auto listener = co_await RawListener::open(any_port());
+    Client client({.idle_timeout = 24h});
+    Outcome outcome;
+    co_await send_against(
+        &client, listener.get(), request_to(*listener, "GET"),
+        [](RawListener* server) -> Task<> {
+          auto connection = co_await server->accept();
+          (void)co_await connection->request();
+          co_await connection->send("HTTP/1.1 200 OK\r\nKeep-Alive: max=9, Timeout=1\r\nContent-Length: 0\r\n\r\n");
+          EXPECT_EQ(co_await connection->receive_to_end(), "");
+        },
+        &outcome);
+    EXPECT_TRUE(*outcome);
+  });
+}
+
 TEST(ClientHttp1, unread_response_applies_backpressure) {
   run_limited([]() -> Task<> {
     auto listener = co_await RawListener::open(any_port());

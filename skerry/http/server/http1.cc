@@ -256,7 +256,8 @@ std::unique_ptr<ConnectionProtocol> make_http1_server(Connection& connection, Se
 Http1ResponseOptions Http1Server::response_options(const Response& response) {
   // Too large an unread body closes the connection, and the response must announce that.
   const bool unread = !message_ended_ && parser_.content_length().value_or(0) > received_ + kMaxDiscardedBytes;
-  keep_alive_ = keep_alive_ && !draining_ && !half_closed_ && !continue_expected_ && !unread;
+  // After 421, the client needs another connection, and a pool would offer it this one again.
+  keep_alive_ = keep_alive_ && !draining_ && !half_closed_ && !continue_expected_ && !unread && response.status != 421;
   Http1ResponseOptions options{.keep_alive = keep_alive_, .to_http10 = to_http10_, .date = current_date()};
   if (response.status == 204 || response.status == 304) return options;
   const std::optional<std::uint64_t> size = response.producer ? std::nullopt : response.body.size();
