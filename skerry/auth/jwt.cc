@@ -66,8 +66,14 @@ bool is_for_audience(const Identity& identity, std::string_view type, const std:
 }
 
 Result<> check_claims(const Identity& identity, std::string_view type, const JwtRules& rules) {
-  if (identity.claim("iss") != rules.issuer) return invalid_token("is from another issuer");
-  if (!is_for_audience(identity, type, rules.audience)) return invalid_token("is for another audience");
+  const std::string_view issuer = identity.claim("iss");
+  if (issuer != rules.issuer && (issuer.empty() || !internal::is_listed(rules.other_issuers, issuer)))
+    return invalid_token("is from another issuer");
+  const auto is_for = [&](const std::string& other) {
+    return !other.empty() && is_for_audience(identity, type, other);
+  };
+  if (!is_for_audience(identity, type, rules.audience) && std::ranges::none_of(rules.other_audiences, is_for))
+    return invalid_token("is for another audience");
   if (!rules.token_type.empty() && type != normalized_type(rules.token_type))
     return invalid_token(fmt::format("is not of type {}", rules.token_type));
   for (const auto& [name, value] : rules.required_claims) {

@@ -47,6 +47,10 @@ struct JwtRules {
   std::map<std::string, std::string> required_claims = {};
   /// Lets an authenticator accept tokens with a `cnf` claim. Set it only if something else checks the binding.
   bool accept_bound_tokens = false;
+  /// Accepted as well as `audience`.
+  std::vector<std::string> other_audiences = {};
+  /// Accepted as well as `issuer`, whose keys they must use, as the tenants of Entra ID do.
+  std::vector<std::string> other_issuers = {};
   friend bool operator==(const JwtRules&, const JwtRules&) = default;
 };
 
