@@ -19,7 +19,8 @@ skerry_library(events
        replay/publishing_guard.cc subscriber/replay_control.cc replay/replay_format.cc subscriber/retry_gate.cc
        subscriber/retry_queue.cc dead_letters/retry_topic.cc schedule/schedule.cc schema.cc schemas.cc
        schema/schema_check.cc internal/contract.cc internal/schema_fields.cc bus/pruning.cc
-       dead_letters/letter_format.cc internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
+       dead_letters/letter_format.cc internal/resolutions.cc
+       internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
        storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc bus/unsent_table.cc

@@ -6,9 +6,11 @@
 #include <set>
 #include <utility>
 
+#include "skerry/async/scope.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/dead_letters/redrive_router.h"
 #include "skerry/events/dead_letters/retry_topic.h"
+#include "skerry/events/internal/resolutions.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/producer.h"
@@ -18,6 +20,7 @@ namespace skerry::events {
 namespace {
 
 constexpr std::string_view kSuffix = ".dlq";
+constexpr std::size_t kMaxSettledAtOnce = 128;
 
 /// Reads one partition of a dead letter topic from the start and collects the unresolved letters, at most one for
 /// each event.
@@ -99,18 +102,119 @@ Task<kafka::Record> read_original(kafka::Admin& admin, DeathCertificate death) {
       at.to_string());
 }
 
-Task<> send_back(kafka::Admin& admin, internal::RetryTopic& retries, internal::RedriveRouter& router, DeadLetter letter,
-                 bool with_rest) {
-  if (letter.truncated) letter.record = co_await read_original(admin, letter.death);
-  kafka::Record record = co_await router.route_redrive(redriven(letter));
-  if (with_rest) internal::redrive_rest(record);
-  co_await retries.send(std::move(record));
-}
-
 // The original is gone or too large for the retry topic, or the key has unfinished events elsewhere.
 bool concerns_one_letter(const Error& error) {
   return error.code() == Code::kFailedPrecondition || kafka::internal::is_too_large(error);
 }
+
+/// Calls `settle` with the letters in batches, without those that others have resolved by then. The batches start
+/// small, so that two callers notice each other early.
+Task<> in_batches(std::vector<DeadLetter> letters, internal::Resolutions& resolutions,
+                  std::function<Task<>(std::vector<DeadLetter>)> settle) {
+  std::size_t size = 1;
+  for (auto next = letters.begin(); next != letters.end(); size = std::min(2 * size, kMaxSettledAtOnce)) {
+    co_await resolutions.refresh();
+    std::vector<DeadLetter> batch;
+    for (; next != letters.end() && batch.size() < size; ++next) {
+      if (!resolutions.is_resolved(*next)) batch.push_back(std::move(*next));
+    }
+    co_await settle(std::move(batch));
+  }
+}
+
+/// Sends letters back. Those of different keys travel together; after a failure, a key's later letters stay.
+class LetterSender {
+ public:
+  /// `left_of_key` counts the letters of each key, after whose last the rest of a held key is asked for.
+  LetterSender(kafka::Admin& admin, internal::RetryTopic& retries, internal::RedriveRouter& router,
+               internal::Resolutions& resolutions, std::map<std::string, std::size_t> left_of_key)
+      : admin_(admin),
+        retries_(retries),
+        router_(router),
+        resolutions_(resolutions),
+        left_of_key_(std::move(left_of_key)) {}
+
+  /// Fails if no other letter could be sent either.
+  Task<> send(std::vector<DeadLetter> letters) {
+    for (DeadLetter& letter : letters) {
+      const std::optional<std::string> key = letter.record.key;
+      if (key && std::ranges::count(parcels_, key, &Parcel::key) > 0) co_await flush();
+      if (is_over_) break;
+      if (key && stopped_keys_.contains(*key)) continue;
+      Parcel parcel{.id = fmt::format("dead letter {}:{}", letter.partition, letter.offset),
+                    .key = key,
+                    .resolved = resolution(letter, "redriven")};
+      Result<kafka::Record> record = co_await prepare(std::move(letter)).result();
+      if (record) {
+        parcel.record = *std::move(record);
+        parcels_.push_back(std::move(parcel));
+      } else {
+        note_failure(parcel, std::move(record).error());
+      }
+    }
+    co_await flush();
+    co_await resolutions_.write(std::exchange(resolved_, {}));
+    if (is_over_) co_await outcome();
+  }
+
+  std::size_t count() const { return count_; }
+  Result<> outcome() const { return failure_ ? fail(*failure_) : Result<>(); }
+
+ private:
+  struct Parcel {
+    std::string id;
+    std::optional<std::string> key;
+    kafka::Record resolved;
+    kafka::Record record = {};
+    Result<> sent = {};
+  };
+
+  Task<kafka::Record> prepare(DeadLetter letter) {
+    const auto left = letter.record.key ? left_of_key_.find(*letter.record.key) : left_of_key_.end();
+    const bool with_rest = left != left_of_key_.end() && --left->second == 0 && letter.death.key_held;
+    if (letter.truncated) letter.record = co_await read_original(admin_, letter.death);
+    kafka::Record record = co_await router_.route_redrive(redriven(letter));
+    if (with_rest) internal::redrive_rest(record);
+    (void)co_await retries_.open();
+    co_return record;
+  }
+
+  Task<> send_parcel(Parcel& parcel) { parcel.sent = co_await retries_.send(std::move(parcel.record)).result(); }
+
+  Task<> flush() {
+    co_await with_scope([this](Scope& scope) -> Task<> {
+      for (Parcel& parcel : parcels_) scope.go([this, &parcel] { return send_parcel(parcel); });
+      co_return;
+    });
+    for (Parcel& parcel : std::exchange(parcels_, {})) {
+      if (parcel.sent) {
+        resolved_.push_back(std::move(parcel.resolved));
+        ++count_;
+      } else {
+        note_failure(parcel, std::move(parcel.sent).error());
+      }
+    }
+  }
+
+  void note_failure(const Parcel& parcel, Error error) {
+    if (is_over_) return;
+    is_over_ = !concerns_one_letter(error);
+    if (!failure_ || is_over_) failure_ = std::move(error).annotate(parcel.id);
+    if (parcel.key) stopped_keys_.insert(*parcel.key);
+  }
+
+  kafka::Admin& admin_;
+  internal::RetryTopic& retries_;
+  internal::RedriveRouter& router_;
+  internal::Resolutions& resolutions_;
+  std::map<std::string, std::size_t> left_of_key_;
+  std::vector<Parcel> parcels_;  // at most one per key
+  std::vector<kafka::Record> resolved_;
+  std::set<std::string> stopped_keys_;
+  std::optional<Error> failure_;
+  bool is_over_ = false;
+  std::size_t count_ = 0;
+};
 
 }  // namespace
 
@@ -161,51 +265,46 @@ Task<std::vector<DeadLetter>> DeadLetters::selected(std::string topic, std::stri
 }
 
 Task<std::size_t> DeadLetters::redrive(std::string topic, std::string group, DeadLetterSelection selection) {
+  internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), true);
+  co_await resolutions.start();
   auto letters = co_await selected(topic, group, selection);
   // Counted before the filter, so that no letter that it leaves out is taken along as the rest of its key.
-  std::map<std::optional<std::string>, std::size_t> left_of_key;
-  for (const DeadLetter& letter : letters) ++left_of_key[letter.record.key];
+  std::map<std::string, std::size_t> left_of_key;
+  for (const DeadLetter& letter : letters) {
+    if (letter.record.key && !selection.one) ++left_of_key[*letter.record.key];
+  }
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
-  std::set<std::string> stopped_keys;
-  std::optional<Error> failure;
-  std::size_t count = 0;
-  for (DeadLetter& letter : letters) {
-    const std::optional<std::string> key = letter.record.key;
-    if (key && stopped_keys.contains(*key)) continue;
-    const bool with_rest = --left_of_key[key] == 0 && !selection.one && letter.death.key_held;
-    kafka::Record resolved = resolution(letter, "redriven");
-    const std::string id = fmt::format("dead letter {}:{}", letter.partition, letter.offset);
-    // Send sequentially to preserve order even if a send fails.
-    Result<> sent = co_await send_back(admin_, retries, router, std::move(letter), with_rest).result();
-    if (sent) {
-      co_await producer_.send(std::move(resolved));
-      ++count;
-      continue;
-    }
-    const bool others_may = concerns_one_letter(sent.error());
-    if (!failure || !others_may) failure = std::move(sent).error().annotate(id);
-    if (!others_may) break;
-    if (key) stopped_keys.insert(*key);
-  }
-  if (failure) co_return std::move(*failure).with_detail("redriven", std::to_string(count));
-  co_return count;
+  LetterSender sender(admin_, retries, router, resolutions, std::move(left_of_key));
+  const auto send = [&sender](std::vector<DeadLetter> batch) { return sender.send(std::move(batch)); };
+  Result<> ended = co_await in_batches(std::move(letters), resolutions, send).result();
+  if (ended) ended = sender.outcome();
+  if (!ended) co_return std::move(ended).error().with_detail("redriven", std::to_string(sender.count()));
+  co_return sender.count();
 }
 
 Task<std::size_t> DeadLetters::discard(std::string topic, std::string group, DeadLetterSelection selection) {
+  internal::Resolutions resolutions(producer_, admin_, dead_letter_topic(topic, group), false);
+  co_await resolutions.start();
   auto letters = co_await selected(topic, group, selection);
   if (selection.filter) std::erase_if(letters, std::not_fn(selection.filter));
   internal::RedriveRouter router(admin_, topic, group, letters);
   internal::RetryTopic retries(producer_, admin_, std::move(topic), group);
-  for (const DeadLetter& letter : letters) {
-    if (letter.death.key_held) {
-      kafka::Record record = co_await router.route(discarded(letter));
-      co_await retries.send(std::move(record));
+  std::size_t count = 0;
+  co_await in_batches(std::move(letters), resolutions, [&](std::vector<DeadLetter> batch) -> Task<> {
+    std::vector<kafka::Record> resolved;
+    for (const DeadLetter& letter : batch) {
+      if (letter.death.key_held) {
+        kafka::Record record = co_await router.route(discarded(letter));
+        co_await retries.send(std::move(record));
+      }
+      resolved.push_back(resolution(letter, "discarded"));
     }
-    co_await producer_.send(resolution(letter, "discarded"));
-  }
-  co_return letters.size();
+    co_await resolutions.write(std::move(resolved));
+    count += batch.size();
+  });
+  co_return count;
 }
 
 Task<> DeadLetters::release_key(std::string topic, std::string group, std::string key) {

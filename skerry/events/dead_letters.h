@@ -75,7 +75,7 @@ class DeadLetters {
   /// Sends the selected letters back, in order within each partition, and returns their number. If the call is
   /// interrupted, the next call may resend some; they keep their ids, so inboxes drop the duplicates. A truncated
   /// letter is reread from its original topic. Errors: NOT_FOUND; FAILED_PRECONDITION if the letter is already
-  /// resolved, or is truncated and the original is gone.
+  /// resolved, or is truncated and the original is gone; ABORTED if another call is sending the same letters.
   Task<std::size_t> redrive(std::string topic, std::string group, DeadLetterSelection selection);
   /// Marks the selected letters as resolved and returns their number. Subscribers that hold the key are notified
   /// through the retry topic. Errors: see redrive().

@@ -22,6 +22,8 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/events/bus.h"
+#include "skerry/events/internal/group_pause.h"
+#include "skerry/events/internal/resolutions.h"
 #include "skerry/events/schemas.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/kafka/admin.h"
@@ -392,6 +394,50 @@ TEST_F(EventsOnBroker, a_filter_asks_for_the_rest_of_a_held_key_only_if_it_selec
     const auto sent = co_await admin_->read_range(retries, 0, 100);
     EXPECT_EQ(sent.at(0).header("dlq_redrive_rest"), nullptr);
     EXPECT_NE(sent.at(1).header("dlq_redrive_rest"), nullptr);
+  });
+}
+
+TEST_F(EventsOnBroker, of_two_redrives_at_once_one_stops_and_few_letters_are_sent_twice) {
+  run([this]() -> Task<> {
+    constexpr int kLetters = 60;
+    for (int i = 0; i < kLetters; ++i) co_await write_letter(std::to_string(i % 20), 1, false);
+    events::DeadLetters letters(*producer_, *admin_);
+    for (const int at_once : {2, 1}) {
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        for (int i = 0; i < at_once; ++i) {
+          scope.go([&]() -> Task<> {
+            const Result<std::size_t> count = co_await letters.redrive("orders", "order", {}).result();
+            EXPECT_TRUE(count || count.error().code() == Code::kAborted) << count.error().to_string();
+          });
+        }
+        co_return;
+      });
+    }
+    const kafka::TopicPartition retries{events::retry_topic("orders", "order"), 0};
+    const auto sent = co_await admin_->read_range(retries, 0, 2 * kLetters);
+    std::set<std::int64_t> originals;
+    std::map<std::string, std::int64_t> last_of_key;
+    for (const kafka::Record& record : sent) {
+      const std::int64_t offset = events::redrive_of(record).value().value().died.offset;
+      if (!originals.insert(offset).second) continue;
+      EXPECT_GE(offset, std::exchange(last_of_key[record.key.value_or("")], offset));
+    }
+    EXPECT_EQ(originals.size(), kLetters);
+    EXPECT_LT(sent.size(), kLetters * 3 / 2);
+  });
+}
+
+TEST_F(EventsOnBroker, a_letter_that_is_discarded_during_a_redrive_is_not_sent) {
+  run([this]() -> Task<> {
+    for (const char* key : {"a", "b"}) co_await write_letter(key, 1, false);
+    events::DeadLetters letters(*producer_, *admin_);
+    const std::vector<events::DeadLetter> listed = co_await letters.list("orders", "order");
+    events::internal::Resolutions redrive(*producer_, *admin_, "orders.order.dlq", true);
+    co_await redrive.start();
+    const events::DeadLetterSelection second{.filter = [](const auto& letter) { return letter.record.key == "b"; }};
+    co_await letters.discard("orders", "order", second);
+    co_await redrive.refresh();
+    for (const events::DeadLetter& letter : listed) EXPECT_EQ(redrive.is_resolved(letter), letter.record.key == "b");
   });
 }
 
@@ -878,6 +924,18 @@ TEST_F(EventsOnBroker, a_pause_reaches_every_member) {
         EXPECT_EQ(output, "paused order\nresumed order\n");
       });
     });
+  });
+}
+
+TEST_F(EventsOnBroker, a_stray_record_does_not_end_a_pause) {
+  run([this]() -> Task<> {
+    const kafka::TopicSpec requests{.name = events::internal::pause_topic("order"), .partitions = 1};
+    co_await admin_->ensure_topic(requests);
+    const std::int64_t end = co_await events::internal::write_pause(*producer_, *admin_, "order", true);
+    kafka::Record stray{.topic = requests.name, .value = "hello"};
+    co_await producer_->send(std::move(stray));
+    const events::internal::GroupPause pause = co_await events::internal::read_pause(*admin_, "order", end + 1);
+    EXPECT_TRUE(pause.paused);
   });
 }
 

@@ -32,8 +32,10 @@ struct EventGaps {
   std::vector<EventGap> gaps;
   /// A replay takes older records for handled.
   std::int64_t inbox_retention_hours = 0;
+  /// The age of the oldest event in the outbox, which the same answer carries.
+  std::int64_t outbox_oldest_seconds = 0;
 };
-BOOST_DESCRIBE_STRUCT(EventGaps, (), (gaps, inbox_retention_hours))
+BOOST_DESCRIBE_STRUCT(EventGaps, (), (gaps, inbox_retention_hours, outbox_oldest_seconds))
 
 /// Sorted by group, topic and partition.
 Task<std::vector<EventGap>> list_gaps(sql::Database& database);

@@ -7,6 +7,11 @@
 #include "skerry/events/dead_letters/retry_topic.h"
 
 namespace skerry::events::internal {
+namespace {
+
+constexpr std::int64_t kMaxStrayPauseRecords = 100;
+
+}  // namespace
 
 std::string pause_topic(std::string_view group) {
   std::string name = retry_topic(kPauseTopicPrefix, group);
@@ -18,10 +23,15 @@ Task<GroupPause> read_pause(kafka::Admin& admin, std::string group, std::int64_t
   GroupPause pause{.end = end};
   if (end == 0) co_return pause;
   const kafka::TopicPartition partition{pause_topic(group), 0};
-  const std::vector<kafka::Record> last = co_await admin.read_range(partition, end - 1, end);
-  if (last.empty()) co_return pause;
-  pause.paused = last.front().value == "pause";
-  pause.since = last.front().timestamp;
+  // Anybody can write to a topic by mistake, which must not resume the group.
+  for (std::int64_t offset = end - 1; offset >= std::max<std::int64_t>(0, end - kMaxStrayPauseRecords); --offset) {
+    const std::vector<kafka::Record> read = co_await admin.read_range(partition, offset, offset + 1);
+    if (read.empty()) break;
+    if (read.front().value != "pause" && read.front().value != "resume") continue;
+    pause.paused = read.front().value == "pause";
+    pause.since = read.front().timestamp;
+    break;
+  }
   co_return pause;
 }
 

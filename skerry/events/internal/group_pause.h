@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether an operator has paused a consumer group: the last record of the group's pause topic, which the first pause
+// Whether an operator has paused a consumer group: the last request in the group's pause topic, which the first pause
 // creates. The group subscribes to that topic, so its committed offset there confirms a request. The clients must
 // outlive the tasks.
 #pragma once

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "skerry/base/clock.h"
 #include "skerry/base/json.h"
 #include "skerry/events/internal/event_gaps.h"
 #include "skerry/events/internal/waiting_events.h"
@@ -62,6 +63,13 @@ Task<http::Response> send_all_waiting(WaitingEvents events, http::Request reques
 Task<http::Response> report_gaps(sql::Database& database, std::chrono::hours inbox_retention) {
   EventGaps report{.gaps = {}, .inbox_retention_hours = inbox_retention.count()};
   report.gaps = co_await list_gaps(database);
+  const WaitingEvents outbox(database, WaitingPlace::kOutbox);
+  const WaitingFilter first{.limit = 1};
+  const Result<WaitingPage> oldest = co_await outbox.list(first).result();
+  if (oldest && !oldest->events.empty()) {
+    const std::int64_t now = system_now().time_since_epoch() / std::chrono::milliseconds(1);
+    report.outbox_oldest_seconds = (now - oldest->events.front().time_ms.value_or(now)) / 1000;
+  }
   co_return http::json(to_json(report));
 }
 
