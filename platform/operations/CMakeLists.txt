@@ -10,6 +10,6 @@ skerry_library(platform_operations
        skerry::events skerry::grpc_services skerry::http skerry::kafka skerry::process skerry::queue skerry::saga
        skerry::schedule
   TESTS message_view_test.cc printable_text_test.cc saga_admin_test.cc events/broker_survey_test.cc
-        events/on_demand_test.cc gateway/gateway_routes_test.cc
+        events/on_demand_test.cc gateway/gateway_routes_test.cc waiting/waiting_routes_test.cc
   TEST_DEPS skerry::disk skerry::platform_kafka)
 skerry_header_samples(platform_operations SRC header_samples.cc)

@@ -9,6 +9,7 @@
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/json.h"
+#include "skerry/discovery/internal/activator_metadata.h"
 #include "skerry/http/http_error.h"
 
 namespace skerry::platform {
@@ -80,12 +81,19 @@ void AdminClient::add_host(const discovery::Instance& instance, const Result<Ans
   }
 }
 
+bool AdminClient::is_asleep(const std::string& service) const {
+  return !hosts_.contains(service) && std::ranges::any_of(instances_, [&](const discovery::Instance& one) {
+    return one.service == service && one.metadata.contains(discovery::kActivatorMetadata);
+  });
+}
+
 Error AdminClient::none_found(const std::string& service, bool asked_somebody) const {
   if (!warnings_.empty()) return Error::unavailable("{}", fmt::join(warnings_, "; "));
   std::set<std::string> names;
   for (const discovery::Instance& instance : instances_) names.insert(instance.service);
   if (names.empty()) return Error::not_found("no service is registered");
   if (service.empty()) return Error::not_found("none of the services has {}: {}", subject_, fmt::join(names, ", "));
+  if (is_asleep(service)) return Error::unavailable("{0} is asleep; wake it with `skerry ctl start {0}`", service);
   if (asked_somebody) return Error::not_found("the service {} has no {}", service, subject_);
   return Error::not_found("service {} is not registered; registered services: {}", service, fmt::join(names, ", "));
 }

@@ -38,6 +38,8 @@ class AdminClient {
   const std::vector<std::string>& warnings() const { return warnings_; }
   /// The instances that answered that they do not have the subject.
   const std::vector<discovery::Instance>& without_subject() const { return without_subject_; }
+  /// True if the service is registered only by the stand-in that wakes it.
+  bool is_asleep(const std::string& service) const;
 
  protected:
   static constexpr int kOk = 200;

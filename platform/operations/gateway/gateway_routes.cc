@@ -22,11 +22,14 @@ constexpr auto kFails = dashboard::Severity::kError;
 constexpr auto kDegrades = dashboard::Severity::kWarning;
 
 // A limit that rejects a client works as intended, and the services' own problems include unreachable instances.
-constexpr std::array<GatewayFault, 9> kGatewayFaults{{
+constexpr std::array<GatewayFault, 12> kGatewayFaults{{
     {"circuit_breaker", "open", kFails, "The circuit breaker of ", " is open"},
     {"circuit_breaker", "half_open", kFails, "The circuit breaker of ", " is open"},
     {"load_shedding", "shedding", kFails, "The gateway sheds requests to ", ""},
     {"jwks", "failing", kFails, "The gateway cannot load the keys of ", ""},
+    {"acme", "failing", kFails, "The gateway has no valid certificate for ", ""},
+    {"acme", "renewal_failing", kDegrades, "The gateway cannot renew or store the certificate for ", ""},
+    {"oidc", "failing", kDegrades, "The gateway cannot refresh the sessions of ", ""},
     {"health_check", "unhealthy", kDegrades, "An instance of ", " fails the gateway's health check"},
     {"outlier_detection", "ejected", kDegrades, "The gateway has ejected an instance of ", ""},
     {"configuration", "refused", kDegrades, "The gateway refused the configuration in the ", ""},

@@ -16,6 +16,8 @@ using events::internal::WaitingEvent;
 using events::internal::WaitingFilter;
 using events::internal::WaitingPage;
 
+constexpr std::int64_t kStuckOutboxSeconds = 60;
+
 struct WaitingSelection : Selection {
   WaitingFilter filter = {};
 };
@@ -30,6 +32,26 @@ std::string with_filter(std::string path, const WaitingFilter& filter) {
 
 std::string event_target(events::internal::WaitingPlace place, std::string_view action, std::string_view id) {
   return fmt::format("{}/{}?id={}", place_name(place), action, http::percent_encode(id));
+}
+
+void add_event_problems(const std::string& service, const events::internal::EventGaps& report,
+                        std::vector<dashboard::Problem>& found) {
+  for (const CatchUp& gap : sum_up_gaps(report)) {
+    found.push_back({.id = fmt::format("events/missing/{}/{}/{}", service, gap.group, gap.topic),
+                     .severity = dashboard::Severity::kError,
+                     .title = fmt::format("The database of {} is older than its place in {}", service, gap.topic),
+                     .cause = fmt::format("it lacks up to {}, as after a restore; run `skerry ctl catch-up {}`",
+                                          counted(gap.missing, "event"), service),
+                     .link = page_link({"events", "groups", gap.group}),
+                     .link_text = "Show the group"});
+  }
+  if (report.outbox_oldest_seconds < kStuckOutboxSeconds) return;
+  found.push_back({.id = "events/outbox/" + service,
+                   .title = fmt::format("Events are stuck in the outbox of {}", service),
+                   .cause = fmt::format("the oldest has waited for {}; the service's log has the broker's reason",
+                                        counted(report.outbox_oldest_seconds / 60, "minute")),
+                   .link = page_link({"events", "waiting", service, "outbox"}),
+                   .link_text = "Show the events"});
 }
 
 }  // namespace
@@ -50,19 +72,15 @@ void WaitingRoutes::add_routes(http::Routes& routes) {
 
 Task<Problems> WaitingRoutes::problems() {
   const std::unique_ptr<WaitingAdmin> admin = co_await admins_.connect("");
-  Problems found;
+  const std::lock_guard lock(mutex_);
+  // A service that sleeps cannot be asked, and its database still lacks what it lacked.
+  std::erase_if(reports_, [&](const auto& report) { return !admin->is_asleep(report.first); });
   for (const std::string& service : admin->services()) {
     // A program in another language may answer any path.
-    for (const CatchUp& gap : sum_up_gaps(admin->gaps(service).value_or(events::internal::EventGaps()))) {
-      found.push_back({.id = fmt::format("events/missing/{}/{}/{}", service, gap.group, gap.topic),
-                       .severity = dashboard::Severity::kError,
-                       .title = fmt::format("The database of {} is older than its place in {}", service, gap.topic),
-                       .cause = fmt::format("it lacks up to {}, as after a restore; run `skerry ctl catch-up {}`",
-                                            counted(gap.missing, "event"), service),
-                       .link = page_link({"events", "groups", gap.group}),
-                       .link_text = "Show the group"});
-    }
+    reports_[service] = admin->gaps(service).value_or(events::internal::EventGaps());
   }
+  Problems found;
+  for (const auto& [service, report] : reports_) add_event_problems(service, report, found);
   co_return found;
 }
 

@@ -3,6 +3,8 @@
 // The dashboard's routes under /api/events/waiting, which ask the admin listeners of the registered instances.
 #pragma once
 
+#include <map>
+#include <mutex>
 #include <string>
 
 #include "platform/operations/admin_connector.h"
@@ -19,7 +21,7 @@ class WaitingRoutes final : public dashboard::ApiGroup {
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the services' events"; }
-  /// The databases that are older than their places in the topics.
+  /// The databases that are older than their places in the topics, and the outboxes that are stuck.
   Task<Problems> problems() override;
 
  private:
@@ -32,6 +34,8 @@ class WaitingRoutes final : public dashboard::ApiGroup {
 
   AdminConnector<WaitingAdmin> admins_;
   MessageTypes types_;
+  std::mutex mutex_;
+  std::map<std::string, events::internal::EventGaps> reports_;  // the last of each service
 };
 
 }  // namespace skerry::platform
