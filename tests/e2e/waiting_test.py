@@ -124,6 +124,8 @@ class Courier(operating.Operating):
         [admin] = ["http://" + one["admin_address"] for one in self.shop.instances("courier").values()]
         target = f"/debug/waiting-events/scheduled/discard?id={early['id']}"
         self.assertEqual(running.request(admin, "POST", target, headers={"origin": "http://localhost:1"}).status, 403)
+        for route, status in (("/debug/waiting-events/scheduled", 403), ("/%64ebug/tasks", 403), ("/metrics", 200)):
+            self.assertEqual(running.request(admin, "GET", route, headers={"host": "rebound.example"}).status, status)
         self.ctl("scheduled", "send", "courier", str(early["id"]))
 
         page = self.page("events/waiting")

@@ -94,6 +94,23 @@ bool has_unguarded_grpc(const grpc::Dispatcher& dispatcher, const http::Routes& 
   return false;
 }
 
+Task<http::Response> refuse_host() {
+  co_return http::error_response(
+      Error::permission_denied("on loopback, /debug answers only to localhost and IP addresses in the Host header"));
+}
+
+// A web page can point its own name at 127.0.0.1 and then read the answers.
+http::Handler refuse_rebinding(const std::atomic<bool>& is_local, http::Handler handler) {
+  return [&is_local, handler = std::move(handler)](http::Request&& request) {
+    const bool may_be_debug = request.path().starts_with("/debug") || request.path().contains('%');
+    if (is_local && may_be_debug && !request.authority.empty()) {
+      const Result<http::Authority> server = http::Authority::parse(request.authority);
+      if (!server || (server->host != "localhost" && !net::Address::from_ip(server->host, 0))) return refuse_host();
+    }
+    return handler(std::move(request));
+  };
+}
+
 }  // namespace
 
 ServiceState::ServiceState(std::string service, const std::vector<std::string>& arguments,
@@ -104,7 +121,8 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
-      admin_server_(http::wrap(http::internal::show_private_messages(), admin_routes_.handler())) {
+      admin_server_(http::wrap(http::internal::show_private_messages(),
+                               refuse_rebinding(admin_is_local_, admin_routes_.handler()))) {
   read_options(arguments);
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
@@ -605,8 +623,9 @@ Task<> ServiceState::listen() {
   add_health_routes(admin_routes_, *telemetry_, readiness_);
   add_debug_routes(admin_routes_);
   add_call_route(admin_routes_, grpc_.dispatcher(), listed_channels_);
-  const net::Address admin =
-      co_await naming("--admin", listen_untraced(admin_server_, co_await net::resolve_first(options_.admin)));
+  const net::Address wanted = co_await naming("--admin", net::resolve_first(options_.admin));
+  admin_is_local_ = wanted.is_loopback();
+  const net::Address admin = co_await naming("--admin", listen_untraced(admin_server_, wanted));
   admin_address_ = admin.to_string();
   const net::Address served =
       co_await naming("--listen", server_->listen(co_await net::resolve_first(options_.listen)));

@@ -152,6 +152,7 @@ class ServiceState {
   http::ServerOptions server_options_;
   /// Created by run(), once the options are final.
   std::unique_ptr<http::Server> server_;
+  std::atomic<bool> admin_is_local_ = false;
   http::Server admin_server_;
   /// The value for kRestPathsKey.
   std::string rest_paths_;
