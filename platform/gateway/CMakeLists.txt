@@ -27,10 +27,14 @@ skerry_library(platform_gateway
        routing/publish.cc headers/forwarding_headers.cc
        load_balancing/dns_instances.cc reload/referenced_files.cc limits/address_header.cc
        sampling_threshold.cc
+       auth/credential_places.cc auth/login_cookies.cc auth/oidc_client.cc auth/session_refresher.cc
+       edge/address_lists.cc edge/error_pages.cc edge/size_limits.cc routing/prefix_mapping.cc routing/static_files.cc
+       tls/client_hello.cc tls/tls_front.cc tls/tls_hosts.cc tls/tls_settings.cc tls/tls_stage.cc
+       acme/acme_certificates.cc acme/acme_client.cc acme/acme_settings.cc acme/acme_store.cc acme/x509.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::telemetry
-  PRIVATE_DEPS skerry::auth skerry::config_centres skerry::grpc skerry::grpc_services skerry::process skerry::redis
-               skerry_grpc_services_proto OpenSSL::Crypto
+  PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
+               skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc
@@ -38,12 +42,14 @@ skerry_library(platform_gateway
 
 if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_auth_test SRCS auth/authentication_test.cc auth/bypass_test.cc auth/header_trust_test.cc
+    auth/login_test.cc
     DEPS skerry::auth skerry::platform_gateway_testing)
   skerry_library(platform_gateway_testing SRCS testing/gateway_fixture.cc
     DEPS skerry::platform_gateway skerry::testing GTest::gtest)
   skerry_test(gateway_transcoding_test SRCS transcoding/transcoding_test.cc
     DEPS skerry::grpc_services skerry::grpc_testing skerry::platform_gateway_testing)
   skerry_test(gateway_edge_test SRCS access_log/access_log_test.cc cache/cache_test.cc edge/edge_test.cc
+    edge/site_test.cc tls/tls_test.cc
     DEPS skerry::disk skerry::platform_gateway_testing)
   skerry_test(gateway_protection_test
     SRCS limits/limits_test.cc limits/shared_counters_test.cc protection/protection_test.cc

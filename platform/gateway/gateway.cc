@@ -10,11 +10,17 @@
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
+#include "platform/gateway/listener_flags.h"
+#include "platform/gateway/listener_keys.h"
 #include "platform/gateway/load_balancing/upstream.h"
+#include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/tls/tls_front.h"
+#include "platform/gateway/tls/tls_settings.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
+#include "skerry/async/scope.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -69,7 +75,10 @@ std::set<std::pair<std::string_view, std::string>> metric_labels_of(const Chain&
 
 Result<std::unique_ptr<const Chain>> successor_of(const Chain& previous, GatewayOptions options,
                                                   telemetry::Metrics& metrics) {
+  const Sections& running = previous.options().settings;
   options.server = previous.options().server;
+  options.settings.set(running.get<ListenerKeys>());
+  if (!options.settings.get<TlsKeys>().tls || !running.get<TlsKeys>().tls) options.settings.set(running.get<TlsKeys>());
   return Chain::make(std::move(options), metrics, previous.components());
 }
 
@@ -79,6 +88,18 @@ void retire_removed_series(const Chain& previous, const Chain& next, telemetry::
     if (removed.erase(label) == 0) metrics.restore(label.first, label.second);
   }
   for (const auto& [label, value] : removed) metrics.retire(label, value);
+}
+
+Result<> check_listeners(const GatewayOptions& options) {
+  const std::optional<TlsSettings>& tls = options.settings.get<TlsKeys>().tls;
+  if (tls && !tls->handshake.certificates.empty() && !options.settings.get<ListenerFlags>().certificate.chain.empty())
+    log::warning("--tls-cert replaces gateway.tls.certificates, which are not served");
+  // A dry run knows neither the flags nor the keys that have references.
+  if (tls || options.server.tls || options.settings.get<DryRun>().is_on) return {};
+  for (const auto& [name, listener] : options.settings.get<ListenerKeys>().listeners) {
+    if (listener.tls) return fail(Error::invalid_argument("gateway.listeners.{}.tls: also set gateway.tls", name));
+  }
+  return {};
 }
 
 /// A file that was cut off may still be valid.
@@ -103,6 +124,7 @@ Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
     if (feature.listener == nullptr) continue;
     if (Result<> set = feature.listener(options.settings, options.server); !set) return fail(std::move(set));
   }
+  if (Result<> usable = check_listeners(options); !usable) return fail(std::move(usable));
   telemetry::Metrics& metrics = telemetry::current().metrics();
   Result<std::unique_ptr<const Chain>> chain = Chain::make(std::move(options), metrics, {});
   if (!chain) return fail(std::move(chain));
@@ -110,16 +132,24 @@ Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
 }
 
 Gateway::Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics)
-    : metrics_(metrics),
-      chain_(std::move(first)),
-      server_(http::internal::ScreenedHandler{
-                  .screen =
-                      [this](http::Request& request) {
-                        if (request.headers.contains("tracestate")) screen_trace_state(request, chain()->options());
-                      },
-                  .handler = [this](http::Request&& request) { return Chain::handle(chain(), std::move(request)); },
-                  .has_successor = [this] { return has_successor_.load(); }},
-              chain()->options().server) {}
+    : metrics_(metrics), chain_(std::move(first)) {
+  servers_.push_back(make_server(std::string(kMainListener), true));
+}
+
+std::unique_ptr<http::Server> Gateway::make_server(std::string listener, bool with_tls) {
+  http::ServerOptions options = chain()->options().server;
+  if (chain()->tls()) options.tls = make_tls_front([this] { return chain()->tls(); });
+  if (!with_tls) options.tls = nullptr;
+  http::internal::ScreenedHandler handler{
+      .screen =
+          [this](http::Request& request) {
+            if (request.headers.contains("tracestate")) screen_trace_state(request, chain()->options());
+          },
+      .handler = [this, name = std::move(listener)](
+                     http::Request&& request) { return Chain::handle(chain(), std::move(request), name); },
+      .has_successor = [this] { return has_successor_.load(); }};
+  return std::make_unique<http::Server>(std::move(handler), std::move(options));
+}
 
 Gateway::~Gateway() { stopping_->set(); }
 
@@ -130,21 +160,51 @@ std::shared_ptr<const Chain> Gateway::chain() const {
 }
 
 Task<net::Address> Gateway::listen(net::Address address) {
-  const net::Address bound = co_await server_.listen(address);
-  if (!stopped_) {
-    stopped_ = std::make_shared<Event>();
-    go_named("gateway components", run_components, chain_, stopping_, stopped_);
+  if (stopped_) co_return co_await servers_.front()->listen(address);
+  Result<net::Address> bound = co_await open(address).result();
+  if (!bound) {
+    if (servers_.size() > 1) co_await stop_servers(std::chrono::nanoseconds(0));
+    co_return std::move(bound).error();
   }
+  stopped_ = std::make_shared<Event>();
+  go_named("gateway components", run_components, chain_, stopping_, stopped_);
+  co_return *bound;
+}
+
+Task<net::Address> Gateway::open(net::Address address) {
+  const std::shared_ptr<const Chain> current = chain();
+  std::vector<MechanismState> states;
+  for (const auto& [name, listener] : current->options().settings.get<ListenerKeys>().listeners) {
+    servers_.push_back(make_server(name, listener.tls));
+    Result<net::Address> bound = co_await net::resolve_first(listener.address).result();
+    if (bound) bound = co_await servers_.back()->listen(*bound).result();
+    if (!bound) co_return std::move(bound).error().annotate("gateway.listeners." + name);
+    ports_.push_back(bound->port());
+    const std::string url = (listener.tls ? "https://" : "http://") + bound->to_string();
+    states.push_back({.kind = "listener", .name = name, .state = "active", .details = {{"url", url}}});
+  }
+  const net::Address bound = co_await servers_.front()->listen(address);
+  ports_.push_back(bound.port());
+  listener_states_.set(std::move(states));
   co_return bound;
 }
 
+Task<> Gateway::stop_servers(std::chrono::nanoseconds limit) {
+  if (servers_.size() == 1) co_return co_await servers_.front()->stop(limit);
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    for (const std::unique_ptr<http::Server>& server : servers_)
+      scope.go([&server, limit] { return server->stop(limit); });
+    co_return;
+  });
+}
+
 Task<> Gateway::stop(std::chrono::nanoseconds limit) {
-  co_await server_.stop(limit);
+  co_await stop_servers(limit);
   stopping_->set();
   if (stopped_) co_await stopped_->wait();
 }
 
-bool Gateway::uses_tls() const { return chain()->options().server.tls != nullptr; }
+bool Gateway::uses_tls() const { return chain()->options().server.tls || chain()->tls(); }
 
 Result<> Gateway::reconfigure(GatewayOptions options) {
   const std::lock_guard lock(reconfiguring_);
@@ -172,7 +232,9 @@ Result<> Gateway::set_routes(std::vector<Route> routes) {
   return reconfigure(std::move(options));
 }
 
-Task<http::Response> Gateway::handle(http::Request request) { return Chain::handle(chain(), std::move(request)); }
+Task<http::Response> Gateway::handle(http::Request request) {
+  return Chain::handle(chain(), std::move(request), kMainListener);
+}
 
 std::vector<RouteSummary> Gateway::route_summaries() const {
   const std::shared_ptr<const Chain> current = chain();
@@ -192,7 +254,7 @@ std::vector<RouteSummary> Gateway::route_summaries() const {
 
 std::vector<MechanismState> Gateway::states() const {
   const std::shared_ptr<const Chain> current = chain();
-  std::vector<MechanismState> states;
+  std::vector<MechanismState> states = *listener_states_.get();
   for (const auto& [key, entry] : current->components()) entry.component->report(states);
   std::ranges::sort(states, {}, [](const MechanismState& state) { return std::tie(state.kind, state.name); });
   return states;

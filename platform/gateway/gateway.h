@@ -16,7 +16,7 @@
 // The gateway's own errors use http::error_response(), or grpc-status for gRPC calls: 400 for an ambiguous path
 // (routing/path.h), 404 if no route matches, 405 with an Allow header, 413 if the body exceeds the limit, 502 if the
 // upstream resets the request, 503 if it is unavailable or disconnects before responding, 504 if it times out, and 508
-// for a forwarding loop. Admin paths (/metrics, /health, /ready, /debug) are never forwarded. Every response has
+// for a forwarding loop. Admin paths (/metrics, /health, /ready, /debug) need Route::admin_paths. Every response has
 // x-trace-id, and x-request-id unless the request was rejected before it could be read.
 //
 // A request is retried, up to `max_attempts`, if the upstream cannot have seen it. GET, HEAD and OPTIONS are also
@@ -53,7 +53,8 @@ class Gateway {
   Gateway& operator=(const Gateway&) = delete;
 
   /// Starts serving until stop() and returns the bound address, with the actual port if you passed 0. Fails with
-  /// FAILED_PRECONDITION if the port is in use. May be called for several addresses.
+  /// FAILED_PRECONDITION if a port is in use. May be called for several addresses; the first call also opens the
+  /// `listeners` of the settings.
   Task<net::Address> listen(net::Address address);
   /// Stops accepting requests and waits for those in flight. After `limit`, cancels the rest, both here and upstream.
   Task<> stop(std::chrono::nanoseconds limit);
@@ -61,8 +62,12 @@ class Gateway {
   /// failure.
   void expect_successor() { has_successor_ = true; }
 
-  /// Replaces the configuration for new requests, except for `server`. Connections and requests in flight are not
-  /// affected. Fails like make() and then changes nothing. Call it inside a task, on any worker.
+  /// The ports that listen() has opened.
+  const std::vector<std::uint16_t>& ports() const { return ports_; }
+
+  /// Replaces the configuration for new requests, except for `server`, the listeners and whether they use TLS.
+  /// Connections and requests in flight are not affected. Fails like make() and then changes nothing. Call it inside a
+  /// task, on any worker.
   Result<> reconfigure(GatewayOptions options);
   /// Like reconfigure(), but reads the files that the settings name on the blocking pool. No other change may overlap
   /// it.
@@ -84,6 +89,9 @@ class Gateway {
  private:
   Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics);
   std::shared_ptr<const Chain> chain() const;
+  std::unique_ptr<http::Server> make_server(std::string listener, bool with_tls);
+  Task<net::Address> open(net::Address address);
+  Task<> stop_servers(std::chrono::nanoseconds limit);
 
   telemetry::Metrics& metrics_;
   std::mutex reconfiguring_;
@@ -92,7 +100,10 @@ class Gateway {
   const std::shared_ptr<Event> stopping_ = std::make_shared<Event>();
   std::shared_ptr<Event> stopped_;
   std::atomic<bool> has_successor_{false};
-  http::Server server_;
+  /// The main listener's comes first.
+  std::vector<std::unique_ptr<http::Server>> servers_;
+  std::vector<std::uint16_t> ports_;
+  const Live<std::vector<MechanismState>> listener_states_{std::vector<MechanismState>()};
 };
 
 }  // namespace skerry::platform::gateway

@@ -55,6 +55,8 @@ struct Route {
   bool preserve_host = false;
   /// If false, a gRPC call is a request like any other, with the same limits and timeouts.
   bool grpc = true;
+  /// Whether the route also takes /health, /ready, /metrics and /debug.
+  bool admin_paths = false;
 
   /// The service or the URL, for metrics. Empty if the gateway itself responds.
   const std::string& upstream() const { return url.empty() ? service : url; }

@@ -94,7 +94,8 @@ RouteTable::Match match_of(const RouteTree::Lookup& lookup) {
 
 /// Whether another reading of a path leaves the route `found`.
 bool leaves_route(const RouteTree::Entry& found, const RouteTree::Lookup& reading) {
-  if (is_internal_path(reading.key) || !reading.ambiguity.empty() || !reading.allow.empty()) return true;
+  if (is_internal_path(reading.key) && !found.route->admin_paths) return true;
+  if (!reading.ambiguity.empty() || !reading.allow.empty()) return true;
   if (!found.route->pattern().contains(';')) return reading.found != &found;
   // No reading keeps the route's own semicolon.
   return reading.found != nullptr && reading.found->pattern.segments.size() > found.pattern.segments.size();
@@ -126,13 +127,16 @@ struct RouteTable::Index {
     if (lookup.found != nullptr && is_event_path(key) && !is_event_path(lookup.found->route->pattern())) {
       lookup.found = nullptr;
     }
+    if (is_internal_path(key) && (lookup.found == nullptr || !lookup.found->route->admin_paths)) {
+      lookup.found = nullptr;
+      lookup.allow.clear();
+    }
     return lookup;
   }
 
   RouteTree::Lookup find_by_host(std::string_view method, std::string_view key,
                                  const http::RequestHead& request) const {
     RouteTree::Lookup lookup{.method = method, .key = key, .request = &request};
-    if (is_internal_path(key)) return lookup;
     std::string_view host = by_host.empty() ? "" : host_name(request.authority);
     host.remove_prefix(host.size() - std::min(host.size(), kMaxHostNameBytes));
     for (; !host.empty(); host.remove_prefix(std::min(host.find('.', 1), host.size()))) {

@@ -25,6 +25,7 @@ class Sections {
 
   template <class T>
   void set(T value) {
+    std::erase_if(sections_, [](const auto& section) { return section.first == typeid(T); });
     sections_.emplace(sections_.begin(), typeid(T), std::make_shared<const T>(std::move(value)));
   }
 

@@ -204,7 +204,7 @@ std::string settings_reference() {
 path is relative to the project file. Any value may contain `${{NAME}}` or `${{file:PATH}}`, and a secret may also be
 `file:PATH`. An optional mapping accepts `true` for its defaults and `false` for none. Unknown keys are errors.
 
-These keys change only with a restart: {}.
+These keys change only with a restart: {}. So does adding or removing the `tls` section.
 
 ## Keys of `gateway`
 

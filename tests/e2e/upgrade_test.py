@@ -13,7 +13,7 @@ import threading
 import urllib.parse
 
 from projects import Project, script
-from running import LIMIT_SECONDS, EndToEnd, is_alive, main, wait_until
+from running import LIMIT_SECONDS, EndToEnd, free_address, is_alive, main, wait_until
 from supervision import app
 
 SERVICES = [script("setup", "echo >> setup.runs", once=True), app("web", depends_on=["setup"]),
@@ -103,6 +103,31 @@ class Upgrade(Project):
         self.dev.kill()
         wait_until("the services end with the platform",
                    lambda: not any(is_alive(pid) for pids in before.values() for pid in pids))
+
+    def test_further_listeners_go_on_too(self):
+        def save(address):
+            self.save(app("web"), gateway={"listeners": {"second": {"address": address}},
+                                           "routes": [{"path_prefix": "/web", "service": "web"}]})
+
+        self.assertEqual(self.dev.stop(), 0)
+        address = free_address()
+        save(address)
+        self.start("run", binaries=self.installed.parent)
+        self.dev.endpoints["gateway"] = "http://" + address
+        hold = self.flag("web.hold")
+        with concurrent.futures.ThreadPoolExecutor(2) as pool, self.no_request_fails("/web"):
+            held = pool.submit(self.dev.request, "GET", "/web/hold")
+            self.dev.process.wait_for("holding /web/hold")
+            upgrade = pool.submit(self.ctl, "upgrade")
+            wait_until("it waits for the request", lambda: self.api("/api/project/upgrade")["phase"] == "handing_over")
+            self.assertEqual(self.dev.request("GET", "/web").status, 200)
+            hold.unlink()
+            self.assertEqual(held.result().status, 200)
+            upgrade.result()
+        save(free_address())
+        wait_until("the gateway has seen the file",
+                   lambda: "restart_needed" in json.dumps(self.api("/api/gateway/mechanisms")))
+        self.assertIn("listeners has changed", self.ctl("upgrade", code=1))
 
     def test_a_version_that_cannot_run_leaves_the_old_one_running(self):
         before = self.processes()

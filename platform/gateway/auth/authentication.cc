@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "platform/gateway/auth/auth_keys.h"
+#include "platform/gateway/auth/credential_places.h"
 #include "platform/gateway/auth/oidc_login.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity_headers.h"
@@ -30,7 +31,9 @@ struct AuthenticationStage final : Stage {
     AuthReply reply;
     std::optional<Error> error;
     for (const Entry& entry : entries) {
-      Result<auth::IdentityPtr> identity = co_await entry.provider->authenticate(context, &reply).result();
+      Task<auth::IdentityPtr> checking = entry.settings->also_from ? authenticate_from_places(&entry, context, &reply)
+                                                                   : entry.provider->authenticate(context, &reply);
+      Result<auth::IdentityPtr> identity = co_await std::move(checking).result();
       if (!identity) {
         // An outage outranks a rejection: the credentials may be meant for the provider that is unavailable.
         if (!error || identity.error().code() != Code::kUnauthenticated) error = identity.error();
@@ -44,11 +47,40 @@ struct AuthenticationStage final : Stage {
     }
     if (!context->identity && (error || !admits_anonymous))
       co_return co_await refuse(context, std::move(error), &reply);
+    // Another provider may have accepted the request, and services log their URLs.
+    for (const Entry& entry : entries) {
+      if (entry.settings->also_from) remove_query_credential(*entry.settings->also_from, context->request);
+    }
     if (hides_login_cookies) remove_login_cookies(headers);
-    if (reply.headers.empty()) co_return co_await next(context);
+    if (reply.headers.empty() && reply.websocket_protocol.empty()) co_return co_await next(context);
     http::Response response = co_await next.respond(context);
     for (const auto [name, value] : reply.headers) response.headers.add_validated(name, value);
+    if (reply.is_private) {
+      for (const char* name : {"cache-control", "cdn-cache-control", "surrogate-control"})
+        response.headers.remove(name);
+      response.headers.add_validated("cache-control", "no-store");
+    }
+    if (response.upgrade && !reply.websocket_protocol.empty() && !response.headers.contains("sec-websocket-protocol"))
+      (void)response.headers.add("sec-websocket-protocol", reply.websocket_protocol);
     co_return std::move(response);
+  }
+
+  /// Unless the provider accepts the request, the next one finds it as it was.
+  static Task<auth::IdentityPtr> authenticate_from_places(const Entry* entry, RequestContext* context,
+                                                          AuthReply* reply) {
+    http::RequestHead& head = context->request;
+    http::RequestHead original = head;
+    Result<std::string> protocol =
+        gather_credential(*entry->settings->also_from, credential_source_of(entry->name, *entry->settings), head);
+    Result<auth::IdentityPtr> identity = auth::IdentityPtr();
+    if (protocol) identity = co_await entry->provider->authenticate(context, reply).result();
+    if (identity && *identity) {
+      reply->websocket_protocol = *std::move(protocol);
+      co_return *std::move(identity);
+    }
+    head = std::move(original);
+    if (!protocol) co_return std::move(protocol).error();
+    co_return co_await std::move(identity);
   }
 
   Task<http::Response> refuse(RequestContext* context, std::optional<Error> error, AuthReply* reply) const {

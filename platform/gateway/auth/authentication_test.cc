@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/testing/gateway_fixture.h"
+#include "platform/gateway/testing/auth_fixture.h"
 #include "skerry/auth/password.h"
-#include "skerry/auth/testing/fake_issuer.h"
 #include "skerry/base/encoding.h"
-#include "skerry/http/uri.h"
+#include "skerry/http/websocket.h"
 #include "skerry/net/internal/service_tls_client.h"
 #include "skerry/testing/certificate_authority.h"
-#include "skerry/testing/eventually.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -14,46 +12,6 @@ namespace {
 using auth::FakeIssuer;
 using ::testing::IsNotSubstring;
 using ::testing::IsSubstring;
-
-Task<http::Response> list_fields(http::Request request) {
-  std::string text = co_await request.body.read_all(kMaxFixtureBodyBytes);
-  for (const auto [name, value] : request.headers) text += fmt::format("[{}: {}]", name, value);
-  for (const auto [name, value] : request.body.trailers()) text += fmt::format("[{}: {}]", name, value);
-  co_return http::text(std::move(text));
-}
-
-class GatewayAuth : public ::testing::Test {
- protected:
-  void run(const std::string& yaml, const std::function<Task<>()>& body) {
-    with_gateway(
-        [&](Fixture* fixture) -> Task<> {
-          f = fixture;
-          f->base.server.tls = tls;
-          co_await f->serve("app", list_fields);
-          co_await f->serve("issuer", issuer.handler());
-          co_await f->start_yaml(yaml);
-          co_await body();
-        },
-        2);
-  }
-  /// Follows no redirects.
-  Task<Answer> expect(int status, std::string target, std::initializer_list<http::Headers::Field> headers = {},
-                      std::source_location caller = std::source_location::current()) const {
-    http::Request request = f->request("GET", std::move(target));
-    for (const auto& [name, value] : headers) co_await request.headers.add(name, value);
-    http::Client client({.redirects = {.max = 0}});
-    Answer answer = co_await Fixture::ask(&client, std::move(request));
-    EXPECT_EQ(answer.status, status) << "line " << caller.line() << ": " << answer.body;
-    co_return std::move(answer);
-  }
-  std::string bearer(const auth::Identity& identity) const {
-    return "bearer " + FakeIssuer::token(issuer.key, identity);
-  }
-
-  FakeIssuer issuer;
-  std::shared_ptr<net::TlsServer> tls;
-  Fixture* f = nullptr;
-};
 
 constexpr const char* kTokenRoutes = R"(
 default_access: deny
@@ -104,6 +62,68 @@ routes: [{path: /private, service: app, auth: main}]
     co_await expect(200, "/private", {{"cookie", "jwt=" + token}});
     const Answer answer = co_await expect(401, "/private", {{"authorization", "Bearer " + token}});
     EXPECT_EQ(answer.header("www-authenticate"), "Token");
+  });
+}
+
+constexpr const char* kTokenPlaces = R"(
+auth:
+  main:
+    jwt: {issuer: "http://issuer", audience: [other, shop], other_issuers: [tenant]}
+    timeout: 100s
+    also_from: {header: x-token, scheme: Key, query: access_token, cookie: jwt, websocket_protocol: bearer}
+  prefixed: {jwt: {issuer: "http://issuer", audience: shop}, timeout: 100s, also_from: {websocket_protocol: token.}}
+routes:
+- {path: /private, service: app, auth: main}
+- {path: /chat, service: chat, auth: {any_of: [main, prefixed]}})";
+
+TEST_F(GatewayAuth, moves_a_token_from_other_places_to_its_header) {
+  run(kTokenPlaces, [this]() -> Task<> {
+    co_await f->serve("line", echo_request_line);
+    co_await f->reload_yaml(std::string(kTokenPlaces) +
+                            "\n- {path: /line, service: line, auth: {any_of: [prefixed, main]}}");
+    const std::string token = FakeIssuer::token(issuer.key);
+    const std::string forwarded = "[authorization: Bearer " + token + "]";
+    Answer answer = co_await expect(200, "/private", {{"x-token", "key " + token}, {"cookie", "a=1; jwt=stale"}});
+    for (const std::string& part : {forwarded, std::string("[cookie: a=1]")})
+      EXPECT_PRED_FORMAT2(IsSubstring, part, answer.body);
+    EXPECT_PRED_FORMAT2(IsNotSubstring, "x-token", answer.body);
+    co_await expect(200, "/private", {{"cookie", "jwt=" + token}});
+    answer = co_await expect(200, "/line?a=%2f&access%5Ftoken=" + token + "&b");
+    EXPECT_EQ(answer.body, "GET /line?a=%2f&b line ");
+    answer = co_await expect(200, "/line?access_token=" + token, {{"authorization", "Bearer " + token}});
+    EXPECT_EQ(answer.body, "GET /line line ");
+    co_await expect(401, "/private?access_token=" + token + "&access_token=" + token);
+    co_await expect(401, "/private?access_token=" + token + "%0d%0ax-a:%201");
+    co_await expect(401, "/private?access_token=" + token, {{"authorization", "Bearer wrong"}});
+    for (const auto& [from, audience, status] : {std::tuple("tenant", "other", 200),
+                                                 {"stranger", "shop", 401},
+                                                 {"tenant", "third", 401},
+                                                 {"tenant", "", 401}}) {
+      const std::string other =
+          co_await auth::sign_jwt(issuer.key, {.subject = "u"}, {.issuer = from, .audience = audience});
+      co_await expect(status, "/private?access_token=" + other);
+    }
+  });
+}
+
+TEST_F(GatewayAuth, accepts_a_websocket_with_a_token_among_its_subprotocols) {
+  run(kTokenPlaces, [this]() -> Task<> {
+    co_await f->serve(
+        "chat", http::websocket([](http::WebSocket& socket) { return socket.send("hello"); }, {.protocols = {"chat"}}));
+    const std::string token = FakeIssuer::token(issuer.key);
+    const std::string url = fmt::format("ws://{}/chat", f->address.to_string());
+    using Offer = std::vector<std::string>;
+    const std::pair<Offer, std::string> cases[] = {{{"bearer", token}, "bearer"},
+                                                   {{"bearer", token, "chat"}, "chat"},
+                                                   {{"chat", "token." + token}, "chat"},
+                                                   {{"bearer", "wrong"}, ""},
+                                                   {{"chat"}, ""}};
+    for (const auto& [offer, chosen] : cases) {
+      http::WebSocketClientOptions options;
+      options.protocols = offer;
+      const Result<http::WebSocket> socket = co_await http::WebSocket::connect(url, options).result();
+      EXPECT_EQ(socket ? socket->protocol() : "", chosen);
+    }
   });
 }
 
@@ -293,6 +313,8 @@ TEST(GatewayAuthSettings, mistakes_are_refused_without_quoting_secrets) {
       {"jwt: {issuer: shop, secret: hidden}", "auth: none", "32 bytes"},
       {"jwt: {issuer: shop, public_keys: [hidden]}", "auth: main", "PEM"},
       {"basic: {users: {a: {password_hash: hidden}}}", "auth: main", "bcrypt"},
+      {"client_certificate: true, also_from: {query: a}", "auth: main", "needs api_key"},
+      {"api_key: true, also_from: {scheme: a}", "auth: main", "also set header"},
       {"oidc: {issuer: a, client_id: b, redirect_url: c, cookie_secret: hidden}", "auth: main", "32 bytes"}};
   for (const auto& [provider, route, problem] : cases) {
     const std::string refusal =
@@ -300,117 +322,6 @@ TEST(GatewayAuthSettings, mistakes_are_refused_without_quoting_secrets) {
     EXPECT_PRED_FORMAT2(IsSubstring, problem, refusal);
     EXPECT_PRED_FORMAT2(IsNotSubstring, "hidden", refusal);
   }
-}
-
-class GatewayLogin : public GatewayAuth {
- protected:
-  static std::string settings(const std::string& more = "") {
-    return R"(
-routes: [{path_prefix: /, service: app, auth: web}, {path: /public, service: app}]
-auth:
-  web:
-    timeout: 100s
-    oidc:
-      issuer: http://issuer
-      client_id: shop
-      redirect_url: https://shop.example/callback
-      cookie_secret: 0123456789abcdef0123456789abcdef
-      )" + more;
-  }
-  static std::string first_cookie(const Answer& answer) {
-    const std::string line = answer.header("set-cookie");
-    return line.substr(0, line.find(';'));
-  }
-  void issue(const auth::Claims& claims) {
-    issuer.set("/token",
-               R"({"id_token":")" + FakeIssuer::token(issuer.key, {.subject = "user-1", .claims = claims}) + "\"}");
-  }
-  Task<> start_login(std::string target = "/") {
-    const Answer answer =
-        co_await expect(303, std::move(target), {{"accept", "text/html"}, {"x-forwarded-host", "other.example"}});
-    const http::Uri location = co_await http::Uri::parse(answer.header("location"));
-    const http::Query query = co_await http::Query::parse(location.query);
-    pending = first_cookie(answer);
-    callback = fmt::format("/callback?state={}&code=c", *query.get("state"));
-    nonce = *query.get("nonce");
-    issue({{"nonce", {nonce}}});
-  }
-
-  std::string pending, callback, nonce;
-};
-
-TEST_F(GatewayLogin, a_session_works_only_from_its_own_origin_and_never_reaches_a_service) {
-  run(settings(), [this]() -> Task<> {
-    co_await expect(401, "/");
-    co_await start_login("/@other.example?next=//other.example");
-    Answer answer = co_await expect(303, callback, {{"cookie", pending}});
-    EXPECT_EQ(answer.header("location"), "https://shop.example/@other.example?next=//other.example");
-    for (const char* part : {"__Host-", "Secure", "HttpOnly", "SameSite=Lax"})
-      EXPECT_PRED_FORMAT2(IsSubstring, part, answer.header("set-cookie"));
-    const std::string session = first_cookie(answer);
-    for (const char* path : {"/public", "/"}) {
-      answer = co_await expect(
-          200, path,
-          {{"cookie", "a=1; " + session}, {"cookie", pending + "; b=2"}, {"origin", "https://shop.example"}});
-      EXPECT_PRED_FORMAT2(IsSubstring, "[cookie: a=1; b=2]", answer.body);
-    }
-    EXPECT_PRED_FORMAT2(IsSubstring, "-subject: user-1]", answer.body);
-    co_await expect(403, "/", {{"cookie", session}, {"origin", "https://blog.shop.example"}});
-    co_await expect(401, "/", {{"cookie", session + "A"}});
-    co_await expect(403, "/oauth2/logout", {{"sec-fetch-site", "cross-site"}});
-    answer = co_await expect(303, "/oauth2/logout?redirect=https://other.example");
-    EXPECT_EQ(answer.header("location"), "https://shop.example/");
-    EXPECT_EQ(first_cookie(answer), "__Host-skerry-auth-web=");
-  });
-}
-
-TEST_F(GatewayLogin, the_callback_checks_state_issuer_nonce_and_userinfo) {
-  run(settings("userinfo: true"), [this]() -> Task<> {
-    issuer.set("/userinfo", R"({"sub":"user-1"})");
-    co_await start_login();
-    const std::string other = pending;
-    co_await start_login();
-    co_await expect(401, callback);
-    co_await expect(401, callback, {{"cookie", other}});
-    co_await expect(401, callback, {{"cookie", pending.substr(0, pending.find('=')) + other.substr(other.find('='))}});
-    co_await expect(401, callback + "&iss=other", {{"cookie", pending}});
-    co_await expect(403, callback.substr(0, callback.find('&')) + "&error=access_denied", {{"cookie", pending}});
-    EXPECT_EQ(issuer.calls("/token"), 0);
-    issue({{"nonce", {"other"}}});
-    co_await expect(401, callback, {{"cookie", pending}});
-    issue({{"nonce", {nonce}}, {"azp", {"other"}}});
-    co_await expect(401, callback, {{"cookie", pending}});
-    issuer.set("/token", "");
-    co_await expect(503, callback, {{"cookie", pending}});
-    issue({{"nonce", {nonce}}});
-    co_await expect(303, callback, {{"cookie", other + "; " + pending}});
-    issuer.set("/userinfo", R"({"sub":"user-2"})");
-    co_await expect(401, callback, {{"cookie", pending}});
-  });
-}
-
-TEST_F(GatewayLogin, cookies_are_limited_in_number_size_and_lifetime) {
-  run(settings(), [this]() -> Task<> {
-    std::string abandoned;
-    for (int i = 0; i < 4; ++i) {
-      co_await start_login();
-      abandoned += pending + "; ";
-    }
-    Answer answer = co_await expect(303, "/", {{"accept", "text/html"}, {"cookie", abandoned}});
-    EXPECT_TRUE(
-        answer.headers.get_all("set-cookie").back().starts_with(abandoned.substr(0, abandoned.find('=')) + "=;"));
-    issue({{"nonce", {nonce}}, {"picture", {std::string(5000, 'p')}}});
-    answer = co_await expect(500, callback, {{"cookie", pending}});
-    EXPECT_PRED_FORMAT2(IsSubstring, "session_claims", answer.body);
-    co_await f->reload_yaml(settings("session_claims: [email]\n      session_lifetime: 1s"));
-    answer = co_await expect(303, callback, {{"cookie", pending}});
-    co_await skerry::testing::eventually(
-        [&]() -> Task<bool> {
-          const Answer later = co_await f->get("/", {{"cookie", first_cookie(answer)}});
-          co_return later.status == 401;
-        },
-        {.poll_interval = std::chrono::milliseconds(20)});
-  });
 }
 
 }  // namespace

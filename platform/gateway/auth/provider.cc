@@ -125,7 +125,8 @@ MadeProvider make_auth_provider(const GatewayOptions& options, const std::string
     connection.tls = *std::move(tls);
   }
   if (settings.jwt) return make_jwt_provider(name, *settings.jwt, connection);
-  if (settings.oidc) return std::make_shared<OidcLogin>(name, *settings.oidc, connection);
+  if (settings.oidc)
+    return std::make_shared<OidcLogin>(name, *settings.oidc, connection, options.server.http1.max_head_bytes);
   if (settings.forward) return std::make_shared<ForwardAuth>(*settings.forward, connection);
   if (settings.api_key) {
     std::string header = settings.api_key->header;

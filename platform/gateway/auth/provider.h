@@ -23,6 +23,10 @@ struct AuthReply {
   std::optional<http::Response> refusal;
   /// Added to the upstream's response.
   http::Headers headers;
+  /// A browser drops a WebSocket unless the response has one of the subprotocols that it offered.
+  std::string websocket_protocol;
+  /// The headers carry a session, which a cache in front of the gateway must not hand to others.
+  bool is_private = false;
 };
 
 /// The first three functions behave like those of auth::Authenticator.

@@ -14,6 +14,10 @@ namespace skerry::platform::gateway {
 namespace {
 
 constexpr std::size_t kBcryptHashBytes = 60;
+constexpr std::string_view kOtherIssuersText = "Further values of `iss`, from issuers with the same keys.";
+constexpr std::string_view kOwnLoginParameters[] = {"client_id",     "code_challenge", "code_challenge_method",
+                                                    "nonce",         "redirect_uri",   "response_mode",
+                                                    "response_type", "scope",          "state"};
 constexpr std::string_view kBoundTokensText = "Accepts tokens with `cnf`, whose binding something else must check.";
 
 void add_token_rule(Fields& fields, std::string_view key, std::string& value, std::string_view text) {
@@ -51,7 +55,19 @@ Result<> check_auth_header_names(std::string_view field, const std::vector<std::
 
 void JwtSettings::declare(Fields& fields) {
   fields.required("issuer", rules.issuer, "The token's `iss`. Its keys are discovered unless a source is given.");
-  fields.add("audience", rules.audience, "Must be in the token's `aud`. If unset, a token must have no audience.");
+  fields.add("other_issuers", rules.other_issuers, kOtherIssuersText);
+  const SettingValue audience = fields.custom<std::string, std::vector<std::string>>(
+      "audience", "One of these must be in the token's `aud`. If unset, a token must have no audience.");
+  if (audience.is_list()) {
+    read_setting(audience, rules.other_audiences);
+  } else if (audience.is_set() || (audience.is_written() && fields.rules().needs_values)) {
+    audience.read(rules.audience);
+  }
+  std::erase(rules.other_audiences, "");
+  if (!rules.other_audiences.empty()) {
+    rules.audience = rules.other_audiences.front();
+    rules.other_audiences.erase(rules.other_audiences.begin());
+  }
   add_token_rule(fields, "token_type", rules.token_type,
                  "If set, the token's `typ` header must be this, such as `at+jwt`.");
   fields.add("required_claims", rules.required_claims,
@@ -140,6 +156,28 @@ Result<> ForwardAuthSettings::validate() const {
   return failed.result();
 }
 
+void OidcEndpoints::declare(Fields& fields) {
+  fields.add("authorization", authorization, "Where browsers sign in.");
+  fields.add("token", token, "Where the gateway redeems a code.");
+  fields.add("jwks", jwks, "The signing keys. With this, the gateway does not read the discovery document.");
+  fields.add("userinfo", userinfo, "The UserInfo endpoint.");
+  fields.add("end_session", end_session, "Where browsers sign out. May have a query.");
+}
+
+Result<> OidcEndpoints::validate() const {
+  FailedChecks failed;
+  for (const auto& [key, url] : {std::pair("authorization", authorization),
+                                 {"token", token},
+                                 {"jwks", jwks},
+                                 {"userinfo", userinfo},
+                                 {"end_session", end_session}}) {
+    if (!url.empty()) failed.check(check_provider_url(key, url));
+  }
+  if (!jwks.empty() && (authorization.empty() || token.empty()))
+    failed.refuse("jwks", "this turns discovery off, so also set authorization and token");
+  return failed.result();
+}
+
 void OidcSettings::declare(Fields& fields) {
   fields.required("issuer", issuer, "The identity provider's issuer URL.");
   fields.required("client_id", client_id, "The gateway's client ID at the identity provider.");
@@ -153,6 +191,15 @@ void OidcSettings::declare(Fields& fields) {
   fields.add("logout_path", logout_path, "The path that ends the session.");
   fields.add("post_logout_url", post_logout_url, "Where the browser goes after logout.");
   fields.add("trusted_origins", trusted_origins, "Other origins whose pages may use the session.");
+  fields.add("other_origins", other_origins,
+             "Further origins of the site. Each has its own callback, at the same path.");
+  fields.add("other_issuers", other_issuers, kOtherIssuersText);
+  fields.add("client_auth", client_auth, "How the gateway sends the client secret.");
+  fields.add("endpoints", endpoints, "URLs that replace those of the discovery document.");
+  fields.add("parameters", parameters, "Further parameters of the login request, such as `audience` or `prompt`.");
+  fields.add("refresh", refresh, "Refreshes the tokens and claims, and ends a session that the provider has ended.");
+  fields.add("pass_access_token", pass_access_token, "Sends the access token upstream in `Authorization`.");
+  fields.add("logout_hint", logout_hint, "Keeps the ID token, and sends it as `id_token_hint` at logout.");
   declare_claim_names(fields, claim_names);
 }
 
@@ -167,6 +214,42 @@ Result<> OidcSettings::validate() const {
   failed.check(check_provider_url("issuer", issuer));
   failed.check(check_provider_url("redirect_url", redirect_url));
   if (!post_logout_url.empty()) failed.check(check_provider_url("post_logout_url", post_logout_url));
+  for (const std::string& origin : other_origins) {
+    const Result<http::Uri> uri = http::Uri::parse(origin);
+    if (!uri || uri->target() != "/" || !redirect_url.starts_with(uri->scheme + ':'))
+      failed.refuse("other_origins", "expected origins such as https://shop.example, with the scheme of redirect_url");
+  }
+  for (const auto& [name, value] : parameters) {
+    if (std::ranges::count(kOwnLoginParameters, name) > 0) failed.refuse("parameters", "the gateway manages " + name);
+  }
+  if (userinfo && !endpoints.jwks.empty() && endpoints.userinfo.empty())
+    failed.refuse("userinfo", "without discovery, also set endpoints.userinfo");
+  return failed.result();
+}
+
+void CredentialPlaces::declare(Fields& fields) {
+  fields.add("header", header, "A header.");
+  fields.add("scheme", scheme,
+             "The word before the credential in that header. By default, `Bearer` in `authorization`.");
+  fields.add("query", query, "A query parameter, such as `access_token`.");
+  fields.add("websocket_protocol", websocket_protocol,
+             "The subprotocol that the credential follows. If it ends in a dot, the start of the subprotocol.");
+  fields.add("cookie", cookie, "A cookie.");
+}
+
+Result<> CredentialPlaces::validate() const {
+  FailedChecks failed;
+  for (const auto& [key, word] : {std::pair("header", header),
+                                  {"scheme", scheme},
+                                  {"query", query},
+                                  {"websocket_protocol", websocket_protocol},
+                                  {"cookie", cookie}}) {
+    if (!word.empty() && !http::is_valid_field_name(word)) failed.refuse(key, "expected one word without spaces");
+  }
+  if (is_framing_header(header)) failed.refuse("header", "the gateway manages this header");
+  if (!scheme.empty() && header.empty()) failed.refuse("scheme", "also set header");
+  if (*this == CredentialPlaces())
+    failed.check(fail(Error::invalid_argument("set header, query, websocket_protocol or cookie")));
   return failed.result();
 }
 
@@ -178,6 +261,7 @@ void ProviderSettings::declare(Fields& fields) {
   fields.add("introspection", introspection, "Asks the identity provider about bearer tokens.");
   fields.add("forward", forward, "Lets an external service decide.");
   fields.add("oidc", oidc, "Signs browsers in with OpenID Connect.");
+  fields.add("also_from", also_from, "Further places for a token or an API key, in order of precedence.");
   fields.add("forward_claims", forward_claims, "The claims that services receive in `x-skerry-auth-claims`.");
   fields.add("timeout", timeout, "The timeout for each call to the identity provider or external service.");
   fields.add("ca", ca, "The CAs for those calls, instead of the system's.");
@@ -191,6 +275,8 @@ Result<> ProviderSettings::validate() const {
     failed.check(fail(Error::invalid_argument(
         "set exactly one of jwt, api_key, basic, client_certificate, introspection, forward and oidc")));
   }
+  if (also_from && !api_key && !introspection && (!jwt || jwt->source.header.empty()))
+    failed.refuse("also_from", "needs api_key, introspection, or jwt with a header");
   if (timeout.count() <= 0) failed.refuse("timeout", "must be positive");
   return failed.result();
 }

@@ -77,6 +77,18 @@ struct ForwardAuthSettings {
   bool operator==(const ForwardAuthSettings&) const = default;
 };
 
+enum class ClientAuthMethod : std::uint8_t { kClientSecretBasic, kClientSecretPost };
+BOOST_DESCRIBE_ENUM(ClientAuthMethod, kClientSecretBasic, kClientSecretPost)
+
+/// An empty URL is taken from the discovery document.
+struct OidcEndpoints {
+  std::string authorization, token, jwks, userinfo, end_session;
+
+  void declare(Fields& fields);
+  Result<> validate() const;
+  bool operator==(const OidcEndpoints&) const = default;
+};
+
 struct OidcSettings {
   std::string issuer;
   std::string client_id;
@@ -91,10 +103,27 @@ struct OidcSettings {
   std::string post_logout_url;
   std::vector<std::string> trusted_origins;
   auth::ClaimNames claim_names;
+  std::vector<std::string> other_origins;
+  std::vector<std::string> other_issuers;
+  ClientAuthMethod client_auth = ClientAuthMethod::kClientSecretBasic;
+  OidcEndpoints endpoints;
+  std::map<std::string, std::string> parameters;
+  bool refresh = false;
+  bool pass_access_token = false;
+  bool logout_hint = false;
 
   void declare(Fields& fields);
   Result<> validate() const;
   bool operator==(const OidcSettings&) const = default;
+};
+
+/// Further places for a provider's token or key. Each may be empty.
+struct CredentialPlaces {
+  std::string header, scheme, query, websocket_protocol, cookie;
+
+  void declare(Fields& fields);
+  Result<> validate() const;
+  bool operator==(const CredentialPlaces&) const = default;
 };
 
 struct ProviderSettings {
@@ -105,6 +134,7 @@ struct ProviderSettings {
   std::optional<IntrospectionSettings> introspection;
   std::optional<ForwardAuthSettings> forward;
   std::optional<OidcSettings> oidc;
+  std::optional<CredentialPlaces> also_from;
   std::vector<std::string> forward_claims;
   std::chrono::milliseconds timeout = auth::ProviderConnection().timeout;
   FilePath ca;

@@ -10,6 +10,7 @@
 #include "platform/gateway/openapi/openapi_stage.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/tls/tls_hosts.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
@@ -69,7 +70,7 @@ class UnroutedStage final : public Stage {
 }  // namespace
 
 Chain::Chain(GatewayOptions options, telemetry::Metrics& metrics)
-    : options_(std::move(options)),
+    : options_(std::make_shared<GatewayOptions>(std::move(options))),
       requests_(metrics.counters("gateway_requests_total", "Requests handled, by route and response status",
                                  {"route", "status"})),
       in_flight_(metrics.gauge("gateway_requests_in_flight", "Requests currently in flight")) {}
@@ -78,34 +79,40 @@ Result<std::unique_ptr<const Chain>> Chain::make(GatewayOptions options, telemet
                                                  const Components& previous) {
   if (!options.resolver) return fail(Error::invalid_argument("GatewayOptions::resolver is required"));
   std::unique_ptr<Chain> chain(new Chain(std::move(options), metrics));
-  Setup setup(chain->options_, metrics, previous, chain->components_);
+  Setup setup(*chain->options_, metrics, previous, chain->components_);
   Result<> built = chain->build(setup);
   if (built) built = chain->check_advertised_routes(metrics);
   if (!built) return fail(std::move(built));
+  chain->options_->routes = std::vector<Route>();
   return chain;
 }
 
 Result<> Chain::build(Setup& setup) {
-  for (Route& route : options_.routes) {
+  for (Route& route : options_->routes) {
     Result<> loaded = load_upstream_tls(setup, route);
     if (!loaded) return fail(std::move(loaded).error().annotate("route " + route.pattern()));
   }
-  Result<RouteTable> table = RouteTable::make(options_.routes);
+  Result<RouteTable> table = RouteTable::make(options_->routes);
   if (!table) return fail(std::move(table));
   table_ = *std::move(table);
+  Result<std::shared_ptr<const TlsHosts>> tls = TlsHosts::of(setup);
+  if (!tls) return fail(std::move(tls));
+  tls_ = *std::move(tls);
   std::vector<StagePtr> common;
   for (const Feature& feature : all_features()) {
     Result<StagePtr> stage = feature.gateway_stage != nullptr ? feature.gateway_stage(setup) : nullptr;
     if (!stage) return fail(std::move(stage));
     if (*stage) common.push_back(*std::move(stage));
   }
-  lanes_ = std::vector<Lane>(table_.size());
-  for (std::size_t i = 0; i < lanes_.size(); ++i) {
-    const Route& route = table_.routes()[i];
-    lanes_[i].stages = common;
+  for (const Route& route : table_.routes()) {
+    const auto lane = std::make_shared<Lane>();
+    lane->options = options_;
+    lane->route = route;
+    lane->stages = common;
+    lanes_.push_back(lane);
     // answer_feature() ends the chain of a route without an upstream.
     Result<> added =
-        add_stages(route.upstream().empty() ? request_features() : all_features(), setup, route, lanes_[i].stages);
+        add_stages(route.upstream().empty() ? request_features() : all_features(), setup, lane->route, lane->stages);
     if (!added) return fail(std::move(added).error().annotate("route " + route.id));
   }
   Result<StagePtr> openapi = make_openapi_stage(setup, table_);
@@ -118,8 +125,8 @@ Result<> Chain::build(Setup& setup) {
 /// A route without a path takes effect when its service advertises paths, which is too late to refuse its settings.
 Result<> Chain::check_advertised_routes(telemetry::Metrics& metrics) const {
   Components discarded;
-  Setup setup(options_, metrics, components_, discarded);
-  for (const Route& route : options_.routes) {
+  Setup setup(*options_, metrics, components_, discarded);
+  for (const Route& route : options_->routes) {
     if (!route.pattern().empty() || route.optional) continue;
     Route sample = route;
     sample.path_prefix = "/";
@@ -156,19 +163,23 @@ Result<RouteTable::Match> Chain::match(const http::Request& request) const {
   return found;
 }
 
-Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Request request) {
+Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Request request,
+                                   std::string_view listener) {
   const Chain& self = *chain;
   const auto context = std::make_shared<ClientRequest>(self.in_flight_);
-  context->chain = std::move(chain);
+  context->configuration = std::move(chain);
+  context->listener = listener;
   context->request = std::move(request);
-  note_arrival(*context, self.options_);
+  note_arrival(*context, *self.options_);
   context->match = self.match(context->request);
   const Lane* lane = &self.unrouted_;
+  const std::shared_ptr<const Lane>* routed = nullptr;
   std::string_view label = "none";
   if (const Route* route = context->match ? context->match->route : nullptr) {
-    lane = &self.lanes_[static_cast<std::size_t>(route - self.table_.routes().data())];
-    label = route->name;
-    context->route = route;
+    routed = &self.lanes_[static_cast<std::size_t>(route - self.table_.routes().data())];
+    lane = routed->get();
+    label = lane->route.name;
+    context->route = &lane->route;
     context->is_grpc = context->is_grpc && route->grpc;
     context->request.parameters = std::move(context->match->parameters);
     context->request.set_route(label);
@@ -186,6 +197,8 @@ Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Req
   if (span.valid()) (void)response->headers.set("x-trace-id", span.trace_id.to_hex());
   lane->responses.count(self.requests_, label,
                         context->is_grpc && context->last_error ? context->error_status : response->status);
+  // A stream may outlive many reloads, and must not keep all routes of its time. This may destroy `self`.
+  if (routed != nullptr && context.use_count() > 1) context->configuration = std::shared_ptr<const void>(*routed);
   co_return std::move(*response);
 }
 

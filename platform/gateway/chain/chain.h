@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A Chain is one loaded configuration: the route table and each route's stages (stage/features.cc has their order). A
-// reload builds a new one, and a request keeps the one that it started with. Thread-safe.
+// reload builds a new one, and a request keeps the one that it started with. A stream keeps only its own route's part.
+// Thread-safe.
 #pragma once
 
 #include <memory>
@@ -15,6 +16,8 @@
 
 namespace skerry::platform::gateway {
 
+class TlsHosts;
+
 class Chain {
  public:
   /// Takes over the `previous` components whose settings are unchanged.
@@ -22,14 +25,21 @@ class Chain {
                                                    const Components& previous);
 
   /// Routes the request and runs its stages. Errors become responses.
-  static Task<http::Response> handle(std::shared_ptr<const Chain> chain, http::Request request);
+  static Task<http::Response> handle(std::shared_ptr<const Chain> chain, http::Request request,
+                                     std::string_view listener);
 
-  const GatewayOptions& options() const { return options_; }
+  /// Without the routes.
+  const GatewayOptions& options() const { return *options_; }
+  /// Null unless the `tls` section is in use.
+  const std::shared_ptr<const TlsHosts>& tls() const { return tls_; }
   std::span<const Route> routes() const { return table_.routes(); }
   const Components& components() const { return components_; }
 
  private:
   struct Lane {
+    /// The stages refer to these two.
+    std::shared_ptr<const GatewayOptions> options;
+    Route route;
     std::vector<StagePtr> stages;
     mutable StatusCounters responses;
   };
@@ -39,11 +49,12 @@ class Chain {
   Result<> check_advertised_routes(telemetry::Metrics& metrics) const;
   Result<RouteTable::Match> match(const http::Request& request) const;
 
-  GatewayOptions options_;
+  const std::shared_ptr<GatewayOptions> options_;
   Components components_;
+  std::shared_ptr<const TlsHosts> tls_;
   RouteTable table_;
   /// In the order of the table's routes.
-  std::vector<Lane> lanes_;
+  std::vector<std::shared_ptr<const Lane>> lanes_;
   Lane unrouted_;
   telemetry::CounterFamily requests_;
   telemetry::Gauge in_flight_;

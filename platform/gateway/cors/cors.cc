@@ -15,6 +15,9 @@
 namespace skerry::platform::gateway {
 namespace {
 
+/// Bounds the search for a wildcard origin.
+constexpr std::size_t kMaxOriginBytes = 300;
+
 /// Whether a browser could send this in Origin. Any scheme is valid, because apps and extensions have their own.
 bool is_serialized_origin(std::string_view origin) {
   const auto [scheme, host, path, query] = split_url(origin).value_or(UrlParts());
@@ -25,6 +28,15 @@ bool is_serialized_origin(std::string_view origin) {
          std::ranges::all_of(origin, [](char character) { return character == http::internal::to_lower(character); });
 }
 
+/// A wildcard stands for the subdomains of a name with a dot, so that it cannot cover a top-level domain.
+bool is_origin_pattern(std::string origin) {
+  const std::size_t star = origin.find('*');
+  if (star == std::string::npos) return is_serialized_origin(origin);
+  if (star != origin.find("://*.") + 3 || std::ranges::count(origin, '.') < 2) return false;
+  origin[star] = 'a';
+  return !origin.contains('*') && is_serialized_origin(origin);
+}
+
 struct CorsSettings {
   http::CorsOptions options{.allowed_headers = {"authorization", "content-type", "x-api-key"},
                             .exposed_headers = {"ratelimit", "ratelimit-policy", "retry-after", "www-authenticate",
@@ -32,7 +44,8 @@ struct CorsSettings {
   std::chrono::milliseconds max_age = options.max_age;
 
   void declare(Fields& fields) {
-    fields.required("origins", options.origins, "The allowed origins, such as `https://shop.example`, or `*`.");
+    fields.required("origins", options.origins,
+                    "The allowed origins, such as `https://shop.example`, `https://*.shop.example` or `*`.");
     fields.add("methods", options.methods, "The methods that a page may use, or `*`.");
     fields.add("allowed_headers", options.allowed_headers, "The request headers that a page may set, or `*`.");
     fields.add("exposed_headers", options.exposed_headers, "The response headers that a page may read, or `*`.");
@@ -52,9 +65,9 @@ struct CorsSettings {
       if (origin == "*" && options.credentials) {
         failed.refuse("origins", "\"*\" with credentials lets any site act as the user; list the origins");
       }
-      if (origin == "*" || is_serialized_origin(origin)) continue;
-      failed.refuse("origins", fmt::format("\"{}\" is not an origin; write it like https://shop.example, "
-                                           "in lower case and without a path, wildcard or default port",
+      if (origin == "*" || is_origin_pattern(origin)) continue;
+      failed.refuse("origins", fmt::format("\"{}\" is not an origin; write it like https://shop.example or "
+                                           "https://*.shop.example, in lower case and without a path or default port",
                                            origin));
     }
     const auto check_names = [&](std::string_view key, const std::vector<std::string>& names) {
@@ -109,7 +122,13 @@ class UnroutedCorsStage final : public Stage {
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     if (context->route != nullptr || context->request.method == "OPTIONS") return next(context);
-    auto policy = by_origin_.find(context->request.headers.get("origin").value_or(""));
+    const std::string_view origin = context->request.headers.get("origin").value_or("");
+    auto policy = by_origin_.find(origin);
+    const std::string_view scheme = origin.substr(0, origin.find(':'));
+    for (std::size_t dot = origin.find('.'); policy == by_origin_.end() && dot < kMaxOriginBytes;
+         dot = origin.find('.', dot + 1)) {
+      policy = by_origin_.find(fmt::format("{}://*{}", scheme, origin.substr(dot)));
+    }
     if (policy == by_origin_.end()) policy = by_origin_.find("*");
     return policy == by_origin_.end() ? next(context) : expose_error(&policy->second, context, next);
   }

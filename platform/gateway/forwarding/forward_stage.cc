@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/gateway/edge/interim_relay.h"
+#include "platform/gateway/edge/size_limits.h"
 #include "platform/gateway/forwarding/forwarder.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/feature.h"
@@ -71,9 +72,13 @@ Error failure_to_answer(const Error& error, const Route& route, bool is_grpc) {
 }
 
 /// Keeps a redirect on the gateway.
-void restore_location(http::Headers& headers, const Route& route, const RequestContext& context) {
+void restore_location(http::Headers& headers, const ForwardingPlan& plan, const RequestContext& context) {
+  const Route& route = *plan.route;
   const std::string& host = context.request.authority;
-  if (!route.preserve_host) return rewrite_location(headers, route);
+  if (const std::string& fixed = plan.upstream->options().settings.host; !fixed.empty()) {
+    make_location_relative(headers, plan.upstream->options().scheme + "://" + fixed);
+  }
+  if (!plan.preserves_host()) return rewrite_location(headers, route);
   if (host_name(host) != route.service) rewrite_location(headers, route);
   // The upstream knows the client's host, but neither that the client uses TLS nor the prefix that a rewrite replaced.
   const bool is_secure = context.client_scheme() == "https";
@@ -106,7 +111,7 @@ class ForwardStage final : public Stage {
     }
     http::ResponseHead& head = *response;
     head = returned_response(std::move(head), context->request_id);
-    if (head.headers.contains("location")) restore_location(head.headers, route, *context);
+    if (head.headers.contains("location")) restore_location(head.headers, plan_, *context);
     co_return *std::move(response);
   }
 
@@ -124,7 +129,7 @@ Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
                                 .trust_forwarded = options.trust_forwarded,
                                 .trusted_proxies = options.trusted_proxies.empty() ? nullptr : &options.trusted_proxies,
                                 .is_filtered = options.trusted_headers.has_value()},
-                      .max_message_bytes = options.server.max_body_bytes,
+                      .max_message_bytes = max_body_bytes_of(route, options),
                       .upstream = Upstream::of(setup, route)};
   if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {
     const std::shared_ptr<MechanismBoard> board = MechanismBoard::of(setup);

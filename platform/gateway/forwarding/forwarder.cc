@@ -112,7 +112,14 @@ http::RequestHead Forwarder::request_head() const {
   ForwardedRules rules = plan_.rules;
   rules.request_id = context_.request_id;
   http::RequestHead head = forwarded_request(context_.request, *plan_.route, rules);
-  head.scheme = upstream_.options().scheme;
+  const UpstreamOptions& options = upstream_.options();
+  head.scheme = options.scheme;
+  if (!options.settings.host.empty()) {
+    head.authority = options.settings.host;
+  } else if (options.settings.preserve_host) {
+    const std::string& asked = context_.request.authority;
+    head.authority = *options.settings.preserve_host && !asked.empty() ? asked : options.authority;
+  }
   if (!trailers_.empty()) {
     // Over HTTP/1.1, only a chunked body can have trailers.
     head.headers.remove("content-length");
@@ -282,8 +289,10 @@ Error Forwarder::explain(Error error) const {
   if (!is_queue_full && !found_pool_full(error)) return error;
   std::string_view limit = plan_.route->url.empty() ? "max_connections_per_instance" : "max_connections_per_url";
   if (is_queue_full) limit = "max_waiting_requests";
+  const bool is_own_limit = !is_queue_full && upstream_.options().settings.max_connections;
   Error cause = Error::resource_exhausted("{}; raise gateway.{} if this is normal load",
-                                          (is_queue_full ? error : *error.cause()).message(), limit);
+                                          (is_queue_full ? error : *error.cause()).message(),
+                                          is_own_limit ? "upstreams.NAME.max_connections" : limit);
   upstream_.timeouts()->note("pool_full", cause.message());
   return http::limit_error(limit, 503, "the gateway has no free connection for this route; retry later")
       .caused_by(std::move(cause));

@@ -32,6 +32,11 @@ struct ForwardingPlan {
   std::shared_ptr<Upstream> upstream;
   /// Null if the route has none.
   std::shared_ptr<RouteBreakers> breakers = nullptr;
+
+  bool preserves_host() const {
+    const UpstreamSettings& settings = upstream->options().settings;
+    return settings.host.empty() && settings.preserve_host.value_or(route->preserve_host);
+  }
 };
 
 class Forwarder {

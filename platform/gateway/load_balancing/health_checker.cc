@@ -56,7 +56,7 @@ class HealthChecker {
   http::RequestHead head_for(std::string method, std::string target) const {
     http::RequestHead head{.method = std::move(method),
                            .target = std::move(target),
-                           .authority = upstream_.authority,
+                           .authority = upstream_.settings.host.empty() ? upstream_.authority : upstream_.settings.host,
                            .scheme = upstream_.scheme};
     head.headers.add_validated("user-agent", "skerry-health-check");
     return head;

@@ -70,6 +70,7 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
     options.tls = route.tls ? route.tls : defaults->tls;
     options.max_connections = gateway.limits.max_connections_per_url;
   }
+  if (settings.max_connections) options.max_connections = *settings.max_connections;
   const std::shared_ptr<MechanismBoard> board = MechanismBoard::of(setup);
   return setup.component<Upstream>(route.upstream(), options, [&] {
     return std::make_shared<Upstream>(route.upstream(), options, board, setup.metrics());

@@ -50,6 +50,7 @@ http::ClientOptions upstream_client_options(const UpstreamOptions& upstream) {
   options.http2.max_header_list_bytes = http2_header_list_bytes(upstream.max_response_header_bytes);
   options.max_connections_per_endpoint = upstream.max_connections;
   options.connect_timeout = upstream.connect_timeout;
+  options.idle_timeout = upstream.settings.idle_timeout.value_or(options.idle_timeout);
   options.backoff.max = kMaxReconnectDelay;
   options.keepalive_interval = kUpstreamKeepalive;
   options.http2.stream_window_bytes = kUpstreamWindowBytes;

@@ -27,7 +27,7 @@ struct OpenApiStage final : Stage {
 
   Task<std::string> fetch(const RequestContext* client, std::size_t service) const {
     const auto context = std::make_shared<RequestContext>();
-    context->chain = client->chain;
+    context->configuration = client->configuration;
     context->route = services[service];
     context->request_id = client->request_id;
     context->request.target = kOpenApiPath;

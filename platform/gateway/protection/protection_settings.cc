@@ -63,6 +63,16 @@ void UpstreamSettings::declare(Fields& fields) {
   }
   add_positive(fields, "connect_timeout", connect_timeout,
                "The timeout for connecting to one instance. By default, 2s.");
+  add_positive(fields, "idle_timeout", idle_timeout,
+               "How long an unused connection is kept. By default 50s, or less if the server announces a timeout.");
+  add_positive(fields, "max_connections", max_connections,
+               "Replaces `max_connections_per_instance` or `max_connections_per_url`.");
+  if (fields.add("host", host, "The `Host` that the upstream gets, whatever its routes say.") &&
+      !http::is_valid_authority(host)) {
+    fields.refuse("host", "expected a host name, with or without a port");
+  }
+  if (fields.add("preserve_host", preserve_host, "Replaces the `preserve_host` of its routes.") && !host.empty())
+    fields.refuse("preserve_host", "set either host or preserve_host");
   fields.add("health_check", health_check, "Active health checks.");
   fields.add("outlier_detection", outlier_detection, "Passive health checks. On unless set to false.");
   add_in_range(fields, "panic_threshold", panic_threshold, 0, 100,

@@ -53,6 +53,10 @@ struct RetryBudgetSettings {
 struct UpstreamSettings {
   std::vector<net::HostPort> addresses;
   std::optional<std::chrono::milliseconds> connect_timeout;
+  std::optional<std::chrono::milliseconds> idle_timeout;
+  std::optional<std::uint32_t> max_connections;
+  std::string host;
+  std::optional<bool> preserve_host;
   std::optional<HealthCheckSettings> health_check;
   std::optional<OutlierSettings> outlier_detection = OutlierSettings();
   std::uint32_t panic_threshold = 0;

@@ -36,9 +36,8 @@ Result<GatewayOptions> read_layered_settings(boost::json::value section, const b
   if (!of_file || document.is_null()) return of_file;
   if (!document.is_object())
     return fail(Error::invalid_argument("expected a mapping with keys of the gateway section, such as routes"));
-  if (const std::string keys = changes_that_need_a_restart({}, document); !keys.empty()) {
-    return fail(Error::invalid_argument("{}: only the project file can set this", keys));
-  }
+  const std::string keys = document.get_object().contains("tls") ? "tls" : changes_that_need_a_restart({}, document);
+  if (!keys.empty()) return fail(Error::invalid_argument("{}: only the project file can set this", keys));
   if (!section.is_object()) section.emplace_object();
   const auto& registry = of_file->settings.get<RegistryConfigKeys>().registry_config;
   // Either spelling in the document replaces both in the file.
@@ -60,6 +59,8 @@ std::string changes_that_need_a_restart(const boost::json::value& before, const 
   for (const std::string& key : keys_that_need_a_restart()) {
     if (member_or_null(before, key) != member_or_null(after, key)) keys.append(keys.empty() ? "" : ", ").append(key);
   }
+  if (member_or_null(before, "tls").is_object() != member_or_null(after, "tls").is_object())
+    keys.append(keys.empty() ? "" : ", ").append("tls");
   return keys;
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Routes that the gateway responds to itself: redirects, fixed responses and published events.
+// Routes that the gateway responds to itself: redirects, fixed responses, files and published events.
 #include "platform/gateway/routing/publish.h"
+#include "platform/gateway/routing/static_files.h"
 #include "platform/gateway/routing/target_template.h"
 #include "platform/gateway/stage/feature.h"
 
@@ -47,11 +48,13 @@ struct AnswerKeys {
   std::optional<RedirectSettings> redirect;
   std::optional<FixedResponseSettings> respond;
   std::optional<PublishSettings> publish;
+  std::optional<StaticFileSettings> files;
 
   void declare(Fields& fields) {
     fields.add("redirect", redirect, "Redirects instead of forwarding. A string is short for `to`.");
     fields.add("respond", respond, "Sends a fixed response instead of forwarding.");
     fields.add("publish", publish, "Publishes CloudEvents instead of forwarding. A string is short for `topic`.");
+    fields.add("files", files, "Serves the files of a folder instead of forwarding.");
   }
 };
 
@@ -95,12 +98,12 @@ Result<StagePtr> make_redirect_stage(const RedirectSettings& settings, const Rou
 }
 
 Result<StagePtr> make_answer_stage(Setup& setup, const Route& route) {
-  const auto& [redirect, respond, publish] = route.settings.get<AnswerKeys>();
-  if (int{redirect.has_value()} + int{respond.has_value()} + int{publish.has_value()} +
-          int{!route.upstream().empty()} !=
-      1) {
-    return fail(Error::invalid_argument("set exactly one of service, url, redirect, respond and publish"));
-  }
+  const auto& [redirect, respond, publish, files] = route.settings.get<AnswerKeys>();
+  const std::array kinds{!route.upstream().empty(), redirect.has_value(), respond.has_value(), publish.has_value(),
+                         files.has_value()};
+  if (std::ranges::count(kinds, true) != 1)
+    return fail(Error::invalid_argument("set exactly one of service, url, redirect, respond, files and publish"));
+  if (files) return make_static_file_stage(setup, route, *files);
   if (publish) return make_publish_stage(setup, *publish);
   if (redirect) return make_redirect_stage(*redirect, route);
   if (!respond) return nullptr;

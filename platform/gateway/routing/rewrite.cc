@@ -6,9 +6,11 @@
 #include "platform/gateway/routing/event_path.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
+#include "platform/gateway/routing/prefix_mapping.h"
 #include "platform/gateway/routing/target_template.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/failed_checks.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {
@@ -19,22 +21,24 @@ Result<> check_rewrite_target(std::string_view key, const std::string& text) {
   if (text.contains('#')) return fail(invalid_field(key, "remove the fragment; a request cannot have one"));
   const Result<std::string> canonical = canonical_path(text.substr(0, text.find('?')));
   if (!canonical) return fail(invalid_field(key, canonical.error().message()));
-  if (!is_internal_path(*canonical)) return {};
-  return fail(invalid_field(key, "this is an admin path, which the gateway never forwards"));
+  return {};
 }
 
 struct RewriteSettings {
   std::string prefix;
   std::string path;
+  bool mount = false;
 
   void declare(Fields& fields) {
     fields.add("prefix", prefix, "Replaces the matched prefix; `/` strips it. `Location` headers are mapped back.");
     fields.add("path", path,
                "Replaces the whole path. May have a query, and use path parameters, `{rest}`, `{path}` and `{host}`.");
+    fields.add("mount", mount, "With `prefix`: also sends `X-Forwarded-Prefix`, and maps the paths of cookies back.");
   }
   Result<> validate() const {
     FailedChecks failed;
     if (prefix.empty() == path.empty()) failed.check(fail(Error::invalid_argument("set either prefix or path")));
+    if (mount && prefix.empty()) failed.refuse("mount", "needs prefix");
     if (prefix.find_first_of("{?") != std::string::npos) {
       failed.refuse("prefix", "use path for variables or a query");
     } else {
@@ -55,8 +59,8 @@ Result<> replace_target(RequestContext& context, std::string target, bool names_
   const std::string_view path = std::string_view(target).substr(0, target.find('?'));
   Result<std::vector<std::string>> readings = other_readings(path);
   if (!readings) return fail(std::move(readings));
-  const auto is_hidden = [names_events](std::string_view key) {
-    return is_internal_path(key) || (!names_events && is_event_path(key));
+  const auto is_hidden = [&](std::string_view key) {
+    return (is_internal_path(key) && !context.route->admin_paths) || (!names_events && is_event_path(key));
   };
   if (is_hidden(routing_key(path)) || std::ranges::any_of(*readings, is_hidden)) {
     return fail(http::http_error(404, "no route for {} {}", context.request.method, context.request.path()));
@@ -101,46 +105,50 @@ class PathRewriteStage final : public Stage {
 
 class PrefixRewriteStage final : public Stage {
  public:
-  PrefixRewriteStage(std::size_t segments, std::string_view prefix)
-      : segments_(segments), prefix_(prefix.substr(0, prefix.find_last_not_of('/') + 1)) {}
+  PrefixRewriteStage(std::size_t segments, const RewriteSettings& settings)
+      : segments_(segments), prefix_(trim_end(settings.prefix, "/")), mounts_(settings.mount) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const http::Request& request = context->request;
     std::string_view rest = request.path();
     for (std::size_t i = 0; i < segments_; ++i) take_segment(rest);
-    const std::string matched = request.target.substr(0, request.path().size() - rest.size());
-    co_await replace_target(*context, joined(prefix_, std::string_view(request.target).substr(matched.size())),
-                            is_event_path(prefix_));
+    PrefixMapping mapping{.inner = prefix_, .matched = request.target.substr(0, request.path().size() - rest.size())};
+    co_await replace_target(*context, mapping.to_upstream(request.target), is_event_path(prefix_));
+    if (mounts_) announce_prefix(*context, mapping);
     http::Response response = co_await next(context);
-    restore_location(response.headers, matched);
+    mapping.restore_location(response.headers);
+    if (mounts_) mapping.restore_cookie_paths(response.headers);
     co_return std::move(response);
   }
 
  private:
-  static std::string joined(std::string_view prefix, std::string_view rest) {
-    return fmt::format("{}{}", prefix.empty() && !rest.starts_with('/') ? "/" : prefix, rest);
-  }
-
-  void restore_location(http::Headers& headers, std::string_view matched) const {
-    const std::string_view location = headers.get("location").value_or("");
-    if (!location.starts_with('/') || !location.starts_with(prefix_)) return;
-    const std::string_view rest = location.substr(prefix_.size());
-    // Browsers read a second slash or a backslash, even after a tab, as the start of another host.
-    if (rest.empty() || (rest.find_first_of("/?#") == 0 && rest.find_first_of("/\\\t", 1) != 1)) {
-      (void)headers.set("location", joined(matched, rest));
-    }
+  /// Only a trusted proxy's X-Forwarded-Prefix has come this far.
+  static void announce_prefix(RequestContext& context, PrefixMapping& mapping) {
+    const std::string_view outer = context.request.headers.get("x-forwarded-prefix").value_or("");
+    mapping.announced = fmt::format("{}{}", trim_end(outer, "/"), mapping.matched);
+    if (mapping.announced.empty()) return;
+    // Before the route's header rules, which may remove it.
+    context.header_edits.emplace_back([prefix = mapping.announced](const RequestContext&, http::Headers& headers) {
+      (void)headers.set("x-forwarded-prefix", prefix);
+    });
   }
 
   const std::size_t segments_;
   /// Without a trailing slash.
   const std::string prefix_;
+  const bool mounts_;
 };
 
 Result<StagePtr> make_rewrite_stage(Setup&, const Route& route) {
   const std::optional<RewriteSettings>& rewrite = route.settings.get<RewriteKeys>().rewrite;
   if (!rewrite) return nullptr;
+  const std::string& target = rewrite->path.empty() ? rewrite->prefix : rewrite->path;
+  if (!route.admin_paths && is_internal_path(routing_key(target.substr(0, target.find('?'))))) {
+    return fail(
+        invalid_field("rewrite", "this is an admin path; to open it to the gateway's clients, add admin_paths: true"));
+  }
   if (rewrite->path.empty())
-    return std::make_shared<PrefixRewriteStage>(PathPattern::of(route)->segments.size(), rewrite->prefix);
+    return std::make_shared<PrefixRewriteStage>(PathPattern::of(route)->segments.size(), *rewrite);
   Result<TargetTemplate> to = TargetTemplate::make(rewrite->path, route);
   if (!to) return fail(std::move(to).error().annotate("rewrite.path"));
   return std::make_shared<PathRewriteStage>(*std::move(to), rewrite->path);

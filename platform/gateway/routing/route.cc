@@ -90,6 +90,8 @@ void Route::declare(Fields& fields) {
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");
+  fields.add("admin_paths", admin_paths,
+             "Also serves `/health`, `/ready`, `/metrics` and `/debug`, which are 404 otherwise.");
   deadline = fields.duration_or("deadline", "deadline_ms", deadline,
                                 "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.");
   fields.check(check_written_route(*this));

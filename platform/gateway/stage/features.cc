@@ -16,13 +16,16 @@ Feature reserved_headers_feature();
 
 // cache/, compression/, cors/, edge/, header_rules/, top_level_keys/ and access_log/
 Feature access_log_feature();
+Feature address_lists_feature();
 Feature cache_feature();
 Feature compression_feature();
 Feature cors_feature();
+Feature error_pages_feature();
 Feature interim_feature();
 Feature listener_feature();
 Feature request_headers_feature();
 Feature response_headers_feature();
+Feature size_limits_feature();
 
 // forwarding/, limits/ and protection/
 Feature address_limits_feature();
@@ -37,19 +40,24 @@ Feature mirror_feature();
 Feature rewrite_feature();
 Feature split_feature();
 
-// transcoding/
+// tls/ and transcoding/
+Feature tls_feature();
 Feature transcoding_feature();
 
 std::span<const Feature> request_features() {
   static const Feature kFeatures[] = {
       // Accept and record the request.
-      listener_feature(),
       access_log_feature(),
+      tls_feature(),
+      listener_feature(),
       // Shape every response, including refusals.
       cors_feature(),
       compression_feature(),
       response_headers_feature(),
+      error_pages_feature(),
       // Limit anonymous callers.
+      address_lists_feature(),
+      size_limits_feature(),
       address_limits_feature(),
       // Identify and authorise the caller.
       reserved_headers_feature(),

@@ -40,7 +40,7 @@ http::Response RequestContext::error_response(const Error& error) {
 
 std::shared_ptr<RequestContext> RequestContext::fork() const {
   auto copy = std::make_shared<RequestContext>();
-  copy->chain = chain;
+  copy->configuration = configuration;
   static_cast<http::RequestHead&>(copy->request) = static_cast<const http::RequestHead&>(request);
   copy->request.parameters = request.parameters;
   copy->request.connection = request.connection;

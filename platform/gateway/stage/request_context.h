@@ -21,13 +21,11 @@ struct Identity;
 
 namespace skerry::platform::gateway {
 
-class Chain;
-
 struct RequestContext : std::enable_shared_from_this<RequestContext> {
   using HeaderEdit = std::function<void(const RequestContext&, http::Headers&)>;
 
-  /// The configuration that the request started with. Owns the routes and stages.
-  std::shared_ptr<const Chain> chain;
+  /// Owns the route and the stages that the request started with.
+  std::shared_ptr<const void> configuration;
   /// Stages change it in place. Forwarding takes the body and leaves the rest. `request.param()` has the path
   /// parameters.
   http::Request request;
@@ -36,6 +34,8 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   /// The client's IP address without a port, as reported by trusted proxies.
   std::string client_address;
   std::string request_id;
+  /// The name of the listener that accepted the request. Valid until the response is returned.
+  std::string_view listener;
   /// Null for an anonymous caller.
   std::shared_ptr<const skerry::auth::Identity> identity;
   /// The target before a rewrite; otherwise empty.

@@ -31,7 +31,7 @@ class Setup {
   Setup(const GatewayOptions& options, telemetry::Metrics& metrics, const Components& previous, Components& current)
       : options_(options), metrics_(metrics), previous_(previous), current_(current) {}
 
-  /// Outlives the stages, but not the components.
+  /// Outlives the stages, but not the components. Its `routes` last only as long as this Setup.
   const GatewayOptions& options() const { return options_; }
   /// A feature's gateway-wide settings.
   template <class T>

@@ -1,103 +1,149 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings of the client-facing listener.
-#include "platform/gateway/listener_flags.h"
+// The settings of the listeners, the redirect to HTTPS, and routes that only some listeners serve.
+#include <algorithm>
+
+#include "platform/gateway/listener_keys.h"
+#include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
-#include "skerry/telemetry/log.h"
+#include "platform/gateway/stage/range_checks.h"
+#include "platform/settings/failed_checks.h"
+#include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-struct CertificateSettings {
-  FilePath cert;
-  FilePath key;
-
-  void declare(Fields& fields) {
-    fields.required("cert", cert, "The certificate chain, as PEM.");
-    fields.required("key", key, "The certificate's private key.");
-  }
-  net::TlsCertificate files() const { return {.chain = cert.value, .key = key.value}; }
-};
-
-struct ListenerTlsSettings {
-  CertificateSettings first;
-  std::vector<CertificateSettings> certificates;
-  FilePath client_ca;
-  bool client_cert_optional = false;
-
-  void declare(Fields& fields) {
-    first.declare(fields);
-    fields.add("certificates", certificates,
-               "Further certificates, chosen by the name that the client asks for (SNI).");
-    if (fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.") &&
-        client_ca.value.empty()) {
-      fields.warn("client_ca is empty, so clients need no certificate; give it a value or remove it");
-    }
-    fields.add("client_cert_optional", client_cert_optional, "Also admits clients without a certificate.");
-  }
-  Result<> validate() const {
-    if (client_cert_optional && client_ca.value.empty())
-      return fail(invalid_field("client_cert_optional", "also set client_ca"));
-    return {};
-  }
-};
-
-struct ProxyProtocolSettings {
-  std::vector<std::string> from;
-
-  void declare(Fields& fields) {
-    fields.required("from", from, "The load balancers' addresses or CIDR ranges. They must send the header.");
-  }
-  Result<> validate() const {
-    if (from.empty()) return fail(invalid_field("from", "list at least one address or CIDR range"));
-    const Result<TrustedProxies> peers = TrustedProxies::parse(from);
-    if (!peers) return fail(invalid_field("from", peers.error().message()));
-    return {};
-  }
-};
-
-struct ListenerKeys {
-  std::optional<ListenerTlsSettings> tls;
-  std::optional<ProxyProtocolSettings> proxy_protocol;
-
-  void declare(Fields& fields) {
-    fields.add("tls", tls, "Serves HTTPS. `--tls-cert` replaces its certificates, and `--tls-client-ca` its CAs.");
-    fields.add("proxy_protocol", proxy_protocol, "Takes the client's address from a PROXY header, version 1 or 2.");
-  }
-};
-
-net::TlsServerOptions tls_options_of(const ListenerTlsSettings& tls, const ListenerFlags& flags) {
-  net::TlsServerOptions options{.certificates = {tls.first.files()},
-                                .client_ca = flags.client_ca.empty() ? tls.client_ca.value : flags.client_ca,
-                                .client_certificate_optional = flags.client_ca.empty() && tls.client_cert_optional};
-  for (const CertificateSettings& certificate : tls.certificates) options.certificates.push_back(certificate.files());
-  if (flags.certificate.chain.empty()) return options;
-  if (!tls.certificates.empty()) log::warning("--tls-cert replaces gateway.tls.certificates, which are not served");
-  options.certificates = {flags.certificate};
-  return options;
-}
+constexpr std::size_t kMaxListeners = 64;
 
 Result<> configure_listener(const Sections& settings, http::ServerOptions& server) {
-  const auto& [tls, proxy_protocol] = settings.get<ListenerKeys>();
-  if (proxy_protocol) {
+  if (const auto& proxy_protocol = settings.get<ListenerKeys>().proxy_protocol) {
     server.expects_proxy_header = [peers = *TrustedProxies::parse(proxy_protocol->from)](const net::Address& peer) {
       return peers.contains(peer.ip());
     };
   }
-  if (!tls || server.tls || settings.get<DryRun>().is_on) return {};
-  const ListenerFlags& flags = settings.get<ListenerFlags>();
-  Result<std::shared_ptr<net::TlsServer>> made = net::TlsServer::make(tls_options_of(*tls, flags));
-  if (!made) {
-    const bool has_flags = !flags.certificate.chain.empty() || !flags.client_ca.empty();
-    return fail(std::move(made).error().annotate(has_flags ? "gateway.tls or the --tls options" : "gateway.tls"));
-  }
-  server.tls = *std::move(made);
   return {};
+}
+
+class HttpsRedirectStage final : public Stage {
+ public:
+  explicit HttpsRedirectStage(const ListenerKeys& keys) : keys_(keys) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    const ListenerSettings* listener = keys_.redirects(*context);
+    if (listener == nullptr) return next(context);
+    const http::Request& request = context->request;
+    const std::string port = listener->https_port == 443 ? "" : fmt::format(":{}", listener->https_port);
+    const std::string location = fmt::format("https://{}{}{}", host_name(request.authority), port, request.target);
+    http::Response response(308);
+    if (request.authority.empty() || !request.target.starts_with('/') || !response.headers.add("location", location))
+      return respond_with(Error::invalid_argument("this port only redirects to https, which needs a host and a path"));
+    return respond_with(std::move(response));
+  }
+
+ private:
+  const ListenerKeys& keys_;
+};
+
+Result<StagePtr> make_https_redirect_stage(Setup& setup) {
+  const auto& keys = setup.settings<ListenerKeys>();
+  if (std::ranges::none_of(keys.listeners, [](const auto& entry) { return entry.second.redirect_to_https; }))
+    return nullptr;
+  return std::make_shared<HttpsRedirectStage>(keys);
+}
+
+struct RouteListenerKeys {
+  std::optional<std::vector<std::string>> names;
+
+  void declare(Fields& fields) {
+    if (fields.add("listeners", names,
+                   "Only these listeners serve the route; the others answer 404. The first is `main`.") &&
+        names->empty()) {
+      fields.refuse("listeners", "name at least one listener");
+    }
+  }
+};
+
+class ListenerFilterStage final : public Stage {
+ public:
+  explicit ListenerFilterStage(const std::vector<std::string>& names) : names_(names) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    if (std::ranges::count(names_, context->listener) > 0) return next(context);
+    return respond_with(http::http_error(404, "no route for {} {}", context->request.method, context->request.path()));
+  }
+
+ private:
+  const std::vector<std::string>& names_;
+};
+
+Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
+  const auto& names = route.settings.get<RouteListenerKeys>().names;
+  if (!names) return nullptr;
+  for (const std::string& name : *names) {
+    // A dry run leaves out the keys that have references.
+    if (name == kMainListener || setup.settings<ListenerKeys>().listeners.contains(name) ||
+        setup.settings<DryRun>().is_on)
+      continue;
+    return fail(invalid_field(
+        "listeners",
+        fmt::format("there is no listener \"{}\"; add it to gateway.listeners, which needs a restart", name)));
+  }
+  return std::make_shared<ListenerFilterStage>(*names);
 }
 
 }  // namespace
 
-Feature listener_feature() { return {.gateway_settings = section<ListenerKeys>, .listener = configure_listener}; }
+void ListenerSettings::declare(Fields& fields) {
+  fields.required("address", address, "Such as `0.0.0.0:80` or `[::]:80`.");
+  fields.add("tls", tls, "Serves HTTPS, with the settings of the main listener.");
+  fields.add("redirect_to_https", redirect_to_https,
+             "Answers every request with a redirect, except ACME's challenges.");
+  add_in_range(fields, "https_port", https_port, 1, 65'535, "The port in that redirect.");
+}
+
+Result<> ListenerSettings::validate() const {
+  FailedChecks failed;
+  if (address.is_unix())
+    failed.refuse("address", "expected host:port; only the main listener can be a Unix domain socket");
+  if (tls && redirect_to_https)
+    failed.refuse("redirect_to_https", "this listener serves HTTPS; remove one of the keys");
+  return failed.result();
+}
+
+void ProxyProtocolSettings::declare(Fields& fields) {
+  fields.required("from", from, "The load balancers' addresses or CIDR ranges. They must send the header.");
+}
+
+Result<> ProxyProtocolSettings::validate() const {
+  if (from.empty()) return fail(invalid_field("from", "list at least one address or CIDR range"));
+  const Result<TrustedProxies> peers = TrustedProxies::parse(from);
+  if (!peers) return fail(invalid_field("from", peers.error().message()));
+  return {};
+}
+
+void ListenerKeys::declare(Fields& fields) {
+  fields.add("listeners", listeners, "Further ports by name, besides the main one from `--listen`.");
+  if (listeners.contains(std::string(kMainListener)))
+    fields.refuse("listeners", "main is the listener from --listen; choose another name");
+  if (listeners.size() > kMaxListeners)
+    fields.refuse("listeners", fmt::format("at most {} are allowed", kMaxListeners));
+  fields.add("proxy_protocol", proxy_protocol, "Takes the client's address from a PROXY header, version 1 or 2.");
+}
+
+const ListenerSettings* ListenerKeys::redirects(const RequestContext& context) const {
+  for (const auto& [name, listener] : listeners) {
+    if (listener.redirect_to_https && name == context.listener && context.client_scheme() != "https") return &listener;
+  }
+  return nullptr;
+}
+
+Feature listener_feature() {
+  return {.gateway_settings = section<ListenerKeys>,
+          .route_settings = section<RouteListenerKeys>,
+          .gateway_stage = make_https_redirect_stage,
+          .route_stage = make_listener_filter_stage,
+          .listener = configure_listener};
+}
 
 }  // namespace skerry::platform::gateway

@@ -31,9 +31,14 @@ class OidcProvider(proxies.GatewayCase):
         introspection = {"url": f"{self.issuer}/token/introspection", "audience": "shop", "cache_ttl": "50ms"}
         providers = {"jwt": {"jwt": {"issuer": self.issuer, "audience": "shop"}},
                      "opaque": {"introspection": client | introspection},
-                     "web": {"oidc": client | login, "forward_claims": ["email"]}}
+                     "web": {"oidc": client | login, "forward_claims": ["email"]},
+                     "app": {"oidc": client | {
+                         "client_id": "refreshing", "client_auth": "client_secret_post", "issuer": self.issuer,
+                         "redirect_url": f"{self.site}/app/callback", "logout_path": "/app/logout", "refresh": True,
+                         "cookie_secret": secrets.token_hex(32), "pass_access_token": True, "logout_hint": True}}}
         routes = [{"path": "/api", "auth": {"any_of": ["jwt", "opaque"]}, "allow": {"scopes": ["read"]}},
-                  {"path": "/account", "auth": "web", "allow": {"roles": ["staff"]}}, {"path": "/goodbye"}]
+                  {"path": "/account", "auth": "web", "allow": {"roles": ["staff"]}}, {"path": "/goodbye"},
+                  {"path": "/app", "auth": "app"}]
         echo = self.python_service(Echo)
         path = self.folder / "skerry.yaml"
         path.write_text(json.dumps({"gateway": {
@@ -75,17 +80,34 @@ class OidcProvider(proxies.GatewayCase):
         self.assertIn("a call to the identity provider failed", self.front.output())
         self.assertNotRegex(self.front.output(), f"eyJ|{opaque}|{SECRET[-32:]}")
 
+    def sign_in(self, browser: chromium.Browser, target: str) -> chromium.Page:
+        page = browser.open(self.site + target)
+        for field in ("login", "password"):
+            page.click(f"[name={field}]")
+            page.insert("user-1")
+        page.click("[type=submit]")
+        page.wait_for_text("Authorize")
+        page.click("[type=submit]")
+        page.wait_for_text('"x-skerry-auth-subject": "user-1"')
+        return page
+
+    def test_parallel_requests_keep_a_session_whose_refresh_tokens_rotate(self) -> None:
+        tokens = ("Promise.all(Array.from({length: 6}, (_, i) => fetch('/app?' + i, {cache: 'no-store'})"
+                  ".then(response => response.json()).then(seen => seen.authorization ?? null)))")
+        with chromium.Browser(chromium.program()) as browser:
+            page = self.sign_in(browser, "/app")
+            seen: set[str | None] = set()
+            running.wait_until("three refreshes", lambda: seen.update(page.evaluate(tokens)) or len(seen) > 3)
+            self.assertNotIn(None, seen)
+            page.go_to(f"{self.site}/app/logout")
+            self.assertIn("id_token_hint=", page.evaluate("location.search"))
+            page.click("[name=logout]")
+            page.wait_for_text("Sign-out Success")
+
     def test_a_browser_signs_in_and_out(self) -> None:
         post = "fetch('/account', {method: 'POST'}).then(response => response.status)"
         with chromium.Browser(chromium.program()) as browser:
-            page = browser.open(f"{self.site}/account?tab=orders")
-            for field in ("login", "password"):
-                page.click(f"[name={field}]")
-                page.insert("user-1")
-            page.click("[type=submit]")
-            page.wait_for_text("Authorize")
-            page.click("[type=submit]")
-            page.wait_for_text('"x-skerry-auth-subject": "user-1"')
+            page = self.sign_in(browser, "/account?tab=orders")
             self.assertEqual(page.evaluate("location.href"), f"{self.site}/account?tab=orders")
             seen = json.loads(page.text())
             self.assertEqual(seen["x-skerry-auth-claims"], "email=user-1%40shop.example")

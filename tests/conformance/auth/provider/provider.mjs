@@ -18,7 +18,17 @@ const handle = new Provider(issuer, {
     grant_types: ["authorization_code", "client_credentials"],
     redirect_uris: [`${gateway}/oauth2/callback`],
     post_logout_redirect_uris: [`${gateway}/goodbye`],
+  }, {
+    client_id: "refreshing",
+    client_secret: secret,
+    token_endpoint_auth_method: "client_secret_post",
+    grant_types: ["authorization_code", "refresh_token"],
+    redirect_uris: [`${gateway}/app/callback`],
   }],
+  // A refresh token that comes twice ends the grant.
+  issueRefreshToken: (_, client) => client.clientId === "refreshing",
+  rotateRefreshToken: true,
+  ttl: { AccessToken: (_context, _token, client) => (client.clientId === "refreshing" ? 4 : 3600) },
   pkce: { required: () => true },
   claims: { email: ["email"], profile: ["groups"] },
   findAccount: (_, sub) => ({ accountId: sub, claims: () => ({ sub, email: `${sub}@shop.example`, groups: ["staff"] }) }),

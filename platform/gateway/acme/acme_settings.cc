@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/acme/acme_settings.h"
+
+#include "platform/gateway/stage/range_checks.h"
+#include "platform/settings/failed_checks.h"
+#include "skerry/auth/internal/crypto.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/http/uri.h"
+#include "skerry/net/tls.h"
+
+namespace skerry::platform::gateway {
+
+bool is_dns_name(std::string_view text) {
+  constexpr std::size_t kMaxDnsNameBytes = 253;
+  return !text.empty() && text.size() <= kMaxDnsNameBytes && !text.starts_with('.') && !text.ends_with('.') &&
+         !text.contains("..") && text.find_first_not_of("0123456789.") != std::string_view::npos &&
+         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_.") == std::string_view::npos;
+}
+
+void ExternalAccountSettings::declare(Fields& fields) {
+  fields.required("key_id", key_id, "The key's ID.");
+  fields.required("hmac_key", hmac_key, "The key, in base64url.");
+}
+
+Result<> ExternalAccountSettings::validate() const {
+  if (auth::internal::base64url_decode(trim_end(hmac_key.value, "="))) return {};
+  return fail(invalid_field("hmac_key", "expected base64url, as the CA gave it to you"));
+}
+
+void AcmeSettings::declare(Fields& fields) {
+  fields.required("hosts", hosts, "The host names. Each gets its own certificate.");
+  for (std::string& host : hosts) make_lower_case(host);
+  fields.required("storage", storage, "A writable folder that outlasts restarts, for the certificates and their keys.");
+  fields.required("accept_terms", accept_terms, "Must be `true`: you agree to the CA's terms of service.");
+  fields.add("email", email, "The contact address for a new account.");
+  fields.add("directory", directory, "The CA's ACME directory.");
+  fields.add("ca", ca, "The CAs that the ACME server's own certificate is from, instead of the system's.");
+  fields.add("challenges", challenges, "The ways to prove control of a name, in the order in which they are tried.");
+  fields.add("external_account", external_account, "For a CA that binds ACME to an account of its own.");
+  fields.add(
+      "shared_secret", shared_secret,
+      "Shares the certificates with other gateways through the registry, encrypted with these 32 or more bytes.");
+  add_positive(fields, "retry_delay", retry_delay, "The pause after a failure. It doubles with each one, up to 6h.");
+}
+
+Result<> AcmeSettings::validate() const {
+  FailedChecks failed;
+  if (hosts.empty() || hosts.size() > net::kMaxTlsCertificates)
+    failed.refuse("hosts", fmt::format("list 1 to {} names", net::kMaxTlsCertificates));
+  for (const std::string& host : hosts) {
+    if (host.starts_with('*')) {
+      failed.refuse("hosts", "a wildcard needs the DNS challenge; list each name, or supply the certificate as files");
+    } else if (!is_dns_name(host) || !host.contains('.')) {
+      failed.refuse("hosts", fmt::format("\"{}\" is not a full host name in ASCII, such as shop.example", host));
+    }
+  }
+  if (storage.value.empty()) failed.refuse("storage", "name a folder");
+  if (!accept_terms) failed.refuse("accept_terms", "read the CA's terms of service, and set this to true");
+  if (!directory.starts_with("https://") || !http::Uri::parse(directory))
+    failed.refuse("directory", "expected an https URL");
+  if (challenges.empty()) failed.refuse("challenges", "list tls-alpn-01, http-01 or both");
+  for (const std::string& type : challenges) {
+    if (type != kHttpChallenge && type != kTlsChallenge) failed.refuse("challenges", "expected tls-alpn-01 or http-01");
+  }
+  if (!shared_secret.value.empty() && shared_secret.value.size() < auth::internal::kSecretBytes)
+    failed.refuse("shared_secret", "needs at least 32 bytes; create one with `openssl rand -base64 32`");
+  return failed.result();
+}
+
+}  // namespace skerry::platform::gateway

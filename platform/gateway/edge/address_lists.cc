@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Admits or refuses a route's clients by their address.
+#include "platform/gateway/stage/feature.h"
+#include "platform/gateway/trusted_proxies.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+struct AddressKeys {
+  std::optional<TrustedProxies> allowed;
+  std::optional<TrustedProxies> denied;
+
+  void declare(Fields& fields) {
+    allowed = read(fields, "allow_addresses", "Only clients with these addresses or CIDR ranges are admitted.");
+    if (allowed && allowed->empty()) fields.refuse("allow_addresses", "list at least one address or CIDR range");
+    if (fields.removes_default("allow_addresses"))
+      fields.warn("allow_addresses has no value, which admits everybody; write [\"::/0\"] if you mean that");
+    denied =
+        read(fields, "deny_addresses", "Clients with these addresses or CIDR ranges are refused, even if allowed.");
+  }
+
+  static std::optional<TrustedProxies> read(Fields& fields, std::string_view key, std::string_view text) {
+    std::vector<std::string> entries;
+    if (!fields.add(key, entries, text)) return std::nullopt;
+    Result<TrustedProxies> ranges = TrustedProxies::parse(entries);
+    if (ranges) return *std::move(ranges);
+    fields.refuse(key, ranges.error().message());
+    return std::nullopt;
+  }
+};
+
+class AddressListStage final : public Stage {
+ public:
+  explicit AddressListStage(const AddressKeys& lists) : lists_(lists) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    const std::string& client = context->client_address;
+    if ((lists_.allowed && !lists_.allowed->contains(client)) || (lists_.denied && lists_.denied->contains(client)))
+      return respond_with(Error::permission_denied("the address {} may not use this route", client));
+    return next(context);
+  }
+
+ private:
+  const AddressKeys& lists_;
+};
+
+Result<StagePtr> make_address_list_stage(Setup&, const Route& route) {
+  const auto& lists = route.settings.get<AddressKeys>();
+  if (!lists.allowed && !lists.denied) return nullptr;
+  return std::make_shared<AddressListStage>(lists);
+}
+
+}  // namespace
+
+Feature address_lists_feature() {
+  return {.route_settings = section<AddressKeys>, .route_stage = make_address_list_stage};
+}
+
+}  // namespace skerry::platform::gateway

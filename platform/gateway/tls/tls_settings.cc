@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/tls/tls_settings.h"
+
+#include <algorithm>
+#include <set>
+
+#include "platform/settings/failed_checks.h"
+#include "platform/settings/fields.h"
+#include "skerry/base/internal/text.h"
+
+namespace skerry::platform::gateway {
+
+void CertificateSettings::declare(Fields& fields) {
+  fields.required("cert", cert, "The certificate chain, as PEM.");
+  fields.required("key", key, "The certificate's private key.");
+}
+
+Result<MinimumVersion> MinimumVersion::parse(std::string_view text) {
+  if (text != "1.2" && text != "1.3") return fail(Error::invalid_argument("expected 1.2 or 1.3"));
+  return MinimumVersion{text == "1.2" ? net::TlsVersion::kTls12 : net::TlsVersion::kTls13};
+}
+
+void HandshakeSettings::declare(Fields& fields) {
+  const bool has_cert = fields.add("cert", first.cert, "The certificate chain, as PEM.");
+  if (fields.add("key", first.key, "The certificate's private key.") != has_cert)
+    fields.refuse(has_cert ? "cert" : "key", "set both cert and key");
+  fields.add("certificates", certificates, "Further certificates, chosen by the name that the client asks for (SNI).");
+  if (fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.") &&
+      client_ca.value.empty()) {
+    fields.warn("client_ca is empty, so clients need no certificate; give it a value or remove it");
+  }
+  sets_optional =
+      fields.add("client_cert_optional", client_cert_optional, "Also admits clients without a certificate.");
+  fields.add("min_version", min_version, "The oldest version of TLS: `1.2`, the default, or `1.3`.");
+}
+
+std::vector<net::TlsCertificate> HandshakeSettings::files() const {
+  std::vector<net::TlsCertificate> files;
+  if (!first.cert.value.empty()) files.push_back({first.cert.value, first.key.value});
+  for (const CertificateSettings& other : certificates) files.push_back({other.cert.value, other.key.value});
+  return files;
+}
+
+void TlsHostSettings::declare(Fields& fields) {
+  fields.required("names", names, "Host names such as `admin.shop.example` or `*.shop.example`.");
+  for (std::string& name : names) {
+    make_lower_case(name);
+    if (!is_dns_name(std::string_view(name).substr(name.starts_with("*.") ? 2 : 0)))
+      fields.refuse("names", fmt::format("\"{}\" is not a host name, such as shop.example or *.shop.example", name));
+  }
+  fields.include(handshake);
+}
+
+void TlsSettings::declare(Fields& fields) {
+  fields.include(handshake);
+  fields.add("hosts", hosts, "Settings for some host names. An entry inherits what it does not set.");
+  fields.add("acme", acme, "Gets and renews certificates, by default from Let's Encrypt.");
+  if (!fields.lookup("cert").is_set() && !fields.lookup("certificates").is_set() && hosts.empty() && !acme)
+    fields.refuse("cert", "set cert and key, or acme");
+}
+
+Result<> TlsSettings::validate() const {
+  FailedChecks failed;
+  const bool has_ca = !handshake.client_ca.value.empty();
+  if (handshake.client_cert_optional && !has_ca) failed.refuse("client_cert_optional", "also set client_ca");
+  std::set<std::string_view> names;
+  for (const TlsHostSettings& host : hosts) {
+    if (host.handshake.client_cert_optional && !has_ca && host.handshake.client_ca.value.empty())
+      failed.refuse("hosts", "client_cert_optional needs client_ca");
+    const bool has_files = !host.handshake.files().empty();
+    for (const std::string& name : host.names) {
+      if (!names.insert(name).second) failed.refuse("hosts", name + " is listed twice; remove one");
+      if (has_files && acme && std::ranges::count(acme->hosts, name) > 0)
+        failed.refuse("hosts", name + " has a certificate and is also in acme.hosts; remove one");
+    }
+    if (!has_files && handshake.files().empty() && !acme) failed.refuse("hosts", "each entry needs cert and key");
+  }
+  return failed.result();
+}
+
+void TlsKeys::declare(Fields& fields) {
+  fields.add("tls", tls, "Serves HTTPS. `--tls-cert` replaces its certificates, and `--tls-client-ca` its CAs.");
+}
+
+}  // namespace skerry::platform::gateway
