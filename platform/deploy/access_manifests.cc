@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
+#include "platform/deploy/job_wait.h"
 #include "platform/deploy/manifests.h"
 
 namespace skerry::platform::deploy {
 namespace {
 
-void add_role(Plan& plan, const std::string& role, const std::string& where, std::string_view rule,
+void add_role(Plan& plan, const std::string& role, const std::string& where, const json::value& rules,
               const std::set<std::string>& accounts) {
   constexpr const char* kRbacApi = "rbac.authorization.k8s.io/v1";
   if (accounts.empty()) return;
@@ -15,7 +16,7 @@ void add_role(Plan& plan, const std::string& role, const std::string& where, std
     subjects.push_back(
         from_pattern("{kind: ServiceAccount, name: $0, namespace: $1}", name, plan.options.namespace_name));
   }
-  plan.add(kRbacApi, "Role", role, from_pattern("{metadata: {namespace: $0}, rules: [$1]}", where, from_pattern(rule)));
+  plan.add(kRbacApi, "Role", role, from_pattern("{metadata: {namespace: $0}, rules: $1}", where, rules));
   plan.add(kRbacApi, "RoleBinding", role,
            from_pattern(R"({metadata: {namespace: $0},
                             roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: $1}, subjects: $2})",
@@ -47,9 +48,14 @@ void add_network_policies(Plan& plan) {
            from_pattern(R"({spec: {podSelector: {matchLabels: {app.kubernetes.io/name: $0}}, policyTypes: [Ingress],
                                    ingress: [{ports: [{port: $1}]}]}})",
                         kGatewayName, kServicePort));
-  plan.add(kNetworkApi, "NetworkPolicy", "skerry",
-           from_pattern("{spec: {podSelector: $0, policyTypes: [Ingress], ingress: [{from: [{podSelector: $0}, $1]}]}}",
-                        own, trusted.empty() ? json::value() : others));
+  // kubectl leaves the pods of a removed service running, and a pod that no policy selects is open to all.
+  const json::value former = selector_of("app.kubernetes.io/part-of", {"skerry"});
+  for (const auto& [name, selector] : {std::pair("skerry", own), {"skerry-former", former}}) {
+    plan.add(
+        kNetworkApi, "NetworkPolicy", name,
+        from_pattern("{spec: {podSelector: $0, policyTypes: [Ingress], ingress: [{from: [{podSelector: $1}, $2]}]}}",
+                     selector, own, trusted.empty() ? json::value() : others));
+  }
 }
 
 }  // namespace
@@ -64,9 +70,13 @@ void add_access_rules(Plan& plan) {
   }
   for (const auto& [watched, accounts] : plan.registry_readers) {
     add_role(plan, "skerry-discovery-" + plan.options.namespace_name, watched,
-             "{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}", accounts);
+             from_pattern("[{apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch]}]"),
+             accounts);
   }
-  add_role(plan, "skerry-jobs", plan.options.namespace_name, "{apiGroups: [batch], resources: [jobs], verbs: [list]}",
+  add_role(plan, "skerry-jobs", plan.options.namespace_name,
+           from_pattern(R"([{apiGroups: [batch], resources: [jobs], verbs: [list]},
+                            {apiGroups: [''], resources: [configmaps], resourceNames: [$0], verbs: [get]}])",
+                        kCurrentJobs),
            plan.job_readers);
   if (plan.kubernetes && plan.kubernetes->network_policies) add_network_policies(plan);
 }

@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "platform/deploy/job_wait.h"
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/secret_references.h"
 #include "skerry/disk/internal/replace_file.h"
@@ -58,6 +59,10 @@ class ChartTemplate {
     if (spec != nullptr && spec->contains("template")) open_workload(manifest);
     if (manifest.at("kind") == "PersistentVolumeClaim") {
       merge_json(manifest, from_pattern("{metadata: {annotations: {helm.sh/resource-policy: keep}}}"));
+    }
+    if (manifest.at("kind") == "ConfigMap" && manifest.at("metadata").at("name") == kCurrentJobs) {
+      for (auto& entry : manifest.at("data").as_object())
+        entry.value() = mark_for(job_variables_.at(text_in(entry.value())));
     }
     std::string text = as_template(yaml_text(manifest));
     for (const auto& [mark, expression] : expressions_) replace_each(text, mark, expression);

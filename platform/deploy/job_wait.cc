@@ -5,7 +5,6 @@
 
 #include <chrono>
 #include <utility>
-#include <vector>
 
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -38,32 +37,42 @@ Result<std::string> account_file(std::string_view name) {
   return config::internal::read_small_file(std::filesystem::path(kServiceAccountFolder) / name, kMaxJobListBytes);
 }
 
-Task<JobState> ask_for_job(http::Client* client, std::string jobs_url, std::string name) {
+Task<std::string> ask_api_server(http::Client* client, std::string url) {
   // The kubelet replaces the token.
   const std::string token = co_await account_file("token");
-  // A task has a Job for each release, so the list is never read whole.
-  const std::vector<std::string> selectors{"fieldSelector=metadata.name%3D" + name,
-                                           "labelSelector=app.kubernetes.io/name%3D" + name.substr(0, name.rfind('-'))};
-  for (const std::string& selector : selectors) {
-    http::Request request = co_await http::request_to("GET", fmt::format("{}?limit=1&{}", jobs_url, selector));
-    co_await request.headers.add("authorization", fmt::format("Bearer {}", trim(token, "\r\n")));
-    http::Response response = co_await client->send(std::move(request));
-    const std::string body = co_await response.body.read_all(kMaxJobListBytes);
-    if (response.status != 200) co_return Error::unavailable("the API server answers {}: {}", response.status, body);
-    const JobState state = co_await state_of_job(body, name);
-    if (state != JobState::kMissing) co_return state;
-  }
-  co_return JobState::kMissing;
+  http::Request request = co_await http::request_to("GET", url);
+  co_await request.headers.add("authorization", fmt::format("Bearer {}", trim(token, "\r\n")));
+  http::Response response = co_await client->send(std::move(request));
+  std::string body = co_await response.body.read_all(kMaxJobListBytes);
+  if (response.status != 200) co_return Error::unavailable("the API server answers {}: {}", response.status, body);
+  co_return std::move(body);
+}
+
+Task<JobState> ask_for_job(http::Client* client, std::string server, std::string space, std::string name) {
+  const std::string list = co_await ask_api_server(
+      client,
+      fmt::format("https://{}/apis/batch/v1/namespaces/{}/jobs?fieldSelector=metadata.name%3D{}", server, space, name));
+  const JobState state = co_await state_of_job(list);
+  if (state != JobState::kMissing) co_return state;
+  const std::string current = co_await ask_api_server(
+      client, fmt::format("https://{}/api/v1/namespaces/{}/configmaps/{}", server, space, kCurrentJobs));
+  co_return co_await state_of_missing_job(current, name);
 }
 
 }  // namespace
 
-Result<JobState> state_of_job(std::string_view list, std::string_view name) {
+Result<JobState> state_of_missing_job(std::string_view current, std::string_view name) {
+  const Result<boost::json::value> parsed = parse_json_value(current, {.bytes_max = kMaxJobListBytes});
+  if (!parsed) return fail(parsed.error());
+  const boost::json::value& wanted = part_of(*parsed, fmt::format("/data/{}", name.substr(0, name.rfind('-'))));
+  return wanted == boost::json::value(name) ? JobState::kMissing : JobState::kReplaced;
+}
+
+Result<JobState> state_of_job(std::string_view list) {
   const Result<boost::json::value> parsed = parse_json_value(list, {.bytes_max = kMaxJobListBytes});
   if (!parsed) return fail(parsed.error());
   const boost::json::value& job = part_of(*parsed, "/items/0");
   if (job.is_null()) return JobState::kMissing;
-  if (part_of(job, "/metadata/name") != boost::json::value(name)) return JobState::kReplaced;
   const boost::json::array* conditions = part_of(job, "/status/conditions").if_array();
   if (conditions == nullptr) return JobState::kRunning;
   for (const boost::json::value& condition : *conditions) {
@@ -80,14 +89,15 @@ Task<> wait_for_job(std::string name, std::function<void(std::string_view)> say)
   const net::HostPort server = co_await net::HostPort::parse(
       fmt::format("[{}]:{}", host, process_variable("KUBERNETES_SERVICE_PORT").value_or("443")));
   const std::string own_namespace = co_await account_file("namespace");
-  const std::string url = fmt::format("https://{}/apis/batch/v1/namespaces/{}/jobs", server.to_string(), own_namespace);
   const TlsFiles authority{.ca = fmt::format("{}/ca.crt", kServiceAccountFolder)};
   http::ClientOptions options;
   options.tls = co_await make_tls_client(authority);
   http::Client client(options);
   std::string said;
   for (int polls_without_job = 0;;) {
-    const Result<JobState> asked = co_await with_timeout(kJobRequestTimeout, ask_for_job(&client, url, name)).result();
+    const Result<JobState> asked =
+        co_await with_timeout(kJobRequestTimeout, ask_for_job(&client, server.to_string(), own_namespace, name))
+            .result();
     const JobState state = asked.value_or(JobState::kMissing);
     if (state == JobState::kComplete) co_return say(fmt::format("the Job {} is complete", name));
     if (state == JobState::kFailed) {

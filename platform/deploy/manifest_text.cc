@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/deploy/manifest_text.h"
 
+#include <fmt/format.h>
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "skerry/auth/internal/crypto.h"
@@ -59,7 +62,17 @@ bool is_nested(const json::value& value) {
 }
 
 std::string scalar_text(std::string_view text) {
-  return is_plain_scalar(text) ? std::string(text) : json_text(json::string(text));
+  if (is_plain_scalar(text)) return std::string(text);
+  // JSON leaves these as they are, but YAML refuses them, or reads them as line breaks.
+  static const RE2 kUnprintable(R"(([\x{7f}-\x{9f}\x{2028}\x{2029}\x{fffe}\x{ffff}]))");
+  std::string quoted = json_text(json::string(text));
+  for (std::string found; RE2::PartialMatch(quoted, kUnprintable, &found);) {
+    unsigned code =
+        static_cast<unsigned char>(found.front()) & (found.size() == 1 ? 0x7fU : 0x1fU >> (found.size() - 2));
+    for (const unsigned char byte : found.substr(1)) code = code << 6U | (byte & 0x3fU);
+    RE2::GlobalReplace(&quoted, found, fmt::format(R"(\\u{:04x})", code));
+  }
+  return quoted;
 }
 
 // The caller has written the first line's indentation.

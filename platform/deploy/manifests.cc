@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "platform/deploy/job_wait.h"
+
 namespace skerry::platform::deploy {
 
 Result<Plan> plan_manifests(const DeployOptions& options) {
@@ -16,6 +18,8 @@ Result<Plan> plan_manifests(const DeployOptions& options) {
   const auto others = std::ssize(plan->manifests);
   add_access_rules(*plan);
   std::ranges::rotate(plan->manifests, plan->manifests.begin() + others);
+  if (!plan->job_readers.empty())
+    plan->add("v1", "ConfigMap", kCurrentJobs, from_pattern("{data: $0}", mapping_of(plan->jobs)));
   if (!plan->kubernetes) return plan;
   for (const auto& [name, pod] : plan->kubernetes->pods) {
     if (plan->workloads.contains(name)) continue;

@@ -2,6 +2,7 @@
 #include "platform/deploy/plan.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <utility>
@@ -45,11 +46,35 @@ Result<json::value> read_as_written(const std::string& text) {
   return strings;
 }
 
+std::string_view owner_of_name(const Plan& plan, const std::string& name) {
+  if (name == "skerry") return "the platform's image";
+  if (name == "kubernetes" && plan.options.namespace_name == "default") return "the API server's Service";
+  if (name == "default" && plan.kubernetes && plan.kubernetes->service_accounts) return "the namespace's own account";
+  return {};
+}
+
+void warn_of_what_manifests_cannot_hold(Plan& plan) {
+  for (const char* key : {"database", "redis", "amqp"}) {
+    if (!RE2::PartialMatch(plan.text_at(fmt::format("/platform/{}", key)), "^[a-z]+://[^/@:]*:[^/@$]+@")) continue;
+    plan.warnings.insert(fmt::format("the manifests show the password of platform.{}; write it as ${{NAME}}", key));
+  }
+  if (!plan.at("/gateway/listeners").is_null())
+    plan.warnings.insert(
+        "the Service skerry-gateway and its network policy lack the ports of gateway.listeners; add them");
+  if (!plan.at("/gateway/tls/acme").is_null()) {
+    plan.warnings.insert(
+        "gateway.tls.acme in pods needs a shared_secret, a storage below /tmp, and a registry that keeps its data; "
+        "otherwise every new pod orders its own certificates");
+  }
+}
+
 Result<> check_deployable(const Plan& plan) {
   if (!plan.options.image.contains(kNamePlaceholder)) {
     return fail(
         Error::invalid_argument("--image: expected a name with {{name}}, such as registry.example/{{name}}:1.0"));
   }
+  if (!RE2::FullMatch(plan.options.volume_size, R"([0-9]+(\.[0-9]+)?([KMGTPE]i|[kMGTPE])?)"))
+    return fail(Error::invalid_argument("--volume-size: expected a quantity as Kubernetes writes it, such as 10Gi"));
   if (plan.options.knative && plan.project.mtls) {
     return fail(invalid_field("platform.mtls",
                               "Knative's proxies call services without TLS; turn it off for --knative, "
@@ -62,6 +87,8 @@ Result<> check_deployable(const Plan& plan) {
           "begin with skerry- are the platform's",
           service.name, kMaxObjectNameBytes));
     }
+    if (const std::string_view owner = owner_of_name(plan, service.name); !owner.empty())
+      return fail(Error::invalid_argument("rename the service {}: {} has that name", service.name, owner));
   }
   return {};
 }
@@ -127,6 +154,7 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   if (checked) checked = check_pods_can_start(plan);
   if (!checked) return fail(std::move(checked));
   keep_jobs_awake(plan);
+  warn_of_what_manifests_cannot_hold(plan);
   return plan;
 }
 

@@ -54,7 +54,9 @@ class Plan {
   std::vector<json::value> manifests;
   /// The keys that the Secret must have, each with the kubectl option that fills it.
   std::map<std::string, std::string> secret_keys;
-  /// The variables among them that must hold a PostgreSQL URL.
+  /// Each variable's ":-default" and ":?message", from all of its references.
+  std::map<std::string, std::set<std::string>> fallbacks;
+  /// The variables that must hold a PostgreSQL URL.
   std::set<std::string> database_keys;
   std::set<std::string> warnings;
 

@@ -155,9 +155,7 @@ void Pod::set_from_optional_secret(const std::string& name) {
   variables_.push_back(std::move(variable));
 }
 
-void Pod::set_token(const std::string& name) {
-  set(name, "${" + name + (plan_.kubernetes ? ":-$(openssl rand -hex 16)}" : "}"));
-}
+void Pod::set_token(const std::string& name) { set(name, "${" + name + (plan_.kubernetes ? kRandomToken : "") + "}"); }
 
 void Pod::set_all(const json::value& env) {
   for (const auto& [name, value] : pairs_of(env)) {
@@ -279,6 +277,8 @@ void Pod::note_references(const json::value& value, json::array& files) {
     const std::filesystem::path path = std::filesystem::path(reference->file).lexically_normal();
     if (reference->file.empty()) {
       set_from_secret(reference->variable);
+      // The pod applies this default itself, so the key must not bring another.
+      secret_key(plan_, *reference);
     } else if (path.is_absolute() || path.string().starts_with("..")) {
       plan_.warnings.insert(fmt::format("{} needs {}, which is outside the project's directory; mount it yourself",
                                         name_, reference->file));
@@ -341,8 +341,10 @@ json::value Pod::pod_template() const {
                                    initContainers: $2, nodeSelector: $3})",
                                grace_period_.count(), kUserId, init_containers_,
                                mapping_of(plan_.pod_entry(owner_).node_selector)));
-  return from_pattern("{metadata: {labels: {app.kubernetes.io/name: $0}, annotations: $1}, spec: $2}", name_,
-                      plan_.kubernetes ? mapping_of(annotations_) : json::value(), pod);
+  return from_pattern(
+      "{metadata: {labels: {app.kubernetes.io/name: $0, app.kubernetes.io/part-of: $1}, annotations: $2}, spec: $3}",
+      name_, plan_.kubernetes ? json::value("skerry") : json::value(),
+      plan_.kubernetes ? mapping_of(annotations_) : json::value(), pod);
 }
 
 void Pod::add_workload(std::string_view kind, const json::value& extra) const {

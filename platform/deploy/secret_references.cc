@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "skerry/base/internal/text.h"
 #include "skerry/config/internal/references.h"
 
@@ -10,6 +12,27 @@ namespace skerry::platform::deploy {
 namespace {
 
 using config::internal::kFileReference;
+
+std::string shell_word(std::string_view text) {
+  std::string word = "'";
+  for (const char c : text) word += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return word + "'";
+}
+
+// One key serves every reference to a variable, so it has a default only if they agree.
+std::string shell_fallback(Plan& plan, const std::string& variable) {
+  const std::set<std::string>& all = plan.fallbacks[variable];
+  const auto required = std::ranges::find_if(all, [](const std::string& one) { return one.starts_with(":?"); });
+  if (required == all.end() && plan.database_keys.contains(variable)) return ":?expected a postgres:// URL";
+  if (required == all.end() && all.size() > 1) {
+    plan.warnings.insert(variable + " has different defaults, but one key in the Secret; set it, or use two variables");
+    return ":?the project file gives it different defaults";
+  }
+  if (all.empty()) return {};
+  const std::string& fallback = required != all.end() ? *required : *all.begin();
+  if (fallback == kRandomToken || fallback.find_first_of("$`\"'\\!") == std::string::npos) return fallback;
+  return fmt::format("{}$(printf %s {})", fallback.substr(0, 2), shell_word(fallback.substr(2)));
+}
 
 }  // namespace
 
@@ -33,19 +56,18 @@ std::optional<SecretReference> find_reference(std::string_view text, std::size_t
 
 std::string secret_key(Plan& plan, const SecretReference& reference) {
   if (reference.file.empty()) {
-    const bool is_database = plan.database_keys.contains(reference.variable) && !reference.fallback.starts_with(":?");
+    if (!reference.fallback.empty()) plan.fallbacks[reference.variable].insert(reference.fallback);
     plan.secret_keys[reference.variable] =
-        fmt::format("--from-literal={0}=\"${{{0}{1}}}\"", reference.variable,
-                    is_database ? ":?expected a postgres:// URL" : reference.fallback);
+        fmt::format("--from-literal={0}=\"${{{0}{1}}}\"", reference.variable, shell_fallback(plan, reference.variable));
     return reference.variable;
   }
   std::string key = "file_" + reference.file;
   for (char& c : key) c = kVariableCharacters.contains(c) ? c : '_';
-  // The shell drops the final line ending, as Skerry does when it reads the file.
-  const std::string option = fmt::format("--from-literal={}=\"$(cat '{}')\"", key, reference.file);
-  const auto [entry, is_new] = plan.secret_keys.try_emplace(key, option);
-  if (entry->second != option) plan.warnings.insert(fmt::format("two files share the key {}; rename one of them", key));
-  return key;
+  for (;; key += '_') {
+    // The shell drops the final line ending, as Skerry does when it reads the file.
+    const std::string option = fmt::format("--from-literal={}=\"$(cat {})\"", key, shell_word(reference.file));
+    if (plan.secret_keys.try_emplace(key, option).first->second == option) return key;
+  }
 }
 
 std::string secret_instructions(const Plan& plan) {

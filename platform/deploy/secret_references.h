@@ -15,6 +15,9 @@ namespace skerry::platform::deploy {
 inline constexpr std::string_view kVariableCharacters =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
 
+/// The only default that the shell is meant to run.
+inline constexpr const char* kRandomToken = ":-$(openssl rand -hex 16)";
+
 /// A reference in a value of the project file.
 struct SecretReference {
   std::size_t begin = 0;

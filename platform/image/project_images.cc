@@ -57,6 +57,29 @@ bool is_system_directory(const std::string& path, const image::Files& base) {
   return next != base.end() && next->first.starts_with(path + "/");
 }
 
+bool holds_path(const std::string& folder, const std::string& path) {
+  std::error_code ignored;
+  const auto whole = [&](const std::string& one) {
+    return (std::filesystem::weakly_canonical(std::filesystem::absolute(one, ignored), ignored) / "").string();
+  };
+  return whole(path).starts_with(whole(folder));
+}
+
+Result<> check_copied_names(const image::Files& files, const ProgramPaths& programs, std::set<std::string>& warnings) {
+  for (const auto& [path, file] : files) {
+    const std::filesystem::path whole = "/" + path;
+    if (whole.string().contains("/.wh."))
+      return fail(
+          Error::invalid_argument("--copy: in an image, {} would mark a deleted file; rename it", whole.string()));
+    if (whole.parent_path() == "/usr/bin" && whole.filename() != kOwnImage && programs.contains(whole.filename()))
+      return fail(Error::invalid_argument("--copy: {} is the path of a service's program", whole.string()));
+    if (whole.filename() == ".env" || whole.extension() == ".env" || path.ends_with("/.git/"))
+      warnings.insert(fmt::format("everyone who can pull the images can read {}; copy only what the services need",
+                                  whole.string()));
+  }
+  return {};
+}
+
 Result<image::Files> copied_files(const ImageOptions& options, const image::Files& base) {
   image::Files files;
   for (const std::string& copy : options.copies) {
@@ -69,6 +92,10 @@ Result<image::Files> copied_files(const ImageOptions& options, const image::File
     }
     if (relative.starts_with("data/") || relative.starts_with("tmp/")) {
       return fail(Error::invalid_argument("--copy {}: a pod's volumes hide /data and /tmp; copy it below /srv", copy));
+    }
+    if (holds_path(copy.substr(0, colon), options.output)) {
+      return fail(
+          Error::invalid_argument("--copy {}: each image would hold the earlier ones; choose another --output", copy));
     }
     Result<> copied = image::copy_into(files, copy.substr(0, colon), target);
     if (!copied) return fail(std::move(copied).error().annotate("--copy"));
@@ -117,6 +144,7 @@ Result<std::set<std::string>> write_images(const ImageOptions& options,
   if (!base) return fail(base.error());
   const Result<image::Files> copies = copied_files(options, *base);
   if (!copies) return fail(copies.error());
+  if (Result<> fits = check_copied_names(*copies, *programs, warnings); !fits) return fail(std::move(fits));
   image::ImagePacker packer;
   // Reading the programs twice keeps only one of them in memory.
   for (const bool is_trial : {true, false}) {

@@ -181,6 +181,8 @@ class Ipv4(standalone.Standalone):
         self.cluster.api("DELETE", f"{order.space}/pods/{order.name}")
         self.expect("a pod of the previous release is back", lambda: any(
             pod.state[1] and "another release has replaced" in pod.log() for pod in self.cluster.pods("order")))
+        current = yaml.safe_load(self.shell("kubectl get configmap skerry-jobs --output yaml"))["data"]
+        self.assertIn(f"job.batch/{current['seed']}\n", self.shell("kubectl get jobs --output name"))
 
         seed["command"] = ["skerry", "--version"]
         self.save()

@@ -75,7 +75,8 @@ class Images(standalone.Standalone):
                                 ("{name}", "a b --image x"), ("SOURCE:/PATH", "a --copy b"),
                                 ("SOURCE:/PATH", "a --copy b:/etc"), ("absent", "a --copy absent:/x"),
                                 ("symbolic links", "a --copy loop:/x"), ("hide", "a --copy b:/data/b"),
-                                ("b/out", "a --output b/out")):
+                                ("b/out", "a --output b/out"), ("earlier ones", "a --copy .:/app"),
+                                ("deleted file", "a --copy b:/srv/.wh.b"), ("program", "a --copy b:/usr/bin/a")):
             self.assert_refused(expected, *words.split())
 
 

@@ -88,6 +88,54 @@ kubernetes: {service_accounts: false, network_policies: false, dashboard: false,
         changed = jobs_in(self.deploy(JOBS.replace("[test]", "[other]")).objects)
         self.assertEqual([name for name in jobs if jobs[name] != changed[name]], ["test"])
 
+    def test_the_latest_release_names_its_jobs(self):
+        deployed = self.deploy(JOBS)
+        self.assertEqual(deployed.find("ConfigMap", "skerry-jobs")["data"], jobs_in(deployed.objects))
+
+    def test_a_removed_service_keeps_a_network_policy(self):
+        labels = self.deploy("kubernetes: true\nservices: [{name: old, command: x}]").find(
+            "Deployment", "old")["spec"]["template"]["metadata"]["labels"]
+        later = self.deploy("kubernetes: true\nservices: [{name: new, command: x}]")
+        (rule,) = later.find("NetworkPolicy", "skerry-former")["spec"]["podSelector"]["matchExpressions"]
+        self.assertIn(labels[rule["key"]], rule["values"])
+
+    def secret_of(self, deployed, shell, **variables):
+        line = "kubectl() { printf '%s\\0' \"$@\"; }\n" + deployed.done.stderr.partition("directory:\n")[2]
+        done = subprocess.run([shell, "-c", line], cwd=self.folder, env={"PATH": "/usr/bin:/bin", **variables},
+                              text=True, capture_output=True, check=False, timeout=running.LIMIT_SECONDS)
+        return dict(word.split("=", 2)[1:] for word in done.stdout.split("\0") if word.startswith("--from-literal"))
+
+    def test_the_secret_gets_defaults_and_files_as_they_are(self):
+        defaults = {"A": "pa$word", "B": '["a","b"]', "C": "`echo ran` $(echo ran)", "D": "it's \\ so!"}
+        files = {"a/b": "one", "a_b": "two", "o'clock": "three"}
+        (self.folder / "a").mkdir()
+        for path, text in files.items():
+            (self.folder / path).write_text(text)
+        env = {name: f"${{{name}:-{text}}}" for name, text in defaults.items()}
+        env |= {text.upper(): f"${{file:{path}}}" for path, text in files.items()}
+        odd = "a\x7fb\x85c\u2028d"
+        deployed = self.deploy(json.dumps({"services": [{"name": "a", "command": "x", "env": env | {"ODD": odd}}]}))
+        given = deployed.environment("Deployment", "a")
+        self.assertEqual(given["ODD"], odd)
+        for shell in ("bash", "dash"):
+            secret = self.secret_of(deployed, shell)
+            self.assertEqual({name: secret[given[name].strip("<>")] for name in env},
+                             defaults | {text.upper(): text for text in files.values()})
+
+    def test_a_variable_whose_references_disagree_must_be_set(self):
+        for first, second in ((":-required", ":-off"), (":?needed", ":-off"), (":-off", ":?needed"), (":-", ":-off")):
+            deployed = self.deploy(json.dumps({"services": [
+                {"name": name, "command": "x", "env": {"AUTH": f"${{AUTH{fallback}}}"}}
+                for name, fallback in (("a", first), ("b", second))]}))
+            self.assertEqual(self.secret_of(deployed, "bash"), {})
+            self.assertEqual(self.secret_of(deployed, "bash", AUTH="on")["AUTH"], "on")
+
+    def test_names_and_sizes_that_the_cluster_would_misread_are_refused(self):
+        for name in ("skerry", "kubernetes", "default"):
+            self.assert_refused(f"kubernetes: true\nservices: [{{name: {name}, command: x}}]", "has that name")
+        self.assert_refused("services: []", "such as 10Gi", "--volume-size", "10GiB")
+        self.assertIn("password of platform.redis", self.deploy("platform: {redis: 'redis://:a@r'}").done.stderr)
+
     def test_an_env_file_reaches_only_its_secret(self):
         text = "services: [{name: a, command: x, env_file: a.env, env: {OWN: x}}]"
         self.assertIn("--env-secrets", self.deploy(text).done.stderr)
