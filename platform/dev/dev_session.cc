@@ -68,7 +68,9 @@ Task<> DevSession::serve() {
 
 Result<> DevSession::lock_data_directory() {
   std::error_code failed;
-  std::filesystem::create_directories(settings_.data, failed);
+  // The services create their databases with the usual permissions.
+  if (std::filesystem::create_directories(settings_.data, failed) && settings_.options.is_production)
+    std::filesystem::permissions(settings_.data, std::filesystem::perms::owner_all, failed);
   if (failed) return fail(system_error(failed.value(), "cannot create the directory " + settings_.data.string()));
   Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(settings_.data.string());
   if (!lock) {

@@ -8,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstdlib>
@@ -112,7 +113,7 @@ Result<std::optional<Handover>> receive_handover() {
   return std::optional(*std::move(handover));
 }
 
-std::vector<UniqueFd> copy_listeners(std::uint16_t port) {
+std::vector<UniqueFd> copy_listeners(const std::vector<std::uint16_t>& ports) {
   std::vector<int> found;
   for (const std::string& name : backup::names_in("/proc/self/fd").value_or(std::vector<std::string>())) {
     const int fd = parse_number<int>(name).value_or(-1);
@@ -123,7 +124,7 @@ std::vector<UniqueFd> copy_listeners(std::uint16_t port) {
     size = sizeof storage;
     if (::getsockname(fd, reinterpret_cast<sockaddr*>(&storage), &size) != 0) continue;
     const net::Address address(reinterpret_cast<const sockaddr*>(&storage), size);
-    if (!address.is_unix() && (port == 0 || address.port() == port)) found.push_back(fd);
+    if (!address.is_unix() && (ports.empty() || std::ranges::count(ports, address.port()) > 0)) found.push_back(fd);
   }
   // A copy could take a number that the loop above has yet to look at.
   std::vector<UniqueFd> copies;

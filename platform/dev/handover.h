@@ -65,9 +65,9 @@ BOOST_DESCRIBE_STRUCT(Handover, (),
 /// normal start. Call it before starting any thread.
 Result<std::optional<Handover>> receive_handover();
 
-/// Copies of this process's listening TCP sockets, which keep their ports open when the servers stop. With a `port`,
-/// only those of that one.
-std::vector<UniqueFd> copy_listeners(std::uint16_t port = 0);
+/// Copies of this process's listening TCP sockets, which keep their ports open when the servers stop. With `ports`,
+/// only those of these.
+std::vector<UniqueFd> copy_listeners(const std::vector<std::uint16_t>& ports = {});
 
 /// Starts `handover.program` as a child.
 Result<std::unique_ptr<Process>> start_with_handover(const Handover& handover);

@@ -366,6 +366,9 @@ Result<> Platform::check_gateway_documents() const {
   for (const gateway::MechanismState& one : gateway_->states()) {
     if (one.kind == "configuration" && one.state == "refused")
       return fail(Error::failed_precondition("the gateway has refused its configuration: {}", one.reason));
+    // The stand-in and the new version would both try to open a new port.
+    if (one.kind == "configuration" && one.state == "restart_needed" && one.reason.contains("listeners"))
+      return fail(Error::failed_precondition("gateway.listeners has changed, which needs a restart"));
   }
   return {};
 }

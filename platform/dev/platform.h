@@ -121,6 +121,7 @@ class Platform {
   std::chrono::milliseconds drain_timeout() const;
   /// As it is bound.
   const net::Address& gateway_address() const { return gateway_address_; }
+  const std::vector<std::uint16_t>& gateway_ports() const { return gateway_->gateway().ports(); }
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 

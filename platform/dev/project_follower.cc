@@ -68,6 +68,14 @@ boost::json::object comparable_sections(const ProjectFile& project) {
   return sections;
 }
 
+// The running system hides that the next start, as after a reboot, would fail.
+template <class T>
+Result<T> needed_to_start(Result<T> outcome) {
+  if (outcome) return outcome;
+  return fail(Error::make(outcome.error().code(), "{}; until this is corrected, skerry cannot start again",
+                          outcome.error().message()));
+}
+
 // Blocks.
 Result<DevSettings> read_next_version(const DevSettings& applied) {
   std::error_code ignored;
@@ -76,8 +84,8 @@ Result<DevSettings> read_next_version(const DevSettings& applied) {
     return fail(Error::failed_precondition(
         "the project or a secret comes from a pipe, which can be read only once; restart skerry"));
   }
-  return combine_settings(read_checked_project(applied.project_file, {.flags = &applied.options}), applied.options,
-                          applied.inherited);
+  return needed_to_start(combine_settings(read_checked_project(applied.project_file, {.flags = &applied.options}),
+                                          applied.options, applied.inherited));
 }
 
 // Fails if the services cannot be applied without the rest.
@@ -182,7 +190,8 @@ Task<ProjectChanges> ProjectFollower::examine(bool applies) {
   found.needs_restart =
       co_await blocking([&] { return parts_that_need_a_restart(first_->project, applied->project, next.project); });
   if (applies) co_await prepare_(&next);
-  std::map<std::string, LaunchPlan> plans = co_await blocking([this, &next] { return supervisor_.plans_for(next); });
+  std::map<std::string, LaunchPlan> plans =
+      co_await blocking([this, &next] { return needed_to_start(supervisor_.plans_for(next)); });
   if (!applies) co_return std::move(found);
   co_await check_registry(found.changes);
   co_await blocking([&next] { return backup::write_stores(next); });

@@ -185,7 +185,7 @@ Handover Upgrader::describe_platform(const std::vector<UniqueFd>& listeners) con
 
 Task<> Upgrader::start_stand_in() {
   const std::vector<UniqueFd> listeners =
-      co_await blocking([port = platform_->gateway_address().port()] { return copy_listeners(port); });
+      co_await blocking([ports = platform_->gateway_ports()] { return copy_listeners(ports); });
   Handover handover = describe_platform(listeners);
   handover.is_for_stand_in = true;
   stand_in_ = std::make_unique<StandIn>(co_await start_with_handover(handover), terminal_);

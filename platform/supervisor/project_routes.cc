@@ -196,6 +196,9 @@ Task<std::vector<dashboard::ExpectedService>> ProjectRoutes::services() {
   for (const ProjectService& service : all.services) {
     if (service.managed) expected.push_back({service.name, map_state_of(service)});
   }
+  co_await on_supervisor([&] {
+    for (const std::string& name : supervisor_.removed()) expected.push_back({name, "removed"});
+  });
   co_return std::move(expected);
 }
 

@@ -23,6 +23,7 @@ namespace {
 
 constexpr std::chrono::seconds kAdminStandInGrace{1};
 constexpr std::chrono::seconds kSecretsInterval{1};
+constexpr std::size_t kMaxRememberedRemovals = 1000;
 constexpr std::chrono::milliseconds kLeavingPollInterval{20};
 
 // An entry is only registered while it is healthy, so being asked about it is the answer.
@@ -166,10 +167,13 @@ Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, Launch
   for (const auto& [name, action, description] : changes) {
     context_.terminal->say("applying: " + description);
     ServicePtr& service = by_name[name];
+    std::erase(removed_, name);
     if (action == ChangeAction::kStart)
       service = make_service(next, *std::ranges::find(next.project.services, name, &ServiceEntry::name));
     if (action == ChangeAction::kRemove) {
       leaving_.push_back(service);
+      removed_.push_back(name);
+      if (removed_.size() > kMaxRememberedRemovals) removed_.erase(removed_.begin());
       context_.run_in_background([this, service] { return stop_when_unused(service); });
     } else if (action != ChangeAction::kAdjust) {
       service->set_plan(std::move(plans.at(name)));
@@ -308,6 +312,12 @@ void Supervisor::release_if_due(SupervisedService& service) {
   if (!service.awaits_release()) return;
   const std::vector<std::string> awaited = awaited_dependencies(service);
   if (!awaited.empty()) return service.hold(fmt::format("waiting for {}", fmt::join(awaited, ", ")));
+  // A migration that is cut off may leave half of its work.
+  const auto is_in_mid_run = [](const auto& instance) {
+    return instance->process().options().runs_once && instance->process().pid() != 0 && !instance->is_retiring();
+  };
+  if (std::ranges::any_of(service.instances(), is_in_mid_run))
+    return service.hold("waiting for the current run to end");
   for (const auto& old : leaving_) {
     const ServiceEntry& other = old->entry();
     if (other.name != service.entry().name && (other.port == 0 || other.port != service.entry().port)) continue;

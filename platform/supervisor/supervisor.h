@@ -79,6 +79,8 @@ class Supervisor {
   SupervisedService* find(std::string_view name) const;
   /// Includes the services that are only registered.
   ProjectServices status() const;
+  /// The services that have left the project file during this run.
+  const std::vector<std::string>& removed() const { return removed_; }
   /// NOT_FOUND lists the services there are.
   Result<ProjectService> status_of(const std::string& name) const;
   StartupProgress startup_progress() const;
@@ -125,6 +127,7 @@ class Supervisor {
   std::vector<ServicePtr> services_;
   /// Removed from the project, but not ended yet.
   std::vector<ServicePtr> leaving_;
+  std::vector<std::string> removed_;
   Publish publish_;
   gateway::SupervisedServices published_;
   /// Set once the services run.

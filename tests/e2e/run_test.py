@@ -95,6 +95,27 @@ class Production(Project):
 
 
 class Changes(Project):
+    def test_a_running_command_finishes_before_its_new_version_starts(self):
+        def save(version, *others):
+            command = f"echo begin {version} >>runs; while [ -e hold ]; do sleep 0.05; done; echo end {version} >>runs"
+            self.save(script("migrate", command, once=True), app("web"), *others)
+
+        save(1, app("extra"))
+        self.start("run", data=self.folder / "data")
+        self.assertEqual(self.dev.data.stat().st_mode & 0o777, 0o700)
+        self.write("hold", "")
+        save(2, app("extra"))
+        wait_until("the second run", lambda: self.runs("runs") == 3)
+        save(3)
+        wait_until("the third waits", lambda: "current run to end" in self.service("migrate")["reason"])
+        (self.folder / "hold").unlink()
+        wait_until("the third run", lambda: self.runs("runs") == 6)
+        self.assertEqual((self.folder / "runs").read_text(), "".join(f"begin {n}\nend {n}\n" for n in (1, 2, 3)))
+        wait_until("nothing misses the removed service",
+                   lambda: self.api("/api/overview")["summary"].endswith(" healthy"))
+        save(3, {"name": "new", "program": "absent"})
+        self.wait_for_cause("project/refused", "skerry cannot start again")
+
     def test_dev_only_reports_a_change_and_a_failed_migration_holds_it_back(self):
         def save(migration, mode, **entry):
             self.save(script("migrate", migration, once=True),

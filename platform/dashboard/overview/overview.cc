@@ -53,6 +53,12 @@ std::string entry_of(const std::map<std::string, std::string>& entries, const st
   return found == entries.end() ? otherwise : found->second;
 }
 
+// Taking a service out of the project file says that it is meant to be gone.
+bool is_removed(const OverviewFacts& facts, const std::string& name) {
+  return std::ranges::any_of(facts.expected,
+                             [&](const ExpectedService& one) { return one.state == "removed" && one.name == name; });
+}
+
 ServiceStates add_services(OverviewFacts& facts) {
   // A silence is how an operator says that a service is meant to be gone.
   for (const FiringAlert& alert : facts.alerts) {
@@ -61,7 +67,13 @@ ServiceStates add_services(OverviewFacts& facts) {
     }
   }
   ServiceStates expected;
-  for (const ExpectedService& service : facts.expected) expected[service.name] = service.state;
+  for (const ExpectedService& service : facts.expected) {
+    if (service.state == "removed") {
+      facts.vanished.erase(service.name);
+    } else {
+      expected[service.name] = service.state;
+    }
+  }
   ServiceStates states = expected;
   for (const ServiceView& service : facts.registry.services) {
     if (!expected.contains(service.name)) add_registered(service, states, facts.problems);
@@ -82,7 +94,8 @@ void add_alerts(OverviewFacts& facts, const ServiceStates& states) {
     const std::string name = entry_of(alert.labels, "alertname", "An alert");
     const std::string service = entry_of(alert.labels, "service");
     // The state of a known service is more recent than this alert, and says whether it is meant to be down.
-    if (alert.suppressed || (name == kServiceDown && states.contains(service))) continue;
+    if (alert.suppressed || (name == kServiceDown && (states.contains(service) || is_removed(facts, service))))
+      continue;
     const bool is_critical = entry_of(alert.labels, "severity") == "critical";
     facts.problems.push_back({.id = "alert/" + alert.id,
                               .severity = is_critical ? Severity::kError : Severity::kWarning,

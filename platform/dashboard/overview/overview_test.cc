@@ -74,6 +74,14 @@ TEST(Overview, reports_the_services_that_nobody_supervises) {
             (Titles{"gone has disappeared", "frozen does not respond", "half has 1 of 2 instances ready"}));
 }
 
+TEST(Overview, does_not_miss_a_service_that_was_removed_from_the_project) {
+  OverviewFacts facts;
+  facts.expected = {{"order"}, {"old", "removed"}};
+  facts.vanished = {{"old", "11:00"}};
+  facts.alerts = {{"1", {{"alertname", "ServiceDown"}, {"service", "old"}}}};
+  EXPECT_EQ(overview_at(facts).summary, "order is healthy");
+}
+
 TEST(Overview, counts_alerts_unless_they_are_silenced_or_repeat_a_known_state) {
   OverviewFacts facts;
   facts.expected = {{"risk", "idle"}};
