@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/deploy/job_wait.h"
 
+#include <boost/json/value.hpp>
 #include <fmt/format.h>
 
 #include <chrono>

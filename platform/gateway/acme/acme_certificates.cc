@@ -65,7 +65,7 @@ bool AcmeCertificates::Host::wants_order() const { return is_forced || (is_due()
 
 Result<std::shared_ptr<AcmeCertificates>> AcmeCertificates::make(const AcmeSettings& settings, const Hosts& hosts,
                                                                  std::shared_ptr<skerry::etcd::Client> registry) {
-  const std::shared_ptr<AcmeCertificates> made(new AcmeCertificates(settings));
+  std::shared_ptr<AcmeCertificates> made(new AcmeCertificates(settings));
   made->shared_ = made->folder_ = make_folder_store(settings);
   if (!settings.shared_secret.value.empty()) {
     if (!registry) return fail(invalid_field("shared_secret", "needs a registry; start the gateway with --etcd"));
@@ -225,7 +225,7 @@ Task<> AcmeCertificates::order_unless_done(std::string name) {
   auth::Key account = co_await account_key();
   change(name, [](Host& host) { host.is_forced = false; });
   Result<> ordered = co_await with_timeout(kOrderTimeout, order(name, std::move(account))).result();
-  if (!ordered && ordered.error().code() == Code::kCancelled) co_await std::move(ordered).error();
+  if (!ordered && ordered.error().code() == Code::kCancelled) co_await ordered.error();
   if (!ordered) note_failure(name, ordered.error());
   co_await synchronize(name);
   co_await shared_->put(name + ".failure", to_json(state_of(name).failure));

@@ -166,7 +166,7 @@ class GatewaySession : public GatewayLogin {
                                      requests.size(), refresh_token, expires_in, FakeIssuer::token(issuer.key, user)));
   }
   template <class Change>
-  auto at_provider(Change change) {
+  auto at_provider(const Change& change) {
     const std::lock_guard lock(mutex);
     return change();
   }

@@ -117,7 +117,7 @@ routes:
 
 TEST(GatewaySite, serves_a_single_page_application_and_nothing_outside_its_folder) {
   const disk::TemporaryDirectory folder;
-  const std::filesystem::path top = folder.path();
+  const std::filesystem::path& top = folder.path();
   std::filesystem::create_directories(top / "site/assets");
   for (const char* name : {"secret.txt", "site/index.html", "site/.env", "site/assets/a 1.js"})
     std::ofstream(top / name) << name;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Routes that the gateway responds to itself: redirects, fixed responses, files and published events.
+#include <algorithm>
+
 #include "platform/gateway/routing/publish.h"
 #include "platform/gateway/routing/static_files.h"
 #include "platform/gateway/routing/target_template.h"
