@@ -73,8 +73,7 @@ auth:
     also_from: {header: x-token, scheme: Key, query: access_token, cookie: jwt, websocket_protocol: bearer}
   prefixed: {jwt: {issuer: "http://issuer", audience: shop}, timeout: 100s, also_from: {websocket_protocol: token.}}
 routes:
-- {path: /private, service: app, auth: main}
-- {path: /chat, service: chat, auth: {any_of: [main, prefixed]}})";
+- {path: /private, service: app, auth: main})";
 
 TEST_F(GatewayAuth, moves_a_token_from_other_places_to_its_header) {
   run(kTokenPlaces, [this]() -> Task<> {
@@ -108,8 +107,11 @@ TEST_F(GatewayAuth, moves_a_token_from_other_places_to_its_header) {
 
 TEST_F(GatewayAuth, accepts_a_websocket_with_a_token_among_its_subprotocols) {
   run(kTokenPlaces, [this]() -> Task<> {
+    // The service comes before its route, because the gateway learns of a later instance in its own time.
     co_await f->serve(
         "chat", http::websocket([](http::WebSocket& socket) { return socket.send("hello"); }, {.protocols = {"chat"}}));
+    co_await f->reload_yaml(std::string(kTokenPlaces) +
+                            "\n- {path: /chat, service: chat, auth: {any_of: [main, prefixed]}}");
     const std::string token = FakeIssuer::token(issuer.key);
     const std::string url = fmt::format("ws://{}/chat", f->address.to_string());
     using Offer = std::vector<std::string>;
