@@ -15,6 +15,7 @@
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/state.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/kafka/properties.h"
 #include "skerry/kafka/testing/cluster.h"
 #include "skerry/sql/testing/test_databases.h"
 #include "skerry/telemetry/telemetry.h"
@@ -66,8 +67,9 @@ class BusTest : public ::testing::Test {
       telemetry::AttachTelemetry attached(telemetry);
       database_ = co_await databases_.open("service.db");
       co_await sql::create_test_tables(*database_, "create table seen (n {serial}, value text) {strict}");
-      co_await body();
-      database_.reset();
+      const Result<> outcome = co_await body().result();
+      database_.reset();  // before the telemetry that has its gauges
+      co_await outcome;
     });
     EXPECT_TRUE(ended.has_value()) << ended.error().to_string();
   }
@@ -360,8 +362,10 @@ TEST_F(BusOnPostgres, sends_the_dead_letter_that_gets_the_id_of_a_sent_one_after
   databases_.use(sql::Engine::kPostgres);
   run([this]() -> Task<> {
     const kafka::TopicPartition queue{cluster_.new_topic("dead", 1), 0};
-    const auto producer = co_await kafka::Producer::create({.connection = cluster_.connection()});
-    const auto admin = co_await kafka::Admin::create({.connection = cluster_.connection()});
+    kafka::ConnectionOptions connection = cluster_.connection();
+    connection.properties = co_await kafka::load_properties();  // the login to secured brokers
+    const auto producer = co_await kafka::Producer::create({.connection = connection});
+    const auto admin = co_await kafka::Admin::create({.connection = connection});
     internal::DeadLetterWriter writer(*producer, *admin, database_.get(), {});
     co_await writer.create_tables();
     const Texts letters{"lost", "new"};

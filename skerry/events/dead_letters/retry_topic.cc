@@ -19,6 +19,12 @@ constexpr std::chrono::milliseconds kNewRetryTopicPause{200};
 // The broker's limit applies to the batch around a record.
 constexpr std::int64_t kBatchMarginBytes = 64 * 1024;
 
+/// A broker that has not heard of a new topic denies it. If another one has already listed it, the client drops the
+/// partition with the records that wait for it.
+bool may_be_too_new(const Error& error) {
+  return error.code() == Code::kNotFound || (error.code() == Code::kUnavailable && error.detail("stored") == "no");
+}
+
 }  // namespace
 
 Task<std::int32_t> RetryTopic::open() {
@@ -63,7 +69,7 @@ Task<> RetryTopic::send(kafka::Record record) {
       deadline = steady_now() + kNewRetryTopicWait;
       continue;
     }
-    if ((!too_large && sent.error().code() != Code::kNotFound) || steady_now() >= deadline) co_await sent.error();
+    if ((!too_large && !may_be_too_new(sent.error())) || steady_now() >= deadline) co_await sent.error();
     co_await sleep(kNewRetryTopicPause);
   }
 }
