@@ -17,6 +17,7 @@ import os
 import pathlib
 import re
 import signal
+import sqlite3
 import ssl
 import subprocess
 import sys
@@ -148,6 +149,12 @@ class Running:
         found = self.request("GET", "/api/registry/services", to="dashboard").json["services"]
         return {i["id"]: i for s in found if s["name"] == service for i in s["instances"]}
 
+    def unsent_events(self, service):
+        """The length of the outbox of a service on SQLite."""
+        path = self.data / "services" / service / f"{service}.db"
+        with contextlib.closing(sqlite3.connect(f"file:{path}?mode=ro", uri=True, timeout=LIMIT_SECONDS)) as database:
+            return database.execute("select count(*) from skerry_outbox").fetchone()[0]
+
     def pids(self, service):
         """The processes of a service, by instance id."""
         found = {}
@@ -186,6 +193,9 @@ class EndToEnd(unittest.TestCase):
     def setUpClass(cls):
         cls.shop = Running(ROOT / cls.PROJECT, EndToEnd.binaries, cls.OPTIONS, environment=cls.ENVIRONMENT)
         cls.shop.__enter__()
+        if "SKERRY_E2E_KAFKA" in os.environ and "--kafka" not in cls.OPTIONS:
+            # Sending it to Java brokers that have just started takes two cores, and an order would miss its deadline.
+            wait_until("the inventory has sent its catalogue", lambda: cls.shop.unsent_events("inventory") == 0)
 
     @classmethod
     def tearDownClass(cls):
