@@ -13,6 +13,7 @@
 #include <fstream>
 #include <ranges>
 #include <sstream>
+#include <utility>
 
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/saved_text.h"
@@ -204,6 +205,8 @@ Result<std::vector<Certificate>> trust(SSL_CTX* context, const std::string& auth
   for (const Certificate& certificate : *certificates) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate.get());
   }
+  // An intermediate CA is trusted without its root, which would bring in all its other intermediates.
+  X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
   return certificates;
 }
 
@@ -238,18 +241,41 @@ int choose_protocol(SSL*, const unsigned char** chosen, unsigned char* chosen_si
   return outcome == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
+/// How well the certificate suits the name; 0 if it does not cover it. Being valid counts for more than being exact.
+int fitness_of(X509* certificate, const char* name) {
+  if (X509_check_host(certificate, name, 0, 0, nullptr) != 1) return 0;
+  const bool is_exact = X509_check_host(certificate, name, 0, X509_CHECK_FLAG_NO_WILDCARDS, nullptr) == 1;
+  return 1 + (is_exact ? 1 : 0) + (is_valid_now(certificate) ? 2 : 0);
+}
+
+/// The first of the fittest certificates for each type of key.
+std::vector<SSL_CTX*> fittest_certificates(const ServerContext& context, const char* name) {
+  const auto key_type = [](SSL_CTX* of) { return EVP_PKEY_get_base_id(SSL_CTX_get0_privatekey(of)); };
+  std::vector<SSL_CTX*> fittest;
+  int best = 1;
+  for (const ContextPtr& candidate : context.by_certificate) {
+    const int fitness = fitness_of(SSL_CTX_get0_certificate(candidate.get()), name);
+    if (fitness < best) continue;
+    if (std::exchange(best, fitness) < fitness) fittest.clear();
+    if (std::ranges::count(fittest, key_type(candidate.get()), key_type) == 0) fittest.push_back(candidate.get());
+  }
+  return fittest;
+}
+
 int choose_certificate(SSL* connection, int*, void* context) {
   const char* name = SSL_get_servername(connection, TLSEXT_NAMETYPE_host_name);
   if (name == nullptr) return SSL_TLSEXT_ERR_NOACK;
-  SSL_CTX* chosen = nullptr;
-  for (const ContextPtr& candidate : static_cast<const ServerContext*>(context)->by_certificate) {
-    X509* certificate = SSL_CTX_get0_certificate(candidate.get());
-    if (X509_check_host(certificate, name, 0, 0, nullptr) != 1) continue;
-    const bool is_usable = is_valid_now(certificate);
-    if (is_usable || chosen == nullptr) chosen = candidate.get();
-    if (is_usable) break;
+  const std::vector<SSL_CTX*> fittest = fittest_certificates(*static_cast<const ServerContext*>(context), name);
+  if (fittest.empty()) return SSL_TLSEXT_ERR_OK;
+  SSL_set_SSL_CTX(connection, fittest.front());
+  // A connection holds one certificate per type of key, and OpenSSL picks one that the client can verify.
+  for (SSL_CTX* other : fittest | std::views::drop(1)) {
+    STACK_OF(X509)* chain = nullptr;
+    SSL_CTX_get0_chain_certs(other, &chain);
+    if (SSL_use_cert_and_key(connection, SSL_CTX_get0_certificate(other), SSL_CTX_get0_privatekey(other), chain, 1) !=
+        1)
+      return SSL_TLSEXT_ERR_ALERT_FATAL;
   }
-  if (chosen != nullptr) SSL_set_SSL_CTX(connection, chosen);
   return SSL_TLSEXT_ERR_OK;
 }
 

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -31,6 +32,8 @@ struct HandshakeCounts {
   std::atomic<std::uint64_t> begun{0};
   std::atomic<std::uint64_t> succeeded{0};
   std::atomic<std::uint64_t> failed{0};
+  /// When the next refused certificate may be logged.
+  std::atomic<std::chrono::steady_clock::time_point> next_warning{};
 };
 
 class TlsStream final : public Stream {
