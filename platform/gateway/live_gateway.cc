@@ -215,7 +215,14 @@ Task<> LiveGateway::watch_registry() {
   const config::ConfigKey key = settings_.settings.get<RegistryConfigKeys>().registry_config->key;
   config::RegistrySource source(options_.base.registry, key, [this](const std::optional<std::string>& text) {
     has_registry_answered_ = true;
+    is_document_lost_ = false;
     registry_->incoming = parse_followed_document(text);
+    changed_.set();
+  });
+  source.on_loss([this, path = key.path()] {
+    if (registry_->applied.is_null() || std::exchange(is_document_lost_, true)) return;
+    log::warning("the registry has lost the gateway's document; put it back, or new gateways start without it",
+                 {{"key", path}});
     changed_.set();
   });
   Result<> ended = co_await source.run().result();
@@ -412,8 +419,11 @@ void LiveGateway::report() {
   };
   const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
   add(file_, keys.empty() ? "applied" : "restart_needed", keys);
-  if (registry_)
+  if (is_document_lost_) {
+    add(*registry_, "lost", "the registry restarted without the document, which this gateway keeps; put it back");
+  } else if (registry_) {
     add(*registry_, *configured_.get() ? "applied" : "waiting", registry_->applied.is_null() ? "no document" : "");
+  }
   states_.set(std::move(states));
 }
 

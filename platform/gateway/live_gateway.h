@@ -117,6 +117,7 @@ class LiveGateway {
   std::map<std::string, std::string> references_;
   std::optional<Document> registry_;
   bool has_registry_answered_ = false;
+  bool is_document_lost_ = false;
   /// Null unless the document is in a centre other than etcd.
   std::shared_ptr<const config::internal::CentreChoice> centre_;
   Event changed_;

@@ -29,6 +29,8 @@ Task<> RegistrySource::take(etcd::MirrorUpdate update) {
       apply_(update.key_values.front().value);
     } else if (!update.after_loss) {
       apply_(std::nullopt);
+    } else if (on_loss_) {
+      on_loss_();
     }
     loaded_.set();
     co_return;

@@ -44,6 +44,9 @@ class RegistrySource {
   RegistrySource(const RegistrySource&) = delete;
   RegistrySource& operator=(const RegistrySource&) = delete;
 
+  /// Calls `notice` when the registry has restarted without the key. Call it before run().
+  void on_loss(std::function<void()> notice) { on_loss_ = std::move(notice); }
+
   /// Watches the key until cancelled. Fails if the registry rejects the first read (such as PERMISSION_DENIED), or with
   /// INVALID_ARGUMENT for an invalid key. While the registry is unreachable or denies access later, keeps retrying and
   /// keeps the last document. Deleting the key removes the layer, but a registry that restarts without its data does
@@ -60,6 +63,7 @@ class RegistrySource {
   const ConfigKey key_;
   const Apply apply_;
   const OnConnection on_connection_;
+  std::function<void()> on_loss_;
   Event loaded_;
 };
 

@@ -115,6 +115,18 @@ class Configuration(Standalone):
         self.assertEqual((first.stop(), registry.stop()), (0, 0))
         until_it_says(self.server(*command).url, "registry")
 
+    def test_says_that_the_registry_has_lost_its_document(self) -> None:
+        registry = self.server("etcd", "--data", str(self.folder / "etcd"))
+        put(registry.url, says("registry"))
+        gateway = self.server("gateway", self.write(says("file") | {"registry_config": True}), "--etcd", registry.url)
+        until_it_says(gateway.url, "registry")
+        self.assertEqual(registry.stop(), 0)
+        self.server("etcd", "--data", str(self.folder / "empty"), listen=registry.url.removeprefix("http://"))
+        until_state(gateway.admin, "registry", "lost", "put it back")
+        self.assertEqual(gateway.get("/").body, b"registry")
+        put(registry.url, says("registry"))
+        until_state(gateway.admin, "registry", "applied")
+
     def test_survives_an_access_log_at_the_limit_on_file_sizes(self) -> None:
         gateway = self.server("gateway", self.write(says("one") | {"access_log": {"path": "access.log"}}))
         resource.prlimit(gateway.pid, resource.RLIMIT_FSIZE, (8192, 8192))

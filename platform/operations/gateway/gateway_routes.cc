@@ -22,7 +22,7 @@ constexpr auto kFails = dashboard::Severity::kError;
 constexpr auto kDegrades = dashboard::Severity::kWarning;
 
 // A limit that rejects a client works as intended, and the services' own problems include unreachable instances.
-constexpr std::array<GatewayFault, 12> kGatewayFaults{{
+constexpr std::array<GatewayFault, 13> kGatewayFaults{{
     {"circuit_breaker", "open", kFails, "The circuit breaker of ", " is open"},
     {"circuit_breaker", "half_open", kFails, "The circuit breaker of ", " is open"},
     {"load_shedding", "shedding", kFails, "The gateway sheds requests to ", ""},
@@ -33,6 +33,7 @@ constexpr std::array<GatewayFault, 12> kGatewayFaults{{
     {"health_check", "unhealthy", kDegrades, "An instance of ", " fails the gateway's health check"},
     {"outlier_detection", "ejected", kDegrades, "The gateway has ejected an instance of ", ""},
     {"configuration", "refused", kDegrades, "The gateway refused the configuration in the ", ""},
+    {"configuration", "lost", kDegrades, "The gateway's document is missing from the ", ""},
     {"limit_store", "counting_locally", kDegrades, "The gateway's limits cannot reach ", ""},
     {"access_log", "failing", kDegrades, "The gateway cannot write the access log ", ""},
 }};
