@@ -68,6 +68,7 @@ Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
 }
 
 Forwarder::~Forwarder() {
+  if (awaits_head_) report_abandoned();
   if (pump_) pump_->stop();
   if (exchange_) exchange_->cancel();
 }
@@ -151,7 +152,9 @@ Task<http::Response> Forwarder::forward() {
         UpstreamAttempt::begin(upstream_, *list, plan_.breakers.get(), history_, request.headers, now_);
     if (!attempt) span.finish(&attempt.error(), 0);
     attempt_.emplace(co_await std::move(attempt));
+    awaits_head_ = true;
     Result<http::ResponseHead> head = co_await send(&request).result();
+    awaits_head_ = false;
     now_ = steady_now();
     if (!head && pump_ && pump_->failure()) head = fail(Error(*pump_->failure()));
     span.finish(head ? nullptr : &head.error(), head ? head->status : 0);
@@ -229,8 +232,15 @@ bool Forwarder::is_judged_by_its_body(const http::ResponseHead& head) const {
   return head.status < 300 && !is_websocket_ && !context_.is_grpc && !is_event_stream(head.headers);
 }
 
+void Forwarder::report_abandoned() {
+  if (exchange_ && !(pump_ && pump_->depends_on_client())) attempt_->report_abandoned(steady_now());
+}
+
 void Forwarder::report(const AttemptOutcome& outcome) {
-  if (may_be_caused_by_client(outcome)) return;
+  if (may_be_caused_by_client(outcome)) {
+    if (outcome.error != nullptr && outcome.error->code() == Code::kDeadlineExceeded) report_abandoned();
+    return;
+  }
   if (outcome.error == nullptr) return attempt_->report(outcome, now_);
   const Error& error = *outcome.error;
   if (found_pool_full(error)) return;

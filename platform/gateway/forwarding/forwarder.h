@@ -67,6 +67,7 @@ class Forwarder {
   bool is_judged_by_its_body(const http::ResponseHead& head) const;
   /// Tells the instance's health checks and breaker how the attempt ended.
   void report(const AttemptOutcome& outcome);
+  void report_abandoned();
   bool is_repeatable() const;
   /// Returns the delay before the next attempt, or nullopt if this one is final.
   Timeout retry_delay(const Result<http::ResponseHead>& head, const AttemptOutcome& outcome, std::size_t instances);
@@ -89,6 +90,8 @@ class Forwarder {
   bool client_set_timeout_ = false;
   /// The attempt in progress is limited by the first-byte timeout rather than the total one.
   bool awaits_first_byte_ = false;
+  /// Still set at the end if the request was cancelled during an attempt.
+  bool awaits_head_ = false;
   TimePoint start_;
   /// As of the last wait.
   TimePoint now_;

@@ -16,6 +16,11 @@ constexpr double kGrowthBelowLimit = 2;
 
 }  // namespace
 
+AdaptiveLimit::AdaptiveLimit(AdaptiveLimitPolicy policy)
+    : policy_(policy),
+      limit_(std::min(std::max(policy.max_burst.value_or(policy.max_concurrency), policy.min_concurrency),
+                      policy.max_concurrency)) {}
+
 void AdaptiveLimit::advance(TimePoint now) {
   if (in_flight_ > 0) window_.busy += now - last_event_;
   last_event_ = now;
@@ -37,7 +42,7 @@ bool AdaptiveLimit::admit(TimePoint now, std::uint64_t client) {
     return false;
   }
   advance(now);
-  ++in_flight_;
+  window_.most_in_flight = std::max(window_.most_in_flight, ++in_flight_);
   ++held_[client];
   return true;
 }
@@ -55,10 +60,12 @@ void AdaptiveLimit::adjust() {
   double next = window_.ended * (std::chrono::duration<double>(policy_.target_latency) / window_.busy);
   // The median decides, so that a few slow uploads or reports do not throttle everyone.
   if (window_.slow <= window_.ended / 2) {
-    next = std::max(next, std::ceil(limit_ * (window_.rejected ? kGrowthAtLimit : kGrowthBelowLimit)));
+    double grown = std::ceil(limit_ * (window_.rejected ? kGrowthAtLimit : kGrowthBelowLimit));
+    if (policy_.max_burst) grown = std::min<double>(grown, window_.most_in_flight + *policy_.max_burst);
+    next = std::max(next, grown);
   }
   limit_ = static_cast<std::uint32_t>(std::clamp<double>(next, policy_.min_concurrency, policy_.max_concurrency));
-  window_ = {};
+  window_ = {.most_in_flight = in_flight_};
 }
 
 }  // namespace skerry::platform::gateway

@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <unordered_map>
 
 namespace skerry::platform::gateway {
@@ -19,6 +20,8 @@ struct AdaptiveLimitPolicy {
   std::chrono::milliseconds target_latency{1};
   std::uint32_t min_concurrency = 4;
   std::uint32_t max_concurrency = 1000;
+  /// How far the limit may stay above what was in use. Without it, a calm time takes the limit to `max_concurrency`.
+  std::optional<std::uint32_t> max_burst = std::nullopt;
 
   bool operator==(const AdaptiveLimitPolicy&) const = default;
 };
@@ -27,7 +30,7 @@ class AdaptiveLimit {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
 
-  explicit AdaptiveLimit(AdaptiveLimitPolicy policy) : policy_(policy), limit_(policy.max_concurrency) {}
+  explicit AdaptiveLimit(AdaptiveLimitPolicy policy);
 
   /// Call ended() for every request that was admitted. `client` is a hash of who sent it.
   bool admit(TimePoint now, std::uint64_t client = 0);
@@ -40,6 +43,7 @@ class AdaptiveLimit {
     std::chrono::nanoseconds busy{0};
     std::uint32_t ended = 0;
     std::uint32_t slow = 0;
+    std::uint32_t most_in_flight = 0;
     bool rejected = false;
   };
 

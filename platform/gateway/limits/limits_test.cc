@@ -328,6 +328,44 @@ Task<http::Response> work_in_turn(Semaphore* threads) {
   co_return http::Response(200);
 }
 
+TEST(GatewayShedding, sheds_a_burst_at_the_start_and_after_a_calm_time) {
+  Semaphore threads(4);
+  const FixtureBody body = [](Fixture* f) -> Task<> {
+    for (int round = 0; round < 2; ++round) {
+      int admitted = 0;
+      const auto began = steady_now();
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        for (int i = 0; i < 500; ++i) {
+          scope.go([&]() -> Task<> {
+            const http::Response response = co_await f->gateway->handle(f->request("GET", "/"));
+            if (response.status == 200) ++admitted;
+          });
+        }
+        co_return;
+      });
+      EXPECT_GE(admitted, 10);
+      EXPECT_LE(admitted, 16);
+      EXPECT_LE(steady_now() - began, 200ms);
+      EXPECT_EQ((co_await offer_load(f, 90)).admitted_per_second, 90);
+    }
+  };
+  with_limits("load_shedding: {target_latency: 120ms, max_burst: 10}", body,
+              [&](http::Request) { return work_in_turn(&threads); });
+}
+
+TEST(AdaptiveLimit, grows_beyond_the_burst_with_its_use) {
+  AdaptiveLimit limit({.target_latency = 100ms, .max_burst = 10});
+  AdaptiveLimit::TimePoint now;
+  int admitted = 0;
+  for (int round = 0; round < 200; ++round) {
+    const AdaptiveLimit::TimePoint began = now;
+    for (admitted = 0; admitted < 300 && limit.admit(now);) ++admitted;
+    now += 40ms;
+    for (int i = 0; i < admitted; ++i) limit.ended(began, now);
+  }
+  EXPECT_EQ(admitted, 300);
+}
+
 TEST(GatewayShedding, keeps_latency_flat_and_the_upstream_busy_under_overload) {
   Semaphore threads(4);
   const FixtureBody body = [](Fixture* f) -> Task<> {

@@ -24,9 +24,11 @@ struct SheddingSettings : AdaptiveLimitPolicy {
     fields.required("target_latency", target_latency,
                     "The median time to the start of the response that the gateway holds.");
     fields.check(check_positive("target_latency", target_latency));
-    add_positive(fields, "max_concurrency", max_concurrency, "The initial and highest limit on waiting requests.");
+    add_positive(fields, "max_concurrency", max_concurrency, "The highest limit on waiting requests.");
     min_concurrency = std::min(min_concurrency, max_concurrency);
     add_in_range(fields, "min_concurrency", min_concurrency, 1, max_concurrency, "The lowest limit.");
+    add_positive(fields, "max_burst", max_burst,
+                 "How many requests above the recent peak may wait. It is also the initial limit.");
   }
 };
 

@@ -76,6 +76,14 @@ void UpstreamAttempt::report_broken_body() {
   if (pending_status_ != 0) report({.status = std::exchange(pending_status_, 0), .broke_off = true}, steady_now());
 }
 
+void UpstreamAttempt::report_abandoned(Upstream::TimePoint now) {
+  const std::optional<OutlierSettings>& settings = upstream_->options().settings.outlier_detection;
+  if (!settings || !settings->abandoned_after || now - began_ < *settings->abandoned_after) return;
+  const Error silence = Error::deadline_exceeded("no response when the client gave up after {} ms",
+                                                 std::chrono::floor<std::chrono::milliseconds>(now - began_).count());
+  upstream_->record(*instance_, {.error = &silence}, client_, now);
+}
+
 void UpstreamAttempt::judge(const AttemptOutcome& outcome, Upstream::TimePoint now) {
   upstream_->record(*instance_, outcome, client_, now);
   instance_->failing_until.store(is_no_success(outcome) ? now + http::internal::kFailingPeriod : Upstream::TimePoint(),

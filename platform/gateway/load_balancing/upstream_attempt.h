@@ -28,6 +28,9 @@ class UpstreamAttempt {
   void report_later(int status, Upstream::TimePoint now);
   /// Makes that response a failure. Does nothing without report_later().
   void report_broken_body();
+  /// Instead of report(), if the client gave up while the instance had the whole request. Tells only the passive health
+  /// check, and only after `abandoned_after`.
+  void report_abandoned(Upstream::TimePoint now);
 
  private:
   UpstreamAttempt(Upstream& upstream, const InstanceList& list, InstancePtr instance, std::shared_ptr<Breaker> breaker,

@@ -48,6 +48,8 @@ void OutlierSettings::declare(Fields& fields) {
   add_positive(fields, "max_ejection_time", max_ejection_time, "The longest ejection.");
   add_in_range(fields, "max_ejection_percent", max_ejection_percent, 0, 100,
                "The share of instances that may be ejected at once.");
+  add_positive(fields, "abandoned_after", abandoned_after,
+               "A request that has waited this long counts as failed even if its client gives up.");
 }
 
 void RetryBudgetSettings::declare(Fields& fields) {

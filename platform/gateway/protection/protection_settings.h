@@ -37,6 +37,7 @@ struct OutlierSettings {
   std::chrono::milliseconds base_ejection_time{10'000};
   std::chrono::milliseconds max_ejection_time{300'000};
   std::uint32_t max_ejection_percent = 50;
+  std::optional<std::chrono::milliseconds> abandoned_after;
 
   void declare(Fields& fields);
   bool operator==(const OutlierSettings&) const = default;

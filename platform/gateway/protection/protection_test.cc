@@ -318,6 +318,33 @@ TEST(GatewayOutliers, ejects_at_most_half) {
   });
 }
 
+TEST(GatewayOutliers, counts_abandoned_requests_only_after_the_configured_wait) {
+  struct Case {
+    std::string_view upstream;
+    std::chrono::milliseconds patience;
+    int lost;
+  };
+  constexpr std::string_view kCounted = "outlier_detection: {abandoned_after: 500ms}";
+  for (const Case& tried : {Case{kCounted, 1s, 5}, Case{kCounted, 300ms, 10}, Case{"", 1s, 10}}) {
+    for (const bool is_grpc : {false, true}) {
+      with_two_instances("", tried.upstream, [&](Fixture* f, Scripted* a, Scripted*) -> Task<> {
+        a->status = kHang;
+        for (int i = 0; i < 40 && a->seen < 10; ++i) {
+          if (is_grpc) {
+            (void)co_await call_grpc(f, fmt::format("{}m", tried.patience.count()));
+          } else {
+            const auto connection = co_await http::testing::RawConnection::open(f->address);
+            co_await connection->send("GET / HTTP/1.1\r\nhost: h\r\n\r\n");
+            (void)co_await with_timeout(tried.patience, connection->response()).result();
+          }
+          co_await sleep(150ms);  // until the gateway takes the closed connection for abandoned
+        }
+        EXPECT_EQ(a->seen, tried.lost) << tried.upstream << ", gRPC: " << is_grpc;
+      });
+    }
+  }
+}
+
 TEST(GatewayOutliers, does_not_blame_instances_for_impatient_or_broken_clients) {
   with_two_instances(kBreaker, "", [](Fixture* f, Scripted* a, Scripted* b) -> Task<> {
     a->status = b->status = kHang;
