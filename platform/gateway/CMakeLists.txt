@@ -31,10 +31,11 @@ skerry_library(platform_gateway
        edge/address_lists.cc edge/error_pages.cc edge/size_limits.cc routing/prefix_mapping.cc routing/static_files.cc
        tls/client_hello.cc tls/tls_front.cc tls/tls_hosts.cc tls/tls_settings.cc tls/tls_stage.cc
        acme/acme_certificates.cc acme/acme_client.cc acme/acme_settings.cc acme/acme_store.cc acme/x509.cc
+       routing/path_regex.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
-               skerry::redis skerry_grpc_services_proto OpenSSL::Crypto
+               skerry::redis skerry_grpc_services_proto skerry_re2 OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc

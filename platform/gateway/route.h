@@ -35,7 +35,7 @@ struct Route {
   /// Instead of `service`: a server that the resolver does not know, as "http://host:port" or "https://host".
   std::string url = {};
   /// Instead of `path_prefix`: a whole path, in which "{name}" and "*" match one segment, and a final "{name...}" or
-  /// "**" matches the rest.
+  /// "**" matches the rest. The last segment may be "{name}:verb".
   std::string path = {};
   /// Host names such as "shop.example" or "*.shop.example". An empty list matches every host.
   std::vector<std::string> hosts = {};
@@ -57,6 +57,8 @@ struct Route {
   bool grpc = true;
   /// Whether the route also takes /health, /ready, /metrics and /debug.
   bool admin_paths = false;
+  /// Narrows `path_prefix` to the paths that match this RE2 expression as a whole.
+  std::string path_regex = {};
 
   /// The service or the URL, for metrics. Empty if the gateway itself responds.
   const std::string& upstream() const { return url.empty() ? service : url; }

@@ -79,10 +79,13 @@ RouteTable::Match match_of(const RouteTree::Lookup& lookup) {
             .allow = {lookup.allow.begin(), lookup.allow.end()}};
   }
   RouteTable::Match match{.outcome = kFound, .route = lookup.found->route};
-  if (match.route->path.empty()) return match;
   const auto capture = [&](const std::string& name, std::string_view value) {
     if (!name.empty()) match.parameters.emplace_back(name, http::percent_decode(value).value_or(""));
   };
+  if (const std::shared_ptr<const PathRegex>& regex = lookup.found->pattern.regex) {
+    for (const auto& [name, value] : regex->groups(lookup.key)) capture(name, value);
+  }
+  if (match.route->path.empty()) return match;
   std::string_view rest = lookup.key;
   for (const PathPattern::Segment& segment : lookup.found->pattern.segments) {
     const std::string_view value = take_segment(rest);
@@ -110,7 +113,9 @@ struct RouteTable::Index {
     if (!pattern) return fail(std::move(pattern));
     if (is_named && !names.insert(route.name).second)
       return fail(Error::invalid_argument("another route has the name {}", route.name));
-    has_patterns = has_patterns || !route.path.empty();
+    if (pattern->regex && ++regex_routes > kMaxRegexRoutes)
+      return fail(Error::invalid_argument("more than {} routes have a path_regex or a verb", kMaxRegexRoutes));
+    has_patterns = has_patterns || !route.path.empty() || pattern->regex;
     if (route.hosts.empty()) return any_host.add({&route, *std::move(pattern)});
     bool is_used = false;
     Result<> added;
@@ -153,6 +158,7 @@ struct RouteTable::Index {
   /// The key of "*.shop.example" is ".shop.example".
   std::unordered_map<std::string, RouteTree, IgnoringCase, IgnoringCase> by_host;
   RouteTree any_host;
+  std::size_t regex_routes = 0;
   bool has_patterns = false;
 };
 

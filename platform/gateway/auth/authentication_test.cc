@@ -22,6 +22,7 @@ routes:
 - {path: /forgotten, service: app}
 - {path: /optional, service: app, auth: {any_of: [main], optional: true}}
 - {path: "/teams/{t}", service: app, auth: main, allow: [{scopes: [read], claims: {team: ["{t}"]}}, {roles: [admin]}]}
+- {path_prefix: /files, path_regex: '/files/(?P<t>[a-z]+)-.*', service: app, auth: main, allow: {claims: {team: ["{t}"]}}}
 )";
 
 TEST_F(GatewayAuth, tells_the_service_who_is_calling_and_keeps_keys_across_a_reload) {
@@ -137,6 +138,8 @@ TEST_F(GatewayAuth, authorizes_by_rule_and_denies_by_default) {
     co_await expect(403, "/teams/red", {{"authorization", member}});
     co_await expect(200, "/teams/red", {{"authorization", admin}});
     co_await expect(401, "/teams/red");
+    co_await expect(200, "/files/blue-plan", {{"authorization", member}});
+    co_await expect(403, "/files/red-plan", {{"authorization", member}});
     co_await expect(403, "/forgotten", {{"authorization", admin}});
     co_await expect(200, "/public", {{"authorization", "Bearer wrong"}});
     co_await expect(200, "/optional");

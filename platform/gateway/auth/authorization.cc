@@ -100,7 +100,10 @@ Result<> check_rule_parameters(const AllowRule& rule, const Route& route) {
   std::vector<std::string> values = rule.subjects;
   for (const auto& [name, listed] : rule.claims) values.insert(values.end(), listed.begin(), listed.end());
   for (const std::string& value : values) {
-    if (!auth::parameter_name(value).empty() && !route.pattern().contains(value)) {
+    const std::string_view name = auth::parameter_name(value);
+    if (name.empty() || route.pattern().contains(value)) continue;
+    if (const Result<PathPattern> pattern = PathPattern::of(route);
+        !pattern || !pattern->regex || !pattern->regex->has_group(name)) {
       return fail(Error::invalid_argument("allow: the route's path has no parameter {}", value));
     }
   }

@@ -29,14 +29,35 @@ Result<> check_literal(std::string_view prefix) {
   if (first.at == none) return {};
   return fail(Error::invalid_argument(
       "the prefix has {}, but is compared literally and already covers every path below it; write \"{}\", "
-      "use path for a pattern, or percent-encode a character that is meant literally",
+      "use path or path_regex for a pattern, or percent-encode a character that is meant literally",
       first.name, prefix.substr(0, std::max<std::size_t>(first.at, 1))));
+}
+
+/// Removes ":cancel" from "{id}:cancel" or "*:cancel", and returns it.
+std::string_view take_verb(std::string_view& segment) {
+  const std::size_t colon = segment.find(':');
+  const std::string_view before = segment.substr(0, colon);
+  if (colon == std::string_view::npos || !(before == "*" || (before.starts_with('{') && before.ends_with('}'))))
+    return {};
+  return std::exchange(segment, before).substr(colon);
+}
+
+Result<> add_verb_segment(PathPattern& pattern, std::string_view name, std::string_view verb) {
+  if (pattern.is_prefix || verb.size() == 1 || !check_literal("/x" + std::string(verb)))
+    return fail(Error::invalid_argument("expected {{name}}:verb or *:verb with a literal verb, such as {{id}}:cancel"));
+  Result<std::shared_ptr<const PathRegex>> regex = PathRegex::for_suffix(name, routing_key(verb));
+  if (!regex) return fail(std::move(regex));
+  pattern.regex = *std::move(regex);
+  pattern.segments.push_back({"", true});
+  return {};
 }
 
 Result<> add_pattern_segment(PathPattern& pattern, std::string_view text, std::set<std::string_view>& names) {
   constexpr std::string_view kNameCharacters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
   constexpr std::string_view kEllipsis = "...";
   if (pattern.is_prefix) return fail(Error::invalid_argument("** and {{name...}} must end the path"));
+  if (pattern.regex) return fail(Error::invalid_argument("{{name}}:verb must end the path"));
+  const std::string_view verb = take_verb(text);
   std::string_view name;
   if (text.starts_with('{') && text.ends_with('}')) {
     name = text.substr(1, text.size() - 2);
@@ -52,9 +73,10 @@ Result<> add_pattern_segment(PathPattern& pattern, std::string_view text, std::s
     pattern.segments.push_back({routing_key(text)});
     return {};
   } else {
-    return fail(
-        Error::invalid_argument("the segment \"{}\" must be literal text, {{name}}, {{name...}}, * or **", text));
+    return fail(Error::invalid_argument(
+        "the segment \"{}\" must be literal text, {{name}}, {{name...}}, {{name}}:verb, * or **", text));
   }
+  if (!verb.empty()) return add_verb_segment(pattern, name, verb);
   if (pattern.is_prefix) {
     pattern.rest_name = name;
   } else {
@@ -86,6 +108,11 @@ Result<PathPattern> PathPattern::of(const Route& route) {
   if (pattern.segments.size() > kMaxPatternSegments) {
     return fail(Error::invalid_argument("the path has more than {} segments", kMaxPatternSegments));
   }
+  if (route.path_regex.empty()) return pattern;
+  if (!route.path.empty()) return refuse("path_regex narrows a path_prefix; use that in place of path");
+  Result<std::shared_ptr<const PathRegex>> regex = PathRegex::make(route.path_regex);
+  if (!regex) return fail(std::move(regex).error().annotate("path_regex"));
+  pattern.regex = *std::move(regex);
   return pattern;
 }
 

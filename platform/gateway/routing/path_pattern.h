@@ -4,11 +4,13 @@
 #pragma once
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "platform/gateway/route.h"
+#include "platform/gateway/routing/path_regex.h"
 
 namespace skerry::platform::gateway {
 
@@ -26,6 +28,8 @@ struct PathPattern {
   /// Whether the pattern also covers the paths below it, and the variable that receives them, if any.
   bool is_prefix = false;
   std::string rest_name;
+  /// A further condition on the path, from `path_regex` or a final ":verb". Usually null.
+  std::shared_ptr<const PathRegex> regex = nullptr;
 
   /// Fails with INVALID_ARGUMENT for a malformed or ambiguous pattern, and for an admin path.
   static Result<PathPattern> of(const Route& route);

@@ -38,8 +38,10 @@ Result<> check_written_route(const Route& route) {
   if (!route.path_prefix.empty() && !route.path_prefix.starts_with('/')) {
     return fail(invalid_field(
         "path_prefix",
-        "expected a literal path that begins with /, such as /api; rules and regular expressions are not supported"));
+        "expected a literal path that begins with /, such as /api; for a regular expression, add path_regex"));
   }
+  if (!route.path_regex.empty() && route.path_prefix.empty())
+    return fail(invalid_field("path_regex", "requires a path_prefix: the literal start of its paths, or /"));
   if (route.pattern().empty() && !route.methods.empty()) {
     return fail(invalid_field(
         "methods", "requires a path_prefix or a path; without one, the service's REST paths define the methods"));
@@ -57,6 +59,7 @@ std::string Route::conditions() const {
   for (const std::string& method : methods) text.append(method).append(&method == &methods.back() ? " " : ",");
   for (const std::string& host : hosts) text.append(host).append(&host == &hosts.back() ? "" : ",");
   text.append(path.empty() ? path_prefix : "=" + path);
+  if (!path_regex.empty()) text.append(" ~").append(path_regex);
   // A value may be a secret, so only a short checksum of the values appears.
   std::uint32_t checksum = 0;
   for (const auto* wanted : {&match_headers, &match_query}) {
@@ -81,6 +84,8 @@ void Route::declare(Fields& fields) {
   add_condition(
       fields, "path", path,
       "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
+  add_condition(fields, "path_regex", path_regex,
+                "With `path_prefix`: an RE2 expression that the whole path must match. Its groups are parameters.");
   add_condition(fields, "methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
   add_condition(fields, "match_headers", match_headers,
                 "Headers that the request must have. A final `*` matches any rest of a value.");

@@ -31,8 +31,10 @@ bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& seco
   const auto same = [](const PathPattern::Segment& x, const PathPattern::Segment& y) {
     return x.is_variable || x == y;
   };
-  return first.pattern.is_prefix == second.pattern.is_prefix && a.match_headers == b.match_headers &&
-         a.match_query == b.match_query && std::ranges::equal(first.pattern.segments, second.pattern.segments, same) &&
+  const auto regex_of = [](const PathPattern& of) { return of.regex ? of.regex->identity() : ""; };
+  return first.pattern.is_prefix == second.pattern.is_prefix && regex_of(first.pattern) == regex_of(second.pattern) &&
+         a.match_headers == b.match_headers && a.match_query == b.match_query &&
+         std::ranges::equal(first.pattern.segments, second.pattern.segments, same) &&
          (a.methods.empty() || b.methods.empty() ||
           std::ranges::any_of(a.methods, [&](const std::string& method) { return lists_method(b, method); }));
 }
@@ -40,14 +42,21 @@ bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& seco
 /// Lower comes first. An explicit HEAD takes precedence over one that GET implies.
 auto entry_rank(const RouteTree::Entry& entry) {
   const Route& route = *entry.route;
-  return std::tuple(entry.pattern.is_prefix, -std::ssize(route.match_headers) - std::ssize(route.match_query),
-                    !lists_method(route, "HEAD"));
+  return std::tuple(entry.pattern.is_prefix, !entry.pattern.regex,
+                    -std::ssize(route.match_headers) - std::ssize(route.match_query), !lists_method(route, "HEAD"));
 }
 
 bool matches_case(const PathPattern& pattern, std::string_view key) {
+  if (pattern.regex && !pattern.regex->matches(key)) return false;
   return std::ranges::all_of(pattern.segments, [&](const PathPattern::Segment& segment) {
     return take_segment(key) == segment.text || segment.is_variable;
   });
+}
+
+/// Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
+void note_other_case(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
+  if (!entry.route->settings.empty()) lookup.ambiguity = kCaseAmbiguity;
+  lookup.passed_other_case = true;
 }
 
 template <class Pairs>
@@ -131,9 +140,14 @@ bool RouteTree::find_below(std::string_view rest, Lookup& lookup) const {
 
 bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
   const auto matches = [&](const Entry& entry) {
-    return (is_whole_path || entry.pattern.is_prefix) && meets_conditions(*entry.route, lookup);
+    const PathPattern& pattern = entry.pattern;
+    return (is_whole_path || pattern.is_prefix) && (!pattern.regex || pattern.regex->matches_in_any_case(lookup.key)) &&
+           meets_conditions(*entry.route, lookup);
   };
   for (const Entry& entry : entries_) {
+    // The routes after an expression are less specific, so they get the same care as a shorter prefix does below.
+    if (entry.pattern.regex && matches(entry) && !matches_case(entry.pattern, lookup.key))
+      note_other_case(entry, lookup);
     if (allows_method(*entry.route, lookup.method) && matches_case(entry.pattern, lookup.key) && matches(entry)) {
       // A route without settings may be denied by default, while this one is public.
       if (lookup.passed_other_case && !entry.route->settings.empty()) lookup.ambiguity = kCaseAmbiguity;
@@ -145,9 +159,7 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
     const Route& route = *entry.route;
     if (!matches(entry)) continue;
     if (!matches_case(entry.pattern, lookup.key)) {
-      // Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
-      if (!route.settings.empty()) lookup.ambiguity = kCaseAmbiguity;
-      lookup.passed_other_case = true;
+      note_other_case(entry, lookup);
       continue;
     }
     lookup.allow.insert(route.methods.begin(), route.methods.end());

@@ -46,6 +46,83 @@ TEST(GatewayRouting, the_most_specific_path_wins) {
   });
 }
 
+TEST(GatewayRouting, a_regular_expression_narrows_a_prefix_and_its_groups_fill_templates) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("app", echo_target_or_redirect);
+    co_await f->start_yaml(R"yaml(routes:
+      - {path_prefix: /, respond: {body: root}}
+      - {path_prefix: /users, respond: {body: users}}
+      - {path_prefix: /users, path_regex: '^/users/[0-9]+$', respond: {body: number}}
+      - {path_prefix: /users, path_regex: '/users/[0-9a-f]+', respond: {body: hex}}
+      - {path: /users/7, respond: {body: seven}}
+      - {path_prefix: /img, path_regex: '/img/(?P<name>.+)\.(png|jpg)', service: app,
+         rewrite: {path: "/{2}/{name}?of={name}"}}
+      - {path_prefix: /go, path_regex: '/go/x(.*)', redirect: "/{1}"})yaml");
+    co_await expect_outcomes(f, {{"/users/12", "number"},
+                                 {"/users/%31%32/?a=b", "number"},
+                                 {"/users/1a", "hex"},
+                                 {"/users/7", "seven"},
+                                 {"/users/12/age", "users"},
+                                 {"/img/a/caf%c3%a9%3F.png?v=1", "/png/a/caf%C3%A9%3F?of=a%2Fcaf%C3%A9%3F&v=1"},
+                                 {"/img/a.gif", "root"},
+                                 {"/img/a/...png", "400"},
+                                 {"/go/xa%20b", "302/a%20b"},
+                                 {"/go/x/other.example", "400"}});
+  });
+}
+
+TEST(GatewayRouting, no_spelling_of_a_path_gets_past_an_expression_or_a_verb) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("app", echo_target_or_redirect);
+    co_await f->start_yaml(R"yaml(routes:
+      - {path_prefix: /, service: app}
+      - {path_prefix: /, path_regex: '/.*/secret\.txt', respond: {status: 403}}
+      - {path: "/orders/{id}", service: app}
+      - {path: "/orders/{id}", match_query: {q: "*"}, service: app}
+      - {path: "/orders/{id}:refund", respond: {status: 403}}
+      - {path: "/orders/{id}:cancel", service: app, rewrite: {path: "/cancel/{id}"}})yaml");
+    for (const char* path :
+         {"/a/secret.txt", "/a/secret.txt/", "/a/%73ecret%2etxt", "/%ff/secret.txt", "/a%0ab/secret.txt",
+          "/orders/1:refund", "/orders/1%3Arefund/", "/orders/a:b:refund", "/orders/1:refund?q=1"})
+      EXPECT_EQ(co_await outcome_of(f->get(path)), "403") << path;
+    for (const char* path :
+         {"/a/SECRET.txt", "/a%2Fsecret.txt", "/a/secret.txt;x", "/a/secret.txt//", "/a/secret.txt%0a",
+          "/orders/1:REFUND", "/ORDERS/1:refund", "/orders/1:refund;x", "/orders//1:refund"})
+      EXPECT_EQ(co_await outcome_of(f->get(path)), "400") << path;
+    co_await expect_outcomes(f, {{"/orders/1", "/orders/1"},
+                                 {"/orders/1:other", "/orders/1:other"},
+                                 {"/orders/a%20b%3Acancel", "/cancel/a%20b"}});
+  });
+}
+
+TEST(GatewayRouting, refuses_expressions_and_verbs_that_cannot_work) {
+  const std::pair<std::string, std::string> cases[] = {
+      {"path_regex: /a", "requires a path_prefix"},
+      {"path_prefix: /, path_regex: '/(?!api).*'", "no look-around"},
+      {"path_prefix: /, path_regex: '/(a{100}){9}[a-z]{900}'", "too large"},
+      {"path_prefix: /, path_regex: '/(a)', rewrite: {path: '/{2}'}", "{2} is unknown"},
+      {"path: '/{id}:a/b'", "must end the path"},
+      {"path: '/{id...}:a'", "literal verb"},
+      {"path: '/{id}:{verb}'", "literal verb"},
+      {"path: '/{id}:'", "literal verb"},
+      {"path: '/{id}:a', service: app}, {path: '/*:a'", "another route has the same path"}};
+  for (const auto& [keys, reason] : cases)
+    EXPECT_PRED_FORMAT2(::testing::IsSubstring, reason, refusal_of("routes: [{" + keys + ", service: app}]"));
+  std::vector<Route> routes;
+  for (std::size_t i = 0; i <= kMaxRegexRoutes; ++i)
+    routes.push_back({.service = "a", .path = fmt::format("/{}/*:a", i)});
+  EXPECT_FALSE(RouteTable::make(routes));
+  routes.pop_back();
+  EXPECT_TRUE(RouteTable::make(routes));
+}
+
+TEST(GatewayRouting, an_expression_that_makes_other_engines_backtrack_still_answers) {
+  const RouteTable table = RouteTable::make({{.path_prefix = "/", .service = "a", .path_regex = "/(a+)+b"}}).value();
+  const std::string path = "/" + std::string(8000, 'a');
+  EXPECT_EQ(table.find("GET", path).route, nullptr);
+  EXPECT_NE(table.find("GET", path + "b").route, nullptr);
+}
+
 TEST(GatewayRouting, matches_hosts_headers_and_queries) {
   with_gateway([](Fixture* f) -> Task<> {
     co_await f->start_yaml(R"(routes:
