@@ -26,8 +26,9 @@ std::unique_ptr<const RE2> new_expression(const std::string& text, bool is_case_
 }
 
 bool match_key(const RE2& expression, std::string_view key, std::vector<re2::StringPiece>* parts = nullptr) {
+  const re2::StringPiece text(key.data(), key.size());
   const auto match = [&](std::size_t size) {
-    return expression.Match({key.data(), size}, 0, size, RE2::ANCHOR_BOTH, parts ? parts->data() : nullptr,
+    return expression.Match(text.substr(0, size), 0, size, RE2::ANCHOR_BOTH, parts ? parts->data() : nullptr,
                             parts ? static_cast<int>(parts->size()) : 0);
   };
   return match(key.size()) || (key.size() > 1 && key.ends_with('/') && match(key.size() - 1));

@@ -271,7 +271,7 @@ int choose_certificate(SSL* connection, int*, void* context) {
   // A connection holds one certificate per type of key, and OpenSSL picks one that the client can verify.
   for (SSL_CTX* other : fittest | std::views::drop(1)) {
     STACK_OF(X509)* chain = nullptr;
-    SSL_CTX_get0_chain_certs(other, &chain);
+    SSL_CTX_get0_chain_certs(other, static_cast<void*>(&chain));
     if (SSL_use_cert_and_key(connection, SSL_CTX_get0_certificate(other), SSL_CTX_get0_privatekey(other), chain, 1) !=
         1)
       return SSL_TLSEXT_ERR_ALERT_FATAL;
