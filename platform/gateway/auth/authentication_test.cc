@@ -22,7 +22,8 @@ routes:
 - {path: /forgotten, service: app}
 - {path: /optional, service: app, auth: {any_of: [main], optional: true}}
 - {path: "/teams/{t}", service: app, auth: main, allow: [{scopes: [read], claims: {team: ["{t}"]}}, {roles: [admin]}]}
-- {path_prefix: /files, path_regex: '/files/(?P<t>[a-z]+)-.*', service: app, auth: main, allow: {claims: {team: ["{t}"]}}}
+- {path_prefix: /files, path_regex: '/files/(?P<t>[a-z]+)-.*', service: app, auth: main,
+   allow: {claims: {team: ["{t}"]}}}
 )";
 
 TEST_F(GatewayAuth, tells_the_service_who_is_calling_and_keeps_keys_across_a_reload) {
