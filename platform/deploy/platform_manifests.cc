@@ -220,6 +220,8 @@ void add_triggers(Plan& plan) {
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
+  // For the last known instances.
+  pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   pod.add(from_pattern("{args: [triggers, $0, $1]}", file, on_all_addresses(plan, "admin", kAdminPort)));
   if (plan.kubernetes) pod.set_addresses(kServicePort);
   pod.export_logs();

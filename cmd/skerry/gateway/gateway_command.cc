@@ -189,6 +189,8 @@ int run_gateway(const GatewayCommand& command) {
         co_await platform::read_project_file(command.project_file, platform::ProjectUse::kGateway);
     for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
     const std::unique_ptr<otlp::Exporter> exporter = otlp::start_export(process.telemetry(), *settings);
+    // Like the other servers, so that the collector knows a gateway that has nothing else to say.
+    if (settings->logs) log::info("starting", {{"admin", process.admin_address()}});
     Result<> ended = co_await serve_gateway(command, process, std::move(project), admin).result();
     if (exporter != nullptr) co_await exporter->stop(platform::kServerGrace);
     co_await std::move(ended);

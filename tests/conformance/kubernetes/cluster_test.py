@@ -83,6 +83,7 @@ class Ipv4(standalone.Standalone):
         pods = [pod for pod in self.cluster.pods() if pod.spec["restartPolicy"] == "Always"]
         for pod in pods:
             self.assertEqual(pod.restarts, 0, pod.log())
+            self.assertNotIn("Read-only file system", pod.log())
             process = pathlib.Path(f"/proc/{pod.process.pid}")
             self.assertRegex((process / "status").read_text(), r"Uid:(\t65532){4}")
             self.assertRegex((process / "mounts").read_text(), r"(?m)^\S+ / \S+ ro")
