@@ -226,7 +226,12 @@ TEST_F(BusTest, writes_lists_and_redrives_a_dead_letter) {
       co_await bus->publish(text("bad"), "k", {.topic = topic, .id = "e-bad"});
       co_await bus->publish(text("good"), "k", {.topic = topic});
       co_await eventually([&] { return handled == 1; });
-      const auto letters = co_await bus->dead_letters().list(topic, group);
+      // The first letter creates its topic, which the brokers of a cluster learn of one after the other.
+      std::vector<DeadLetter> letters;
+      co_await eventually([&]() -> Task<bool> {
+        letters = co_await bus->dead_letters().list(topic, group);
+        co_return !letters.empty();
+      });
       EXPECT_EQ(letters.size(), 1u);
       if (letters.size() != 1) co_return;
       EXPECT_EQ(letters.front().death.reason, DeadReason::kPermanent);
