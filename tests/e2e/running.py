@@ -193,7 +193,8 @@ class EndToEnd(unittest.TestCase):
     def setUpClass(cls):
         cls.shop = Running(ROOT / cls.PROJECT, EndToEnd.binaries, cls.OPTIONS, environment=cls.ENVIRONMENT)
         cls.shop.__enter__()
-        if "SKERRY_E2E_KAFKA" in os.environ and "--kafka" not in cls.OPTIONS:
+        has_catalogue = (cls.shop.data / "services/inventory/inventory.db").exists()
+        if has_catalogue and "SKERRY_E2E_KAFKA" in os.environ and "--kafka" not in cls.OPTIONS:
             # Sending it to Java brokers that have just started takes two cores, and an order would miss its deadline.
             wait_until("the inventory has sent its catalogue", lambda: cls.shop.unsent_events("inventory") == 0)
 
