@@ -7,7 +7,7 @@ skerry_library(platform_gateway
        stage/setup.cc stage/stage.cc
        access_log/access_log_stage.cc access_log/access_log_writer.cc access_log/access_record.cc access_log/log_file.cc
        cache/cache_control.cc cache/cache_entry.cc cache/cache_fetch.cc cache/cache_key.cc cache/cache_stage.cc
-       cache/cache_store.cc cache/cached_body.cc cache/freshness.cc
+       cache/cache_store.cc cache/cached_body.cc cache/freshness.cc cache/cache_purge.cc cache/structured_dictionary.cc
        compression/compression.cc cors/cors.cc header_rules/header_rules.cc header_rules/header_template.cc
        edge/interim_relay.cc
        top_level_keys/listener.cc

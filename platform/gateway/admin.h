@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The gateway's routes on an admin listener. GET /gateway/state returns MechanismStates. POST /gateway/switch takes a
-// SwitchRequest and returns the same. GET /gateway/routes returns RouteSummaries.
+// SwitchRequest and returns the same. GET /gateway/routes returns RouteSummaries. POST /gateway/cache/purge takes a
+// PurgeRequest and returns a PurgeResult.
 #pragma once
 
 #include <memory>

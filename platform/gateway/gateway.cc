@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/gateway/auth/auth_keys.h"
+#include "platform/gateway/cache/cache_store.h"
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
 #include "platform/gateway/listener_flags.h"
@@ -258,6 +259,14 @@ std::vector<MechanismState> Gateway::states() const {
   for (const auto& [key, entry] : current->components()) entry.component->report(states);
   std::ranges::sort(states, {}, [](const MechanismState& state) { return std::tie(state.kind, state.name); });
   return states;
+}
+
+std::shared_ptr<CacheStore> Gateway::cache() const {
+  const std::shared_ptr<const Chain> current = chain();
+  for (const auto& [key, entry] : current->components()) {
+    if (auto store = std::dynamic_pointer_cast<CacheStore>(entry.component)) return store;
+  }
+  return nullptr;
 }
 
 Result<> Gateway::set_switch(const SwitchRequest& request) {

@@ -40,6 +40,7 @@
 
 namespace skerry::platform::gateway {
 
+class CacheStore;
 class Chain;
 
 class Gateway {
@@ -82,6 +83,8 @@ class Gateway {
   std::vector<MechanismState> states() const;
   /// Fails with NOT_FOUND if no mechanism has this switch. Thread-safe.
   Result<> set_switch(const SwitchRequest& request);
+  /// Null if no route has a cache. Thread-safe.
+  std::shared_ptr<CacheStore> cache() const;
 
   /// Handles one request. This is the handler that listen() serves. All workers may call it concurrently.
   Task<http::Response> handle(http::Request request);

@@ -58,4 +58,9 @@ Task<gateway::RouteSummaries> GatewayAdmin::routes() {
   return from_gateway(get_gateway_json<gateway::RouteSummaries>(client_, url_ + "/gateway/routes"));
 }
 
+Task<gateway::PurgeResult> GatewayAdmin::purge(gateway::PurgeRequest request) {
+  co_return co_await from_gateway(
+      http::post_json<gateway::PurgeResult>(client_, url_ + "/gateway/cache/purge", request));
+}
+
 }  // namespace skerry::platform

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "platform/gateway/mechanism_state.h"
+#include "platform/gateway/purge_request.h"
 #include "platform/gateway/route_summary.h"
 #include "skerry/http/client.h"
 
@@ -22,6 +23,7 @@ class GatewayAdmin {
   /// kind or name selects all, and a name without "@" includes its parts.
   Task<gateway::MechanismStates> switch_and_list(gateway::SwitchRequest request);
   Task<gateway::RouteSummaries> routes();
+  Task<gateway::PurgeResult> purge(gateway::PurgeRequest request);
 
  private:
   std::string url_;

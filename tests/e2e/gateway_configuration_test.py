@@ -155,6 +155,45 @@ class Configuration(Standalone):
         self.assertEqual(switch({}).status, 200)
         self.assertEqual(gateway.get("/").status, 200)
 
+    def test_an_operator_purges_the_cache(self) -> None:
+        token = "t" * 32
+        tagged = {"set": {"cache-control": "max-age=600", "cache-tag": "red"}}
+        (self.folder / "origin.yaml").write_text(json.dumps({"gateway": says("one", response_headers=tagged)}))
+        origin = self.server("gateway", "origin.yaml")
+        cached = {"routes": [{"path_prefix": "/", "url": origin.url, "cache": True}]}
+        gateway = self.server("gateway", self.write(cached), SKERRY_ADMIN_TOKEN=token)
+
+        def hits() -> list[str]:
+            return [path for path in ("/a", "/a?x", "/b/1", "/c") if "hit" in gateway.get(path).headers["cache-status"]]
+
+        def post(admin: str, body: object, headers: dict[str, str]) -> int:
+            headers = {"content-type": "application/json", "authorization": f"Bearer {token}"} | headers
+            return request(admin, "POST", "/gateway/cache/purge", json.dumps(body), headers).status
+
+        def purge(*words: str, code: int = 0) -> str:
+            ctl = self.start(binary("skerry"), "ctl", "gateway", "purge", "--admin", gateway.admin, *words,
+                             SKERRY_ADMIN_TOKEN=token)
+            self.assertEqual(ctl.wait(), code, ctl.output())
+            return ctl.output()
+
+        self.assertEqual(hits(), [])
+        everything = {"prefixes": ["/"]}
+        for body, headers, status in [(everything, {"authorization": "Bearer other"}, 401),
+                                      (everything, {"origin": gateway.admin}, 403),
+                                      (everything, {"content-type": "text/plain"}, 415),
+                                      (everything | {"hots": "other"}, {}, 400), ({}, {}, 400)]:
+            self.assertEqual(post(gateway.admin, body, headers), status, (body, headers))
+        self.assertEqual(post(origin.admin, everything, {}), 404)
+        purge(code=2)
+        purge("--prefix", "", code=2)
+        purge("--prefix", "/", "--host", "", code=2)
+        self.assertEqual(purge("--tag", "red", "--host", "other.example"), "purged 0 responses\n")
+        self.assertEqual(hits(), ["/a", "/a?x", "/b/1", "/c"])
+        self.assertEqual(purge("--path", "/a", "--prefix", "/b"), "purged 3 responses\n")
+        self.assertEqual(hits(), ["/c"])
+        self.assertEqual(json.loads(purge("--tag", "red", "--json")), {"purged": 4})
+        self.assertEqual(hits(), [])
+
     def test_check_finds_what_would_stop_a_gateway(self) -> None:
         for section, code, text in [(says("one"), 0, "is valid: 1 route"),
                                     (says("one", redirect="/a"), 2, "route r: set exactly one"),
@@ -166,7 +205,8 @@ class Configuration(Standalone):
 
     def test_the_documented_configurations_are_valid(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))
-        for page in ["gateway.md", "gateway/routing.md", "gateway/releases.md", "gateway/configuration.md"]:
+        for page in ["gateway.md", "gateway/routing.md", "gateway/releases.md", "gateway/configuration.md",
+                     "gateway/cache.md"]:
             samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/operate" / page).read_text(), re.DOTALL)
             self.assertTrue(samples, page)
             for sample in samples:

@@ -250,7 +250,8 @@ void CtlArguments::add_jobs(CLI::App& ctl) {
 }
 
 void CtlArguments::add_gateway(CLI::App& ctl) {
-  gateway_command_ = ctl.add_subcommand("gateway", "Show and switch a gateway's limits, breakers and health checks");
+  gateway_command_ =
+      ctl.add_subcommand("gateway", "Show and switch a gateway's limits, breakers and health checks; purge its cache");
   const auto add_target = [this](CLI::App& command) {
     add_common_options(command, gateway_);
     command.add_option("--admin", gateway_.admin, "URL of the gateway's admin listener; default: endpoints.json");
@@ -280,6 +281,16 @@ void CtlArguments::add_gateway(CLI::App& ctl) {
   CLI::App* set = add("set", "Set a switch that has more positions than on and off");
   add_name(*set)->required();
   set->add_option("POSITION", gateway_.position, "Such as purge, for the cache")->required();
+  CLI::App* purge = gateway_command_->add_subcommand("purge", "Remove responses from the cache by path or tag");
+  purge->preparse_callback([this](std::size_t) { gateway_.is_purge = true; });
+  add_target(*purge);
+  purge->add_option("--host", gateway_.purge.host, "Only responses for this host name")
+      ->check(refuse_empty_name, "", "");
+  CLI::Option_group* purged = purge->add_option_group("selection", "A response is removed if any of these selects it");
+  purged->add_option("--path", gateway_.purge.paths, "This path with any query, or with the query that it has");
+  purged->add_option("--prefix", gateway_.purge.prefixes, "This path and all below it");
+  purged->add_option("--tag", gateway_.purge.tags, "Responses with this tag in Cache-Tag or Surrogate-Key");
+  purged->require_option();
 }
 
 void CtlArguments::add_query(CLI::App& ctl) {

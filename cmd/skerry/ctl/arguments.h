@@ -13,7 +13,7 @@
 //   skerry ctl catch-up SERVICE [--dry-run | --dismiss | --accept-loss]
 //   skerry ctl replay start TOPIC GROUP --since DURATION | status [TOPIC [GROUP]] | cancel TOPIC GROUP
 //   skerry ctl schemas list [TOPIC] | pin TOPIC NAME | forget TOPIC NAME
-//   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION]
+//   skerry ctl gateway [enable KIND NAME | disable KIND NAME | set KIND NAME POSITION | purge]
 //   skerry ctl config list | get NAME | put NAME FILE | ... (config_arguments.h)
 //   skerry ctl services [list | show SERVICE | balance SERVICE [ALGORITHM]]
 //   skerry ctl instances [list [SERVICE] | show | register | deregister | drain | undrain | weight | heartbeat | check]

@@ -28,6 +28,12 @@ std::string mechanisms_text(const std::vector<MechanismState>& mechanisms) {
 Task<> run_gateway_command(GatewayArguments arguments, std::string& output) {
   platform::GatewayAdmin admin(co_await gateway_admin_of(arguments, arguments.admin),
                                shared_token(arguments, arguments.admin));
+  if (arguments.is_purge) {
+    const platform::gateway::PurgeResult result = co_await admin.purge(arguments.purge);
+    output += arguments.json ? to_json(result) + "\n"
+                             : fmt::format("purged {} response{}\n", result.purged, result.purged == 1 ? "" : "s");
+    co_return;
+  }
   const platform::gateway::SwitchRequest request{arguments.kind, arguments.name, arguments.position};
   const MechanismStates states = co_await admin.switch_and_list(request);
   output += arguments.json ? to_json(states) + "\n" : mechanisms_text(states.mechanisms);

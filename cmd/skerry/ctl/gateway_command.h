@@ -7,6 +7,7 @@
 
 #include "cmd/skerry/ctl/targets.h"
 
+#include "platform/gateway/purge_request.h"
 #include "skerry/async/task.h"
 
 namespace skerry::cmd {
@@ -19,6 +20,9 @@ struct GatewayArguments : CtlOptions {
   std::string name;
   /// Such as "off". If empty, the command changes nothing.
   std::string position;
+  /// For the subcommand `purge`.
+  bool is_purge = false;
+  platform::gateway::PurgeRequest purge;
 };
 
 /// Runs the command and appends to `output`, which must outlive the task.

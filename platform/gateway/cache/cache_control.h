@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Parses the headers that control caching: Cache-Control (RFC 9111 section 5.2, RFC 5861), Vary and Age.
+// Parses the headers that control caching: Cache-Control (RFC 9111 section 5.2, RFC 5861), CDN-Cache-Control
+// (RFC 9213), Expires, Vary and Age.
 #pragma once
 
 #include <chrono>
@@ -24,14 +25,20 @@ struct CacheControl {
   /// The directives that a response addresses to gateways, in CDN-Cache-Control (RFC 9213) or Surrogate-Control.
   /// Their values are not read.
   static CacheControl targeted(const http::Headers& response);
+  /// The directives of CDN-Cache-Control with their values. Returns nullopt if the header must be ignored: it is
+  /// missing, empty or invalid, or a duration in it is not a whole number of seconds.
+  static std::optional<CacheControl> for_cdn(const http::Headers& response);
 
   bool no_store = false;
+  /// Implies `no_store`. The directive may have been meant as `private`.
+  bool is_malformed = false;
   /// `no-cache` and `private` apply to the whole response even if they name headers.
   bool no_cache = false;
   bool is_private = false;
   bool is_public = false;
   /// Also set by proxy-revalidate.
   bool must_revalidate = false;
+  bool must_understand = false;
   bool only_if_cached = false;
   Duration max_age;
   Duration s_maxage;
@@ -46,5 +53,8 @@ std::vector<std::string_view> list_members(const http::Headers& headers, std::st
 
 /// Returns zero unless `text` consists of digits.
 std::chrono::seconds parse_delta_seconds(std::string_view text);
+
+/// Like http::parse_http_date(), but accepts only the exact formats, in any case (RFC 9111 sections 4.2 and 5.3).
+std::optional<std::chrono::sys_seconds> parse_expires(std::string_view text);
 
 }  // namespace skerry::platform::gateway

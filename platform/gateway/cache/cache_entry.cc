@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "platform/gateway/cache/cache_settings.h"
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/range.h"
@@ -17,14 +18,15 @@ std::string_view opaque_tag(std::string_view tag) { return tag.starts_with("W/")
 
 }  // namespace
 
-CacheEntry::CacheEntry(CacheKey with_key, const RequestContext& request, const http::Headers& response)
-    : key(std::move(with_key)) {
+CacheEntry::CacheEntry(CacheKey with_key, const RequestContext& request, const http::Headers& response,
+                       const CacheSettings& settings)
+    : key(std::move(with_key)), normalizes_vary(settings.normalize_vary) {
   for (const std::string_view name : list_members(response, "vary")) {
     http::internal::copy_lower(vary.emplace_back(name).data(), name);
   }
   // Some servers compress without saying that they vary.
   if (response.contains("content-encoding")) vary.emplace_back("accept-encoding");
-  selected = selecting_values(request, vary);
+  selected = selecting_values(request, vary, normalizes_vary);
 }
 
 void CacheEntry::set_content(http::ResponseHead response, std::shared_ptr<const CachedBody> content,
@@ -38,6 +40,10 @@ void CacheEntry::set_content(http::ResponseHead response, std::shared_ptr<const 
   if (!head.headers.contains("date")) {
     head.headers.add_validated("date", http::http_date(std::chrono::system_clock::to_time_t(times.received_date)));
   }
+}
+
+bool CacheEntry::may_replace_error(const CacheControl& request, Freshness::TimePoint now) const {
+  return body && !is_replaceable_error(head.status) && freshness.may_replace_error(request, now);
 }
 
 std::size_t CacheEntry::size_bytes() const {

@@ -16,12 +16,15 @@ namespace skerry::platform::gateway {
 
 struct CacheEntry {
   /// Creates an entry without content, for the requests that `response` applies to.
-  CacheEntry(CacheKey with_key, const RequestContext& request, const http::Headers& response);
+  CacheEntry(CacheKey with_key, const RequestContext& request, const http::Headers& response,
+             const CacheSettings& settings);
 
   CacheKey key;
   /// The names in Vary, and the request's values for them.
   std::vector<std::string> vary;
   std::string selected;
+  /// The setting with which `selected` was made; the entry may outlive it.
+  bool normalizes_vary;
   /// Null if the entry only records that the last response could not be stored, so that requests do not queue for it.
   std::shared_ptr<const CachedBody> body;
   http::ResponseHead head;
@@ -30,6 +33,8 @@ struct CacheEntry {
 
   void set_content(http::ResponseHead response, std::shared_ptr<const CachedBody> content, const FetchTimes& times,
                    const CacheSettings& settings);
+  /// Whether the entry may be served in place of an upstream's error.
+  bool may_replace_error(const CacheControl& request, Freshness::TimePoint now) const;
   /// An estimate of the memory in use.
   std::size_t size_bytes() const;
 

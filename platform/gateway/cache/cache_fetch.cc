@@ -35,7 +35,10 @@ Task<http::Response> CacheFetch::keep(const RequestContext* asked, http::Respons
   const std::optional<std::uint64_t> size = response.body.size();
   const std::uint64_t max_bytes = settings->max_body_size.value;
   const bool is_plain = !response.producer && response.trailers.empty();
-  if (is_plain && size.value_or(0) <= max_bytes && is_storable(response, has_credentials, *settings)) {
+  // An error that could be stored does not displace the response that is to be served in its place.
+  const bool is_covered =
+      is_replaceable_error(response.status) && seen.entry && seen.entry->may_replace_error({}, times.received);
+  if (is_plain && !is_covered && size.value_or(0) <= max_bytes && is_storable(response, has_credentials, *settings)) {
     std::shared_ptr<CachedBody> body = store->new_body();
     const auto deadline = times.received + settings->max_wait;
     const Result<bool> is_whole = co_await with_deadline(deadline, body->fill(&response.body, max_bytes)).result();
@@ -57,11 +60,11 @@ Task<http::Response> CacheFetch::keep(const RequestContext* asked, http::Respons
 
 http::Response CacheFetch::keep_content(const RequestContext& asked, http::ResponseHead head,
                                         std::shared_ptr<const CachedBody> body, const FetchTimes& times) {
-  const auto entry = std::make_shared<CacheEntry>(key, asked, head.headers);
+  const auto entry = std::make_shared<CacheEntry>(key, asked, head.headers, *settings);
   entry->set_content(std::move(head), std::move(body), times, *settings);
   // A 304 can make a stored response private.
   if (is_storable(entry->head, has_credentials, *settings)) {
-    is_stored = store->put(entry, asked, seen.version);
+    is_stored = store->put(entry, asked, seen);
   } else {
     mark_unstorable(asked, entry->head.headers);
   }
@@ -69,7 +72,7 @@ http::Response CacheFetch::keep_content(const RequestContext& asked, http::Respo
 }
 
 void CacheFetch::mark_unstorable(const RequestContext& asked, const http::Headers& response) const {
-  store->put(std::make_shared<CacheEntry>(key, asked, response), asked, seen.version);
+  store->put(std::make_shared<CacheEntry>(key, asked, response, *settings), asked, seen);
 }
 
 }  // namespace skerry::platform::gateway

@@ -29,6 +29,16 @@ void append_forwarding(std::string& key, const http::Headers& headers) {
   }
 }
 
+/// Appends a list such as "DE ; q=0.9, en" as "de;q=0.9,en". The order stays, since most servers break ties by it.
+void append_preferences(std::string& key, std::string_view list) {
+  while (!list.empty()) {
+    const std::string_view word = list.substr(0, list.find_first_of(",;"));
+    const std::string_view separator = list.substr(word.size(), 1);
+    key.append(lower_case(trim(word))).append(separator);
+    list.remove_prefix(word.size() + separator.size());
+  }
+}
+
 }  // namespace
 
 CacheKey CacheKey::of(const RequestContext& context, bool has_credentials) {
@@ -48,12 +58,20 @@ std::string cache_resource(std::string_view authority, std::string_view target) 
   return resource;
 }
 
-std::string selecting_values(const RequestContext& context, const std::vector<std::string>& vary) {
+std::string selecting_values(const RequestContext& context, const std::vector<std::string>& vary, bool normalize) {
   std::string values;
   for (const std::string& selecting : vary) {
+    const bool is_normalized = normalize && (selecting == "accept-language" || selecting == "accept-encoding");
     // A value contains neither CR nor LF.
     for (const auto [name, value] : context.request.headers) {
-      if (reads_as_header(name, selecting)) values.append(name).append(":").append(value).append("\r");
+      if (!reads_as_header(name, selecting)) continue;
+      values.append(name).append(":");
+      if (is_normalized) {
+        append_preferences(values, value);
+      } else {
+        values.append(value);
+      }
+      values.append("\r");
     }
     // The gateway sets these after the cache.
     if (selecting == "x-forwarded-for" || selecting == "x-real-ip") values.append(context.client_address);

@@ -25,7 +25,8 @@ struct CacheKey {
 std::string cache_resource(std::string_view authority, std::string_view target);
 
 /// The request's values of the headers that a response's Vary names, in lower case, as one comparable string.
-std::string selecting_values(const RequestContext& context, const std::vector<std::string>& vary);
+/// `normalize` is the setting normalize_vary.
+std::string selecting_values(const RequestContext& context, const std::vector<std::string>& vary, bool normalize);
 
 /// Whether the gateway has identified the caller, or the service might. Errs on the side of true.
 bool carries_credentials(const RequestContext& context, const CacheSettings& settings);

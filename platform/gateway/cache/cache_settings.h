@@ -15,17 +15,26 @@
 namespace skerry::platform::gateway {
 
 struct CacheSettings {
+  /// These answer one request's range, conditions or credentials, or must not be stored according to RFC 6585.
+  static constexpr int kNeverStored[] = {206, 304, 401, 407, 412, 416, 428, 429, 431, 511};
+
   std::chrono::milliseconds default_ttl{0};
+  std::chrono::milliseconds max_heuristic_ttl{0};
   std::chrono::milliseconds stale_while_revalidate{0};
   std::chrono::milliseconds stale_if_error{0};
   std::chrono::milliseconds max_wait{5000};
   ByteSize max_body_size{1024 * 1024};
   std::vector<std::string> credential_headers;
+  std::vector<int> extra_statuses;
+  bool cdn_cache_control = false;
+  bool normalize_vary = false;
   bool share_public = false;
   bool ignore_client_directives = false;
 
   void declare(Fields& fields) {
     fields.add("default_ttl", default_ttl, "How long a response is fresh if it has neither `max-age` nor `Expires`.");
+    fields.add("max_heuristic_ttl", max_heuristic_ttl,
+               "If set, such a response is fresh for a tenth of the time since its `Last-Modified`, up to this long.");
     fields.add("stale_while_revalidate", stale_while_revalidate,
                "How long a stale response is served while it is refreshed, unless the response says otherwise.");
     fields.add("stale_if_error", stale_if_error,
@@ -36,6 +45,16 @@ struct CacheSettings {
                "Further request headers that identify a caller. A name that ends in `*` is a prefix.");
     if (!std::ranges::all_of(credential_headers, http::is_valid_field_name))
       fields.check(fail(invalid_field("credential_headers", "expected a list of header names")));
+    fields.add("extra_statuses", extra_statuses,
+               "Further statuses, such as 400 or 503, that are stored if the response states its lifetime.");
+    for (const int status : extra_statuses) {
+      if (status < 200 || status > 599 || std::ranges::count(kNeverStored, status) > 0)
+        fields.check(fail(invalid_field("extra_statuses", fmt::format("status {} cannot be stored", status))));
+    }
+    fields.add("cdn_cache_control", cdn_cache_control,
+               "Follows `CDN-Cache-Control` (RFC 9213) in place of `Cache-Control` and `Expires`.");
+    fields.add("normalize_vary", normalize_vary,
+               "Ignores case and spacing in `Accept-Language` and `Accept-Encoding` when it selects a variant.");
     fields.add("share_public", share_public,
                "Lets callers with credentials share responses that are marked `public` or `s-maxage`.");
     fields.add("ignore_client_directives", ignore_client_directives,

@@ -146,11 +146,11 @@ class CacheStage final : public Stage {
     if (fetch->has_content() && fetch->upstream_status != 0)
       status += fmt::format("; fwd-status={}", fetch->upstream_status);
     const int code = response ? response->status : http::status_of(response.error());
-    if (code == 500 || (code >= 502 && code <= 504)) {
+    if (is_replaceable_error(code)) {
       // The entry may have been invalidated in the meantime.
       const CacheEntryPtr stale = store_->find(fetch->key, *asked).entry;
       const auto now = steady_now();
-      if (stale && stale->body && stale->freshness.may_replace_error(control, now)) {
+      if (stale && stale->may_replace_error(control, now)) {
         co_return labelled(stale->respond(asked->request, now), kStale, status + "; detail=stale-if-error");
       }
     }

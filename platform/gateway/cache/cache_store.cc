@@ -21,13 +21,13 @@ CacheStore::Locked CacheStore::lock(const std::string& resource) {
 
 CacheStore::Lookup CacheStore::find_in(const Locked& locked, const CacheKey& key, const RequestContext& request) {
   Shard& shard = locked.shard;
-  Lookup lookup{.version = locked.version};
+  Lookup lookup{.version = locked.version, .purge_count = shard.purge_count};
   const auto found = shard.variants.find(key.resource);
   if (found == shard.variants.end()) return lookup;
   for (const Position position : found->second) {
     const CacheEntry& entry = **position;
     if (entry.key.partition != key.partition) continue;
-    std::string selected = selecting_values(request, entry.vary);
+    std::string selected = selecting_values(request, entry.vary, entry.normalizes_vary);
     const bool matches = selected == entry.selected;
     if (lookup.selected.empty()) lookup.selected = std::move(selected);
     if (!matches) continue;
@@ -65,11 +65,24 @@ CacheStore::Flight CacheStore::join(const CacheKey& key, const RequestContext& r
   return {.lead = std::make_shared<Defer<decltype(land)>>(std::move(land))};
 }
 
-bool CacheStore::put(CacheEntryPtr entry, const RequestContext& request, std::uint64_t version) {
+bool CacheStore::was_purged(const Shard& shard, const CacheEntry& entry, const Lookup& seen) {
+  const std::uint64_t missed = shard.purge_count - seen.purge_count;
+  if (missed > shard.purges.size()) return true;
+  // After a 304, the entry has the body of the one before it, perhaps with other tags.
+  const bool is_revalidated = seen.entry && seen.entry->body == entry.body;
+  for (std::size_t i = 0; i < missed; ++i) {
+    const CachePurge& selection = *shard.purges[i];
+    if (selection.selects(entry.key.resource, entry.head.headers)) return true;
+    if (is_revalidated && selection.selects(entry.key.resource, seen.entry->head.headers)) return true;
+  }
+  return false;
+}
+
+bool CacheStore::put(CacheEntryPtr entry, const RequestContext& request, const Lookup& seen) {
   const std::size_t size = entry->size_bytes();
   const Locked locked = lock(entry->key.resource);
   Shard& shard = locked.shard;
-  if (locked.version != version) return false;
+  if (locked.version != seen.version || was_purged(shard, *entry, seen)) return false;
   while (find_in(locked, entry->key, request).entry) erase(shard, shard.entries.begin());
   if (size > shard_capacity_) return false;
   while (shard.bytes + size > shard_capacity_) {
@@ -104,7 +117,25 @@ void CacheStore::invalidate(const std::string& resource) {
   while (locked.shard.variants.contains(resource)) erase(locked.shard, locked.shard.variants[resource].back());
 }
 
-void CacheStore::purge() {
+std::uint64_t CacheStore::purge(const std::shared_ptr<const CachePurge>& selection) {
+  std::uint64_t removed = 0;
+  for (Shard& shard : shards_) {
+    const std::lock_guard guard(shard.mutex);
+    ++shard.purge_count;
+    shard.purges.push_front(selection);
+    if (shard.purges.size() > kMaxRememberedPurges) shard.purges.pop_back();
+    for (auto next = shard.entries.begin(); next != shard.entries.end();) {
+      const auto position = next++;
+      const CacheEntry& entry = **position;
+      if (!selection->selects(entry.key.resource, entry.head.headers)) continue;
+      if (entry.body) ++removed;
+      erase(shard, position);
+    }
+  }
+  return removed;
+}
+
+void CacheStore::clear() {
   for (Shard& shard : shards_) {
     const std::lock_guard guard(shard.mutex);
     for (std::uint64_t& version : shard.versions) ++version;
@@ -133,7 +164,7 @@ void CacheStore::report(std::vector<MechanismState>& states) const {
 Result<bool> CacheStore::set_switch(const SwitchRequest& request) {
   if (request.kind != "cache" || request.name != "responses") return false;
   if (request.position == "purge") {
-    purge();
+    clear();
   } else if (request.position == "on" || request.position == "off") {
     is_enabled_ = request.position == "on";
   } else {

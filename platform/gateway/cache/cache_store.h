@@ -7,6 +7,7 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <deque>
 #include <list>
 #include <memory>
 #include <mutex>
@@ -15,6 +16,7 @@
 #include <vector>
 
 #include "platform/gateway/cache/cache_entry.h"
+#include "platform/gateway/cache/cache_purge.h"
 #include "platform/gateway/stage/component.h"
 #include "skerry/async/sync.h"
 #include "skerry/telemetry/metrics.h"
@@ -28,14 +30,17 @@ class CacheStore final : public Component {
   static constexpr std::size_t kMaxVariants = 32;
   /// Beyond this many fetches per shard, requests are not coalesced and no background refresh starts.
   static constexpr std::size_t kMaxFlightsPerShard = 256;
+  /// A fetch that more purges have overtaken is not stored, whatever they selected.
+  static constexpr std::size_t kMaxRememberedPurges = 64;
 
   struct Lookup {
     /// The newest entry for the request, fresh or not.
     CacheEntryPtr entry;
     /// The request's values for the newest Vary of its partition. Empty if nothing varies.
     std::string selected;
-    /// For put().
+    /// For put(): how many invalidations and purges came before the lookup.
     std::uint64_t version = 0;
+    std::uint64_t purge_count = 0;
   };
 
   /// At most one member is set.
@@ -47,7 +52,7 @@ class CacheStore final : public Component {
   };
 
   CacheStore(std::uint64_t capacity_bytes, telemetry::Metrics& metrics);
-  ~CacheStore() override { purge(); }
+  ~CacheStore() override { clear(); }
 
   bool is_enabled() const { return is_enabled_; }
   std::shared_ptr<CachedBody> new_body() const { return std::make_shared<CachedBody>(allowance_); }
@@ -55,10 +60,13 @@ class CacheStore final : public Component {
   Lookup find(const CacheKey& key, const RequestContext& request);
   /// Leads or follows the fetch of what `seen` lacks. The store must outlive the result.
   Flight join(const CacheKey& key, const RequestContext& request, const Lookup& seen);
-  /// Replaces the entries for `request`. Returns false if the entry is too large, or if its resource was invalidated
-  /// after the lookup that returned `version`.
-  bool put(CacheEntryPtr entry, const RequestContext& request, std::uint64_t version);
+  /// Replaces the entries for `request`. Returns false if the entry is too large, or if it was invalidated or purged
+  /// after the lookup that returned `seen`.
+  bool put(CacheEntryPtr entry, const RequestContext& request, const Lookup& seen);
   void invalidate(const std::string& resource);
+  /// Removes the selected responses and returns their number. Those that are being fetched will not be stored. Visits
+  /// every entry.
+  std::uint64_t purge(const std::shared_ptr<const CachePurge>& selection);
 
   void report(std::vector<MechanismState>& states) const override;
   Result<bool> set_switch(const SwitchRequest& request) override;
@@ -76,6 +84,9 @@ class CacheStore final : public Component {
     std::unordered_map<std::string, std::shared_ptr<Event>> flights;
     /// Invalidation counts by hash. A collision merely keeps one response from being stored.
     std::array<std::uint64_t, kVersionsPerShard> versions{};
+    /// The latest of `purge_count` purges, newest first. A response's tags are unknown until it arrives.
+    std::deque<std::shared_ptr<const CachePurge>> purges;
+    std::uint64_t purge_count = 0;
     std::size_t bytes = 0;
   };
 
@@ -90,7 +101,8 @@ class CacheStore final : public Component {
   /// Moves the entry that it finds to the front of the shard.
   static Lookup find_in(const Locked& locked, const CacheKey& key, const RequestContext& request);
   void erase(Shard& shard, Position position);
-  void purge();
+  static bool was_purged(const Shard& shard, const CacheEntry& entry, const Lookup& seen);
+  void clear();
 
   const std::uint64_t shard_capacity_;
   const std::shared_ptr<BodyAllowance> allowance_;

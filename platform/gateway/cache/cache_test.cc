@@ -2,7 +2,9 @@
 #include <atomic>
 
 #include "platform/gateway/cache/cache_settings.h"
+#include "platform/gateway/cache/cache_store.h"
 #include "platform/gateway/cache/freshness.h"
+#include "platform/gateway/cache/structured_dictionary.h"
 #include "platform/gateway/stage/background_tasks.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "skerry/async/finally.h"
@@ -80,6 +82,140 @@ TEST(CacheRules, reuse_depends_on_age_and_directives) {
   }
 }
 
+TEST(CacheRules, expires_must_have_an_exact_format_in_any_case) {
+  for (const char* valid : {"Mon, 01 Jan 2024 12:05:00 GMT", "MON, 01 JAN 2024 12:05:00 gMt",
+                            "Monday, 01-Jan-24 12:05:00 GMT", "Mon Jan  1 12:05:00 2024", "mon jan 01 12:05:00 2024"}) {
+    EXPECT_EQ(freshness_of({{"expires", valid}}).lifetime(), 5min) << valid;
+  }
+  for (const char* invalid :
+       {"Mon, 01-Jan-2024 12:05:00 GMT", "Tue, 02 Jan 2024 2:05:00 GMT", "Mon Jan 1 12:05:00 2024",
+        "Mon, 1 Jan 2024 12:05:00 GMT", "Mon, 01 Jan 2024 12:05:00 UTC", ""}) {
+    EXPECT_EQ(freshness_of({{"expires", invalid}}, {.default_ttl = 4s}).lifetime(), 0s) << invalid;
+  }
+}
+
+TEST(CacheRules, a_heuristic_lifetime_is_a_tenth_of_the_time_since_the_last_change) {
+  constexpr http::Headers::Field kChanged{"last-modified", "Mon, 01 Jan 2024 11:00:00 GMT"};
+  const CacheSettings settings{.default_ttl = 4s, .max_heuristic_ttl = 1h};
+  EXPECT_EQ(freshness_of({kChanged}).lifetime(), 0s);
+  EXPECT_EQ(freshness_of({kChanged}, settings).lifetime(), 6min);
+  EXPECT_EQ(freshness_of({kChanged}, {.max_heuristic_ttl = 1min}).lifetime(), 1min);
+  EXPECT_EQ(freshness_of({{"last-modified", "Mon, 01 Jan 2024 13:00:00 GMT"}}, settings).lifetime(), 0s);
+  EXPECT_EQ(freshness_of({{"last-modified", "yesterday"}}, settings).lifetime(), 4s);
+  EXPECT_EQ(freshness_of({kChanged, {"expires", "0"}}, settings).lifetime(), 0s);
+  EXPECT_EQ(freshness_of({kChanged, {"cache-control", "no-cache"}}, settings).lifetime(), 0s);
+}
+
+TEST(CacheRules, an_extra_status_needs_the_consent_of_the_response) {
+  const CacheSettings settings{.default_ttl = 4s, .max_heuristic_ttl = 1h, .extra_statuses = {503}};
+  const auto stores = [](int status, std::string_view control, const CacheSettings& with) {
+    const http::Headers headers =
+        headers_of({{"cache-control", control}, {"last-modified", "Mon, 01 Jan 2024 11:00:00 GMT"}});
+    return is_storable({.status = status, .headers = headers}, false, with);
+  };
+  EXPECT_TRUE(stores(503, "max-age=9", settings));
+  EXPECT_TRUE(stores(503, "public", settings));
+  EXPECT_FALSE(stores(503, "public", {.default_ttl = 4s, .extra_statuses = {503}}));
+  EXPECT_FALSE(stores(503, "", settings));
+  EXPECT_FALSE(stores(503, "max-age=9, must-understand", settings));
+  EXPECT_FALSE(stores(500, "max-age=9", settings));
+}
+
+TEST(CacheRules, structured_dictionaries_follow_rfc_8941) {
+  const http::Headers headers = headers_of(
+      {{"x", R"(a=1, b;p=?0;q ,c="x, \"y\"", d=( 1.5 t/k;p :YQ==: );r=-1)"}, {"y", "&"}, {"x", "a=2, *e=()"}});
+  const StructuredDictionary expected{
+      {"a", "2"}, {"b", "?1"}, {"c", R"("x, \"y\"")"}, {"d", "( 1.5 t/k;p :YQ==: )"}, {"*e", "()"}};
+  EXPECT_EQ(structured_dictionary(headers, "x"), expected);
+  for (const char* invalid : {"A", "a,", ",a", "a b", "a =1", "a= 1", "a=", "=1", "a=\"x", R"(a="\x")", "a=?2", "a=(1",
+                              "a=(1\"x\")", "a=1.", "a=1.2345", "a=1234567890123456", "a=:YQ", "a;", "a=-"}) {
+    EXPECT_FALSE(structured_dictionary(headers_of({{"x", invalid}}), "x")) << invalid;
+  }
+}
+
+TEST(CacheRules, cdn_cache_control_replaces_the_other_headers_if_it_is_enabled_and_valid) {
+  const auto freshness = [](std::string_view cdn, bool is_enabled = true) {
+    return freshness_of({{"cdn-cache-control", cdn},
+                         {"cache-control", "max-age=7, stale-if-error=99"},
+                         {"expires", "Mon, 01 Jan 2024 12:05:00 GMT"}},
+                        {.cdn_cache_control = is_enabled});
+  };
+  EXPECT_EQ(freshness("max-age=60", false).lifetime(), 7s);
+  EXPECT_EQ(freshness("other, max-age=5, max-age=60;p=1").lifetime(), 60s);
+  EXPECT_EQ(freshness("max-age=0").lifetime(), 0s);
+  EXPECT_EQ(freshness("public").lifetime(), 0s);
+  for (const char* ignored : {"", "max-age=60, &", "max-age=\"60\"", "max-age=-1", "max-age=1.5", "Max-Age=60"})
+    EXPECT_EQ(freshness(ignored).lifetime(), 7s) << ignored;
+  EXPECT_FALSE(freshness("max-age=1").may_replace_error({}, kReceived));
+  EXPECT_TRUE(freshness("max-age=1, stale-if-error=9, must-revalidate=?0").may_replace_error({}, kReceived));
+  EXPECT_FALSE(freshness("max-age=1, stale-if-error=9, must-revalidate").may_replace_error({}, kReceived));
+}
+
+TEST(CacheRules, cdn_cache_control_never_shares_a_private_response) {
+  struct Case {
+    std::string_view general;
+    std::string_view cdn;
+    bool has_credentials;
+    bool is_stored;
+  };
+  const Case cases[] = {
+      {"no-store", "max-age=9", false, true},
+      {"no-store", "other", false, false},
+      {"no-store", "max-age=9, &", false, false},
+      {"no-store", "public, max-age=9", true, false},
+      {"private", "public, max-age=9", false, false},
+      {"max-age=0; private", "max-age=9", false, false},
+      {"public, max-age=9", "private, max-age=9", false, false},
+      {"public", "max-age=9", true, false},
+      {"no-cache", "public=no, max-age=9", true, false},
+      {"no-cache", "public, max-age=9", true, true},
+  };
+  for (const Case& one : cases) {
+    const http::ResponseHead head{.headers =
+                                      headers_of({{"cache-control", one.general}, {"cdn-cache-control", one.cdn}})};
+    EXPECT_EQ(is_storable(head, one.has_credentials, {.default_ttl = 4s, .cdn_cache_control = true}), one.is_stored)
+        << one.general << " | " << one.cdn;
+  }
+  EXPECT_FALSE(is_storable({.headers = headers_of({{"cache-control", "no-store"}, {"cdn-cache-control", "max-age=9"}})},
+                           false, {}));
+}
+
+TEST(CacheRules, a_purge_selects_by_path_prefix_tag_and_host) {
+  const http::Headers tagged = headers_of({{"cache-tag", "a,b, c"}, {"surrogate-key", "dd  e"}, {"x-tag", "f"}});
+  const auto selects = [&](const PurgeRequest& request, std::string_view resource) {
+    return CachePurge::make(request)->selects(resource, tagged);
+  };
+  for (const char* resource : {"h/a", "h:80/a?x=/1", "h/%61"})
+    EXPECT_TRUE(selects({.paths = {"/a"}}, resource)) << resource;
+  for (const char* resource : {"h/a/", "h/ab", "h/A", "h/b/a"})
+    EXPECT_FALSE(selects({.paths = {"/a"}}, resource)) << resource;
+  EXPECT_TRUE(selects({.paths = {"/%61?x=1"}}, "h/a?x=1"));
+  EXPECT_FALSE(selects({.paths = {"/a?x=1"}}, "h/a?x=2"));
+  EXPECT_FALSE(selects({.paths = {"/a?x=1"}}, "h/a"));
+  for (const char* resource : {"h/a", "h/a?x", "h/a/b/c"})
+    EXPECT_TRUE(selects({.prefixes = {"/a"}}, resource)) << resource;
+  EXPECT_FALSE(selects({.prefixes = {"/a"}}, "h/ab"));
+  EXPECT_FALSE(selects({.prefixes = {"/a/"}}, "h/a"));
+  EXPECT_TRUE(selects({.prefixes = {"/"}}, "h/ab"));
+  for (const char* tag : {"a", "b", "c", "dd", "e"})
+    EXPECT_TRUE(selects({.paths = {"/x"}, .tags = {tag}}, "h/")) << tag;
+  for (const char* tag : {"A", "d", "f"}) EXPECT_FALSE(selects({.tags = {tag}}, "h/")) << tag;
+  EXPECT_TRUE(selects({.tags = {"a"}, .host = "H"}, "h:8080/"));
+  EXPECT_FALSE(selects({.prefixes = {"/"}, .tags = {"a"}, .host = "h"}, "other/"));
+
+  const PurgeRequest refused[] = {{.host = "h"},
+                                  {.paths = {"a"}},
+                                  {.prefixes = {""}},
+                                  {.prefixes = {"/a?x"}},
+                                  {.prefixes = {"/a/*"}},
+                                  {.tags = {""}},
+                                  {.tags = {"a,b"}},
+                                  {.tags = {"a"}, .host = "http://h"},
+                                  {.tags = {"a"}, .host = ":80"},
+                                  {.tags = std::vector<std::string>(CachePurge::kMaxSelectors + 1, "a")}};
+  for (const PurgeRequest& request : refused) EXPECT_FALSE(CachePurge::make(request)) << to_json(request);
+}
+
 /// A cached route to a service whose body is the number of the call.
 struct Origin {
   Fixture* f = nullptr;
@@ -126,6 +262,24 @@ struct Origin {
     if (label.empty()) co_return fmt::format("status {}", answer.status);
     co_return answer.body.substr(0, answer.body.find(' ')) +
         label.substr(0, label.find("; ttl=")).substr(label.find(' '));
+  }
+
+  std::uint64_t purge(const PurgeRequest& request) const {
+    return f->gateway->cache()->purge(std::make_shared<const CachePurge>(*CachePurge::make(request)));
+  }
+
+  /// Like get(), but calls `meanwhile` while the service has the request.
+  Task<std::string> get_during(std::string target, std::function<void()> meanwhile) {
+    std::string result;
+    const int expected = calls + 1;
+    open.reset();
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> { result = co_await get(target); });
+      co_await eventually([&] { return calls == expected; });
+      meanwhile();
+      open.set();
+    });
+    co_return std::move(result);
   }
 
   Task<> until_in_flight(int count) const {
@@ -409,6 +563,103 @@ TEST(GatewayCache, writes_on_any_route_invalidate_even_a_fetch_in_flight) {
       o->open.set();
     });
     EXPECT_EQ(co_await o->get("/a"), "9 fwd=uri-miss; stored");
+  });
+}
+
+TEST(GatewayCache, stores_an_extra_status_unless_a_stale_response_covers_it) {
+  for (const char* status : {"[103]", "[206]", "[401]", "[429]", "[600]"})
+    EXPECT_TRUE(refusal_of(cached_route(fmt::format("{{extra_statuses: {}}}", status))).contains("cannot be stored"));
+  with_cache(cached_route("{extra_statuses: [503], stale_if_error: 10m}"), [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=0"}});
+    co_await o->get();
+    o->respond(503, {{"cache-control", "max-age=600"}});
+    EXPECT_EQ(co_await o->get(), "1 fwd=stale; fwd-status=503; detail=stale-if-error");
+    EXPECT_EQ(co_await o->get("/new"), "3 fwd=uri-miss; stored");
+    EXPECT_EQ(co_await o->get("/new"), "3 hit");
+    EXPECT_EQ((co_await o->f->get("/new")).status, 503);
+  });
+}
+
+TEST(GatewayCache, normalizes_languages_and_encodings_only_if_enabled) {
+  with_cache(cached_route(), [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "accept-language, x-user"}});
+    co_await o->get("/", {{"accept-language", "EN, de"}});
+    EXPECT_EQ(co_await o->get("/", {{"accept-language", "en,de"}}), "2 fwd=vary-miss; stored");
+    co_await o->f->reload_yaml(cached_route("{normalize_vary: true}"));
+    EXPECT_EQ(co_await o->get("/", {{"accept-language", "EN, de"}}), "1 hit");
+    co_await o->get("/a", {{"accept-language", "en,de;q=0.5"}});
+    EXPECT_EQ(co_await o->get("/a", {{"accept-language", "EN , De ; Q=0.5"}}), "3 hit");
+    EXPECT_EQ(co_await o->get("/a", {{"accept-language", "e n,de;q=0.5"}}), "4 fwd=vary-miss; stored");
+    co_await o->get("/a", {{"accept-language", "en,de"}});
+    EXPECT_EQ(co_await o->get("/a", {{"accept-language", "de,en"}}), "6 fwd=vary-miss; stored");
+    co_await o->get("/a", {{"x-user", "ann"}});
+    EXPECT_EQ(co_await o->get("/a", {{"x-user", "Ann"}}), "8 fwd=vary-miss; stored");
+  });
+}
+
+TEST(GatewayCache, a_purge_removes_every_variant_of_what_it_selects) {
+  const std::string yaml = "routes: [{path_prefix: /shop, service: origin, cache: true, rewrite: {prefix: /inner}}]";
+  with_cache(yaml, [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=600"}, {"vary", "x-region"}});
+    for (const char* target : {"/shop/a", "/shop/a?page=2", "/shop/b/1", "/shop/c"}) co_await o->get(target);
+    co_await o->get("/shop/a", {{"x-region", "north"}});
+    o->respond(200, {{"cache-control", "max-age=600"}, {"cache-tag", "red, blue"}});
+    co_await o->get("/shop/d");
+    o->respond(200, {{"cache-control", "private"}});
+    co_await o->get("/shop/b/private");
+    EXPECT_EQ(o->purge({.prefixes = {"/inner"}}), 0U);
+    EXPECT_EQ(o->purge({.paths = {"/shop/a"}}), 3U);
+    EXPECT_EQ(o->purge({.prefixes = {"/shop/b"}, .tags = {"blue"}}), 2U);
+    EXPECT_EQ(co_await o->get("/shop/c"), "4 hit");
+    EXPECT_EQ(o->purge({.prefixes = {"/"}}), 1U);
+    EXPECT_TRUE(o->f->telemetry.metrics().text().contains("\ngateway_cache_bytes 0\n"));
+    EXPECT_EQ(co_await o->get("/shop/d"), "8 fwd=uri-miss");
+  });
+}
+
+TEST(GatewayCache, a_purge_defeats_the_fetches_in_flight_that_it_selects) {
+  with_cache(cached_route(), [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=600"}, {"surrogate-key", "red"}});
+    const auto purge_others = [o](std::size_t count) {
+      for (std::size_t i = 0; i < count; ++i) o->purge({.paths = {"/other"}, .tags = {"blue"}});
+    };
+    EXPECT_EQ(co_await o->get_during("/a", [o] { o->purge({.paths = {"/a"}}); }), "1 fwd=uri-miss");
+    EXPECT_EQ(co_await o->get_during("/a", [o] { o->purge({.prefixes = {"/"}}); }), "2 fwd=uri-miss");
+    const auto purge_tag_first = [&] {
+      o->purge({.tags = {"red"}});
+      purge_others(3);
+    };
+    EXPECT_EQ(co_await o->get_during("/a", purge_tag_first), "3 fwd=uri-miss");
+    EXPECT_EQ(co_await o->get_during("/a", [&] { purge_others(1); }), "4 fwd=uri-miss; stored");
+    constexpr std::size_t kMost = CacheStore::kMaxRememberedPurges;
+    EXPECT_EQ(co_await o->get_during("/b", [&] { purge_others(kMost + 1); }), "5 fwd=uri-miss");
+    EXPECT_EQ(co_await o->get_during("/b", [&] { purge_others(kMost); }), "6 fwd=uri-miss; stored");
+  });
+}
+
+TEST(GatewayCache, a_revalidation_in_flight_does_not_bring_a_purged_body_back) {
+  with_cache(cached_route(), [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "no-cache"}, {"etag", "\"a\""}, {"cache-tag", "red"}});
+    co_await o->get();
+    o->respond(304, {{"cache-control", "max-age=600"}, {"cache-tag", "blue"}});
+    EXPECT_EQ(co_await o->get_during("/", [o] { o->purge({.tags = {"red"}}); }), "1 fwd=stale; fwd-status=304");
+    o->respond(200, {});
+    EXPECT_EQ(co_await o->get(), "3 fwd=uri-miss");
+  });
+}
+
+TEST(GatewayCache, a_request_after_a_purge_does_not_get_the_response_of_an_earlier_fetch) {
+  with_cache(cached_route(), [](Origin* o) -> Task<> {
+    o->respond(200, {{"cache-control", "max-age=600"}, {"cache-tag", "red"}});
+    o->open.reset();
+    co_await with_scope([o](Scope& scope) -> Task<> {
+      scope.go([o]() -> Task<> { EXPECT_EQ(co_await o->get(), "1 fwd=uri-miss"); });
+      co_await eventually([o] { return o->calls == 1; });
+      o->purge({.tags = {"red"}});
+      scope.go([o]() -> Task<> { EXPECT_EQ(co_await o->get(), "2 fwd=uri-miss; stored"); });
+      co_await o->until_in_flight(2);
+      o->open.set();
+    });
   });
 }
 

@@ -17,6 +17,9 @@ struct CacheSettings;
 /// Whether the response to a GET may be stored and is worth storing.
 bool is_storable(const http::ResponseHead& response, bool has_credentials, const CacheSettings& settings);
 
+/// Whether stale-if-error covers the status (RFC 5861 section 4).
+inline bool is_replaceable_error(int status) { return status == 500 || (status >= 502 && status <= 504); }
+
 /// When a response was requested and received.
 struct FetchTimes {
   std::chrono::steady_clock::time_point requested;

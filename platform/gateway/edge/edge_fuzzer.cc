@@ -25,12 +25,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
 
   skerry::http::ResponseHead response;
-  for (const char* name : {"cache-control", "age", "date", "expires", "vary"}) (void)response.headers.add(name, text);
-  const Freshness freshness(response.headers, {}, {});
+  for (const char* name : {"cache-control", "age", "date", "expires", "vary", "cdn-cache-control", "last-modified"})
+    (void)response.headers.add(name, text);
+  const CacheSettings settings{.max_heuristic_ttl = std::chrono::hours(1), .cdn_cache_control = true};
+  (void)parse_expires(text);
+  const Freshness freshness(response.headers, {}, settings);
   SKERRY_CHECK(freshness.age({}).count() >= 0 && freshness.lifetime().count() >= 0, "durations are never negative");
   (void)freshness.reuse(CacheControl::of(response.headers), {});
   if (response.headers.set("cache-control", text + ", private")) {
-    SKERRY_CHECK(!is_storable(response, false, {}), "no directive can hide `private`");
+    SKERRY_CHECK(!is_storable(response, false, {}) && !is_storable(response, false, settings),
+                 "no directive can hide `private`");
   }
 
   const std::string names[] = {"page"};
