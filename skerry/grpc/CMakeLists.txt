@@ -5,7 +5,7 @@ skerry_library(grpc
        rest/routes.cc server/call.cc server/connect_call.cc server/grpc_web_call.cc server/json_call.cc
        server/protocols.cc server/stream.cc wire/descriptors.cc wire/frame_format.cc wire/http_call.cc
        wire/json_array.cc wire/status_details.cc rest/struct_schema.cc internal/limited_messages.cc
-       rest/route_operation.cc
+       rest/route_operation.cc internal/web_encoding.cc
        validate.cc validation/formats.cc validation/message_rules.cc validation/rule.cc validation/schema_keywords.cc
        validation/value_checks.cc
   DEPS skerry::async skerry::base skerry::http skerry::resilience skerry::telemetry protobuf::libprotobuf

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/tunnel.h"
 
+#include <algorithm>
+
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/client/upgrade.h"
@@ -19,7 +21,7 @@ constexpr std::chrono::milliseconds kTunnelWriteTimeout{30'000};
 /// One end of a tunnel: what it receives goes out at the other.
 class TunnelEnd final : public internal::ConnectionProtocol {
  public:
-  explicit TunnelEnd(Connection& connection) : connection_(connection) {}
+  TunnelEnd(Connection& connection, bool is_transparent) : connection_(connection), is_transparent_(is_transparent) {}
   void join(TunnelEnd& other) {
     other_ = &other;
     other.other_ = this;
@@ -27,40 +29,77 @@ class TunnelEnd final : public internal::ConnectionProtocol {
   /// Closes the tunnel when both ends have been idle for `max_silence`.
   void limit_silence(std::chrono::milliseconds max_silence) {
     max_silence_ = max_silence;
-    connection_.set_deadline(steady_now() + max_silence);
+    heard_ = steady_now();
+    connection_.set_deadline(heard_ + max_silence);
   }
 
   void on_bytes(std::string_view bytes) override {
-    heard_ = true;
+    heard_ = std::max(heard_, connection_.turn_time());
     if (other_ == nullptr || bytes.empty()) return;
     other_->connection_.output().append(bytes);
     other_->connection_.schedule_flush();
   }
   bool wants_bytes() const override { return other_ != nullptr && other_->connection_.has_room(kMaxTunnelBytes); }
   void on_written() override {
-    if (other_ != nullptr) other_->connection_.resume_reading();
+    if (is_cut_off_) return connection_.close_now();
+    if (other_ == nullptr) return;
+    other_->connection_.resume_reading();
+    pass_on_end();
   }
   /// Bytes received here and not yet written at the other end.
   std::size_t buffered_bytes() const override { return other_ != nullptr ? other_->connection_.unwritten_bytes() : 0; }
-  bool on_peer_closed() override { return true; }
+  bool on_peer_closed() override {
+    if (!is_transparent_ || other_ == nullptr) return true;
+    has_ended_ = true;
+    if (other_->has_ended_) {
+      other_->connection_.close_after_flush();
+      connection_.close_after_flush();
+    } else {
+      other_->pass_on_end();
+    }
+    return false;
+  }
   void on_deadline(TimePoint now) override {
-    const bool heard_there = other_ != nullptr && std::exchange(other_->heard_, false);
-    if (!std::exchange(heard_, false) && !heard_there) return connection_.close_after_flush();
-    connection_.set_deadline(now + max_silence_);
+    const TimePoint due = std::max(heard_, other_ != nullptr ? other_->heard_ : heard_) + max_silence_;
+    if (due <= now) return drain();
+    connection_.set_deadline(due);
   }
   /// The tunneled protocol is opaque, so there is no better time to close.
-  void drain() override { connection_.close_after_flush(); }
+  void drain() override {
+    if (is_transparent_ && !connection_.is_closing()) return cut_off();
+    connection_.close_after_flush();
+  }
   void on_closed() override {
     if (other_ == nullptr) return;
-    other_->other_ = nullptr;
-    std::exchange(other_, nullptr)->connection_.close_after_flush();
+    TunnelEnd& other = *std::exchange(other_, nullptr);
+    other.other_ = nullptr;
+    const bool is_complete = has_ended_ && other.has_ended_ && connection_.unwritten_bytes() == 0;
+    if (!is_transparent_ || is_complete) return other.connection_.close_after_flush();
+    connection_.stream().reset_on_close();
+    other.cut_off();
   }
 
  private:
+  /// Resets the connection after its output, so that its peer does not take what it has for complete.
+  void cut_off() {
+    is_cut_off_ = true;
+    connection_.stream().reset_on_close();
+    if (connection_.unwritten_bytes() == 0) connection_.close_now();
+  }
+
+  /// Half-closes this end once all that the other has received is written.
+  void pass_on_end() {
+    if (other_->has_ended_ && connection_.unwritten_bytes() == 0 && !connection_.is_closing())
+      connection_.stream().shutdown_write();
+  }
+
   Connection& connection_;
+  const bool is_transparent_;
+  bool has_ended_ = false;
+  bool is_cut_off_ = false;
   TunnelEnd* other_ = nullptr;
   std::chrono::milliseconds max_silence_{0};
-  bool heard_ = false;
+  TimePoint heard_;
 };
 
 class TunnelUpgrade final : public internal::Upgrade {
@@ -70,8 +109,11 @@ class TunnelUpgrade final : public internal::Upgrade {
 
   Task<> run(Connection& client, std::string first_bytes) override {
     Connection service(std::move(answer_.stream), kTunnelWriteTimeout);
-    const auto near = std::make_shared<TunnelEnd>(client);
-    const auto far = std::make_shared<TunnelEnd>(service);
+    if (options_.is_transparent) {
+      for (Connection* side : {&client, &service}) side->set_write_timeout(options_.max_silence);
+    }
+    const auto near = std::make_shared<TunnelEnd>(client, options_.is_transparent);
+    const auto far = std::make_shared<TunnelEnd>(service, options_.is_transparent);
     near->join(*far);
     near->limit_silence(options_.max_silence);
     client.set_protocol(near);
@@ -90,11 +132,12 @@ class TunnelUpgrade final : public internal::Upgrade {
 }  // namespace
 
 Task<Response> open_tunnel(RequestHead head, TunnelOptions options) {
-  internal::UpgradeAnswer answer =
-      co_await internal::request_upgrade(std::move(head), {.resolver = options.resolver.get(),
-                                                           .tls = options.tls.get(),
-                                                           .connect_timeout = options.connect_timeout,
-                                                           .endpoint = options.endpoint});
+  internal::UpgradeAnswer answer = co_await internal::request_upgrade(std::move(head),
+                                                                      {.resolver = options.resolver.get(),
+                                                                       .tls = options.tls.get(),
+                                                                       .connect_timeout = options.connect_timeout,
+                                                                       .endpoint = options.endpoint},
+                                                                      std::move(options.body));
   Response response = std::move(answer.response);
   if (response.status != 101) co_return std::move(response);
   response.upgrade = std::make_shared<TunnelUpgrade>(std::move(answer), std::move(options));

@@ -5,12 +5,13 @@
 //
 //   co_return co_await http::open_tunnel(std::move(head), {.resolver = resolver, .tls = tls});
 //
-// Each side is read only as fast as the other side accepts data. The tunnel closes when either side does.
+// Each side is read only as fast as the other side accepts data. By default, the tunnel closes when either side does.
 #pragma once
 
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "skerry/http/message.h"
 #include "skerry/http/resolver.h"
@@ -32,6 +33,11 @@ struct TunnelOptions {
   /// For callers that pick their own endpoint. A failure to connect to it within `connect_timeout` is retry-safe (see
   /// is_retry_safe).
   std::optional<net::HostPort> endpoint = std::nullopt;
+  /// The body of the request.
+  std::string body = {};
+  /// For protocols in which the end of the connection has a meaning. When one side has sent everything, the other may
+  /// go on sending; any other end resets both. A side may also pause its reading for `max_silence`.
+  bool is_transparent = false;
 };
 
 /// Sends the request, which has an Upgrade header, upstream and returns the response for an HTTP/1.1 handler to return:

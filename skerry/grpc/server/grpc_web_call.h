@@ -8,22 +8,11 @@
 #include <string_view>
 
 #include "skerry/grpc/content_type.h"
+#include "skerry/grpc/internal/web_encoding.h"
 #include "skerry/grpc/server/call.h"
 #include "skerry/grpc/wire/frame_format.h"
 
 namespace skerry::grpc {
-
-/// Incremental base64 decoder. Input may be split anywhere, and any four-character group may be padded.
-class Base64Reader {
- public:
-  /// Returns the fully decoded bytes. INTERNAL for invalid base64.
-  Result<std::string> feed(std::string_view text);
-  /// INTERNAL if the input ended inside a four-character group.
-  Result<> finish() const;
-
- private:
-  std::string rest_;
-};
 
 class GrpcWebCall final : public HttpServerCall {
  public:

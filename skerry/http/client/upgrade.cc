@@ -85,10 +85,13 @@ Task<std::unique_ptr<net::Stream>> connect_to_one(const RequestHead* head, Upgra
 
 }  // namespace
 
-Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route) {
+Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route, std::string content) {
   UpgradeAnswer answer{.stream = co_await connect_to_one(&head, route)};
   std::string request;
-  co_await write_request_head(request, head, {.upgrade = true});
+  Http1RequestOptions options{.upgrade = true};
+  if (!content.empty() || head.method == "POST") options.body = {Http1Body::Kind::kLength, content.size()};
+  co_await write_request_head(request, head, options);
+  request.append(content);
   co_await net::write_all(*answer.stream, request);
   ResponseParser parser({.max_body_bytes = kMaxRefusalBytes});
   parser.expect_response_to(head.method);

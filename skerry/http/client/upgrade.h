@@ -44,6 +44,6 @@ struct UpgradeAnswer {
 /// Connects to an endpoint of the request's authority, using TLS for https and a tunnel if there is a proxy, and
 /// requests the protocol in the Upgrade header. Succeeds for any response status. Fails with UNAVAILABLE if no endpoint
 /// is reachable.
-Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route);
+Task<UpgradeAnswer> request_upgrade(RequestHead head, UpgradeRoute route, std::string content = {});
 
 }  // namespace skerry::http::internal

@@ -126,6 +126,8 @@ class Connection final {
   /// Closes the connection immediately and cancels its tasks.
   void close_now();
   bool is_closing() const { return closing_; }
+  /// Applies from the next write that has to wait.
+  void set_write_timeout(std::chrono::milliseconds timeout) { write_timeout_ = timeout; }
   /// Whether the write timeout closed the connection.
   bool write_timed_out() const { return write_timed_out_; }
   /// UNAVAILABLE with this message and the read error, if any.
@@ -204,7 +206,7 @@ class Connection final {
   std::shared_ptr<ConnectionProtocol> protocol_;
   std::shared_ptr<ConnectionProtocol> former_protocol_;
   Worker& worker_;
-  const std::chrono::milliseconds write_timeout_;
+  std::chrono::milliseconds write_timeout_;
   MemoryBudget* budget_ = nullptr;
   std::size_t counted_bytes_ = 0;
   /// When `counted_bytes_` last became nonzero.
