@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <list>
+#include <sstream>
 
 #include "bench/support/http_load.h"
 #include "bench/support/nginx.h"
@@ -87,10 +88,14 @@ listen proxy
       yaml += fmt::format("\n  {{path_prefix: /r{}, url: 'http://{}'}},", i, on_loopback(upstream_.port()));
     }
     const std::uint16_t port = free_port();
-    return contender(std::move(name), start({skerry_, "gateway", write(yaml + "]}\n"), "--listen", on_loopback(port),
-                                             "--etcd", "none", "--otlp", std::move(otlp)},
+    project_file_ = write(yaml + "\n]}\n");
+    return contender(std::move(name), start({skerry_, "gateway", project_file_, "--listen", on_loopback(port), "--etcd",
+                                             "none", "--otlp", std::move(otlp)},
                                             kServerProcessor, port));
   }
+
+  /// Of the latest gateway.
+  const std::string& project_file() const { return project_file_; }
 
   /// Returns the collector's URL.
   std::string collector() {
@@ -116,6 +121,7 @@ listen proxy
   std::unique_ptr<Server> nginx_;
   std::list<Server> servers_;
   int files_ = 0;
+  std::string project_file_;
 };
 
 std::string rate_limit_by(std::string_view key) {
@@ -151,6 +157,25 @@ Contender gateway_with_clients(Proxies& proxies, int clients) {
   return gateway;
 }
 
+/// The slowest request of one client while the gateway applies a new route, in milliseconds, for each repetition.
+std::vector<double> delays_of_reloads(Proxies& proxies, int routes, int repetitions) {
+  const Contender gateway = proxies.gateway("reloading", routes - 1);
+  std::ostringstream text;
+  text << std::ifstream(proxies.project_file()).rdbuf();
+  const std::string start = text.str().substr(0, text.str().rfind("]}"));
+  const std::string script = proxies.write("function done(_, latency) print('slowest ' .. latency.max) end");
+  std::vector<double> delays;
+  for (int i = 0; i < repetitions; ++i) {
+    // The gateway notices the change no sooner than 250 ms from now.
+    std::ofstream(proxies.project_file()) << start << fmt::format("{{path: /new{}, respond: true}}]}}\n", i);
+    const std::string output = run({"wrk", "-t1", "-c1", "-d4s", "-s", script, gateway.url}, kLoadProcessor);
+    delays.push_back(number_behind(output, "slowest ") / 1000);
+    // Fails unless the reload was among those requests.
+    run({"curl", "-fsS", fmt::format("http://{}/new{}", on_loopback(gateway.server->port()), i)}, kLoadProcessor);
+  }
+  return delays;
+}
+
 std::vector<Measurement> measure_all(int seconds, int repetitions) {
   Proxies proxies;
   std::vector<Measurement> all;
@@ -164,6 +189,9 @@ std::vector<Measurement> measure_all(int seconds, int repetitions) {
   for (const Contender& peer : peers) compare(compare_latencies, {plain}, {peer});
   compare(compare_rates, {gateway_with_routes(proxies, 10'000)}, {gateway_with_routes(proxies, 10)});
   compare(compare_rates, {gateway_with_clients(proxies, 100'000)}, {gateway_with_clients(proxies, 100)});
+  all.push_back({"slowest request during a reload of 10000 routes", "ms",
+                 delays_of_reloads(proxies, 10'000, repetitions), delays_of_reloads(proxies, 10, repetitions),
+                 "10 routes", true});
   return all;
 }
 

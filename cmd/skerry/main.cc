@@ -22,7 +22,7 @@
 #include "cmd/skerry/deploy/deploy_command.h"
 #include "cmd/skerry/dev/dev_command.h"
 #include "cmd/skerry/etcd/etcd_command.h"
-#include "cmd/skerry/gateway/gateway_command.h"
+#include "cmd/skerry/gateway/command_line.h"
 #include "cmd/skerry/image/image_command.h"
 #include "cmd/skerry/kafka/kafka_command.h"
 #include "cmd/skerry/mcp/mcp_command.h"
@@ -31,10 +31,10 @@
 #include "cmd/skerry/new/new_command.h"
 #include "cmd/skerry/rules/rules_command.h"
 #include "cmd/skerry/schema/schema_command.h"
+#include "cmd/skerry/server_options.h"
 #include "cmd/skerry/sidecar/sidecar_command.h"
 #include "cmd/skerry/triggers/triggers_command.h"
 
-#include "platform/settings/project_source.h"
 #include "skerry/async/crash_report.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/version.h"
@@ -43,53 +43,15 @@ namespace {
 
 using namespace skerry::cmd;
 
-/// Exit code for usage errors.
-constexpr int kWrongUse = 2;
 constexpr const char* kRestore = "restore";
 constexpr const char* kCheck = "check";
 constexpr const char* kSchema = "schema";
-constexpr const char* kReference = "reference";
-
-void add_server_options(CLI::App& command, ServerCommand& options, const std::string& listen, const std::string& data) {
-  options.listen = listen;
-  options.data = data;
-  command.add_option("--listen", options.listen, "Address to listen on; port 0 picks a free port")
-      ->capture_default_str();
-  if (!data.empty()) command.add_option("--data", options.data, "Data directory")->capture_default_str();
-  command.add_option("--admin", options.admin, "Address for /metrics, /health, /ready and /debug")
-      ->capture_default_str();
-  command.add_option("--tls-cert", options.tls.cert, "Certificate chain (PEM) for serving TLS, leaf first")
-      ->envname("SKERRY_TLS_CERT");
-  command.add_option("--tls-key", options.tls.key, "Unencrypted private key (PEM) of --tls-cert")
-      ->envname("SKERRY_TLS_KEY");
-  command.add_option("--tls-client-ca", options.tls.client_ca, "Require client certificates signed by these CAs (PEM)")
-      ->envname("SKERRY_TLS_CLIENT_CA");
-  command
-      .add_option("--drain-delay", options.drain_delay,
-                  "How long to keep serving after SIGTERM while /ready fails, such as 5s")
-      ->envname("SKERRY_DRAIN_DELAY")
-      ->capture_default_str();
-  command.add_option("--log-format", options.log_format, "json, or ecs for the Elastic Common Schema")
-      ->envname("SKERRY_LOG_FORMAT")
-      ->capture_default_str();
-}
-
-void add_registry_option(CLI::App& command, std::string& url) {
-  command.add_option("--registry", url, "URL of a registry of instances other than etcd; default: platform.registry")
-      ->envname("SKERRY_REGISTRY");
-}
 
 void add_allowed_host_option(CLI::App& command, std::vector<std::string>& hosts) {
   command.add_option("--allowed-host", hosts, "A host name that clients may use, besides IP addresses and localhost")
       ->envname("SKERRY_ALLOWED_HOSTS")
       ->delimiter(',')
       ->allow_extra_args(false);
-}
-
-void add_etcd_tls_options(CLI::App& command, std::string& ca, std::string& cert, std::string& key) {
-  command.add_option("--etcd-ca", ca, "CA certificates (PEM) of an https registry")->envname("SKERRY_ETCD_CA");
-  command.add_option("--etcd-cert", cert, "Client certificate (PEM) for the registry")->envname("SKERRY_ETCD_CERT");
-  command.add_option("--etcd-key", key, "Private key (PEM) of --etcd-cert")->envname("SKERRY_ETCD_KEY");
 }
 
 void add_kafka_property_options(CLI::App& command, skerry::platform::DevOptions& options) {
@@ -223,19 +185,9 @@ CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) 
   return command;
 }
 
-// Every reader of the project file takes the overlays from the variable, including a gateway that reloads it.
 void add_overlay_options(CLI::App& app) {
-  const auto choose = [](const std::string& names) {
-    ::setenv(skerry::platform::kOverlayVariable, names.c_str(), 1);  // NOLINT(concurrency-mt-unsafe): no threads yet
-  };
-  for (const char* command :
-       {kCheck, "dev", "run", "deploy", "image", "gateway", "collector", "dashboard", "migrate"}) {
-    app.get_subcommand(command)
-        ->add_option_function<std::string>("--overlay", choose,
-                                           "Merge skerry.NAME.yaml, or the file at this path, into FILE; repeatable")
-        ->envname(skerry::platform::kOverlayVariable)
-        ->join(',');
-  }
+  for (const char* command : {kCheck, "dev", "run", "deploy", "image", "collector", "dashboard", "migrate"})
+    add_overlay_option(*app.get_subcommand(command));
 }
 
 CLI::App* add_etcd_command(CLI::App& app, EtcdCommand& options, std::string& snapshot) {
@@ -348,46 +300,6 @@ CLI::App* add_dashboard_command(CLI::App& app, DashboardCommand& options) {
   return command;
 }
 
-CLI::App* add_gateway_command(CLI::App& app, GatewayCommand& options) {
-  CLI::App* command = app.add_subcommand("gateway", "Run a standalone API gateway");
-  add_server_options(*command, options, "127.0.0.1:8080", "");
-  command->add_option("FILE", options.project_file,
-                      "The project file with the routes; changes apply without a restart");
-  CLI::App* check = command->add_subcommand(kCheck, "Validate a project file without serving it");
-  check->add_option("FILE", options.project_file, "The project file")->required();
-  // Only now: CLI11 2.7 refuses an argument whose name a command that it falls through to has too.
-  check->fallthrough();
-  command->add_subcommand(kReference, "Print the configuration reference as Markdown");
-  command
-      ->add_option("--etcd", options.etcd,
-                   "URL of the registry, or 'none'; default: platform.etcd, else http://127.0.0.1:2379")
-      ->envname("SKERRY_ETCD");
-  command
-      ->add_option("--etcd-user", options.etcd_user,
-                   "name:password for the registry; prefer the variable, since other users can see flags")
-      ->envname("SKERRY_ETCD_USER");
-  add_etcd_tls_options(*command, options.etcd_tls.ca, options.etcd_tls.cert, options.etcd_tls.key);
-  add_registry_option(*command, options.registry);
-  command
-      ->add_option("--registry-cache", options.registry_cache,
-                   "File for the last known instances, to start during a registry outage")
-      ->envname("SKERRY_REGISTRY_CACHE");
-  command->add_option("--kafka", options.kafka, "host:port of the event brokers, for routes that publish")
-      ->envname("SKERRY_KAFKA");
-  command->add_option("--zone", options.zone, "Zone of this gateway, for services that prefer the same zone")
-      ->envname("SKERRY_ZONE");
-  command
-      ->add_option("--drain-timeout", options.drain_timeout,
-                   "How long a stop waits for requests in flight; default: the longest deadline of a route")
-      ->envname("SKERRY_DRAIN_TIMEOUT");
-  command->add_option("--tls-ca", options.tls.ca, "Call services over TLS, trusting these CAs (PEM)")
-      ->envname("SKERRY_TLS_CA");
-  command->add_option("--otlp", options.otlp, "URL of the trace collector, or 'none'")
-      ->envname("OTEL_EXPORTER_OTLP_ENDPOINT")
-      ->capture_default_str();
-  return command;
-}
-
 CLI::App* add_rules_command(CLI::App& app, RulesOptions& options) {
   CLI::App* command = app.add_subcommand("rules", "Print, validate and test alerting and recording rules");
   command->require_subcommand(1);
@@ -442,14 +354,6 @@ int run_dev_command(const CLI::App& command, skerry::platform::DevOptions option
   if (options.etcd == "") options.etcd.reset();
   if (options.kafka == "") options.kafka.reset();
   return run_dev(std::move(options));
-}
-
-int run_gateway_command(const CLI::App& command, const GatewayCommand& options) {
-  if (command.got_subcommand(kCheck)) return check_gateway(options);
-  if (command.got_subcommand(kReference)) return print_gateway_reference();
-  if (!options.project_file.empty()) return run_gateway(options);
-  command.get_parent()->exit(CLI::RequiredError("FILE"));
-  return kWrongUse;
 }
 
 std::optional<int> run_service_command(int argc, char** argv) {
@@ -516,8 +420,8 @@ int main(int argc, char** argv) {
   CLI::App* kafka_command = add_kafka_command(app, kafka);
   CollectorCommand collector;
   CLI::App* collector_command = add_collector_command(app, collector);
-  GatewayCommand gateway;
-  CLI::App* gateway_command = add_gateway_command(app, gateway);
+  CLI::App* gateway_command = app.add_subcommand("gateway", "Run a standalone API gateway");
+  GatewayCommandLine gateway(*gateway_command);
   DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
 
@@ -551,7 +455,7 @@ int main(int argc, char** argv) {
   if (etcd_command->parsed()) return run_etcd(etcd);
   if (kafka_command->parsed()) return run_kafka(kafka);
   if (collector_command->parsed()) return run_collector(collector);
-  if (gateway_command->parsed()) return run_gateway_command(*gateway_command, gateway);
+  if (gateway_command->parsed()) return gateway.run();
   if (dashboard_command->parsed()) return run_dashboard(dashboard);
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
   if (migrate_command->parsed()) return run_migrate(migrate);

@@ -142,7 +142,7 @@ void adapt_addresses_below(Plan& plan, const std::string& place, json::value& va
     const std::string key(member.key());
     // Below these, the keys are the user's own names.
     if (key == "auth" || key == "cookies" || key.ends_with("headers") || key.ends_with("labels") ||
-        key.ends_with("query"))
+        key.ends_with("query") || key.ends_with("_regex") || key == "stages")
       continue;
     const std::string below = fmt::format("{}/{}", place, key.contains('/') ? "URL" : key);
     if (kAddressKeys.contains(fmt::format(" {} ", key))) adapt_address(plan, below, member.value());

@@ -175,6 +175,20 @@ void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
   route = std::move(adapted);
 }
 
+void adapt_tcp_route(Plan& plan, json::value& route) {
+  const json::value* name = route.is_object() ? route.get_object().if_contains("service") : nullptr;
+  const auto service = std::ranges::find_if(plan.project.services, [&](const ServiceEntry& one) {
+    return name != nullptr && *name == json::value(one.name) && !plan.registers(one);
+  });
+  if (service == plan.project.services.end()) return;
+  route.get_object().erase("service");
+  route.get_object()["url"] = fmt::format("tcp://{}:80", plan.host_of(service->name));
+  if (service->health_check == kNoHealthCheck || plan.is_knative(*service)) {
+    plan.warnings.insert(fmt::format(
+        "a TCP route cannot reach {}; give it a health_check, and do not scale it with Knative", service->name));
+  }
+}
+
 void add_gateway(Plan& plan) {
   Pod pod(plan, kGatewayName, plan.image_of("skerry"));
   const std::string file = pod.mount_project(from_pattern("{gateway: $0}", gateway_section(plan)));
@@ -254,6 +268,9 @@ json::value gateway_section(Plan& plan) {
     const json::value& written = plan.at("/gateway/defaults");
     const json::object defaults = written.is_object() ? written.get_object() : json::object();
     for (json::value& route : routes->get_array()) adapt_route(plan, defaults, route);
+  }
+  if (json::value* routes = keys->if_contains("tcp_routes"); routes != nullptr && routes->is_array()) {
+    for (json::value& route : routes->get_array()) adapt_tcp_route(plan, route);
   }
   json::value* upstreams = keys->if_contains("upstreams");
   for (const ServiceEntry& service : plan.project.services) {

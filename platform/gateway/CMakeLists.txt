@@ -32,8 +32,10 @@ skerry_library(platform_gateway
        tls/client_hello.cc tls/tls_front.cc tls/tls_hosts.cc tls/tls_settings.cc tls/tls_stage.cc
        acme/acme_certificates.cc acme/acme_client.cc acme/acme_settings.cc acme/acme_store.cc acme/x509.cc
        routing/path_regex.cc
+       explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
+       tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
-       skerry::telemetry
+       skerry::gateway_interface skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
                skerry::redis skerry_grpc_services_proto skerry_re2 OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
@@ -58,6 +60,9 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_routing_test DEPS skerry::grpc skerry::platform_gateway_testing skerry::sim
     SRCS releases/releases_test.cc routing/advertised_routes_test.cc routing/routing_test.cc forwarding/host_test.cc
          forwarding/bounds_test.cc)
+  skerry_test(gateway_features_test DEPS skerry::auth skerry::grpc skerry::platform_gateway_testing
+    SRCS explain/explain_test.cc forwarding/upgrades_test.cc own_stages/own_stages_test.cc tcp/tcp_test.cc
+         transcoding/grpc_web_test.cc)
   skerry_test(gateway_dns_test SRCS load_balancing/dns_instances_test.cc DEPS skerry::platform_gateway skerry::sim)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)
 endif()

@@ -16,12 +16,15 @@
 #include "platform/gateway/load_balancing/upstream.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/tcp/pass_through.h"
 #include "platform/gateway/tls/tls_front.h"
 #include "platform/gateway/tls/tls_settings.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -30,6 +33,21 @@ namespace skerry::platform::gateway {
 namespace {
 
 using LiveChain = Live<std::unique_ptr<const Chain>>;
+
+/// During a reload, a worker turns to its requests after this many routes or components.
+constexpr std::size_t kPartsPerTurn = 100;
+/// How long a reload waits for the requests of the previous chain. After that, the last of them destroys it at once.
+constexpr std::chrono::seconds kMaxCleanupDelay{1};
+
+Task<> destroy_gradually(std::weak_ptr<const Chain> chain, Chain::Remains remains) {
+  if (remains.parts.size() <= kPartsPerTurn) co_return;
+  for (const auto limit = steady_now() + kMaxCleanupDelay; !chain.expired() && steady_now() < limit;)
+    co_await sleep(std::chrono::milliseconds(5));
+  (void)co_await blocking([&] { remains.indexes.clear(); }).result();
+  for (; !remains.parts.empty(); remains.parts.pop_back()) {
+    if (remains.parts.size() % kPartsPerTurn == 0) co_await yield();
+  }
+}
 
 Task<> run_component(std::shared_ptr<Component> component, std::shared_ptr<Event> dropped) {
   const Result<> ended = co_await race(component->run(), dropped->wait()).result();
@@ -44,6 +62,7 @@ Task<> follow_components(LiveChain chain, Scope* scope) {
   for (LiveChain::Snapshot now = chain.get();; now = co_await watcher.changed()) {
     Running before = std::exchange(running, {});
     for (const auto& [key, entry] : (*now)->components()) {
+      if (running.size() % kPartsPerTurn == kPartsPerTurn - 1) co_await yield();
       running.insert(before.extract(entry.component));
       std::shared_ptr<Event>& dropped = running[entry.component];
       if (dropped) continue;
@@ -67,6 +86,8 @@ std::set<std::pair<std::string_view, std::string>> metric_labels_of(const Chain&
   for (const Route& route : chain.routes()) {
     labels.insert({{"route", route.name}, {"http_route", route.name}, {"target", route.id}});
   }
+  for (const TcpRouteSettings& route : chain.options().settings.get<TcpKeys>().routes)
+    labels.emplace("route", route.name);
   for (const auto& [key, entry] : chain.components()) {
     const auto* upstream = dynamic_cast<const Upstream*>(entry.component.get());
     if (upstream != nullptr) labels.insert({{"service", upstream->name()}, {"target", upstream->name()}});
@@ -104,18 +125,18 @@ Result<> check_listeners(const GatewayOptions& options) {
 }
 
 /// A file that was cut off may still be valid.
-void warn_of_opened_routes(const Chain& previous, const Chain& next) {
-  if (next.options().settings.get<GatewayAuthKeys>().default_access == DefaultAccess::kDeny) return;
+std::vector<std::string> opened_routes(const Chain& previous, const Chain& next) {
+  std::vector<std::string> opened;
+  if (next.options().settings.get<GatewayAuthKeys>().default_access == DefaultAccess::kDeny) return opened;
   std::set<std::string_view> guarded;
   for (const Route& route : previous.routes()) {
     const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
     if (auth && !auth->any_of.empty()) guarded.insert(route.id);
   }
   for (const Route& route : next.routes()) {
-    if (!guarded.contains(route.id) || route.settings.get<RouteAuthKeys>().auth) continue;
-    log::warning("a route has lost its auth and is now public; restore the key, or write `auth: none`",
-                 {{"route", route.id}});
+    if (guarded.contains(route.id) && !route.settings.get<RouteAuthKeys>().auth) opened.push_back(route.id);
   }
+  return opened;
 }
 
 }  // namespace
@@ -133,14 +154,16 @@ Result<std::unique_ptr<Gateway>> Gateway::make(GatewayOptions options) {
 }
 
 Gateway::Gateway(std::unique_ptr<const Chain> first, telemetry::Metrics& metrics)
-    : metrics_(metrics), chain_(std::move(first)) {
+    : metrics_(metrics),
+      chain_(std::move(first)),
+      tcp_(std::make_shared<TcpServer>([live = chain_] { return (*live.get())->tcp(); }, chain()->options(), metrics)) {
   servers_.push_back(make_server(std::string(kMainListener), true));
 }
 
 std::unique_ptr<http::Server> Gateway::make_server(std::string listener, bool with_tls) {
   http::ServerOptions options = chain()->options().server;
   if (chain()->tls()) options.tls = make_tls_front([this] { return chain()->tls(); });
-  if (!with_tls) options.tls = nullptr;
+  options.tls = with_tls && options.tls ? with_pass_through(options.tls, listener, tcp_) : nullptr;
   http::internal::ScreenedHandler handler{
       .screen =
           [this](http::Request& request) {
@@ -164,7 +187,8 @@ Task<net::Address> Gateway::listen(net::Address address) {
   if (stopped_) co_return co_await servers_.front()->listen(address);
   Result<net::Address> bound = co_await open(address).result();
   if (!bound) {
-    if (servers_.size() > 1) co_await stop_servers(std::chrono::nanoseconds(0));
+    if (!chain()->options().settings.get<ListenerKeys>().listeners.empty())
+      co_await stop_servers(std::chrono::nanoseconds(0));
     co_return std::move(bound).error();
   }
   stopped_ = std::make_shared<Event>();
@@ -176,12 +200,16 @@ Task<net::Address> Gateway::open(net::Address address) {
   const std::shared_ptr<const Chain> current = chain();
   std::vector<MechanismState> states;
   for (const auto& [name, listener] : current->options().settings.get<ListenerKeys>().listeners) {
-    servers_.push_back(make_server(name, listener.tls));
+    if (!listener.tcp) servers_.push_back(make_server(name, listener.tls));
     Result<net::Address> bound = co_await net::resolve_first(listener.address).result();
-    if (bound) bound = co_await servers_.back()->listen(*bound).result();
+    if (bound) {
+      Task<net::Address> opening = listener.tcp ? tcp_->listen(name, *bound) : servers_.back()->listen(*bound);
+      bound = co_await std::move(opening).result();
+    }
     if (!bound) co_return std::move(bound).error().annotate("gateway.listeners." + name);
     ports_.push_back(bound->port());
-    const std::string url = (listener.tls ? "https://" : "http://") + bound->to_string();
+    const std::string_view scheme = listener.tls ? "https://" : "http://";
+    const std::string url = std::string(listener.tcp ? kTcpScheme : scheme) + bound->to_string();
     states.push_back({.kind = "listener", .name = name, .state = "active", .details = {{"url", url}}});
   }
   const net::Address bound = co_await servers_.front()->listen(address);
@@ -191,11 +219,10 @@ Task<net::Address> Gateway::open(net::Address address) {
 }
 
 Task<> Gateway::stop_servers(std::chrono::nanoseconds limit) {
-  if (servers_.size() == 1) co_return co_await servers_.front()->stop(limit);
   co_await with_scope([&](Scope& scope) -> Task<> {
     for (const std::unique_ptr<http::Server>& server : servers_)
       scope.go([&server, limit] { return server->stop(limit); });
-    co_return;
+    co_await tcp_->stop(limit);
   });
 }
 
@@ -218,13 +245,23 @@ Result<> Gateway::reconfigure(GatewayOptions options) {
 }
 
 Task<> Gateway::reload(GatewayOptions options) {
-  // The previous chain must end on a worker, because its HTTP clients close their connections only there.
-  const std::shared_ptr<const Chain> previous = chain();
-  std::unique_ptr<const Chain> next =
-      co_await blocking([&] { return successor_of(*previous, std::move(options), metrics_); });
-  warn_of_opened_routes(*previous, *next);
-  retire_removed_series(*previous, *next, metrics_);
+  std::shared_ptr<const Chain> previous = chain();
+  Chain::Remains remains;
+  std::vector<std::string> opened;
+  std::unique_ptr<const Chain> next = co_await blocking([&] {
+    Result<std::unique_ptr<const Chain>> made = successor_of(*previous, std::move(options), metrics_);
+    if (!made) return made;
+    opened = opened_routes(*previous, **made);
+    retire_removed_series(*previous, **made, metrics_);
+    remains = previous->remains();
+    return made;
+  });
+  for (const std::string& id : opened)
+    log::warning("a route has lost its auth and is now public; restore the key, or write `auth: none`",
+                 {{"route", id}});
   chain_.set(std::move(next));
+  const std::weak_ptr<const Chain> former = std::exchange(previous, nullptr);
+  co_await destroy_gradually(former, std::move(remains));
 }
 
 Result<> Gateway::set_routes(std::vector<Route> routes) {

@@ -42,6 +42,7 @@ namespace skerry::platform::gateway {
 
 class CacheStore;
 class Chain;
+class TcpServer;
 
 class Gateway {
  public:
@@ -99,6 +100,7 @@ class Gateway {
   telemetry::Metrics& metrics_;
   std::mutex reconfiguring_;
   const Live<std::unique_ptr<const Chain>> chain_;
+  const std::shared_ptr<TcpServer> tcp_;
   /// For the components' background tasks. `stopped_` is null until they start.
   const std::shared_ptr<Event> stopping_ = std::make_shared<Event>();
   std::shared_ptr<Event> stopped_;

@@ -16,13 +16,17 @@
 namespace skerry::platform::gateway {
 
 struct RequestContext;
+struct Route;
 
 /// The listener on the address that the process is given.
 inline constexpr std::string_view kMainListener = "main";
 
+bool is_served_on(const Route& route, std::string_view listener);
+
 struct ListenerSettings {
   net::HostPort address;
   bool tls = false;
+  bool tcp = false;
   bool redirect_to_https = false;
   std::uint16_t https_port = 443;
 

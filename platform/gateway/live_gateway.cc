@@ -13,6 +13,7 @@
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/request_gate.h"
 #include "platform/gateway/routing/advertised_routes.h"
+#include "platform/gateway/tcp/tcp_settings.h"
 #include "platform/settings/project_source.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
@@ -67,8 +68,9 @@ bool follows_etcd(const GatewayOptions& settings, std::string_view centre) {
 }
 
 bool needs_registry(const GatewayOptions& settings, std::string_view centre) {
-  return follows_etcd(settings, centre) ||
-         std::ranges::any_of(settings.routes, [](const Route& route) { return !route.service.empty(); });
+  const auto has_service = [](const auto& route) { return !route.service.empty(); };
+  return follows_etcd(settings, centre) || std::ranges::any_of(settings.routes, has_service) ||
+         std::ranges::any_of(settings.settings.get<TcpKeys>().routes, has_service);
 }
 
 Result<boost::json::value> parse_followed_document(const std::optional<std::string>& text) {
@@ -126,6 +128,15 @@ Result<std::shared_ptr<LiveGateway>> LiveGateway::make(LiveGatewayOptions option
   }
   live->report();
   return live;
+}
+
+std::size_t LiveGateway::route_count() const {
+  return settings_.routes.size() + settings_.settings.get<TcpKeys>().routes.size();
+}
+
+Task<std::string> LiveGateway::explain(ExplainedRequest request) const {
+  auto references = co_await blocking([this] { return referenced_values(file_.applied, folder_); });
+  co_return co_await gateway::explain(settings_, std::move(request), std::move(references));
 }
 
 Task<> LiveGateway::run() {
@@ -321,7 +332,7 @@ Task<> LiveGateway::advertise(std::string service) {
   std::set<std::string> paths = rest_paths_of(*options_.directory->endpoints(service).get());
   if (paths.empty() || paths == rest_paths_[service]) co_return;
   rest_paths_[service].swap(paths);
-  const Result<> published = co_await publish(settings_).result();
+  const Result<> published = co_await publish(&settings_).result();
   if (published) co_return;
   rest_paths_[service].swap(paths);
   log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
@@ -351,27 +362,27 @@ Task<> LiveGateway::take(Document* document) {
 }
 
 Task<> LiveGateway::apply(std::vector<Document*> changed) {
-  const auto version = [&](const Document& of) {
+  // With thousands of routes, even a copy of the settings or their destruction would hold up the worker's requests.
+  const auto version = [&](const Document& of) -> const boost::json::value& {
     return std::ranges::count(changed, &of) > 0 ? *of.candidate : of.applied;
   };
-  const auto warnings = std::make_shared<std::vector<std::string>>();
-  auto read = [section = version(file_), document = registry_ ? version(*registry_) : boost::json::value(),
-               folder = folder_, base = options_.base, warnings] {
-    return read_layered_settings(section, document, {.folder = folder, .warnings = warnings.get()}, base);
-  };
-  if (std::ranges::count(changed, &file_) > 0) {
-    references_ = co_await blocking(
-        [section = version(file_), folder = folder_] { return signatures_of(referenced_files(section, folder)); });
-  }
-  GatewayOptions settings = co_await blocking(std::move(read));
+  if (std::ranges::count(changed, &file_) > 0)
+    references_ = co_await blocking([&] { return signatures_of(referenced_files(version(file_), folder_)); });
+  std::vector<std::string> warnings;
+  GatewayOptions settings = co_await blocking([&] {
+    const boost::json::value none;
+    return read_layered_settings(version(file_), registry_ ? version(*registry_) : none,
+                                 {.folder = folder_, .warnings = &warnings}, options_.base);
+  });
   co_await check_registry(settings);
   Mutex::Guard guard = co_await publishing_.lock();
-  co_await publish(settings);
-  settings_ = std::move(settings);
+  co_await publish(&settings);
+  std::swap(settings_, settings);
   guard.unlock();
-  for (const std::string& warning : *warnings) log::warning(warning);
+  std::vector<boost::json::value> replaced;
+  for (const std::string& warning : warnings) log::warning(warning);
   for (Document* document : changed) {
-    document->applied = *std::exchange(document->candidate, std::nullopt);
+    replaced.push_back(std::exchange(document->applied, *std::exchange(document->candidate, std::nullopt)));
     document->refusal.clear();
     if (document != &file_) configured_.set(true);
     log::info("gateway configuration applied", {{"source", document->name}});
@@ -379,18 +390,28 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
   if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});
   if (has_registry_answered_ && !options_.copy_file.empty() && changed.back() != &file_) co_await save_copy();
+  const auto discard = [&] {
+    replaced.clear();
+    settings.routes = {};
+  };
+  (void)co_await blocking(discard).result();
 }
 
 Task<> LiveGateway::set_supervised(std::shared_ptr<const SupervisedServices> services) {
   const Mutex::Guard guard = co_await publishing_.lock();
   supervised_ = std::move(services);
-  co_await publish(settings_);
+  co_await publish(&settings_);
 }
 
-Task<> LiveGateway::publish(GatewayOptions settings) {
-  if (supervised_) settings.settings.set(*supervised_);
-  settings.routes = with_advertised_routes(settings.routes, rest_paths_);
-  return gateway_->reload(std::move(settings));
+Task<> LiveGateway::publish(const GatewayOptions* settings) {
+  const RestPaths rest_paths = rest_paths_;
+  GatewayOptions whole = co_await blocking([&] {
+    GatewayOptions copy = *settings;
+    copy.routes = with_advertised_routes(copy.routes, rest_paths);
+    return copy;
+  });
+  if (supervised_) whole.settings.set(*supervised_);
+  co_await gateway_->reload(std::move(whole));
 }
 
 Result<> LiveGateway::check_registry(const GatewayOptions& settings) const {

@@ -15,6 +15,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/gateway/explain.h"
 #include "platform/gateway/gateway.h"
 #include "skerry/async/sync.h"
 
@@ -60,6 +61,10 @@ class LiveGateway {
   Gateway& gateway() { return *gateway_; }
   /// The configured routes. Valid until the caller suspends.
   const std::vector<Route>& routes() const { return settings_.routes; }
+  /// Includes the TCP routes.
+  std::size_t route_count() const;
+  /// See explain.h. Values from variables and files appear as their references.
+  Task<std::string> explain(ExplainedRequest request) const;
   /// Applies changes until cancelled. Fails if the registry refuses access to the document.
   Task<> run();
   /// Waits, while run() runs, until the gateway has all its routes and knows their instances.
@@ -99,7 +104,7 @@ class LiveGateway {
   Task<> follow(Scope* scope);
   Task<> take(Document* document);
   Task<> apply(std::vector<Document*> changed);
-  Task<> publish(GatewayOptions settings);
+  Task<> publish(const GatewayOptions* settings);
   Result<> check_registry(const GatewayOptions& settings) const;
   void report();
 

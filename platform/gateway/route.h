@@ -59,6 +59,9 @@ struct Route {
   bool admin_paths = false;
   /// Narrows `path_prefix` to the paths that match this RE2 expression as a whole.
   std::string path_regex = {};
+  /// Headers and query parameters whose whole value must match an RE2 expression.
+  std::map<std::string, std::string> match_headers_regex = {};
+  std::map<std::string, std::string> match_query_regex = {};
 
   /// The service or the URL, for metrics. Empty if the gateway itself responds.
   const std::string& upstream() const { return url.empty() ? service : url; }

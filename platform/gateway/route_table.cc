@@ -32,26 +32,29 @@ Result<> normalize_method(std::string& method) {
   return {};
 }
 
+Result<> normalize_header_names(std::string_view key, std::map<std::string, std::string>& conditions) {
+  for (auto& [written, value] : std::exchange(conditions, {})) {
+    std::string name = lower_case(written);
+    if (name == "host") return fail(Error::invalid_argument("{}: use hosts to match the host", key));
+    if (!http::is_valid_field_name(name))
+      return fail(Error::invalid_argument("{}: \"{}\" is not a header name", key, written));
+    conditions.emplace(std::move(name), std::move(value));
+  }
+  return {};
+}
+
 Result<> normalize_conditions(Route& route) {
   for (std::string& method : route.methods) {
     if (Result<> valid = normalize_method(method); !valid) return valid;
   }
   for (const std::string_view host : route.hosts) {
-    const std::string_view name = host.substr(host.starts_with("*.") ? 2 : 0);
-    if (!http::is_valid_authority(name) || name.contains('*') || name.starts_with('.') || host_name(name) != name) {
+    if (!is_host_pattern(host)) {
       return fail(Error::invalid_argument(
           "hosts: expected names without scheme and port, such as shop.example or *.shop.example"));
     }
   }
-  for (auto& [written, value] : std::exchange(route.match_headers, {})) {
-    std::string name = written;
-    make_lower_case(name);
-    if (name == "host") return fail(Error::invalid_argument("match_headers: use hosts to match the host"));
-    if (!http::is_valid_field_name(name))
-      return fail(Error::invalid_argument("match_headers: \"{}\" is not a header name", written));
-    route.match_headers.emplace(std::move(name), std::move(value));
-  }
-  return {};
+  if (Result<> valid = normalize_header_names("match_headers", route.match_headers); !valid) return valid;
+  return normalize_header_names("match_headers_regex", route.match_headers_regex);
 }
 
 Result<PathPattern> normalize_route(Route& route) {
@@ -106,6 +109,11 @@ bool leaves_route(const RouteTree::Entry& found, const RouteTree::Lookup& readin
 
 }  // namespace
 
+bool is_host_pattern(std::string_view host) {
+  const std::string_view name = host.substr(host.starts_with("*.") ? 2 : 0);
+  return http::is_valid_authority(name) && !name.contains('*') && !name.starts_with('.') && host_name(name) == name;
+}
+
 struct RouteTable::Index {
   Result<> add(Route& route) {
     const bool is_named = !route.name.empty() && !route.optional;
@@ -113,14 +121,18 @@ struct RouteTable::Index {
     if (!pattern) return fail(std::move(pattern));
     if (is_named && !names.insert(route.name).second)
       return fail(Error::invalid_argument("another route has the name {}", route.name));
-    if (pattern->regex && ++regex_routes > kMaxRegexRoutes)
-      return fail(Error::invalid_argument("more than {} routes have a path_regex or a verb", kMaxRegexRoutes));
+    expressions += (pattern->regex ? 1 : 0) + route.match_headers_regex.size() + route.match_query_regex.size();
+    if (expressions > kMaxRouteExpressions)
+      return fail(
+          Error::invalid_argument("the routes have more than {} regular expressions and verbs", kMaxRouteExpressions));
     has_patterns = has_patterns || !route.path.empty() || pattern->regex;
-    if (route.hosts.empty()) return any_host.add({&route, *std::move(pattern)});
+    Result<RouteTree::Entry> entry = RouteTree::Entry::of(route, *std::move(pattern));
+    if (!entry) return fail(std::move(entry));
+    if (route.hosts.empty()) return any_host.add(*std::move(entry));
     bool is_used = false;
     Result<> added;
     for (const std::string& host : route.hosts) {
-      added = by_host[host.substr(host.starts_with('*') ? 1 : 0)].add({&route, *pattern});
+      added = by_host[host.substr(host.starts_with('*') ? 1 : 0)].add(*entry);
       if (!added && !route.optional) return added;
       is_used = is_used || added.has_value();
     }
@@ -158,7 +170,7 @@ struct RouteTable::Index {
   /// The key of "*.shop.example" is ".shop.example".
   std::unordered_map<std::string, RouteTree, IgnoringCase, IgnoringCase> by_host;
   RouteTree any_host;
-  std::size_t regex_routes = 0;
+  std::size_t expressions = 0;
   bool has_patterns = false;
 };
 

@@ -3,8 +3,8 @@
 // RouteTable finds the most specific route for a request. An exact host precedes a wildcard, which precedes routes
 // without hosts. From left to right, a literal segment precedes a variable, which precedes the end of a prefix. For the
 // same path, a regular expression or a verb comes first, and then more header and query conditions. The method is
-// checked last: a path under
-// "/api/orders/archive" never falls back to "/api/orders", even if the longer prefix does not allow its method.
+// checked last: a path under "/api/orders/archive" never falls back to "/api/orders", even if the longer prefix does
+// not allow its method.
 //
 //   Route orders{.path_prefix = "/api/orders", .methods = {"GET"}, .service = "order"};
 //   RouteTable table = co_await RouteTable::make({orders});
@@ -28,8 +28,11 @@ namespace skerry::platform::gateway {
 
 /// The maximum number of routes in a table.
 inline constexpr std::size_t kMaxRoutes = 10'000;
-/// Of these, how many may have a `path_regex` or end in a verb. Each takes up to 256 KiB.
-inline constexpr std::size_t kMaxRegexRoutes = 1000;
+/// How many regular expressions and verbs these may have. Each takes up to 256 KiB.
+inline constexpr std::size_t kMaxRouteExpressions = 1000;
+
+/// Whether this is a name such as "shop.example" or "*.shop.example", without a port.
+bool is_host_pattern(std::string_view host);
 
 class RouteTable {
  public:

@@ -93,6 +93,7 @@ GatewayOptions options_for_dry_run(const SettingValue& section) {
   }
   boost::json::object known;
   for (const std::string& key : section.keys()) {
+    if (!section[key].is_sound()) dry_run.unknown_keys.insert(key);
     if (key == "routes" || (key != "auth" && !section[key].is_sound())) continue;
     known[key] = section[key].with(References::kVerbatim).json();
   }

@@ -47,12 +47,14 @@ class InstallTest(unittest.TestCase):
     def test_a_project_outside_builds_and_runs_against_what_is_installed(self):
         build, source = self.folder / "build", self.folder / "consumer"
         shutil.copytree(CONSUMER, source)
+        shutil.copy(ROOT / "examples/gateway/main.cc", source / "own_gateway.cc")
         run("cmake", "-S", source, "-B", build, "-G", "Ninja", f"-DCMAKE_PREFIX_PATH={self.prefix}",
             f"-DCMAKE_CXX_COMPILER={COMPILER}")
         run("cmake", "--build", build, "--target", "greeter_proto_contract")
         run("cmake", "--build", build)
         self.assertEqual(run(build / "consumer", self.folder / "test.db"), '{"text":"hello","times":3}\n')
         self.assertIn("--listen", run(build / "greeter", "--help"))
+        self.assertIn("is valid", run(build / "own_gateway", "check", ROOT / "examples/gateway/skerry.yaml"))
 
         proto = source / "greeter.proto"
         changed = proto.read_text(encoding="utf-8").replace("string name = 1", "string name = 2")

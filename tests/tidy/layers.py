@@ -23,6 +23,7 @@ def allowed_below():
     allowed["saga"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["queue"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["schedule"] = set(STACK) | {"sql"}
+    allowed["gateway"] = set(STACK) | {"auth"}
     allowed["process"] = set(STACK) | set(CLIENTS)
     allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process"}
     allowed["testing"] = allowed["service"] | {"service"}

@@ -2,9 +2,11 @@
 #include "cmd/skerry/gateway/gateway_command.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 #include "platform/gateway/admin.h"
+#include "platform/gateway/explain.h"
 #include "platform/gateway/listener_flags.h"
 #include "platform/gateway/live_gateway.h"
 #include "platform/gateway/settings.h"
@@ -18,9 +20,11 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/config/internal/spring_bus.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/http/uri.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/otlp/exporter.h"
@@ -78,6 +82,7 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile p
   if (command.etcd.empty()) command.etcd = project.platform.etcd.value_or("http://127.0.0.1:2379");
   LoadedGateway loaded;
   platform::gateway::LiveGatewayOptions options{.file = command.project_file, .section = std::move(project.gateway)};
+  options.base.settings = command.settings;
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
   options.zone = command.zone;
   if (!command.registry_cache.empty()) options.copy_file = command.registry_cache + ".gateway";
@@ -171,6 +176,46 @@ void print_certificate_warnings() {
   }
 }
 
+/// Neither listens nor connects. Returns the exit code.
+int with_loaded_gateway(const GatewayCommand& command, const std::function<Task<>(const LiveGateway*)>& use) {
+  telemetry::Telemetry telemetry({.service = "gateway"});
+  Runtime runtime({.workers = 1});
+  const Result<> used = runtime.run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(telemetry);
+    platform::ProjectFile project =
+        co_await platform::read_project_file(command.project_file, platform::ProjectUse::kGateway);
+    for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
+    const LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+    co_await use(loaded.live.get());
+  });
+  if (!used) print_to(stderr, "skerry gateway: {}\n", used.error().message());
+  return used ? 0 : 2;
+}
+
+Result<http::RequestHead> head_to_explain(const ExplainCommand& explain) {
+  const std::string words = explain.words.size() == 1 ? explain.words[0] : explain.words[0] + " " + explain.words[1];
+  std::string_view url = trim(words);
+  const std::string method = url.contains(' ') ? upper_case(take_until(url, ' ')) : "GET";
+  url = trim(url);
+  const Result<http::Uri> uri =
+      http::Uri::parse(fmt::format("{}{}", url.starts_with('/') ? "http://localhost" : "", url));
+  if (!uri || !http::is_valid_field_name(method)) {
+    return fail(Error::invalid_argument(
+        "expected a request such as /api/orders or POST https://shop.example/api/orders, got '{}'", words));
+  }
+  http::RequestHead head{
+      .method = method, .target = uri->target(), .authority = uri->authority(), .scheme = uri->scheme};
+  for (const std::string& header : explain.headers) {
+    std::string_view value = header;
+    const std::string name = lower_case(take_until(value, ':'));
+    if (!header.contains(':') || !head.headers.add(name, trim(value)))
+      return fail(Error::invalid_argument("--header: expected 'Name: value', got '{}'", header));
+    if (name == "host") head.authority = trim(value);
+  }
+  head.headers.remove("host");
+  return head;
+}
+
 }  // namespace
 
 int run_gateway(const GatewayCommand& command) {
@@ -198,20 +243,22 @@ int run_gateway(const GatewayCommand& command) {
 }
 
 int check_gateway(const GatewayCommand& command) {
-  telemetry::Telemetry telemetry({.service = "gateway"});
-  Runtime runtime({.workers = 1});
-  const Result<> checked = runtime.run([&]() -> Task<> {
-    const telemetry::AttachTelemetry attached(telemetry);
-    platform::ProjectFile project =
-        co_await platform::read_project_file(command.project_file, platform::ProjectUse::kGateway);
-    for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
-    const LoadedGateway loaded = co_await load_gateway(command, std::move(project));
+  return with_loaded_gateway(command, [&](const LiveGateway* live) -> Task<> {
     print_certificate_warnings();
-    const std::size_t routes = loaded.live->routes().size();
+    const std::size_t routes = live->route_count();
     print_to(stdout, "{} is valid: {} route{}\n", command.project_file, routes, routes == 1 ? "" : "s");
+    co_return;
   });
-  if (!checked) print_to(stderr, "skerry gateway: {}\n", checked.error().message());
-  return checked ? 0 : 2;
+}
+
+int explain_request(GatewayCommand command, const ExplainCommand& explain) {
+  command.project_file = explain.project_file;
+  return with_loaded_gateway(command, [&](const LiveGateway* live) -> Task<> {
+    platform::gateway::ExplainedRequest request{co_await head_to_explain(explain), explain.client, explain.listener,
+                                                explain.lists_all_routes};
+    const std::string text = co_await live->explain(std::move(request));
+    print_to(stdout, "{}", text);
+  });
 }
 
 int print_gateway_reference() {

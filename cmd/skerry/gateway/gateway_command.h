@@ -4,8 +4,11 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cmd/skerry/server_command.h"
+
+#include "platform/gateway/sections.h"
 
 namespace skerry::cmd {
 
@@ -28,11 +31,26 @@ struct GatewayCommand : ServerCommand {
   std::string kafka = {};
   /// How long a stop waits for requests. Empty: as long as the routes' deadlines need.
   std::string drain_timeout = {};
+  /// What the program supplies, such as its own stages.
+  platform::gateway::Sections settings = {};
+};
+
+struct ExplainCommand {
+  /// A URL or a path, after an optional method. They may also be one word with a space.
+  std::vector<std::string> words;
+  std::string project_file = "skerry.yaml";
+  /// Each as "Name: value".
+  std::vector<std::string> headers;
+  std::string client = "127.0.0.1";
+  std::string listener = "main";
+  bool lists_all_routes = false;
 };
 
 int run_gateway(const GatewayCommand& command);
 /// Loads the file like run_gateway(), but neither listens nor connects. Returns 2 if it is invalid.
 int check_gateway(const GatewayCommand& command);
+/// Returns 2 if the file or the request is invalid, and 0 even if no route matches.
+int explain_request(GatewayCommand command, const ExplainCommand& explain);
 int print_gateway_reference();
 
 }  // namespace skerry::cmd

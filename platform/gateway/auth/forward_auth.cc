@@ -49,7 +49,7 @@ Task<auth::IdentityPtr> ForwardAuth::authenticate(RequestContext* context, AuthR
   Result<http::Response> verdict = co_await ask(context).result();
   if (!verdict) co_return client_.report_failure(settings_.url, verdict.error());
   if (const int status = verdict->status; status >= 300) {
-    if (!context->is_grpc) {
+    if (!context->expects_grpc_status()) {
       http::Response& refusal = reply->refusal.emplace(status, std::move(verdict->body));
       for (const std::string_view name :
            {"content-type", "content-encoding", "location", "retry-after", "set-cookie", "www-authenticate"}) {

@@ -81,7 +81,9 @@ Result<StagePtr> make_reserved_headers_stage(Setup& setup) {
     }
   }
   for (const Route& route : setup.options().routes) {
-    for (const auto& [name, value] : route.match_headers) {
+    std::map<std::string, std::string> conditions = route.match_headers;
+    conditions.insert(route.match_headers_regex.begin(), route.match_headers_regex.end());
+    for (const auto& [name, value] : conditions) {
       trailers.insert(name);
       if (!is_reserved_header(name, names)) continue;
       return fail(Error::invalid_argument(

@@ -26,6 +26,9 @@ Result<CachePurge> CachePurge::make(const PurgeRequest& request) {
   CachePurge purge;
   for (const std::string& path : request.paths) {
     if (!path.starts_with('/')) return fail(Error::invalid_argument("the path \"{}\" must begin with /", path));
+    if (path.ends_with("/*"))
+      return fail(Error::invalid_argument("a path has no wildcards; purge \"{}\" as a prefix",
+                                          path.substr(0, path.size() - 1)));
     purge.paths_.insert(purged_path_and_query(path));
   }
   for (const std::string& prefix : request.prefixes) {

@@ -6,6 +6,7 @@
 #include "platform/gateway/forwarding/forwarded_head.h"
 #include "platform/gateway/headers/forwarding_headers.h"
 #include "platform/gateway/sampling_threshold.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/uri.h"
 #include "skerry/http/websocket.h"
@@ -17,14 +18,28 @@ bool may_be_set_by_proxy(std::string_view name, const GatewayOptions& options) {
   return options.trusted_headers ? std::ranges::count(*options.trusted_headers, name) > 0 : is_forwarding_header(name);
 }
 
+/// Empty unless the request asks to switch its connection to another protocol (RFC 9110 section 7.8).
+std::string offered_upgrade(const http::Request& request) {
+  bool is_announced = false;
+  std::string offer;
+  for (const auto [name, value] : request.headers) {
+    if (name == "upgrade") offer.append(offer.empty() ? "" : ",").append(value);
+    for (std::string_view rest = name == "connection" ? value : ""; !rest.empty();)
+      is_announced = equals_ignoring_case(trim(take_until(rest, ',')), "upgrade") || is_announced;
+  }
+  return is_announced && request.version == http::Version::kHttp11 ? offer : std::string();
+}
+
 /// A proxy may pass on its client's Connection header, which must not remove what the proxy says about that client.
-void drop_connection_options(http::Request& request, const GatewayOptions& options) {
+void drop_connection_options(RequestContext& context, const GatewayOptions& options) {
+  http::Request& request = context.request;
   bool names_headers = false;
   for (const auto [name, value] : request.headers) {
     if (name == "connection" && !http::internal::equals_ignoring_case(value, "keep-alive")) names_headers = true;
   }
   if (!names_headers) return;
   const bool is_websocket = http::asks_for_websocket(request);
+  if (!is_websocket) context.upgrade = offered_upgrade(request);
   http::Headers spared;
   for (const auto [name, value] : request.headers) {
     if (may_be_set_by_proxy(name, options)) spared.add_validated(name, value);
@@ -79,7 +94,7 @@ void screen_trace_state(http::Request& request, const GatewayOptions& options) {
 
 void note_arrival(RequestContext& context, const GatewayOptions& options) {
   http::Request& request = context.request;
-  if (request.version != http::Version::kHttp2) drop_connection_options(request, options);
+  if (request.version != http::Version::kHttp2) drop_connection_options(context, options);
   context.request_id = request_id(request.headers);
   context.is_grpc = request.method == "POST" && request.version == http::Version::kHttp2 && is_grpc(request.headers);
   const std::string_view peer = request.connection ? request.connection->peer : std::string_view();

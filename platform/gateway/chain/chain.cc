@@ -10,6 +10,7 @@
 #include "platform/gateway/openapi/openapi_stage.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/tcp/tcp_routes.h"
 #include "platform/gateway/tls/tls_hosts.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
@@ -79,7 +80,7 @@ Result<std::unique_ptr<const Chain>> Chain::make(GatewayOptions options, telemet
                                                  const Components& previous) {
   if (!options.resolver) return fail(Error::invalid_argument("GatewayOptions::resolver is required"));
   std::unique_ptr<Chain> chain(new Chain(std::move(options), metrics));
-  Setup setup(*chain->options_, metrics, previous, chain->components_);
+  Setup setup(*chain->options_, metrics, previous, *chain->components_);
   Result<> built = chain->build(setup);
   if (built) built = chain->check_advertised_routes(metrics);
   if (!built) return fail(std::move(built));
@@ -98,11 +99,18 @@ Result<> Chain::build(Setup& setup) {
   Result<std::shared_ptr<const TlsHosts>> tls = TlsHosts::of(setup);
   if (!tls) return fail(std::move(tls));
   tls_ = *std::move(tls);
+  Result<std::shared_ptr<const TcpRoutes>> tcp = TcpRoutes::of(setup);
+  if (!tcp) return fail(std::move(tcp));
+  tcp_ = *std::move(tcp);
+  const auto& explaining = setup.settings<Explaining>();
   std::vector<StagePtr> common;
   for (const Feature& feature : all_features()) {
     Result<StagePtr> stage = feature.gateway_stage != nullptr ? feature.gateway_stage(setup) : nullptr;
     if (!stage) return fail(std::move(stage));
-    if (*stage) common.push_back(*std::move(stage));
+    StageLabel label = feature.label;
+    // The route's own stage speaks for such a feature.
+    if (feature.route_stage != nullptr && !label.effect.empty()) label.name = {};
+    if (*stage) common.push_back(observed(*std::move(stage), explaining, label, true));
   }
   for (const Route& route : table_.routes()) {
     const auto lane = std::make_shared<Lane>();
@@ -118,14 +126,14 @@ Result<> Chain::build(Setup& setup) {
   Result<StagePtr> openapi = make_openapi_stage(setup, table_);
   if (!openapi) return fail(std::move(openapi));
   unrouted_.stages = std::move(common);
-  unrouted_.stages.push_back(std::make_shared<UnroutedStage>(*std::move(openapi)));
+  unrouted_.stages.push_back(observed(std::make_shared<UnroutedStage>(*std::move(openapi)), explaining, {"routing"}));
   return {};
 }
 
 /// A route without a path takes effect when its service advertises paths, which is too late to refuse its settings.
 Result<> Chain::check_advertised_routes(telemetry::Metrics& metrics) const {
   Components discarded;
-  Setup setup(*options_, metrics, components_, discarded);
+  Setup setup(*options_, metrics, *components_, discarded);
   for (const Route& route : options_->routes) {
     if (!route.pattern().empty() || route.optional) continue;
     Route sample = route;
@@ -136,6 +144,13 @@ Result<> Chain::check_advertised_routes(telemetry::Metrics& metrics) const {
     if (!added) return fail(std::move(added).error().annotate("route to " + route.service));
   }
   return {};
+}
+
+Chain::Remains Chain::remains() const {
+  Remains remains{.indexes = {components_, std::make_shared<RouteTable>(table_)}, .parts = {}};
+  for (const auto& [key, entry] : *components_) remains.parts.push_back(entry.component);
+  remains.parts.insert(remains.parts.end(), lanes_.begin(), lanes_.end());
+  return remains;
 }
 
 Result<RouteTable::Match> Chain::match(const http::Request& request) const {
@@ -195,8 +210,9 @@ Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Req
   (void)response->headers.set(kRequestIdField, context->request_id);
   const telemetry::SpanContext& span = telemetry::current_span();
   if (span.valid()) (void)response->headers.set("x-trace-id", span.trace_id.to_hex());
-  lane->responses.count(self.requests_, label,
-                        context->is_grpc && context->last_error ? context->error_status : response->status);
+  lane->responses.count(
+      self.requests_, label,
+      context->expects_grpc_status() && context->last_error ? context->error_status : response->status);
   // A stream may outlive many reloads, and must not keep all routes of its time. This may destroy `self`.
   if (routed != nullptr && context.use_count() > 1) context->configuration = std::shared_ptr<const void>(*routed);
   co_return std::move(*response);

@@ -16,6 +16,7 @@
 
 namespace skerry::platform::gateway {
 
+class TcpRoutes;
 class TlsHosts;
 
 class Chain {
@@ -32,8 +33,19 @@ class Chain {
   const GatewayOptions& options() const { return *options_; }
   /// Null unless the `tls` section is in use.
   const std::shared_ptr<const TlsHosts>& tls() const { return tls_; }
+  /// Never null.
+  const std::shared_ptr<const TcpRoutes>& tcp() const { return tcp_; }
   std::span<const Route> routes() const { return table_.routes(); }
-  const Components& components() const { return components_; }
+  const Components& components() const { return *components_; }
+
+  /// Shares in what takes long to destroy, so that the holder can choose when and where that happens.
+  struct Remains {
+    /// May go on any thread, but only before the others.
+    std::vector<std::shared_ptr<const void>> indexes;
+    /// HTTP clients close their connections only on a worker.
+    std::vector<std::shared_ptr<const void>> parts;
+  };
+  Remains remains() const;
 
  private:
   struct Lane {
@@ -50,8 +62,9 @@ class Chain {
   Result<RouteTable::Match> match(const http::Request& request) const;
 
   const std::shared_ptr<GatewayOptions> options_;
-  Components components_;
+  const std::shared_ptr<Components> components_ = std::make_shared<Components>();
   std::shared_ptr<const TlsHosts> tls_;
+  std::shared_ptr<const TcpRoutes> tcp_;
   RouteTable table_;
   /// In the order of the table's routes.
   std::vector<std::shared_ptr<const Lane>> lanes_;

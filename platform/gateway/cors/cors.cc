@@ -8,6 +8,7 @@
 
 #include "platform/gateway/stage/feature.h"
 #include "platform/gateway/stage/run_middleware.h"
+#include "platform/gateway/transcoding/grpc_web.h"
 #include "platform/settings/failed_checks.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
@@ -80,8 +81,14 @@ struct CorsSettings {
     return failed.result();
   }
 
-  http::Middleware middleware() const {
+  http::Middleware middleware(const Route& route) const {
     http::CorsOptions complete = options;
+    if (converts_grpc_web(route)) {
+      complete.allowed_headers.insert(complete.allowed_headers.end(),
+                                      {"content-type", "grpc-timeout", "x-grpc-web", "x-user-agent"});
+      complete.exposed_headers.insert(complete.exposed_headers.end(),
+                                      {"grpc-message", "grpc-status", "grpc-status-details-bin"});
+    }
     complete.max_age = std::chrono::floor<std::chrono::seconds>(max_age);
     return http::cors(complete);
   }
@@ -95,7 +102,7 @@ struct CorsKeys {
 
 class CorsStage final : public Stage {
  public:
-  explicit CorsStage(const CorsSettings& settings) : cors_(settings.middleware()) {}
+  explicit CorsStage(http::Middleware cors) : cors_(std::move(cors)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     return run_middleware(&cors_, context, without_upstream_policy(context, next));
@@ -146,7 +153,7 @@ class UnroutedCorsStage final : public Stage {
 Result<StagePtr> make_cors_stage(Setup&, const Route& route) {
   const std::optional<CorsSettings>& cors = route.settings.get<CorsKeys>().cors;
   if (!cors) return nullptr;
-  return std::make_shared<CorsStage>(*cors);
+  return std::make_shared<CorsStage>(cors->middleware(route));
 }
 
 Result<StagePtr> make_unrouted_cors_stage(Setup& setup) {
@@ -154,7 +161,7 @@ Result<StagePtr> make_unrouted_cors_stage(Setup& setup) {
   for (const Route& route : setup.options().routes) {
     const std::optional<CorsSettings>& cors = route.settings.get<CorsKeys>().cors;
     if (!cors) continue;
-    const http::Middleware middleware = cors->middleware();
+    const http::Middleware middleware = cors->middleware(route);
     for (const std::string& origin : cors->options.origins) by_origin.try_emplace(origin, middleware);
   }
   if (by_origin.empty()) return nullptr;

@@ -1,34 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-//
-// Admits or refuses a route's clients by their address.
+#include "platform/gateway/edge/address_lists.h"
+
 #include "platform/gateway/stage/feature.h"
-#include "platform/gateway/trusted_proxies.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-struct AddressKeys {
-  std::optional<TrustedProxies> allowed;
-  std::optional<TrustedProxies> denied;
-
-  void declare(Fields& fields) {
-    allowed = read(fields, "allow_addresses", "Only clients with these addresses or CIDR ranges are admitted.");
-    if (allowed && allowed->empty()) fields.refuse("allow_addresses", "list at least one address or CIDR range");
-    if (fields.removes_default("allow_addresses"))
-      fields.warn("allow_addresses has no value, which admits everybody; write [\"::/0\"] if you mean that");
-    denied =
-        read(fields, "deny_addresses", "Clients with these addresses or CIDR ranges are refused, even if allowed.");
-  }
-
-  static std::optional<TrustedProxies> read(Fields& fields, std::string_view key, std::string_view text) {
-    std::vector<std::string> entries;
-    if (!fields.add(key, entries, text)) return std::nullopt;
-    Result<TrustedProxies> ranges = TrustedProxies::parse(entries);
-    if (ranges) return *std::move(ranges);
-    fields.refuse(key, ranges.error().message());
-    return std::nullopt;
-  }
-};
+std::optional<TrustedProxies> read_address_list(Fields& fields, std::string_view key, std::string_view text) {
+  std::vector<std::string> entries;
+  if (!fields.add(key, entries, text)) return std::nullopt;
+  Result<TrustedProxies> ranges = TrustedProxies::parse(entries);
+  if (ranges) return *std::move(ranges);
+  fields.refuse(key, ranges.error().message());
+  return std::nullopt;
+}
 
 class AddressListStage final : public Stage {
  public:
@@ -36,7 +21,7 @@ class AddressListStage final : public Stage {
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const std::string& client = context->client_address;
-    if ((lists_.allowed && !lists_.allowed->contains(client)) || (lists_.denied && lists_.denied->contains(client)))
+    if (!lists_.admits(client))
       return respond_with(Error::permission_denied("the address {} may not use this route", client));
     return next(context);
   }
@@ -52,6 +37,16 @@ Result<StagePtr> make_address_list_stage(Setup&, const Route& route) {
 }
 
 }  // namespace
+
+void AddressKeys::declare(Fields& fields) {
+  allowed =
+      read_address_list(fields, "allow_addresses", "Only clients with these addresses or CIDR ranges are admitted.");
+  if (allowed && allowed->empty()) fields.refuse("allow_addresses", "list at least one address or CIDR range");
+  if (fields.removes_default("allow_addresses"))
+    fields.warn("allow_addresses has no value, which admits everybody; write [\"::/0\"] if you mean that");
+  denied = read_address_list(fields, "deny_addresses",
+                             "Clients with these addresses or CIDR ranges are refused, even if allowed.");
+}
 
 Feature address_lists_feature() {
   return {.route_settings = section<AddressKeys>, .route_stage = make_address_list_stage};

@@ -129,7 +129,8 @@ TEST(GatewaySite, serves_a_single_page_application_and_nothing_outside_its_folde
     const Answer script = co_await f->get("/ui/assets/a%201.js?v=1");
     EXPECT_EQ(script.body + script.header("cache-control"), "site/assets/a 1.jsmax-age=60");
     const std::string tag = script.header("etag");
-    EXPECT_EQ((co_await f->get("/ui/assets/a%201.js", {{"if-none-match", tag}})).status, 304);
+    const Answer same = co_await f->get("/ui/assets/a%201.js", {{"if-none-match", tag}});
+    EXPECT_EQ(std::to_string(same.status) + same.header("cache-control"), "304max-age=60");
     EXPECT_EQ((co_await f->get("/ui")).header("location"), "./ui/");
     for (const char* path : {"/ui/", "/ui/orders/17", "/ui/users/a.b", "/ui/.env", "/ui/link.txt"}) {
       const Answer page = co_await f->get(path, {{"accept", "text/html"}});
@@ -153,6 +154,10 @@ routes:
   with_site(yaml, [](Fixture* f) -> Task<> {
     EXPECT_EQ((co_await f->get("/app/x", {{"x-forwarded-prefix", "/forged"}})).header("x-prefix"), "/app");
     EXPECT_EQ((co_await f->get("/plain/x")).header("x-prefix"), "none");
+    EXPECT_EQ((co_await f->get("/app?a=b", {{"accept", "text/html"}})).header("location"), "/app/?a=b");
+    for (const char* target : {"/app/", "/new", "/plain"})
+      EXPECT_NE((co_await f->get(target, {{"accept", "text/html"}})).status, 307) << target;
+    EXPECT_NE((co_await f->get("/app")).status, 307);
     const std::array<const char*, 4> cases[] = {
         {"/app", "location", "/login?next=/", "/app/login?next=/"},
         {"/app", "location", "/app/login", "/app/login"},

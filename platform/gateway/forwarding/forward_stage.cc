@@ -8,7 +8,9 @@
 #include "platform/gateway/edge/interim_relay.h"
 #include "platform/gateway/edge/size_limits.h"
 #include "platform/gateway/forwarding/forwarder.h"
+#include "platform/gateway/forwarding/upgrades.h"
 #include "platform/gateway/routing/path.h"
+#include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/http_error.h"
@@ -110,7 +112,12 @@ class ForwardStage final : public Stage {
       co_return failure_to_answer(error, route, context->is_grpc).caused_by(error);
     }
     http::ResponseHead& head = *response;
+    const bool has_switched = context->passes_upgrade && response->upgrade;
+    const std::string chosen(has_switched ? head.headers.get("upgrade").value_or(context->upgrade) : "");
+    if (!is_among_upgrades(chosen, context->upgrade))
+      co_return http::http_error(502, "the upstream switched to a protocol that the request did not offer");
     head = returned_response(std::move(head), context->request_id);
+    if (has_switched) (void)head.headers.set("upgrade", chosen);
     if (head.headers.contains("location")) restore_location(head.headers, plan_, *context);
     co_return *std::move(response);
   }
@@ -118,6 +125,25 @@ class ForwardStage final : public Stage {
  private:
   const ForwardingPlan plan_;
   const std::shared_ptr<UpstreamFailureLog> failures_;
+};
+
+/// Notes the request instead of sending it.
+class PreviewStage final : public Stage {
+ public:
+  PreviewStage(ForwardingPlan plan, std::shared_ptr<RequestTrail> trail)
+      : plan_(std::move(plan)), trail_(std::move(trail)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next) const override {
+    trail_->sent = Forwarder(plan_, *context).preview();
+    trail_->upstream = plan_.route->upstream();
+    const bool is_tunnel = trail_->sent->headers.contains("upgrade");
+    trail_->uses_http2 = plan_.upstream->options().protocol == http::Protocol::kHttp2 && !is_tunnel;
+    return respond_with(http::Response(200));
+  }
+
+ private:
+  const ForwardingPlan plan_;
+  const std::shared_ptr<RequestTrail> trail_;
 };
 
 Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
@@ -131,6 +157,8 @@ Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
                                 .is_filtered = options.trusted_headers.has_value()},
                       .max_message_bytes = max_body_bytes_of(route, options),
                       .upstream = Upstream::of(setup, route)};
+  if (const auto& trail = setup.settings<Explaining>().trail)
+    return std::make_shared<PreviewStage>(std::move(plan), trail);
   if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {
     const std::shared_ptr<MechanismBoard> board = MechanismBoard::of(setup);
     plan.breakers = setup.component<RouteBreakers>(route.id, std::pair(*breaker, plan.upstream), [&] {

@@ -26,6 +26,7 @@ namespace {
 /// A longer grpc-timeout is treated as no timeout.
 constexpr std::chrono::hours kMaxGrpcTimeout{24 * 365};
 constexpr int kMaxRetryBackoffFactor = 10;
+constexpr std::size_t kMaxUpgradeBodyBytes = 1024 * 1024;
 
 template <class T>
 std::optional<T> number_in(const http::Headers& headers, std::string_view name) {
@@ -60,7 +61,7 @@ Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
     : plan_(plan),
       upstream_(*plan.upstream),
       context_(context),
-      is_websocket_(http::asks_for_websocket(context.request)),
+      is_upgrade_(context.passes_upgrade || http::asks_for_websocket(context.request)),
       may_stream_(context.is_grpc && upstream_.options().protocol == http::Protocol::kHttp2 &&
                   names_service_and_method(context.request.path())) {
   history_.client = client_key_of(context.client_address);
@@ -121,12 +122,19 @@ http::RequestHead Forwarder::request_head() const {
     const std::string& asked = context_.request.authority;
     head.authority = *options.settings.preserve_host && !asked.empty() ? asked : options.authority;
   }
+  if (context_.passes_upgrade) (void)head.headers.set("upgrade", context_.upgrade);
   if (!trailers_.empty()) {
     // Over HTTP/1.1, only a chunked body can have trailers.
     head.headers.remove("content-length");
   } else if (!bytes_.empty()) {
     (void)head.headers.set("content-length", std::to_string(bytes_.size()));
   }
+  return head;
+}
+
+http::RequestHead Forwarder::preview() const {
+  http::RequestHead head = request_head();
+  for (const RequestContext::HeaderEdit& edit : context_.header_edits) edit(context_, head.headers);
   return head;
 }
 
@@ -137,7 +145,8 @@ Task<http::Response> Forwarder::forward() {
     std::string bytes = co_await body.read_all(plan_.protection->retry->max_body_bytes);
     body = http::Body(std::move(bytes), body.take_trailers());
   }
-  if (!is_websocket_) take_body();
+  if (context_.passes_upgrade) bytes_ = co_await body.read_all(kMaxUpgradeBodyBytes);
+  if (!is_upgrade_) take_body();
   start_ = now_ = steady_now();
   while (true) {
     std::shared_ptr<const InstanceList> list = upstream_.instances().get();
@@ -174,7 +183,7 @@ Task<http::Response> Forwarder::forward() {
 }
 
 Task<http::ResponseHead> Forwarder::send(http::RequestHead* head) {
-  Task<http::ResponseHead> sending = is_websocket_ ? open_tunnel(head) : exchange_heads(head);
+  Task<http::ResponseHead> sending = is_upgrade_ ? open_tunnel(head) : exchange_heads(head);
   // For a streamed body, the pump enforces the timeout.
   if (pump_) return sending;
   const TimePoint deadline = total_timeout_ ? start_ + *total_timeout_ : TimePoint::max();
@@ -206,7 +215,9 @@ Task<http::ResponseHead> Forwarder::open_tunnel(http::RequestHead* head) {
                               .max_silence = std::chrono::ceil<std::chrono::milliseconds>(
                                   idle_timeout_.value_or(plan_.limits.max_response_silence)),
                               .keep = context_.shared_from_this(),
-                              .endpoint = attempt_->instance()->address};
+                              .endpoint = attempt_->instance()->address,
+                              .body = bytes_,
+                              .is_transparent = context_.passes_upgrade};
   Result<http::Response> opened = co_await http::open_tunnel(*head, std::move(options)).result();
   if (!opened && !opened.error().detail(http::kStatusDetail).empty()) {
     co_return Error::unavailable("the server's response is malformed").caused_by(std::move(opened).error());
@@ -229,7 +240,7 @@ bool Forwarder::may_be_caused_by_client(const AttemptOutcome& outcome) const {
 
 // A stream that may last for hours would hold a breaker's probe, and often ends by breaking.
 bool Forwarder::is_judged_by_its_body(const http::ResponseHead& head) const {
-  return head.status < 300 && !is_websocket_ && !context_.is_grpc && !is_event_stream(head.headers);
+  return head.status < 300 && !is_upgrade_ && !context_.is_grpc && !is_event_stream(head.headers);
 }
 
 void Forwarder::report_abandoned() {
@@ -311,7 +322,7 @@ Error Forwarder::explain(Error error) const {
 http::Response Forwarder::respond(http::ResponseHead head) {
   upstream_.metrics().answered(now_ - start_);
   if (!idle_timeout_ && !is_grpc(head.headers)) idle_timeout_ = plan_.limits.max_response_silence;
-  if (is_websocket_) {
+  if (is_upgrade_) {
     context_.keep(std::make_shared<UpstreamAttempt>(std::move(*attempt_)));
     return std::move(*upgraded_);
   }

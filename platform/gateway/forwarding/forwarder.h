@@ -51,6 +51,8 @@ class Forwarder {
   /// Returns the upstream's response, whose body is streamed unless it arrived with the headers. Only an error with an
   /// HTTP status, such as for a body that is too large, is fit to show to the client.
   Task<http::Response> forward();
+  /// Instead of forward(): the head that it would send, without the trace.
+  http::RequestHead preview() const;
 
  private:
   using Timeout = std::optional<std::chrono::nanoseconds>;
@@ -79,7 +81,7 @@ class Forwarder {
   const ForwardingPlan& plan_;
   Upstream& upstream_;
   RequestContext& context_;
-  const bool is_websocket_;
+  const bool is_upgrade_;
   /// The request is a gRPC call that this upstream could serve, and is exempt from the limits that would cut a stream.
   const bool may_stream_;
 
@@ -108,7 +110,7 @@ class Forwarder {
   std::uint32_t sent_ = 0;
   std::optional<UpstreamAttempt> attempt_;
   std::shared_ptr<http::Exchange> exchange_;
-  /// The response to a WebSocket handshake.
+  /// The response to a request for an upgrade.
   std::unique_ptr<http::Response> upgraded_;
 };
 

@@ -64,7 +64,8 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
                           .settings = settings};
   if (setup.settings<SupervisedServices>().http1.contains(route.service)) options.protocol = http::Protocol::kHttp1;
   if (const std::optional<UrlParts> url = split_url(route.url)) {
-    options.scheme = url->scheme;
+    // Only a health check speaks HTTP with the upstream of a TCP route.
+    options.scheme = route.url.starts_with(kTcpScheme) ? "http" : url->scheme;
     options.authority = url->authority;
     options.resolver = defaults->resolver;
     options.tls = route.tls ? route.tls : defaults->tls;

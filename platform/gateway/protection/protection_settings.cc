@@ -101,7 +101,8 @@ void UpstreamKeys::declare(Fields& fields) {
 }
 
 UpstreamSettings UpstreamKeys::of(const std::string& upstream) const {
-  for (const std::string& name : {upstream, std::string("*")}) {
+  // The settings for all others are written for HTTP, and their health check would fail.
+  for (const std::string& name : {upstream, upstream.starts_with(kTcpScheme) ? upstream : "*"}) {
     if (const auto found = upstreams.find(name); found != upstreams.end()) return found->second;
   }
   return {};

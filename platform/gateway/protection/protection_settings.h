@@ -69,6 +69,9 @@ struct UpstreamSettings {
 };
 
 /// The gateway-wide keys.
+/// Begins the URL of a TCP route.
+inline constexpr std::string_view kTcpScheme = "tcp://";
+
 struct UpstreamKeys {
   std::map<std::string, UpstreamSettings> upstreams;
 

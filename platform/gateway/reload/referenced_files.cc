@@ -30,4 +30,21 @@ std::set<std::string> referenced_files(const boost::json::value& section, const 
   return files;
 }
 
+std::map<std::string, std::string> referenced_values(const boost::json::value& section, const std::string& folder) {
+  constexpr std::size_t kMinSecretBytes = 5;
+  std::map<std::string, std::string> values;
+  if (const boost::json::object* mapping = section.if_object()) {
+    for (const auto& member : *mapping) values.merge(referenced_values(member.value(), folder));
+  } else if (const boost::json::array* list = section.if_array()) {
+    for (const boost::json::value& element : *list) values.merge(referenced_values(element, folder));
+  }
+  const std::string_view text = section.is_string() ? std::string_view(section.get_string()) : "";
+  for (std::size_t at = text.find("${"); at != std::string_view::npos; at = text.find("${", at + 1)) {
+    const std::string_view reference = text.substr(at, text.find('}', at) - at + 1);
+    std::string value = config::internal::expand_references(reference, folder, nullptr).value_or("");
+    if (value.size() >= kMinSecretBytes) values.emplace(std::move(value), reference);
+  }
+  return values;
+}
+
 }  // namespace skerry::platform::gateway

@@ -106,6 +106,8 @@ Result<StagePtr> make_answer_stage(Setup& setup, const Route& route) {
   if (std::ranges::count(kinds, true) != 1)
     return fail(Error::invalid_argument("set exactly one of service, url, redirect, respond, files and publish"));
   if (files) return make_static_file_stage(setup, route, *files);
+  if (publish && setup.settings<Explaining>().trail)
+    return std::make_shared<FixedResponseStage>(http::ResponseHead{.status = 202}, "");
   if (publish) return make_publish_stage(setup, *publish);
   if (redirect) return make_redirect_stage(*redirect, route);
   if (!respond) return nullptr;

@@ -69,6 +69,10 @@ Result<std::shared_ptr<const PathRegex>> PathRegex::for_suffix(std::string_view 
 
 bool PathRegex::matches(std::string_view key) const { return match_key(*exact_, key); }
 
+bool PathRegex::matches_value(std::string_view value) const {
+  return RE2::FullMatch({value.data(), value.size()}, *exact_);
+}
+
 bool PathRegex::matches_in_any_case(std::string_view key) const { return matches(key) || match_key(*any_case_, key); }
 
 bool PathRegex::has_group(std::string_view name) const { return std::ranges::count(names_, name) > 0; }

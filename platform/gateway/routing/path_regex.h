@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PathRegex is a regular expression that a whole path must match. RE2 takes time in proportion to the path's length,
-// whatever the expression. Immutable and thread-safe.
+// PathRegex is a regular expression that a whole path or value must match. RE2 takes time in proportion to the
+// text's length, whatever the expression. Immutable and thread-safe.
 #pragma once
 
 #include <memory>
@@ -28,6 +28,8 @@ class PathRegex {
 
   /// `key` is a routing key. Like a route's `path`, the expression also matches with one more slash at the end.
   bool matches(std::string_view key) const;
+  /// For a header or a query parameter, in which a final slash counts.
+  bool matches_value(std::string_view value) const;
   bool matches_in_any_case(std::string_view key) const;
   /// Groups go by their name, or else by their number.
   bool has_group(std::string_view name) const;

@@ -112,6 +112,12 @@ class PrefixRewriteStage final : public Stage {
     const http::Request& request = context->request;
     std::string_view rest = request.path();
     for (std::size_t i = 0; i < segments_; ++i) take_segment(rest);
+    if (rest.empty() && is_mounted_page(request)) {
+      http::Response moved(307);
+      const std::string_view path = request.path();
+      co_await moved.headers.add("location", fmt::format("{}/{}", path, request.target.substr(path.size())));
+      co_return std::move(moved);
+    }
     PrefixMapping mapping{.inner = prefix_, .matched = request.target.substr(0, request.path().size() - rest.size())};
     co_await replace_target(*context, mapping.to_upstream(request.target), is_event_path(prefix_));
     if (mounts_) announce_prefix(*context, mapping);
@@ -122,6 +128,12 @@ class PrefixRewriteStage final : public Stage {
   }
 
  private:
+  /// A browser resolves the relative links of a page at /app against /, so it must open /app/.
+  bool is_mounted_page(const http::Request& request) const {
+    return mounts_ && prefix_.empty() && (request.method == "GET" || request.method == "HEAD") &&
+           request.headers.get("accept").value_or("").contains("text/html") && !request.path().starts_with("//");
+  }
+
   /// Only a trusted proxy's X-Forwarded-Prefix has come this far.
   static void announce_prefix(RequestContext& context, PrefixMapping& mapping) {
     const std::string_view outer = context.request.headers.get("x-forwarded-prefix").value_or("");

@@ -62,13 +62,15 @@ std::string Route::conditions() const {
   if (!path_regex.empty()) text.append(" ~").append(path_regex);
   // A value may be a secret, so only a short checksum of the values appears.
   std::uint32_t checksum = 0;
-  for (const auto* wanted : {&match_headers, &match_query}) {
+  const std::size_t plain_size = text.size();
+  for (const auto& [mark, wanted] : {std::pair(" ", &match_headers), std::pair(" ?", &match_query),
+                                     std::pair(" ~", &match_headers_regex), std::pair(" ~?", &match_query_regex)}) {
     for (const auto& [key, value] : *wanted) {
-      text.append(wanted == &match_query ? " ?" : " ").append(key);
+      text.append(mark).append(key);
       for (const unsigned char byte : value + '\n') checksum = (checksum ^ byte) * 16'777'619;
     }
   }
-  return match_headers.empty() && match_query.empty() ? text : fmt::format("{} {:08x}", text, checksum);
+  return text.size() == plain_size ? text : fmt::format("{} {:08x}", text, checksum);
 }
 
 void Route::declare(Fields& fields) {
@@ -91,6 +93,10 @@ void Route::declare(Fields& fields) {
                 "Headers that the request must have. A final `*` matches any rest of a value.");
   add_condition(fields, "match_query", match_query,
                 "Query parameters that the request must have, matched like headers.");
+  add_condition(fields, "match_headers_regex", match_headers_regex,
+                "Headers whose whole value must match an RE2 expression.");
+  add_condition(fields, "match_query_regex", match_query_regex,
+                "Query parameters whose whole value must match an RE2 expression.");
   declare_upstream(fields, *this);
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");

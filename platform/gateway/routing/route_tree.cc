@@ -33,7 +33,7 @@ bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& seco
   };
   const auto regex_of = [](const PathPattern& of) { return of.regex ? of.regex->identity() : ""; };
   return first.pattern.is_prefix == second.pattern.is_prefix && regex_of(first.pattern) == regex_of(second.pattern) &&
-         a.match_headers == b.match_headers && a.match_query == b.match_query &&
+         first.headers == second.headers && first.query == second.query &&
          std::ranges::equal(first.pattern.segments, second.pattern.segments, same) &&
          (a.methods.empty() || b.methods.empty() ||
           std::ranges::any_of(a.methods, [&](const std::string& method) { return lists_method(b, method); }));
@@ -42,8 +42,8 @@ bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& seco
 /// Lower comes first. An explicit HEAD takes precedence over one that GET implies.
 auto entry_rank(const RouteTree::Entry& entry) {
   const Route& route = *entry.route;
-  return std::tuple(entry.pattern.is_prefix, !entry.pattern.regex,
-                    -std::ssize(route.match_headers) - std::ssize(route.match_query), !lists_method(route, "HEAD"));
+  return std::tuple(entry.pattern.is_prefix, !entry.pattern.regex, -std::ssize(entry.headers) - std::ssize(entry.query),
+                    route.match_headers_regex.size() + route.match_query_regex.size(), !lists_method(route, "HEAD"));
 }
 
 bool matches_case(const PathPattern& pattern, std::string_view key) {
@@ -60,13 +60,13 @@ void note_other_case(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
 }
 
 template <class Pairs>
-bool has_values(const Pairs& pairs, const std::map<std::string, std::string>& conditions, RouteTree::Lookup& lookup) {
+bool has_values(const Pairs& pairs, const std::vector<RouteTree::Condition>& conditions, RouteTree::Lookup& lookup) {
   bool contradicted = false;
-  for (const auto& [wanted_name, wanted] : conditions) {
+  for (const auto& [wanted_name, wanted, regex] : conditions) {
     bool matched = false;
     for (const auto& [name, value] : pairs) {
       if (!reads_as_header(name, wanted_name)) continue;
-      if (!value_matches(wanted, value)) {
+      if (regex ? !regex->matches_value(value) : !value_matches(wanted, value)) {
         contradicted = true;
       } else if (name == wanted_name) {
         matched = true;
@@ -79,27 +79,47 @@ bool has_values(const Pairs& pairs, const std::map<std::string, std::string>& co
 }
 
 /// Whether a lenient server would take a parameter of another spelling for that of a condition.
-bool hides_query_values(const Route& route, const http::Query& query, std::string_view text) {
+bool hides_query_values(const RouteTree::Entry& entry, const http::Query& query, std::string_view text) {
   const std::vector<std::string> names = lenient_query_names(text);
-  return std::ranges::any_of(route.match_query, [&](const auto& condition) {
-    const auto is_wanted = [&](std::string_view name) { return reads_as_header(name, condition.first); };
-    const auto is_exact = [&](const auto& parameter) { return parameter.first == condition.first; };
-    return condition.second != "*" &&
+  return std::ranges::any_of(entry.query, [&](const RouteTree::Condition& condition) {
+    const auto is_wanted = [&](std::string_view name) { return reads_as_header(name, condition.name); };
+    const auto is_exact = [&](const auto& parameter) { return parameter.first == condition.name; };
+    return condition.wanted != "*" &&
            std::ranges::count_if(names, is_wanted) > std::ranges::count_if(query.parameters(), is_exact);
   });
 }
 
-bool meets_conditions(const Route& route, RouteTree::Lookup& lookup) {
-  if (!has_values(lookup.request->headers, route.match_headers, lookup)) return false;
-  if (route.match_query.empty()) return true;
+bool meets_conditions(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
+  if (!has_values(lookup.request->headers, entry.headers, lookup)) return false;
+  if (entry.query.empty()) return true;
   const Result<http::Query> query = http::Query::parse(lookup.request->query());
   if (!query) lookup.ambiguity = "how a server reads its malformed query";
-  if (!query || !has_values(query->parameters(), route.match_query, lookup)) return false;
-  if (hides_query_values(route, *query, lookup.request->query())) lookup.ambiguity = kRepeatAmbiguity;
+  if (!query || !has_values(query->parameters(), entry.query, lookup)) return false;
+  if (hides_query_values(entry, *query, lookup.request->query())) lookup.ambiguity = kRepeatAmbiguity;
   return true;
 }
 
+Result<> add_expressions(std::string_view key, const std::map<std::string, std::string>& expressions,
+                         std::vector<RouteTree::Condition>& conditions) {
+  for (const auto& [name, text] : expressions) {
+    Result<std::shared_ptr<const PathRegex>> regex = PathRegex::make(text);
+    if (!regex) return fail(std::move(regex).error().annotate(fmt::format("{}.{}", key, name)));
+    conditions.push_back({name, text, *std::move(regex)});
+  }
+  return {};
+}
+
 }  // namespace
+
+Result<RouteTree::Entry> RouteTree::Entry::of(const Route& route, PathPattern pattern) {
+  Entry entry{.route = &route, .pattern = std::move(pattern)};
+  for (const auto& [name, wanted] : route.match_headers) entry.headers.push_back({name, wanted});
+  for (const auto& [name, wanted] : route.match_query) entry.query.push_back({name, wanted});
+  Result<> added = add_expressions("match_headers_regex", route.match_headers_regex, entry.headers);
+  if (added) added = add_expressions("match_query_regex", route.match_query_regex, entry.query);
+  if (!added) return fail(std::move(added));
+  return entry;
+}
 
 std::size_t IgnoringCase::operator()(std::string_view text) const {
   std::size_t hash = 0;
@@ -142,7 +162,7 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
   const auto matches = [&](const Entry& entry) {
     const PathPattern& pattern = entry.pattern;
     return (is_whole_path || pattern.is_prefix) && (!pattern.regex || pattern.regex->matches_in_any_case(lookup.key)) &&
-           meets_conditions(*entry.route, lookup);
+           meets_conditions(entry, lookup);
   };
   for (const Entry& entry : entries_) {
     // The routes after an expression are less specific, so they get the same care as a shorter prefix does below.

@@ -25,9 +25,25 @@ struct IgnoringCase {
 
 class RouteTree {
  public:
+  /// On a header or a query parameter.
+  struct Condition {
+    std::string name;
+    std::string wanted;
+    /// Null unless `wanted` is an expression.
+    std::shared_ptr<const PathRegex> regex = nullptr;
+
+    bool operator==(const Condition& other) const {
+      return name == other.name && wanted == other.wanted && !regex == !other.regex;
+    }
+  };
   struct Entry {
     const Route* route = nullptr;
     PathPattern pattern;
+    std::vector<Condition> headers = {};
+    std::vector<Condition> query = {};
+
+    /// Fails with INVALID_ARGUMENT for a malformed expression.
+    static Result<Entry> of(const Route& route, PathPattern pattern);
   };
   struct Lookup {
     std::string_view method;

@@ -71,6 +71,27 @@ TEST(GatewayRouting, a_regular_expression_narrows_a_prefix_and_its_groups_fill_t
   });
 }
 
+TEST(GatewayRouting, an_expression_matches_the_whole_value_of_a_header_or_a_parameter) {
+  with_gateway([](Fixture* f) -> Task<> {
+    co_await f->start_yaml(R"yaml(routes:
+      - {path: /, respond: {body: other}}
+      - {path: /, match_headers_regex: {X-Version: '[0-9]+'}, respond: {body: number}}
+      - {path: /, match_headers: {X-Version: '7'}, respond: {body: seven}}
+      - {path: /, match_query_regex: {f: '(?i)csv|tsv'}, respond: {body: table}})yaml");
+    for (const auto& [value, body] : {std::pair("12", "number"), std::pair("7", "seven"), std::pair("12/", "other")})
+      EXPECT_EQ((co_await f->get("/", {{"x-version", value}})).body, body);
+    EXPECT_EQ((co_await f->get("/", {{"x-version", "1"}, {"x_version", "a"}})).status, 400);
+    co_await expect_outcomes(f, {{"/?f=CS%56", "table"}, {"/?f=csvx", "other"}, {"/?f=csv&f=x", "400"}});
+  });
+  for (const auto& [condition, reason] :
+       {std::pair("{a: '('}", "match_headers_regex.a"), std::pair("{Host: a}", "use hosts"),
+        std::pair("{x-skerry-auth-roles: a}", "forged")}) {
+    EXPECT_PRED_FORMAT2(
+        ::testing::IsSubstring, reason,
+        refusal_of(fmt::format("routes: [{{path: /, service: a, match_headers_regex: {}}}]", condition)));
+  }
+}
+
 TEST(GatewayRouting, no_spelling_of_a_path_gets_past_an_expression_or_a_verb) {
   with_gateway([](Fixture* f) -> Task<> {
     co_await f->serve("app", echo_target_or_redirect);
@@ -109,7 +130,7 @@ TEST(GatewayRouting, refuses_expressions_and_verbs_that_cannot_work) {
   for (const auto& [keys, reason] : cases)
     EXPECT_PRED_FORMAT2(::testing::IsSubstring, reason, refusal_of("routes: [{" + keys + ", service: app}]"));
   std::vector<Route> routes;
-  for (std::size_t i = 0; i <= kMaxRegexRoutes; ++i)
+  for (std::size_t i = 0; i <= kMaxRouteExpressions; ++i)
     routes.push_back({.service = "a", .path = fmt::format("/{}/*:a", i)});
   EXPECT_FALSE(RouteTable::make(routes));
   routes.pop_back();

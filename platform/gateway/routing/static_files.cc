@@ -7,6 +7,7 @@
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/files.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/log.h"
@@ -34,11 +35,12 @@ class StaticFileStage final : public Stage {
     http::Request copy(static_cast<const http::RequestHead&>(request));
     copy.parameters.emplace_back("path", http::percent_decode(rest.substr(rest.empty() ? 0 : 1)).value_or(""));
     http::Response response = co_await (may_be_page ? pages_ : files_)(std::move(copy));
-    // A page names the current scripts, so browsers must ask for it again. A 304 has no type, and changes nothing.
+    // A page names the current scripts, so browsers must ask for it again. A 304 has no type, so its name decides.
     const std::optional<std::string_view> type = response.headers.get("content-type");
-    const std::string_view control =
-        type && type->starts_with("text/html") ? "no-cache" : std::string_view(settings_.cache_control);
-    if (response.status < 300 && !control.empty()) (void)response.headers.set("cache-control", control);
+    const bool is_page = type ? type->starts_with("text/html") : may_be_page || lower_case(name).contains(".htm");
+    const std::string_view control = is_page ? "no-cache" : std::string_view(settings_.cache_control);
+    if ((response.status < 300 || response.status == 304) && !control.empty())
+      (void)response.headers.set("cache-control", control);
     co_return std::move(response);
   }
 

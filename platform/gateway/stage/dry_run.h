@@ -13,6 +13,8 @@ struct DryRun {
   bool is_on = false;
   /// The entries of `auth` whose settings are not all known.
   std::set<std::string> incomplete_providers = {};
+  /// The keys of the section that are left out because they have references.
+  std::set<std::string> unknown_keys = {};
 };
 
 }  // namespace skerry::platform::gateway

@@ -8,6 +8,7 @@
 
 #include <utility>
 
+#include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/stage/setup.h"
 #include "platform/gateway/stage/stage.h"
 #include "platform/settings/fields.h"
@@ -25,6 +26,8 @@ struct Feature {
   Result<StagePtr> (*route_stage)(Setup&, const Route&) = nullptr;
   /// Configures the client-facing server from the gateway-wide settings. Called once: a change needs a restart.
   Result<> (*listener)(const Sections&, http::ServerOptions&) = nullptr;
+  /// Set in features.cc.
+  StageLabel label = {};
 };
 
 /// Declares the keys of T, and stores a T if the document sets any of them.

@@ -32,6 +32,7 @@ Feature address_limits_feature();
 Feature caller_limits_feature();
 Feature forward_feature();
 Feature shedding_feature();
+Feature upgrades_feature();
 
 // releases/ and routing/
 Feature answer_feature();
@@ -40,38 +41,57 @@ Feature mirror_feature();
 Feature rewrite_feature();
 Feature split_feature();
 
-// tls/ and transcoding/
+// own_stages/, tcp/, tls/ and transcoding/
+Feature early_own_stages_feature();
+Feature grpc_web_errors_feature();
+Feature grpc_web_feature();
+Feature own_stages_feature();
+Feature tcp_feature();
 Feature tls_feature();
 Feature transcoding_feature();
+
+namespace {
+
+Feature labelled(Feature feature, StageLabel label) {
+  feature.label = label;
+  return feature;
+}
+
+}  // namespace
 
 std::span<const Feature> request_features() {
   static const Feature kFeatures[] = {
       // Accept and record the request.
-      access_log_feature(),
-      tls_feature(),
-      listener_feature(),
+      labelled(access_log_feature(), {"access_log", "logs the request"}),
+      labelled(tcp_feature(), {"tcp_routes"}),
+      labelled(tls_feature(), {"tls", "checks the handshake and the client's certificate"}),
+      labelled(listener_feature(), {"listeners"}),
+      labelled(upgrades_feature(), {"upgrades"}),
       // Shape every response, including refusals.
-      cors_feature(),
-      compression_feature(),
-      response_headers_feature(),
-      error_pages_feature(),
+      labelled(grpc_web_errors_feature(), {"grpc_web errors"}),
+      labelled(cors_feature(), {"cors"}),
+      labelled(compression_feature(), {"compression"}),
+      labelled(response_headers_feature(), {"response_headers"}),
+      labelled(error_pages_feature(), {"error_pages"}),
       // Limit anonymous callers.
-      address_lists_feature(),
-      size_limits_feature(),
-      address_limits_feature(),
+      labelled(address_lists_feature(), {"addresses"}),
+      labelled(size_limits_feature(), {"size limits"}),
+      labelled(address_limits_feature(), {"limits", "counts the request, and may answer 429"}),
       // Identify and authorise the caller.
-      reserved_headers_feature(),
-      authentication_feature(),
-      authorization_feature(),
+      labelled(reserved_headers_feature(), {"reserved headers"}),
+      labelled(early_own_stages_feature(), {"own stages", "may change or answer the request"}),
+      labelled(authentication_feature(), {.name = "auth", .needs_credentials = true}),
+      labelled(authorization_feature(), {.name = "allow", .needs_credentials = true}),
       // Limit known callers.
-      caller_limits_feature(),
+      labelled(caller_limits_feature(), {"limits", "counts the caller's request, and may answer 429"}),
+      labelled(own_stages_feature(), {"own stages", "may change or answer the request"}),
       // Respond, or choose the path and the upstream.
-      fault_feature(),
-      answer_feature(),
-      rewrite_feature(),
-      request_headers_feature(),
-      mirror_feature(),
-      split_feature(),
+      labelled(fault_feature(), {"fault", "may delay or fail the request"}),
+      labelled(answer_feature(), {"answer"}),
+      labelled(rewrite_feature(), {"rewrite"}),
+      labelled(request_headers_feature(), {"request_headers"}),
+      labelled(mirror_feature(), {"mirror", "may send a copy elsewhere"}),
+      labelled(split_feature(), {"split"}),
   };
   return kFeatures;
 }
@@ -79,15 +99,16 @@ std::span<const Feature> request_features() {
 std::span<const Feature> upstream_features() {
   static const Feature kFeatures[] = {
       // Reuse a response.
-      cache_feature(),
+      labelled(cache_feature(), {"cache", "may answer with a stored response"}),
       // Wait for a service that is scaled on demand.
-      activation_feature(),
+      labelled(activation_feature(), {"activation", "starts the service if it sleeps"}),
       // Translate the request.
-      transcoding_feature(),
+      labelled(grpc_web_feature(), {"grpc_web"}),
+      labelled(transcoding_feature(), {"json_to_grpc", "converts JSON, so the upstream gets a gRPC call instead"}),
       // Protect and call the upstream.
-      interim_feature(),
-      shedding_feature(),
-      forward_feature(),
+      labelled(interim_feature(), {"interim responses"}),
+      labelled(shedding_feature(), {"load shedding", "may answer 503 under load"}),
+      labelled(forward_feature(), {"forward"}),
   };
   return kFeatures;
 }
@@ -103,11 +124,12 @@ std::span<const Feature> all_features() {
 
 Result<> add_stages(std::span<const Feature> features, Setup& setup, const Route& route,
                     std::vector<StagePtr>& stages) {
+  const auto& explaining = setup.settings<Explaining>();
   for (const Feature& feature : features) {
     if (feature.route_stage == nullptr) continue;
     Result<StagePtr> stage = feature.route_stage(setup, route);
     if (!stage) return fail(std::move(stage));
-    if (*stage) stages.push_back(*std::move(stage));
+    if (*stage) stages.push_back(observed(*std::move(stage), explaining, feature.label));
   }
   return {};
 }

@@ -28,13 +28,14 @@ http::Response RequestContext::error_response(const Error& error) {
   if (error.has_private_message()) return error_response(http::internal::error_for_client(error).caused_by(error));
   last_error = error;
   error_status = http::status_of(error);
-  if (!is_grpc) return http::error_response(error);
+  if (!expects_grpc_status()) return http::error_response(error);
   // A missing route is UNIMPLEMENTED, which is also how gRPC interprets 404.
   const Code code = error_status == 404 || error_status == 405 ? Code::kUnimplemented : error.code();
   http::Response response(200);
-  response.headers.add_validated("content-type", "application/grpc");
-  response.trailers.add_validated("grpc-status", grpc::status_text(code));
-  response.trailers.add_validated("grpc-message", grpc::encode_status_message(error.message()));
+  response.headers.add_validated("content-type", is_grpc ? "application/grpc" : grpc_web_type);
+  http::Headers& fields = is_grpc ? response.trailers : response.headers;
+  fields.add_validated("grpc-status", grpc::status_text(code));
+  fields.add_validated("grpc-message", grpc::encode_status_message(error.message()));
   return response;
 }
 

@@ -44,6 +44,11 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   std::optional<Error> last_error;
   int error_status = 0;
   bool is_grpc = false;
+  /// The content type for the gateway's own errors, if the route converts this gRPC-Web call. A literal.
+  std::string_view grpc_web_type;
+  /// The client's Upgrade header, unless it asks for a WebSocket, and whether the route passes it on.
+  std::string upgrade;
+  bool passes_upgrade = false;
   /// Whether the peer's X-Forwarded-* headers are trusted.
   bool from_trusted_proxy = false;
   /// Applied in order to the upstream's headers, after the gateway has written its own forwarding headers.
@@ -51,6 +56,8 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   /// Released with the context, while the members above are still valid.
   std::vector<std::shared_ptr<const void>> kept;
 
+  /// Whether errors are sent as grpc-status.
+  bool expects_grpc_status() const { return is_grpc || !grpc_web_type.empty(); }
   /// Keeps a permit or the like until the response body ends.
   void keep(std::shared_ptr<const void> object) { kept.push_back(std::move(object)); }
   /// The target as the client sent it.

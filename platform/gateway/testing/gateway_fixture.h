@@ -104,6 +104,12 @@ void with_gateway(FixtureBody body, unsigned workers = 1);
 /// Why a gateway refuses this `gateway` section; empty if it is valid. Call it outside with_gateway().
 std::string refusal_of(std::string_view yaml);
 
+inline http::Headers headers_of(std::initializer_list<http::Headers::Field> fields) {
+  http::Headers headers;
+  for (const auto& [name, value] : fields) headers.add_validated(name, value);
+  return headers;
+}
+
 /// Echoes the request line.
 Task<http::Response> echo_request_line(http::Request request);
 

@@ -39,9 +39,11 @@ Result<> normalize_trusted_headers(std::vector<std::string>& names) {
 /// Only a trusted proxy can send these headers, so without one, a rule on them never applies.
 void warn_of_rules_on_forwarding_headers(Fields& fields, const std::vector<Route>& routes) {
   for (std::size_t i = 0; i < routes.size(); ++i) {
-    for (const auto& [name, value] : routes[i].match_headers) {
-      if (is_forwarding_header(name))
-        fields.warn(fmt::format("routes[{}] never matches, because {} needs trusted_proxies", i, name));
+    for (const auto* conditions : {&routes[i].match_headers, &routes[i].match_headers_regex}) {
+      for (const auto& [name, value] : *conditions) {
+        if (is_forwarding_header(name))
+          fields.warn(fmt::format("routes[{}] never matches, because {} needs trusted_proxies", i, name));
+      }
     }
   }
 }

@@ -2,6 +2,7 @@
 //
 // The settings of the listeners, the redirect to HTTPS, and routes that only some listeners serve.
 #include <algorithm>
+#include <set>
 
 #include "platform/gateway/listener_keys.h"
 #include "platform/gateway/routing/path.h"
@@ -81,9 +82,11 @@ Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
   const auto& names = route.settings.get<RouteListenerKeys>().names;
   if (!names) return nullptr;
   for (const std::string& name : *names) {
-    // A dry run leaves out the keys that have references.
-    if (name == kMainListener || setup.settings<ListenerKeys>().listeners.contains(name) ||
-        setup.settings<DryRun>().is_on)
+    const auto& listeners = setup.settings<ListenerKeys>().listeners;
+    if (listeners.contains(name) && listeners.at(name).tcp)
+      return fail(invalid_field("listeners", fmt::format("{} serves only tcp_routes; name an HTTP listener", name)));
+    if (name == kMainListener || listeners.contains(name) ||
+        setup.settings<DryRun>().unknown_keys.contains("listeners"))
       continue;
     return fail(invalid_field(
         "listeners",
@@ -94,9 +97,15 @@ Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
 
 }  // namespace
 
+bool is_served_on(const Route& route, std::string_view listener) {
+  const auto& names = route.settings.get<RouteListenerKeys>().names;
+  return !names || std::ranges::count(*names, listener) > 0;
+}
+
 void ListenerSettings::declare(Fields& fields) {
   fields.required("address", address, "Such as `0.0.0.0:80` or `[::]:80`.");
   fields.add("tls", tls, "Serves HTTPS, with the settings of the main listener.");
+  fields.add("tcp", tcp, "Serves `tcp_routes` instead of HTTP.");
   fields.add("redirect_to_https", redirect_to_https,
              "Answers every request with a redirect, except ACME's challenges.");
   add_in_range(fields, "https_port", https_port, 1, 65'535, "The port in that redirect.");
@@ -108,6 +117,8 @@ Result<> ListenerSettings::validate() const {
     failed.refuse("address", "expected host:port; only the main listener can be a Unix domain socket");
   if (tls && redirect_to_https)
     failed.refuse("redirect_to_https", "this listener serves HTTPS; remove one of the keys");
+  if (tcp && (tls || redirect_to_https))
+    failed.refuse("tcp", "such a listener passes bytes on unread, also TLS; remove tls and redirect_to_https");
   return failed.result();
 }
 
@@ -128,6 +139,11 @@ void ListenerKeys::declare(Fields& fields) {
     fields.refuse("listeners", "main is the listener from --listen; choose another name");
   if (listeners.size() > kMaxListeners)
     fields.refuse("listeners", fmt::format("at most {} are allowed", kMaxListeners));
+  std::set<net::HostPort> taken;
+  for (const auto& [name, listener] : listeners) {
+    if (listener.address.port != 0 && !taken.insert(listener.address).second)
+      fields.refuse("listeners", fmt::format("{} has the address of another listener; give each its own port", name));
+  }
   fields.add("proxy_protocol", proxy_protocol, "Takes the client's address from a PROXY header, version 1 or 2.");
 }
 

@@ -3,10 +3,11 @@
 add_executable(grpc_web_server web_server.cc)
 target_link_libraries(grpc_web_server PRIVATE skerry::grpc_testing)
 skerry_use_pch(grpc_web_server)
-foreach(client node browser)
+foreach(client node browser gateway)
   add_test(NAME conformance.grpc_web.${client}
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/web_test.py
-      $<TARGET_FILE:grpc_web_server> $<TARGET_FILE:protobuf::protoc> ${client})
+      $<TARGET_FILE:grpc_web_server> $<TARGET_FILE:protobuf::protoc> ${client}
+      $<$<STREQUAL:${client},gateway>:$<TARGET_FILE:skerry>> COMMAND_EXPAND_LISTS)
   set_tests_properties(conformance.grpc_web.${client} PROPERTIES TIMEOUT 300 SKIP_RETURN_CODE 77)
 endforeach()
 

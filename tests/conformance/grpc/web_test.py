@@ -4,6 +4,7 @@
 
     web_test.py fetch                               # once, by npm, into build/grpc-web
     web_test.py SERVER_PROGRAM PROTOC node|browser
+    web_test.py SERVER_PROGRAM PROTOC gateway SKERRY   # Node's gRPC-Web, which the gateway converts to gRPC
 
 Ends with 77, which ctest reports as skipped, where the packages, Node or Chromium are not there.
 """
@@ -19,7 +20,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 sys.path[:0] = [str(ROOT / "tests/e2e"), str(ROOT / "tests/support")]
 import chromium  # noqa: E402
-from processes import listening  # noqa: E402
+from processes import Process, listening  # noqa: E402
 
 FETCHED = ROOT / "build" / "grpc-web"
 SKIPPED = 77
@@ -60,10 +61,19 @@ def check_browser(port):
             assert page.evaluate(f"callAll('http://{host}:{port}')") == "ok"
 
 
+def check_gateway(skerry, port, folder):
+    route = f"{{path_prefix: /, url: 'http://127.0.0.1:{port}', protocol: http2, grpc_web: true}}"
+    (folder / "skerry.yaml").write_text(f"gateway: {{routes: [{route}]}}", encoding="utf-8")
+    with Process([skerry, "gateway", str(folder / "skerry.yaml"), "--etcd", "none", "--otlp", "none", "--listen",
+                  "127.0.0.1:0"], folder / "gateway.log") as gateway:
+        url = gateway.wait_for(r"gateway (http://[\d.:]+),")[1]
+        subprocess.run(["node", "node.js", url, "converted"], cwd=folder, check=True, timeout=LIMIT_SECONDS)
+
+
 def main():
     if sys.argv[1:] == ["fetch"]:
         return fetch()
-    program, protoc, client = sys.argv[1:]
+    program, protoc, client = sys.argv[1:4]
     there = chromium.program() if client == "browser" else shutil.which("node")
     if not there or not (FETCHED / "node_modules").is_dir():
         print(f"skipped: {client} or its packages are not there: ./dev conformance grpc fetches these")
@@ -74,6 +84,8 @@ def main():
         with listening([program, folder], limit=LIMIT_SECONDS) as port:
             if client == "browser":
                 check_browser(port)
+            elif client == "gateway":
+                check_gateway(sys.argv[4], port, folder)
             else:
                 subprocess.run(["node", "node.js", f"http://127.0.0.1:{port}"], cwd=folder, check=True,
                                timeout=LIMIT_SECONDS)

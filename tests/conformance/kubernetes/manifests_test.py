@@ -279,6 +279,17 @@ triggers: [{name: t, topic: t, url: 'http://localhost:3000/t'}]""" + self.LOCAL_
                          ["gateway.routes[1].url", "platform.redis"])
         self.assertNotIn("hunter2", deployed.done.stderr)
 
+    def test_a_tcp_route_reaches_a_plain_command_through_its_service(self) -> None:
+        deployed = self.deploy("""
+gateway:
+  listeners: {a: {address: '0.0.0.0:1', tcp: true}, b: {address: '0.0.0.0:2', tcp: true}}
+  tcp_routes: [{listener: a, service: sso}, {listener: b, service: idle}]""" + self.LOCAL_SERVICES)
+        self.assertEqual(deployed.project("skerry-gateway")["gateway"]["tcp_routes"][0],
+                         {"listener": "a", "url": "tcp://sso.default.svc:80"})
+        self.assertEqual(re.findall(r"a TCP route cannot reach (\w+)", deployed.done.stderr), ["idle"])
+        self.assert_refused("gateway: {tcp_routes: [{listener: typo, service: sso}]}" + self.LOCAL_SERVICES,
+                            "there is no listener")
+
     def test_the_pods_get_the_time_that_their_requests_need(self) -> None:
         deployed = self.deploy("""
             gateway: {routes: [{path_prefix: /, url: '${URL}', deadline_ms: 120000}]}

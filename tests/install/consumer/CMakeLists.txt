@@ -13,3 +13,9 @@ skerry_proto_library(greeter_proto PROTOS greeter.proto GRPC CONTRACT greeter.pr
 add_executable(greeter greeter.cc)
 target_link_libraries(greeter PRIVATE greeter_proto skerry::service)
 skerry_check_lifetimes(greeter)
+
+# install_test.py adds the example's source.
+if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/own_gateway.cc)
+  add_executable(own_gateway own_gateway.cc)
+  target_link_libraries(own_gateway PRIVATE skerry::gateway)
+endif()

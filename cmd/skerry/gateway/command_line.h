@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The command line of `skerry gateway`, and of a user's gateway program.
+#pragma once
+
+#include <CLI/App.hpp>
+
+#include "cmd/skerry/gateway/gateway_command.h"
+
+namespace skerry::cmd {
+
+class GatewayCommandLine {
+ public:
+  /// Adds the flags and subcommands. `command` must outlive this.
+  explicit GatewayCommandLine(CLI::App& command, platform::gateway::Sections settings = {});
+  GatewayCommandLine(const GatewayCommandLine&) = delete;
+  GatewayCommandLine& operator=(const GatewayCommandLine&) = delete;
+
+  /// Call it after parsing. Returns the exit code.
+  int run() const;
+
+ private:
+  CLI::App& command_;
+  GatewayCommand options_;
+  ExplainCommand explain_;
+};
+
+}  // namespace skerry::cmd
