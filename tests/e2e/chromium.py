@@ -11,6 +11,7 @@ One thread uses a browser: what it reports is read while an answer is waited for
 """
 
 import base64
+import contextlib
 import json
 import os
 import pathlib
@@ -114,6 +115,9 @@ class Page:
     def __init__(self, browser, session):
         self.session = session
         self.problems = []
+        self.requested = []
+        self.frames = []
+        self._loads = 0
         self._browser = browser
 
     def _send(self, method, **parameters):
@@ -134,6 +138,27 @@ class Page:
         elif method == "Log.entryAdded" and parameters["entry"]["level"] == "error":
             entry = parameters["entry"]
             self.problems.append(f"{entry['text']} {entry.get('url', '')}")
+        elif method == "Page.loadEventFired":
+            self._loads += 1
+        elif method == "Network.requestWillBeSent":
+            self.requested.append(parameters["request"]["url"])
+        elif method == "Network.webSocketCreated":
+            self.requested.append(parameters["url"])
+        elif method == "Network.webSocketFrameReceived":
+            self.frames.append(parameters["response"]["payloadData"])
+
+    def watch_network(self) -> None:
+        """From now on, `requested` gets the URL of every request, redirect and WebSocket, and `frames` what arrives
+        on the WebSockets."""
+        self._send("Network.enable")
+
+    @contextlib.contextmanager
+    def loading(self):
+        """Waits at the end of the block until another document has loaded, with its assets."""
+        before = self._loads
+        yield
+        # Any command reads the events, and this one does not fail while the document is being replaced.
+        self.wait_for("the next page", lambda: self._browser.send("Browser.getVersion") and self._loads > before)
 
     def go_to(self, url):
         answer = self._send("Page.navigate", url=url)
