@@ -99,7 +99,7 @@ std::shared_ptr<const TcpRoute> make_tcp_route(Setup& setup, const TcpRouteSetti
 }  // namespace
 
 Result<std::shared_ptr<const TcpRoutes>> TcpRoutes::of(Setup& setup) {
-  const auto routes = std::make_shared<TcpRoutes>();
+  auto routes = std::make_shared<TcpRoutes>();
   std::set<std::string_view> names;
   for (const TcpRouteSettings& settings : setup.settings<TcpKeys>().routes) {
     Result<> added = check_listener_of(setup, settings);
