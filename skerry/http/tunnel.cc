@@ -2,6 +2,7 @@
 #include "skerry/http/tunnel.h"
 
 #include <algorithm>
+#include <cerrno>
 
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -41,21 +42,18 @@ class TunnelEnd final : public internal::ConnectionProtocol {
   }
   bool wants_bytes() const override { return other_ != nullptr && other_->connection_.has_room(kMaxTunnelBytes); }
   void on_written() override {
-    if (is_cut_off_) return connection_.close_now();
-    if (other_ == nullptr) return;
-    other_->connection_.resume_reading();
-    pass_on_end();
+    finish_if_flushed();
+    if (other_ != nullptr) other_->connection_.resume_reading();
   }
   /// Bytes received here and not yet written at the other end.
   std::size_t buffered_bytes() const override { return other_ != nullptr ? other_->connection_.unwritten_bytes() : 0; }
   bool on_peer_closed() override {
     if (!is_transparent_ || other_ == nullptr) return true;
     has_ended_ = true;
+    other_->finish(Ending::kHalfClose);
     if (other_->has_ended_) {
       other_->connection_.close_after_flush();
       connection_.close_after_flush();
-    } else {
-      other_->pass_on_end();
     }
     return false;
   }
@@ -75,28 +73,38 @@ class TunnelEnd final : public internal::ConnectionProtocol {
     other.other_ = nullptr;
     const bool is_complete = has_ended_ && other.has_ended_ && connection_.unwritten_bytes() == 0;
     if (!is_transparent_ || is_complete) return other.connection_.close_after_flush();
+    if (connection_.read_errno() == EPROTO) {
+      // Many programs close TLS without close_notify. A reset would discard the end of what they have sent, so the
+      // other side just ends in the same way.
+      return other.connection_.stream().tls() ? other.finish(Ending::kClose) : other.connection_.close_after_flush();
+    }
     connection_.stream().reset_on_close();
     other.cut_off();
   }
 
  private:
+  enum class Ending : std::uint8_t { kNone, kHalfClose, kClose };
+
   /// Resets the connection after its output, so that its peer does not take what it has for complete.
   void cut_off() {
-    is_cut_off_ = true;
     connection_.stream().reset_on_close();
-    if (connection_.unwritten_bytes() == 0) connection_.close_now();
+    finish(Ending::kClose);
   }
-
-  /// Half-closes this end once all that the other has received is written.
-  void pass_on_end() {
-    if (other_->has_ended_ && connection_.unwritten_bytes() == 0 && !connection_.is_closing())
-      connection_.stream().shutdown_write();
+  void finish(Ending ending) {
+    ending_ = std::max(ending_, ending);
+    finish_if_flushed();
+  }
+  void finish_if_flushed() {
+    if (ending_ == Ending::kNone || connection_.unwritten_bytes() > 0) return;
+    if (std::exchange(ending_, Ending::kNone) == Ending::kClose) return connection_.close_now();
+    connection_.stream().shutdown_write();
   }
 
   Connection& connection_;
   const bool is_transparent_;
   bool has_ended_ = false;
-  bool is_cut_off_ = false;
+  /// What happens once the output is written.
+  Ending ending_ = Ending::kNone;
   TunnelEnd* other_ = nullptr;
   std::chrono::milliseconds max_silence_{0};
   TimePoint heard_;

@@ -331,5 +331,23 @@ TEST(GatewayAuthSettings, mistakes_are_refused_without_quoting_secrets) {
 }
 
 }  // namespace
+TEST_F(GatewayAuth, a_write_with_a_token_in_its_query_invalidates_the_cache) {
+  const std::string yaml = R"(
+auth: {main: {jwt: {issuer: "http://issuer", audience: shop}, timeout: 100s, also_from: {query: access_token}}}
+routes: [{path: /, service: public, auth: main, cache: {share_public: true}}])";
+  run("routes: []", [&]() -> Task<> {
+    co_await f->serve("public", [](http::Request) -> Task<http::Response> {
+      http::Response response = http::text("a");
+      co_await response.headers.set("cache-control", "public, max-age=600");
+      co_return std::move(response);
+    });
+    co_await f->reload_yaml(yaml);
+    const std::string target = "/?access_token=" + auth::FakeIssuer::token(issuer.key, {.subject = "ann"});
+    co_await expect(200, target);
+    EXPECT_TRUE((co_await expect(200, target)).header("cache-status").contains("hit"));
+    EXPECT_EQ((co_await f->ask("POST", target)).status, 200);
+    EXPECT_FALSE((co_await expect(200, target)).header("cache-status").contains("hit"));
+  });
+}
 
 }  // namespace skerry::platform::gateway

@@ -187,6 +187,9 @@ class InvalidationStage final : public Stage {
     http::Response response = co_await next(context);
     if (response.status >= 400 || is_grpc(response.headers)) co_return std::move(response);
     store_->invalidate(resource);
+    // Authentication may have taken a token out of the query, as it does before a response is stored.
+    if (const std::string stored = cache_resource(authority, context->client_target()); stored != resource)
+      store_->invalidate(stored);
     for (const auto [name, value] : response.headers) {
       if (name != "location" && name != "content-location") continue;
       const Result<http::Uri> base = http::Uri::parse("http://" + resource);

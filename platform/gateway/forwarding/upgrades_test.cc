@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/testing/certificate_authority.h"
 
 namespace skerry::platform::gateway {
 namespace upgrades_test {
@@ -72,6 +73,33 @@ TEST(GatewayUpgrades, a_side_may_pause_its_reading_and_a_break_never_looks_like_
       sides[sender]->stream().reset_on_close();
       sides[sender].reset();
       EXPECT_FALSE(co_await net::read_some(receiver, chunk).result()) << sender;
+    }
+  });
+}
+
+TEST(GatewayUpgrades, a_tls_client_may_end_with_or_without_close_notify) {
+  const skerry::testing::CertificateAuthority authority("servers");
+  with_gateway([&](Fixture* f) -> Task<> {
+    f->base.server.tls = co_await net::TlsServer::make({.certificates = {authority.issue({.names = {"h"}})}});
+    const auto server = co_await start_before_server(f, "upgrades: [tcp]");
+    const auto tls = co_await net::TlsClient::make({.ca = authority.certificate(), .protocols = {"http/1.1"}});
+    for (const bool notifies : {true, false}) {
+      std::unique_ptr<net::Stream> plain = co_await net::connect(f->address);
+      net::Stream* below = plain.get();
+      RawConnection client(co_await tls->connect(std::move(plain), "h"));
+      co_await client.send(offer_of("tcp"));
+      const auto upstream = co_await server->accept();
+      (void)co_await upstream->request();
+      co_await upstream->send("HTTP/1.1 101 Switching\r\nconnection: upgrade\r\nupgrade: tcp\r\n\r\n");
+      (void)co_await client.receive_through("\r\n\r\n");
+      co_await client.send("all");
+      (notifies ? &client.stream() : below)->shutdown_write();
+      // Unlike receive_to_end(), these reads fail on a reset or a missing close_notify.
+      std::array<char, 16> buffer;
+      EXPECT_EQ(co_await net::read_some(upstream->stream(), buffer), 3U);
+      EXPECT_EQ(co_await net::read_some(upstream->stream(), buffer), 0U);
+      upstream->shutdown_write();
+      if (notifies) EXPECT_EQ(co_await net::read_some(client.stream(), buffer), 0U);
     }
   });
 }

@@ -112,6 +112,7 @@ bool Connection::handle_read(const net::IoResult& result, std::span<const char> 
       return !lingering_ && (closing_ || !protocol_->on_peer_closed());
     default:
       failure_ = stream_->failure(result, "read");
+      read_errno_ = result.error;
       return false;
   }
 }

@@ -130,6 +130,8 @@ class Connection final {
   void set_write_timeout(std::chrono::milliseconds timeout) { write_timeout_ = timeout; }
   /// Whether the write timeout closed the connection.
   bool write_timed_out() const { return write_timed_out_; }
+  /// Of the read that ended the connection, or 0. EPROTO if TLS ended without close_notify.
+  int read_errno() const { return read_errno_; }
   /// UNAVAILABLE with this message and the read error, if any.
   Error broken(std::string_view message) const;
   void resume_reading() {
@@ -227,6 +229,7 @@ class Connection final {
   bool write_timed_out_ = false;
   Timer timer_;
   std::optional<Error> failure_;
+  int read_errno_ = 0;
   TimePoint deadline_ = kNever;
   TimePoint write_deadline_ = kNever;
   TimePoint end_ = kNever;
