@@ -40,6 +40,8 @@ constexpr std::chrono::milliseconds kFilePollInterval{250};
 /// How long a starting gateway waits for the registry before it uses its copy of the document.
 constexpr std::chrono::seconds kCopyDelay{3};
 constexpr std::chrono::seconds kPollIntervalWithoutBus{30};
+/// A worker can destroy the settings of this many without a noticeable delay.
+constexpr std::size_t kFewRoutes = 100;
 
 /// Changes when the file is written, touched or replaced, also behind a symbolic link. Empty for a missing file or a
 /// pipe.
@@ -394,7 +396,8 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
     replaced.clear();
     settings.routes = {};
   };
-  (void)co_await blocking(discard).result();
+  // Otherwise the new state is reported in the same turn in which it takes effect.
+  if (settings.routes.size() > kFewRoutes) (void)co_await blocking(discard).result();
 }
 
 Task<> LiveGateway::set_supervised(std::shared_ptr<const SupervisedServices> services) {
