@@ -101,7 +101,7 @@ class Ipv4(standalone.Standalone):
 
     def check_dashboard(self):
         self.expect("the dashboard sees the services", lambda: dict.fromkeys(SERVICES, {"ready"}) == {
-            one["name"]: {instance["health"] for instance in one["instances"]}
+            one["name"]: {instance.get("health") for instance in one["instances"]}
             for one in self.ask("dashboard", "/api/registry/services")["services"] if one["name"] != "triggers"})
         self.assertIn("/api/orders", str(self.ask("dashboard", "/api/gateway/routes")))
         self.assertIn("order", self.ask("dashboard", "/api/services")["data"])
