@@ -5,6 +5,7 @@ import { timeZoneName } from "./model/format";
 import { kPages } from "./pages/pages";
 import { Header } from "./parts/header";
 import { UnknownPage } from "./parts/notice";
+import { ChosenRange } from "./parts/range_picker";
 import { SignIn, SignOut, useSession } from "./parts/sign_in";
 
 export function App() {
@@ -33,7 +34,9 @@ export function App() {
       </a>
       <Header pages={kPages} current={entry?.under ?? entry?.name} />
       <main id="main" ref={main} tabIndex={-1}>
-        {mustSignIn ? <SignIn onDone={setSession} /> : session !== null && <Page address={address} />}
+        <ChosenRange.Provider value={address.range}>
+          {mustSignIn ? <SignIn onDone={setSession} /> : session !== null && <Page address={address} />}
+        </ChosenRange.Provider>
       </main>
       <footer class="bottom">
         Times are in {timeZoneName()}.{session?.signed_in && <SignOut session={session} onDone={setSession} />}

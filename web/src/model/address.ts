@@ -7,7 +7,10 @@
 //   #/services, #/services/{name}
 //   #/logs?service=&level=&trace=
 //   #/traces?service=&errors=1, #/trace/{id}
+//   #/metrics?metric=&by=&where=, #/metrics?query=, #/boards/{name}, #/alerts, #/alerts/{id}
 //   #/events, #/queues, #/sagas, #/jobs, #/config, #/gateway, #/api, #/changes, #/search?q=
+//
+// Any of them may have a time range (time_range.ts).
 
 export interface Address {
   /** The first segment: "services". Empty for the overview. */

@@ -27,7 +27,7 @@ describe("logs", () => {
     ({ service, time: new Date(milliseconds).toISOString(), instance: "", message: "m" }) as LogLine;
 
   test("have an address for every filter", () => {
-    const query = { ...kAllLogs, service: "a&b", level: "error", text: 'x="y z"', since: "1h", hide: ["c,d", "e"] };
+    const query = { ...kAllLogs, service: "a&b", level: "error", text: 'x="y z"', hide: ["c,d", "e"] };
     expect(logQueryOf(parseAddress(logsHash(query)).params)).toEqual(query);
     expect(logsHash({})).toBe("#/logs");
   });

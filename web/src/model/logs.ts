@@ -29,21 +29,15 @@ export interface LogQuery {
   text: string;
   trace: string;
   span: string;
-  /** Either a duration before now, or RFC 3339 times. */
-  since: string;
-  from: string;
-  to: string;
   /** Services that are left out while `service` is empty. */
   hide: string[];
 }
 
 export const kLogPageLines = 200;
 export const kLogLevels = ["debug", "info", "warning", "error", "fatal"];
-export const kLogPeriods = ["5m", "15m", "1h", "6h", "24h", "7d"];
 
 export function logQueryOf(params: URLSearchParams): LogQuery {
   const get = (name: string) => params.get(name) ?? "";
-  const [from, to] = [get("from"), get("to")];
   return {
     service: get("service"),
     instance: get("instance"),
@@ -51,9 +45,6 @@ export function logQueryOf(params: URLSearchParams): LogQuery {
     text: get("text"),
     trace: get("trace"),
     span: get("span"),
-    since: from === "" && to === "" ? get("since") : "",
-    from,
-    to,
     hide: params.getAll("hide"),
   };
 }
@@ -78,9 +69,6 @@ export function logFilters(query: LogQuery, services: string[]): Record<string, 
     field: pairs,
     trace_id: query.trace,
     span_id: query.span,
-    since: query.since,
-    from: query.from,
-    to: query.to,
   };
 }
 

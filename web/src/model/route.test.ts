@@ -8,14 +8,14 @@ describe("routes", () => {
   });
 
   test("of a search say all that was asked, and only what is not the default", () => {
-    const query: Query = { service: "a&b ü", operation: "GET /x?y=#", minDuration: "5ms", lookback: "6h", limit: 50, errorsOnly: true, text: 'a=b "c d"', status: "4xx", internal: true };
+    const query: Query = { service: "a&b ü", operation: "GET /x?y=#", minDuration: "5ms", limit: 50, errorsOnly: true, text: 'a=b "c d"', status: "4xx", internal: true };
     expect(parseRoute(tracesHash(query))).toEqual({ page: "traces", query });
     expect(tracesHash(kDefaultQuery)).toBe("#/traces");
     expect(parseRoute("#/traces")).toEqual({ page: "traces", query: kDefaultQuery });
   });
 
   test("of a search fall back to the default where a link asks for nonsense", () => {
-    expect(parseRoute("#/traces?limit=1e9&lookback=forever&minDuration=soon&operation=x")).toEqual({
+    expect(parseRoute("#/traces?limit=1e9&minDuration=soon&operation=x")).toEqual({
       page: "traces",
       query: kDefaultQuery,
     });

@@ -10,7 +10,6 @@ export interface Query {
   operation: string;
   /** As the API takes it ("5ms"), or empty. */
   minDuration: string;
-  lookback: string;
   limit: number;
   /** Only traces with a failed span, whatever came of it. */
   errorsOnly: boolean;
@@ -31,14 +30,12 @@ export type Route =
   | { page: "trace"; id: string; view: TraceView }
   | { page: "unknown"; hash: string };
 
-export const kLookbacks = ["5m", "15m", "1h", "6h", "24h", "48h", "7d"] as const;
 export const kLimits = [20, 50, 100, 200] as const;
 
 export const kDefaultQuery: Query = {
   service: "",
   operation: "",
   minDuration: "",
-  lookback: "1h",
   limit: 20,
   errorsOnly: false,
   text: "",
@@ -47,14 +44,12 @@ export const kDefaultQuery: Query = {
 };
 
 function queryOf(params: URLSearchParams): Query {
-  const lookback = params.get("lookback") ?? "";
   const limit = Number(params.get("limit"));
   const service = params.get("service") ?? "";
   return {
     service,
     operation: service === "" ? "" : (params.get("operation") ?? ""),
     minDuration: normalizeDuration(params.get("minDuration") ?? "") ?? "",
-    lookback: (kLookbacks as readonly string[]).includes(lookback) ? lookback : kDefaultQuery.lookback,
     limit: (kLimits as readonly number[]).includes(limit) ? limit : kDefaultQuery.limit,
     errorsOnly: params.get("errors") === "1",
     text: params.get("text") ?? "",
@@ -97,7 +92,6 @@ export function tracesHash(query: Query): string {
   if (query.service !== "") params.set("service", query.service);
   if (query.service !== "" && query.operation !== "") params.set("operation", query.operation);
   if (query.minDuration !== "") params.set("minDuration", query.minDuration);
-  if (query.lookback !== kDefaultQuery.lookback) params.set("lookback", query.lookback);
   if (query.limit !== kDefaultQuery.limit) params.set("limit", String(query.limit));
   if (query.errorsOnly) params.set("errors", "1");
   if (query.text !== "") params.set("text", query.text);

@@ -3,6 +3,7 @@
 // One line of the list of traces: the JSON of /api/requests, and the words for it.
 import type { Query } from "./route";
 import { parseTerms, withRepeatedParams } from "./search_terms";
+import { rangeParams, type TimeRange } from "./time_range";
 
 export interface NotableSpan {
   span_id: string;
@@ -61,7 +62,7 @@ export interface Order {
 
 export const kNewestFirst: Order = { key: "startTime", descending: true };
 
-export function requestsPath(query: Query): string {
+export function requestsPath(query: Query, range: TimeRange): string {
   const { texts, pairs } = parseTerms(query.text);
   return withRepeatedParams("/api/requests", {
     internal: query.internal ? "true" : "",
@@ -72,7 +73,7 @@ export function requestsPath(query: Query): string {
     status: query.status,
     text: texts,
     attribute: pairs,
-    since: query.lookback,
+    ...rangeParams(range),
     limit: String(query.limit),
   });
 }

@@ -1,31 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "preact/hooks";
+import { useContext } from "preact/hooks";
 import { useApi } from "../hooks";
 import type { Address } from "../model/address";
-import { formatClock, formatDay } from "../model/format";
-import { kLogLevels, kLogPeriods, logQueryOf, logsHash, type LogQuery } from "../model/logs";
+import { kLogLevels, logQueryOf, logsHash, type LogQuery } from "../model/logs";
 import { traceHash, traceIdOf } from "../model/route";
 import { Choice, TermsField, useDraft } from "../parts/fields";
 import { PageHead } from "../parts/live";
 import { LogView } from "../parts/log_view";
 import { Loading } from "../parts/notice";
+import { ChosenRange, RangePicker } from "../parts/range_picker";
 
 const kServicesRefreshMs = 5000;
-const kCustom = "custom";
 
 export function LogsPage({ address }: { address: Address }) {
   const query = logQueryOf(address.params);
+  const chosen = useContext(ChosenRange);
+  // A trace has its own time.
+  const range = query.trace === "" ? chosen : null;
   const known = useApi<{ services: { name: string }[] }>("/api/logs/services", kServicesRefreshMs);
   const services = (known.data?.services ?? []).map(({ name }) => name).sort();
   return (
     <>
-      <PageHead title="Logs" />
+      <PageHead title="Logs" actions={query.trace === "" && <RangePicker fallback="" />} />
       <LogForm query={query} services={services} />
       <OtherFilters query={query} />
       {known.loading && query.hide.length > 0 ? (
         <Loading what="log lines" />
       ) : (
-        <LogView key={logsHash(query)} query={query} services={services} />
+        <LogView key={address.hash} query={query} range={range} services={services} />
       )}
     </>
   );
@@ -34,16 +36,10 @@ export function LogsPage({ address }: { address: Address }) {
 function LogForm({ query, services }: { query: LogQuery; services: string[] }) {
   const [text, setText] = useDraft(query.text);
   const [trace, setTrace] = useDraft(query.trace);
-  const [wantsTimes, setWantsTimes] = useState(false);
-  const hasTimes = wantsTimes || query.from !== "" || query.to !== "";
   const traceId = trace.trim() === "" ? "" : traceIdOf(trace);
   const search = (change: Partial<LogQuery>) => {
     if (traceId === null) return;
     location.hash = logsHash({ ...query, text, trace: traceId, span: traceId === query.trace ? query.span : "", ...change });
-  };
-  const choosePeriod = (period: string) => {
-    setWantsTimes(period === kCustom);
-    search(period === kCustom ? { since: "" } : { since: period, from: "", to: "" });
   };
   const submit = (event: Event) => {
     event.preventDefault();
@@ -54,17 +50,6 @@ function LogForm({ query, services }: { query: LogQuery; services: string[] }) {
       <TermsField value={text} placeholder={'timeout "payment failed" order_id=o1'} onInput={setText} />
       <Choice label="Service" value={query.service} options={services} all="All" onChange={(service) => search({ service, instance: "" })} />
       <Choice label="Lowest level" narrow value={query.level} options={kLogLevels} all="All" onChange={(level) => search({ level })} />
-      <Choice
-        label="Within the last"
-        narrow
-        value={hasTimes ? kCustom : query.since}
-        options={[...kLogPeriods, kCustom]}
-        names={{ [kCustom]: "From … to" }}
-        all="Any time"
-        onChange={choosePeriod}
-      />
-      {hasTimes && <TimeField label="From" value={query.from} onChange={(from) => search({ from })} />}
-      {hasTimes && <TimeField label="To" value={query.to} onChange={(to) => search({ to })} />}
       <label class="field">
         <span>Trace ID</span>
         <input name="trace" value={trace} autocomplete="off" aria-invalid={traceId === null} onInput={(event) => setTrace(event.currentTarget.value)} />
@@ -78,32 +63,6 @@ function LogForm({ query, services }: { query: LogQuery; services: string[] }) {
         Search
       </button>
     </form>
-  );
-}
-
-/** Edits an RFC 3339 time in the browser's time zone. */
-function TimeField({ label, value, onChange }: { label: string; value: string; onChange: (value: string) => void }) {
-  const at = Date.parse(value);
-  const change = (typed: string) => {
-    const time = new Date(typed);
-    // A year that is still being typed is no filter yet.
-    if (typed === "") onChange("");
-    else if (time.getFullYear() >= 1970 && time.getFullYear() < 2200) onChange(time.toISOString());
-  };
-  return (
-    <label class="field time">
-      <span>{label}</span>
-      <input
-        type="datetime-local"
-        step="1"
-        name={label.toLowerCase()}
-        defaultValue={Number.isNaN(at) ? "" : `${formatDay(at)}T${formatClock(at).slice(0, 8)}`}
-        ref={(input) => {
-          if (input && input !== document.activeElement) input.value = input.defaultValue;
-        }}
-        onChange={(event) => change(event.currentTarget.value)}
-      />
-    </label>
   );
 }
 

@@ -4,26 +4,30 @@ import { fetchServices } from "../api";
 import { useNow, usePolled } from "../hooks";
 import { plural } from "../model/format";
 import { steadily } from "../model/poller";
-import { kDefaultQuery, kLookbacks, tracesHash, type Query } from "../model/route";
+import { kDefaultQuery, tracesHash, type Query } from "../model/route";
 import { kNewestFirst, requestsPath, sortSummaries, summariesOf, type Order, type RequestPage } from "../model/summary";
+import { withRange } from "../model/time_range";
 import { serviceColors } from "../parts/colors";
 import { DurationPlot } from "../parts/duration_plot";
 import { Live, PageHead } from "../parts/live";
 import { Notice } from "../parts/notice";
 import { MorePages, usePages } from "../parts/paging";
+import { RangePicker, useRange } from "../parts/range_picker";
 import { SearchForm } from "../parts/search_form";
 import { Time } from "../parts/small";
 import { TraceTable } from "../parts/trace_table";
 
 const kServicesRefreshMs = 10_000;
 const kLiveRefreshMs = 2000;
+const kDefaultRange = "1h";
 
 export function TracesPage({ query }: { query: Query }) {
+  const range = useRange(kDefaultRange);
   const [live, setLive] = useState(false);
   const [order, setOrder] = useState<Order>(kNewestFirst);
   const services = usePolled("services", fetchServices, steadily(kServicesRefreshMs));
   const isStoreEmpty = services.data?.length === 0;
-  const found = usePages<RequestPage>(requestsPath(query), { live: live || isStoreEmpty, refreshMs: kLiveRefreshMs });
+  const found = usePages<RequestPage>(requestsPath(query, range), { live: live || isStoreEmpty, refreshMs: kLiveRefreshMs });
   const search = (next: Query) => {
     const hash = tracesHash(next);
     if (hash === tracesHash(query)) found.reload();
@@ -34,7 +38,7 @@ export function TracesPage({ query }: { query: Query }) {
   if (found.data === null && found.error?.failure === "not_found") return <NoList />;
   return (
     <>
-      <PageHead title="Traces" />
+      <PageHead title="Traces" actions={<RangePicker fallback={kDefaultRange} />} />
       <SearchForm query={query} services={services.data ?? []} onSearch={search} live={live} onLive={setLive} busy={found.loading} />
       <Live loaded={found} what="traces" part="trace store">
         {(pages) => (isEmpty(pages) ? none(pages) : <Results pages={pages} query={query} order={order} onOrder={setOrder} />)}
@@ -100,14 +104,14 @@ function NoSpans() {
 }
 
 function NoMatch({ query, last }: { query: Query; last: RequestPage | undefined }) {
-  const longest = kLookbacks.at(-1)!;
+  const week = withRange(tracesHash(query), { since: "7d" });
   const wide = { ...kDefaultQuery, service: query.service };
   return (
     <Notice title="No matching traces">
       <p>
         No {query.internal ? "traces" : "requests"} of {query.service === "" ? "any service" : <strong>{query.service}</strong>}{" "}
         {last?.searched_back_to === undefined ? (
-          `in the last ${query.lookback} match this search.`
+          "in this time range match this search."
         ) : (
           <>
             since <Time at={last.searched_back_to} /> match this search. Older traces have not been searched yet.
@@ -116,7 +120,7 @@ function NoMatch({ query, last }: { query: Query; last: RequestPage | undefined 
       </p>
       <p class="choices">
         {!query.internal && <a href={tracesHash({ ...query, internal: true })}>Include internal traces</a>}
-        {query.lookback !== longest && <a href={tracesHash({ ...query, lookback: longest })}>Search the last 7 days</a>}
+        {location.hash !== week && <a href={week}>Search the last 7 days</a>}
         {tracesHash(query) !== tracesHash(wide) && <a href={tracesHash(wide)}>Clear filters</a>}
       </p>
     </Notice>

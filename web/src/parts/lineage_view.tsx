@@ -4,7 +4,7 @@
 // table, which says the same to whoever cannot use the picture.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { fetchLineage, getAs, type ApiError } from "../api";
-import { usePolled } from "../hooks";
+import { replaceAddress, usePolled } from "../hooks";
 import { ColorBook } from "../model/color";
 import { plural } from "../model/format";
 import type { Lineage } from "../model/lineage";
@@ -126,7 +126,7 @@ function Drawn({ graph, opened }: { graph: LineageGraph; opened: string }) {
   const toggle = (wanted: EventNode) => {
     const next = wanted.key === open ? "" : wanted.key;
     setOpen(next);
-    history.replaceState(null, "", eventsHash(graph.traceId, next));
+    replaceAddress(eventsHash(graph.traceId, next));
   };
   return (
     <section class="lineage" aria-label="Events">

@@ -6,6 +6,7 @@ import { formatClock, formatDay } from "../model/format";
 import { fieldText, keyedLines, logsHash, type LogLine, type LogPage, type LogQuery } from "../model/logs";
 import { traceHash } from "../model/route";
 import { pairTerm, parseTerms, splitAtWords } from "../model/search_terms";
+import { withRange } from "../model/time_range";
 import { serviceColors } from "./colors";
 import { CopyButton, ServiceDot } from "./small";
 
@@ -85,7 +86,7 @@ function LogRow({ line, color, words, query }: { line: LogLine; color?: number; 
 
 function LogDetail({ line, query }: { line: LogLine; query: LogQuery }) {
   const at = Date.parse(line.time);
-  const around = { from: new Date(at - kContextMs).toISOString(), to: new Date(at + kContextMs).toISOString() };
+  const around = { from: at - kContextMs, to: at + kContextMs };
   const fields = [...Object.entries(line.fields), ...Object.entries(line.resource)];
   return (
     <div class="log-detail">
@@ -102,7 +103,7 @@ function LogDetail({ line, query }: { line: LogLine; query: LogQuery }) {
         </tbody>
       </table>
       <p class="log-actions">
-        <a href={logsHash({ service: line.service, ...around })}>Lines around this one</a>
+        <a href={withRange(logsHash({ service: line.service }), around)}>Lines around this one</a>
         {query.service === "" && <a href={logsHash({ ...query, service: line.service })}>Only {line.service}</a>}
         {query.service === "" && <a href={logsHash({ ...query, hide: [...query.hide, line.service] })}>Hide {line.service}</a>}
         <CopyButton value={JSON.stringify(line)} what="the line as JSON" />

@@ -8,6 +8,7 @@ import { getAs } from "../api";
 import { plural } from "../model/format";
 import { floodingService, kLogPageLines, logFilters, logsHash, type LogPage, type LogQuery } from "../model/logs";
 import { withRepeatedParams } from "../model/search_terms";
+import { rangeParams, type TimeRange } from "../model/time_range";
 import "../style/logs.css";
 import { Live } from "./live";
 import { LogList } from "./log_list";
@@ -16,9 +17,9 @@ import { MorePages, usePages } from "./paging";
 const kFollowMs = 1000;
 const kPauseBelowPixels = 300;
 
-export function LogView({ query, services }: { query: LogQuery; services: string[] }) {
+export function LogView({ query, range = null, services }: { query: LogQuery; range?: TimeRange | null; services: string[] }) {
   const [paused, setPaused] = useState(false);
-  const filters = logFilters(query, services);
+  const filters = { ...logFilters(query, services), ...rangeParams(range) };
   // A trace reads best from its beginning.
   const oldestFirst = query.trace !== "";
   const path = withRepeatedParams("/api/logs", { ...filters, order: oldestFirst ? "oldest" : "", limit: `${kLogPageLines}` });
@@ -61,19 +62,21 @@ export function LogView({ query, services }: { query: LogQuery; services: string
         )}
       </p>
       <Live loaded={loaded} what="log lines" part="log store">
-        {(pages) => (count === 0 ? <NoLines query={query} /> : <LogList pages={pages} query={query} onRead={pause} />)}
+        {(pages) => (count === 0 ? <NoLines query={query} range={range} /> : <LogList pages={pages} query={query} onRead={pause} />)}
       </Live>
       <MorePages pages={loaded} label={oldestFirst ? "Later lines" : "Older lines"} onAdd={pause} />
     </section>
   );
 }
 
-function NoLines({ query }: { query: LogQuery }) {
+function NoLines({ query, range }: { query: LogQuery; range: TimeRange | null }) {
   if (query.trace !== "") return <p class="empty">No matching lines were logged in this {query.span === "" ? "trace" : "span"}.</p>;
-  if (logsHash(query) === logsHash({})) return <p class="empty">No lines yet. Whatever a service prints appears here.</p>;
+  if (logsHash(query) === logsHash({})) {
+    return <p class="empty">{range === null ? "No lines yet. Whatever a service prints appears here." : "No lines in this time range."}</p>;
+  }
   return (
     <p class="empty">
-      No lines match. <a href={logsHash({})}>Clear filters</a>
+      No lines match{range !== null && " in this time range"}. <a href={logsHash({})}>Clear filters</a>
     </p>
   );
 }

@@ -2,7 +2,7 @@
 import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { fetchOperations } from "../api";
 import { normalizeDuration } from "../model/format";
-import { kLimits, kLookbacks, type Query } from "../model/route";
+import { kLimits, type Query } from "../model/route";
 import { Check, Choice, TermsField, useDraft } from "./fields";
 
 const kStatuses = ["ok", "refused", "failed", "2xx", "3xx", "4xx", "5xx"];
@@ -68,13 +68,6 @@ export function SearchForm({ query, services, onSearch, live, onLive, busy }: Se
           </span>
         )}
       </label>
-      <Choice
-        label="Within the last"
-        narrow
-        value={query.lookback}
-        options={[...kLookbacks]}
-        onChange={(lookback) => search({ lookback })}
-      />
       <Choice
         label="Page size"
         narrow

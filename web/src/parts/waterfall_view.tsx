@@ -3,6 +3,7 @@
 // The waterfall as a tree grid (WAI-ARIA's pattern of that name): one row is in the tab order, the arrow keys go from
 // there. Enter opens a span's tags and logs below its row.
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { replaceAddress } from "../hooks";
 import { formatDuration } from "../model/format";
 import { traceHash } from "../model/route";
 import type { Span, Trace } from "../model/trace";
@@ -50,7 +51,7 @@ export function WaterfallView({ trace, opened }: { trace: Trace; opened: string 
     const next = toggled(open, span.key);
     setOpen(next);
     setActive(span.key);
-    history.replaceState(null, "", traceHash(trace.id, next.has(span.key) ? span.id : ""));
+    replaceAddress(traceHash(trace.id, next.has(span.key) ? span.id : ""));
   };
   const onKeyDown = (event: KeyboardEvent, row: Row) => {
     if (event.ctrlKey || event.altKey || event.metaKey || event.target !== event.currentTarget) return;
