@@ -114,6 +114,7 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
+  if (upgrader_->handover() == nullptr) terminal_->record_change({"restart"}, "skerry started");
   if (settings_.options.output == "text") terminal_->say("times are in " + local_time_zone());
   if (settings_.watch) co_await race(build_sources(), stop_.wait());
   if (stop_.is_set()) co_return;
@@ -258,6 +259,7 @@ Task<> DevSession::housekeeping() {
 }
 
 Task<> DevSession::stop_everything() {
+  terminal_->record_change({"restart"}, "skerry is stopping");
   manager_.notify("STOPPING=1\nSTATUS=stopping");
   stop_.set();
   if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());

@@ -108,7 +108,8 @@ Task<> Rebuilder::run(Restart restart) {
       const bool was_built = co_await build_if_changed(watched);
       const bool is_stale = co_await needs_restart(watched, was_built);
       if (!is_stale) continue;
-      say(watched, "restarting with the new program");
+      terminal_->note_change({"release", watched.service.name}, watched.service.name,
+                             "restarting with the new program");
       co_await restart(watched.service.name);
     }
   }

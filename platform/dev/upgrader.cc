@@ -79,7 +79,7 @@ void Upgrader::enter(UpgradePhase phase, std::string failure) {
   UpgradeStatus next = *status_.get();
   next.phase = phase;
   next.failure = std::move(failure);
-  if (phase == UpgradePhase::kDone) terminal_->say("upgraded to skerry " + next.version);
+  if (phase == UpgradePhase::kDone) terminal_->note_change({"release"}, {}, "upgraded to skerry " + next.version);
   if (phase == UpgradePhase::kWaiting) terminal_->say("warning: the upgrade waits: " + next.failure);
   if (phase == UpgradePhase::kFailed)
     terminal_->say(fmt::format("the upgrade failed, so skerry {} goes on: {}", next.version, next.failure),

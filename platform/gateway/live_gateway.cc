@@ -386,8 +386,13 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   for (Document* document : changed) {
     replaced.push_back(std::exchange(document->applied, *std::exchange(document->candidate, std::nullopt)));
     document->refusal.clear();
+    const bool is_change = document == &file_ || (*configured_.get() && replaced.back() != document->applied);
     if (document != &file_) configured_.set(true);
-    log::info("gateway configuration applied", {{"source", document->name}});
+    if (!is_change) {
+      log::info("gateway configuration applied", {{"source", document->name}});
+    } else {
+      log::info("gateway configuration applied", {{"source", document->name}, {"change", "routes"}});
+    }
   }
   const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
   if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});

@@ -27,7 +27,7 @@ std::string figures_text(const Figures& figures) {
 }
 
 std::vector<std::string> last_of(std::vector<std::string> lines) {
-  const std::size_t kept = std::min(lines.size(), SupervisedInstance::kKeptLines);
+  const std::size_t kept = std::min(lines.size(), LastLines::kMaxLines);
   lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(kept));
   return lines;
 }
@@ -60,7 +60,7 @@ Task<> Rollout::wait_for_abort() {
 
 void Rollout::note(const std::string& text, Tone tone) {
   status().notes.push_back({dashboard::format_time(system_now()), text});
-  context_.terminal->note(ledger_.status.service, text, tone);
+  context_.terminal->note_change({"release", ledger_.status.service}, ledger_.status.service, text, tone);
 }
 
 Task<> Rollout::run() {
@@ -143,7 +143,11 @@ Task<> Rollout::hold() {
     co_await Error::aborted("no request has reached it, although about {:.0f} should have", due);
   if (!unreadable_.empty()) co_await Error::unavailable("its metrics cannot be read: {}", unreadable_);
   if (!service_.plan().registers_itself) co_return;
-  note(fmt::format("new: {}; old: {}", figures_text(status().new_version), figures_text(status().old_version)));
+  // No change, so it stays out of the timeline.
+  const std::string text =
+      fmt::format("new: {}; old: {}", figures_text(status().new_version), figures_text(status().old_version));
+  status().notes.push_back({dashboard::format_time(system_now()), text});
+  context_.terminal->note(ledger_.status.service, text);
 }
 
 Task<> Rollout::promote() {
@@ -158,7 +162,7 @@ Task<> Rollout::promote() {
   Result<> saved = co_await save_ledger(&context_, promoted).result();
   if (!saved) co_await std::move(saved).error().annotate("cannot record the release");
   ledger_ = std::move(promoted);
-  context_.terminal->note(ledger_.status.service, text);
+  context_.terminal->note_change({"release", ledger_.status.service}, ledger_.status.service, text);
 }
 
 Task<> Rollout::roll_back(std::string reason) {

@@ -383,13 +383,13 @@ void MonitoredInstance::record_exit(const std::string& cause) {
   }
   if (process_.last_run() >= process_.options().restart.healthy) crashes_ = 0;
   if (crashes_++ == 0) crashing_since_ = system_now();
-  const std::vector<std::string> lines = process_.shown_lines();
+  const std::vector<std::string> lines = process_.output().readable();
   exit_cause_ = cause + last_error_in(lines);
   if (process_.failure() && !started_.is_set()) {
     context_.terminal->say(process_.failure()->message(), Tone::kError);
     started_.set();
   }
-  options_.on_exit({format_time(system_now()), process_.options().label, cause, lines});
+  options_.on_exit({format_time(system_now()), process_.options().label, cause, lines, process_.output().crash()});
   options_.on_change();
 }
 
@@ -452,7 +452,7 @@ ProcessStatus MonitoredInstance::status(bool with_lines) const {
     status.pid = process_.pid();
     status.probe = probe_;
   }
-  if (with_lines) status.last_lines = process_.shown_lines();
+  if (with_lines) status.last_lines = process_.output().readable();
   describe(status);
   return status;
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/supervisor/launch_view.h"
 #include "platform/supervisor/listing.h"
 #include "platform/supervisor/service_problems.h"
 #include "skerry/async/blocking.h"
@@ -65,6 +66,7 @@ void ProjectRoutes::add_routes(http::Routes& routes) {
     co_return http::json(to_json(co_await show(request.param("name"))));
   });
   group.get("/{name}/tasks", [this](http::Request request) { return tasks(std::move(request)); });
+  group.get("/{name}/launch", [this](const http::Request& request) { return launch(request.param("name")); });
   const auto add_command = [&](std::string_view pattern, const char* done, const Command& command) {
     group.post(pattern, [this, done, command](http::Request request) {
       const std::string name = request.param("name");
@@ -164,6 +166,18 @@ Task<http::Response> ProjectRoutes::tasks(http::Request request) {
   Result<std::string> listed = co_await supervisor_.prober().read(address, "/debug/tasks", kTaskListTimeout).result();
   if (!listed) co_return std::move(listed).error().annotate("cannot list the tasks of " + instance->name);
   co_return http::json(*std::move(listed));
+}
+
+Task<http::Response> ProjectRoutes::launch(std::string name) {
+  std::optional<LaunchPlan> plan;
+  co_await on_supervisor([&] {
+    const SupervisedService* service = supervisor_.find(name);
+    if (service != nullptr) plan = with_version(service->plan(), service->version());
+  });
+  if (!plan) co_await Error::not_found("{} is not in the project file", name);
+  const std::shared_ptr<const DevSettings> settings = supervisor_.settings();
+  co_return http::json(
+      to_json(co_await blocking([&] { return launch_view(*plan, settings->project.source, settings->inherited); })));
 }
 
 Task<std::vector<dashboard::Problem>> ProjectRoutes::problems() {

@@ -34,6 +34,7 @@ class ProjectRoutes final : public dashboard::ApiGroup {
   Task<http::Response> restart(std::string name);
   Task<http::Response> scale(http::Request request);
   Task<http::Response> tasks(http::Request request);
+  Task<http::Response> launch(std::string name);
 
   Supervisor& supervisor_;
   Worker& worker_;

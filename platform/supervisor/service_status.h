@@ -74,6 +74,17 @@ struct ProcessStatus {
 };
 BOOST_DESCRIBE_STRUCT(ProcessStatus, (), (name, id, state, reason, since, pid, probe, registration, last_lines))
 
+/// The head of the report that a program with the Skerry library prints when it crashes.
+struct CrashStatus {
+  /// The innermost frame that is not in a library: "shop::Cart::add at shop/cart.cc:31".
+  std::string frame = {};
+  /// What the task was working on: "POST /carts/{id}/items".
+  std::string request = {};
+  std::string trace_id = {};
+  std::vector<std::string> stack = {};
+};
+BOOST_DESCRIBE_STRUCT(CrashStatus, (), (frame, request, trace_id, stack))
+
 /// An exit that nobody asked for.
 struct ExitStatus {
   std::string time;
@@ -81,8 +92,9 @@ struct ExitStatus {
   /// "exited with code 3"
   std::string cause = {};
   std::vector<std::string> last_lines = {};
+  std::optional<CrashStatus> crash = {};
 };
-BOOST_DESCRIBE_STRUCT(ExitStatus, (), (time, instance, cause, last_lines))
+BOOST_DESCRIBE_STRUCT(ExitStatus, (), (time, instance, cause, last_lines, crash))
 
 struct ScalingStatus {
   std::uint32_t min = 0;

@@ -15,7 +15,6 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/utf8.h"
 #include "skerry/resilience/backoff.h"
 
 namespace skerry::platform {
@@ -56,12 +55,15 @@ Task<> SupervisedInstance::run() {
     std::string cause = std::exchange(kill_cause_, {});
     if (cause.empty()) cause = exit ? exit->to_string() : exit.error().message();
     has_exited_cleanly_ = exit && exit->clean();
+    if (const std::optional<CrashStatus> crash = last_lines_.crash();
+        crash && !crash->frame.empty() && !has_exited_cleanly_)
+      cause += " in " + crash->frame;
     if (has_exited_cleanly_ ? !policy.rule.after_success : restarts == policy.rule.max_retries) {
       finish(cause);
       co_return;
     }
     if (!was_ready_ && !policy.rule.max_retries) count_failed_start(exit);
-    terminal_->note(options_.label, fmt::format("{}; restarting in {} ms", cause, delay.count()), Tone::kError);
+    report_exit(fmt::format("{}; restarting in {} ms", cause, delay.count()));
     if (hooks_.on_exit) hooks_.on_exit(cause);
     (void)co_await with_timeout(delay, stopping_.wait()).result();
   }
@@ -76,6 +78,12 @@ void SupervisedInstance::adopt(const HandedInstance& handed) {
   was_ready_ = has_exited_cleanly_;
 }
 
+void SupervisedInstance::report_exit(const std::string& text) {
+  const std::string trace_id = last_lines_.crash().value_or(CrashStatus()).trace_id;
+  terminal_->note_change({has_exited_cleanly_ ? "restart" : "crash", options_.service, trace_id}, options_.label, text,
+                         Tone::kError);
+}
+
 void SupervisedInstance::finish(const std::string& cause) {
   has_finished_ = true;
   if (has_exited_cleanly_) {
@@ -83,8 +91,7 @@ void SupervisedInstance::finish(const std::string& cause) {
     terminal_->note(options_.label, "completed");
   } else {
     if (!was_ready_) failure_ = Error::failed_precondition("{} failed: {}. {}", options_.label, cause, last_lines());
-    terminal_->note(options_.label, fmt::format("{}; to try again, run skerry ctl start {}", cause, options_.service),
-                    Tone::kError);
+    report_exit(fmt::format("{}; to try again, run skerry ctl start {}", cause, options_.service));
   }
   if (hooks_.on_exit) hooks_.on_exit(cause);
 }
@@ -113,7 +120,7 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   const bool is_adopted = process_ != nullptr;
   std::string id =
       is_adopted ? *id_.get() : fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
-  last_lines_.clear();
+  last_lines_ = {};
   terminated_ = false;
   stop_timeout_ = {};
   CommandPort port;
@@ -174,8 +181,7 @@ Task<> SupervisedInstance::show_output() {
       bytes += line->size();
       terminal_->show(options_.label, *line);
       if (!options_.exports_logs || !line->starts_with('{')) terminal_->output().add(source, *line);
-      last_lines_.push_back(std::move(*line));
-      if (last_lines_.size() > kKeptLines) last_lines_.pop_front();
+      last_lines_.add(std::move(*line));
     }
     co_await sleep(kOutputBatchDelay);
   }
@@ -188,18 +194,12 @@ void SupervisedInstance::mark_ready() {
 
 std::string SupervisedInstance::last_lines() const {
   std::string lines;
-  for (std::size_t i = last_lines_.size() - std::min(last_lines_.size(), kLastLines); i < last_lines_.size(); ++i) {
-    lines += "\n    " + readable_line(last_lines_[i], local_utc_offset());
-  }
+  // The end of a crash report says less than its start.
+  const std::optional<CrashStatus> crash = last_lines_.crash();
+  std::vector<std::string> shown = crash ? crash->stack : last_lines_.readable(kLastLines);
+  shown.resize(std::min(shown.size(), kLastLines));
+  for (const std::string& line : shown) lines += "\n    " + line;
   return "Its last lines:" + (lines.empty() ? " none" : lines);
-}
-
-std::vector<std::string> SupervisedInstance::shown_lines() const {
-  std::vector<std::string> lines;
-  for (const std::string& line : last_lines_) {
-    append_valid_utf8(lines.emplace_back(), readable_line(line, local_utc_offset()).substr(0, kMaxKeptLineBytes));
-  }
-  return lines;
 }
 
 void SupervisedInstance::count_failed_start(const Result<ProcessExit>& exit) {

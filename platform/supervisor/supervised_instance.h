@@ -12,7 +12,6 @@
 
 #include <chrono>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -21,6 +20,7 @@
 #include <vector>
 
 #include "platform/supervisor/control_groups.h"
+#include "platform/supervisor/last_lines.h"
 #include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/live.h"
@@ -77,9 +77,6 @@ class SupervisedInstance {
  public:
   /// Lines of output that are repeated when a service does not start.
   static constexpr std::size_t kLastLines = 10;
-  /// The limits of shown_lines().
-  static constexpr std::size_t kKeptLines = 30;
-  static constexpr std::size_t kMaxKeptLineBytes = 2'000;
 
   SupervisedInstance(InstanceOptions options, std::shared_ptr<Terminal> terminal, InstanceHooks hooks = {});
   SupervisedInstance(const SupervisedInstance&) = delete;
@@ -108,7 +105,7 @@ class SupervisedInstance {
   /// "Its last lines:" and the latest output, indented.
   std::string last_lines() const;
   /// The latest output of the current process, or of the last one.
-  std::vector<std::string> shown_lines() const;
+  const LastLines& output() const { return last_lines_; }
   /// Zero while there is no process.
   pid_t pid() const { return process_ != nullptr ? process_->pid() : 0; }
   /// Null while there is none.
@@ -130,6 +127,7 @@ class SupervisedInstance {
   void terminate();
   Task<> show_output();
   void finish(const std::string& cause);
+  void report_exit(const std::string& text);
   void count_failed_start(const Result<ProcessExit>& exit);
 
   const InstanceOptions options_;
@@ -137,7 +135,7 @@ class SupervisedInstance {
   const InstanceHooks hooks_;
   const Live<std::string> id_{std::string()};
   std::unique_ptr<Process> process_;
-  std::deque<std::string> last_lines_;
+  LastLines last_lines_;
   std::uint16_t port_ = 0;
   std::chrono::nanoseconds last_run_{0};
   bool was_ready_ = false;

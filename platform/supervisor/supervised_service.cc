@@ -293,8 +293,9 @@ Task<> SupervisedService::keep_scaling() {
     if (decision.instances == before || pinned_ || is_stopped_) continue;
     desired_since_ = system_now();
     changed_.set();
-    context_.terminal->note(entry_.name,
-                            fmt::format("scaling from {} to {}: {}", before, decision.instances, decision.reason));
+    context_.terminal->note_change(
+        {"scaling", entry_.name}, entry_.name,
+        fmt::format("scaling from {} to {}: {}", before, decision.instances, decision.reason));
   }
 }
 

@@ -165,7 +165,8 @@ Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, Launch
   std::map<std::string, ServicePtr> by_name;
   for (const auto& service : services_) by_name[service->entry().name] = service;
   for (const auto& [name, action, description] : changes) {
-    context_.terminal->say("applying: " + description);
+    const bool replaces = action == ChangeAction::kReplace || action == ChangeAction::kRecreate;
+    context_.terminal->note_change({replaces ? "restart" : "scaling", name}, {}, "applying: " + description);
     ServicePtr& service = by_name[name];
     std::erase(removed_, name);
     if (action == ChangeAction::kStart)
@@ -388,8 +389,9 @@ Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* s
     const std::string trouble = co_await registry_trouble(registry(), entry.name);
     if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
     if (!is_current(current) || find(entry.name)->environment() == wanted) co_return;
-    context_.terminal->note(entry.name,
-                            fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
+    context_.terminal->note_change(
+        {"restart", entry.name}, entry.name,
+        fmt::format("restarting, because the file for {} has changed", fmt::join(variables, ", ")));
     find(entry.name)->restart(wanted);
   }
 }

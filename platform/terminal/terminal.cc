@@ -229,6 +229,20 @@ void Terminal::note(std::string_view label, std::string_view text, Tone tone) {
   output_.add({"skerry"}, lay_out(label, text, tone, {}));
 }
 
+void Terminal::note_change(const ChangeNote& change, std::string_view label, std::string_view text, Tone tone) {
+  print_own(label, text, tone);
+  record_change(change, label.empty() ? std::string(text) : fmt::format("{}: {}", label, text), tone);
+}
+
+void Terminal::record_change(const ChangeNote& change, std::string_view message, Tone tone) {
+  json::object record = record_of("skerry", message, tone, system_now());
+  record.erase("source");
+  record["change"] = change.kind;
+  if (!change.service.empty()) record["about"] = change.service;
+  if (!change.trace_id.empty()) record["trace_id"] = change.trace_id;
+  output_.add({"skerry"}, json::serialize(record));
+}
+
 void Terminal::show(std::string_view label, std::string_view line) {
   if (format_ == OutputFormat::kJson) return write(json_line(label, line, system_now()));
   const std::string text = readable_line(line, local_utc_offset());

@@ -40,6 +40,15 @@ std::string json_line(std::string_view label, std::string_view line, std::chrono
 
 enum class OutputFormat : std::uint8_t { kText, kJson };
 
+/// Makes a message an entry of the dashboard's timeline.
+struct ChangeNote {
+  /// "release", "restart", "crash" or "scaling".
+  std::string_view kind;
+  /// Empty if it concerns all.
+  std::string_view service = {};
+  std::string_view trace_id = {};
+};
+
 /// Thread-safe. A dedicated thread writes the lines, so a stalled terminal does not block callers.
 class Terminal {
  public:
@@ -49,6 +58,10 @@ class Terminal {
   void say(std::string_view line, Tone tone = Tone::kPlain);
   /// Like say(), about an instance or a service.
   void note(std::string_view label, std::string_view text, Tone tone = Tone::kPlain);
+  /// Like note(), or say() if the label is empty.
+  void note_change(const ChangeNote& change, std::string_view label, std::string_view text, Tone tone = Tone::kPlain);
+  /// Sends the message to the collector without printing it.
+  void record_change(const ChangeNote& change, std::string_view message, Tone tone = Tone::kPlain);
   /// A line of a service's output.
   void show(std::string_view label, std::string_view line);
   /// The number of lines that were dropped because standard output was too slow.

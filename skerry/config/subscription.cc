@@ -307,6 +307,10 @@ Task<std::optional<Error>> Subscription::try_offer(Offer offer) {
         options_.is_layer ? options_.apply(offer.value) : internal::apply_decrypted(&options_.apply, offer.value, {});
     const Result<> applied = co_await std::move(applying).result();
     if (!applied) co_return std::optional(applied.error());
+    // Whoever combines layers knows whether their result has changed.
+    if (state_->has_applied && !options_.is_layer) {
+      log::info("configuration changed", {{"key", internal::name_of(options_.key)}, {"change", "config"}});
+    }
     state_->applied = std::move(offer.value);
     state_->has_applied = true;
     state_->accepted.set();

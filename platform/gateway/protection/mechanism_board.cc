@@ -2,6 +2,7 @@
 #include "platform/gateway/protection/mechanism_board.h"
 
 #include "platform/gateway/stage/setup.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -61,6 +62,8 @@ Result<bool> MechanismBoard::set_switch(const SwitchRequest& request) {
   switches.push_back(request);
   switches_ = std::move(switches);
   for (const MechanismPtr& mechanism : covered) mechanism->set_enabled(request.position == "on");
+  log::info("gateway switch set",
+            {{"kind", request.kind}, {"name", request.name}, {"position", request.position}, {"change", "routes"}});
   return true;
 }
 

@@ -35,6 +35,7 @@ void collect_secrets(const boost::json::value& value, LooseJson schema, std::vec
 // The service configs of gRPC and the document of a sidecar have fields, but no schema.
 LayerTarget::LayerTarget(const Reader& reader, const SubscriptionOptions& options)
     : reader_(reader),
+      name_(name_of(options.key)),
       apply_(options.apply),
       schema_(parse_json_value(options.schema).value_or(nullptr)),
       has_fields_(!options.schema.empty() || options.key.group == "grpc" ||
@@ -49,6 +50,7 @@ Task<> LayerTarget::apply(std::vector<std::string> layers) {
   collect_secrets(parse_json_value(composed.document.value_or("")).value_or(nullptr), LooseJson(schema_), secrets);
   co_await apply_decrypted(&apply_, composed.document, std::move(secrets));
   for (const std::string& warning : composed.warnings) log::warning("configuration", {{"report", warning}});
+  if (has_applied_) log::info("configuration changed", {{"key", name_}, {"change", "config"}});
   applied_ = std::move(composed.document);
   has_applied_ = true;
 }

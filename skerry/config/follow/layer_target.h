@@ -29,6 +29,7 @@ class LayerTarget {
 
  private:
   const Reader& reader_;
+  const std::string name_;
   const std::function<Task<>(std::optional<std::string>)> apply_;
   const boost::json::value schema_;
   const bool has_fields_;

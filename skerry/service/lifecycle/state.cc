@@ -14,6 +14,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/old_glibc.h"
+#include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
@@ -131,6 +132,12 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
+  if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
+    const std::optional<std::chrono::milliseconds> threshold = parse_flag_duration(text);
+    if (!threshold)
+      refuse(Error::invalid_argument("SKERRY_SLOW_QUERY: expected a duration such as 100ms, got '{}'", text));
+    database_options_.slow_query_threshold = threshold.value_or(std::chrono::milliseconds(0));
+  }
   load_certificates();
   connect_registry();
   connect_configuration();
@@ -558,7 +565,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   if (signals_ != nullptr) {
     scope.go([this] {
       return stop_by_signal(*signals_, [this](int signal) {
-        log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}});
+        log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}, {"change", "stop"}});
         stop_.set();
       });
     });
@@ -579,7 +586,8 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);
   scope.go([this] { return run_queued(&background_); });
   started_.set(true);
-  log::info("serving", {{"address", address_}, {"admin", admin_address_}, {"instance", options_.instance}});
+  log::info("serving",
+            {{"address", address_}, {"admin", admin_address_}, {"instance", options_.instance}, {"change", "start"}});
   co_await stay_registered();
   co_await stop_serving();
   scope.cancel();

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/supervisor/launch_view.h"
+
+#include <boost/json/value.hpp>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <utility>
+
+#include "skerry/base/internal/text.h"
+#include "skerry/config/yaml.h"
+
+namespace skerry::platform {
+namespace {
+
+/// The variables of the platform that hold nothing from a reference that could be a secret.
+constexpr auto kPlainVariables = std::to_array<std::string_view>(
+    {"OTEL_SERVICE_NAME", "PYTHONUNBUFFERED", "SKERRY_DATA", "SKERRY_GATEWAY", "SKERRY_KAFKA", "SKERRY_REGISTER_AS",
+     "SKERRY_REGISTER_IN_ETCD", "SKERRY_SERVICE_VERSION", "SKERRY_WEIGHT", "SKERRY_ZONE"});
+constexpr auto kAddressVariables =
+    std::to_array<std::string_view>({"OTEL_EXPORTER_OTLP_ENDPOINT", "SKERRY_AMQP", "SKERRY_CONFIG", "SKERRY_DATABASE",
+                                     "SKERRY_ETCD", "SKERRY_REDIS", "SKERRY_REGISTRY"});
+
+bool names_a_secret(std::string_view name) {
+  const std::string lower = lower_case(name);
+  constexpr auto kWords = std::to_array<std::string_view>({"pass", "pw", "secret", "token", "key", "credential", "auth",
+                                                           "bearer", "basic", "private", "salt", "dsn", "webhook",
+                                                           "cookie", "session", "signature", "headers"});
+  return std::ranges::any_of(kWords, [&](std::string_view word) { return lower.contains(word); });
+}
+
+// A default or a message after the name may be the secret itself.
+bool is_bare_reference(std::string_view text) {
+  return text.starts_with("${") && text.find('}') == text.size() - 1 && !text.contains(":-");
+}
+
+/// Ends the text where a secret may begin. Quotes make it impossible to say where one ends.
+std::string until_secret(std::string_view text, bool& follows_secret_name) {
+  constexpr std::string_view kSpaces = " \t\r\n";
+  for (std::size_t start = 0; start < text.size();) {
+    const std::size_t end = std::min(text.find_first_of(kSpaces, start), text.size());
+    const std::string_view word = text.substr(start, end - start);
+    const auto cut = [&](std::size_t kept) { return fmt::format("{}{}", text.substr(0, start + kept), kHiddenValue); };
+    if (!word.empty() && std::exchange(follows_secret_name, false) && !is_bare_reference(word)) return cut(0);
+    const std::size_t scheme = word.find("://");
+    if (scheme != std::string_view::npos && word.find_first_of("@?", scheme) != std::string_view::npos)
+      return cut(scheme + 3);
+    for (std::size_t sign = word.find_first_of("=:");
+         sign + 1 < word.size() && sign != std::string_view::npos && !is_bare_reference(word);
+         sign = word.find_first_of("=:", sign + 1)) {
+      if (is_bare_reference(word.substr(sign + 1))) break;
+      if (names_a_secret(word.substr(0, sign))) return cut(sign + 1);
+    }
+    const bool is_name = word.starts_with('-') ? !word.contains('=') : word.ends_with(':') || word.ends_with('=');
+    if (!word.empty()) follows_secret_name = is_name && (names_a_secret(word) || word == "-u" || word == "-p");
+    start = end + 1;
+  }
+  return std::string(text);
+}
+
+std::string shown_value(std::string_view name, std::string_view written) {
+  if (is_bare_reference(written)) return std::string(written);
+  bool follows_secret_name = false;
+  return names_a_secret(name) ? std::string(kHiddenValue) : until_secret(written, follows_secret_name);
+}
+
+/// What the layers of the project file say about a service.
+struct WrittenService {
+  std::map<std::string, std::string> env;
+  std::vector<std::string> command;
+
+  void add(const boost::json::object& entry) {
+    for (const auto& member : entry) {
+      const boost::json::value& value = member.value();
+      if (member.key() == "env" && value.is_object()) add_env(value.get_object());
+      if (member.key() != "command" && member.key() != "program") continue;
+      if (value.is_string()) command = {std::string(value.get_string())};
+      if (value.is_array()) command = from_json<std::vector<std::string>>(value).value_or(std::vector<std::string>());
+    }
+  }
+
+  void add_env(const boost::json::object& variables) {
+    for (const auto& variable : variables) {
+      const std::string name(variable.key());
+      env.erase(name);
+      if (variable.value().is_string()) env[name] = std::string(variable.value().get_string());
+    }
+  }
+};
+
+WrittenService written_service(const ProjectSource& source, const std::string& name) {
+  WrittenService written;
+  for (const ProjectLayer& layer : source.layers) {
+    const boost::json::value parsed = config::parse_yaml_as_strings(layer.text).value_or(nullptr);
+    const boost::json::value* services = parsed.is_object() ? parsed.get_object().if_contains("services") : nullptr;
+    if (services == nullptr || !services->is_array()) continue;
+    for (const boost::json::value& entry : services->get_array()) {
+      const boost::json::value* own = entry.is_object() ? entry.get_object().if_contains("name") : nullptr;
+      if (own != nullptr && *own == name.c_str()) written.add(entry.get_object());
+    }
+  }
+  return written;
+}
+
+}  // namespace
+
+LaunchView launch_view(const LaunchPlan& plan, const ProjectSource& source, const Environment& inherited) {
+  const ProcessOptions& process = plan.instance.program;
+  const WrittenService written = written_service(source, plan.entry.name);
+  LaunchView view{.program = process.program, .working_directory = process.working_directory};
+  bool follows_secret_name = false;
+  for (const std::string& word : written.command) view.command.push_back(until_secret(word, follows_secret_name));
+  for (const auto& [name, value] : process.environment) {
+    ShownVariable variable{name, std::string(kHiddenValue), plan.entry.env.contains(name) ? "env_file" : "platform"};
+    if (const auto own = written.env.find(name); own != written.env.end()) {
+      variable = {name, shown_value(name, own->second), "project"};
+    } else if (variable.source == "platform" &&
+               std::ranges::count(kPlainVariables, name) + std::ranges::count(kAddressVariables, name) > 0) {
+      // Without a scheme, an address may be a list of settings, with a password among them.
+      if (value.contains("://") || std::ranges::count(kPlainVariables, name) > 0)
+        variable.value = shown_value("", value);
+    }
+    view.environment.push_back(std::move(variable));
+  }
+  for (const auto& entry : inherited) {
+    if (process.environment.contains(entry.first) || std::ranges::count(process.withheld, entry.first) > 0) continue;
+    view.environment.push_back({entry.first, std::string(kHiddenValue), "inherited"});
+  }
+  return view;
+}
+
+}  // namespace skerry::platform
