@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "platform/operations/events/message_browser.h"
+#include "platform/operations/events/message_publisher.h"
 #include "platform/operations/events/survey_view.h"
 #include "platform/operations/group_admin.h"
 #include "platform/operations/message_view.h"
@@ -95,6 +96,7 @@ void EventRoutes::add_routes(http::Routes& routes) {
     api.get(path, [this](http::Request request) { return topics(std::move(request)); });
   }
   api.get("/topics/{topic}/messages", [this](http::Request request) { return messages(std::move(request)); });
+  api.post("/topics/{topic}/messages", [this](http::Request request) { return publish(std::move(request)); });
   for (const char* path : {"/groups", "/groups/{group}"}) {
     api.get(path, [this](http::Request request) { return groups(std::move(request)); });
   }
@@ -129,6 +131,29 @@ Task<http::Response> EventRoutes::messages(http::Request request) {
   const std::shared_ptr<BrokerSession> session = co_await broker_->get();
   co_return json_reply(
       co_await browse_messages(session->admin(), session->types(), request.param("topic"), std::move(query)));
+}
+
+Task<http::Response> EventRoutes::publish(http::Request request) {
+  TypedMessage message = co_await read_change<TypedMessage>(request);
+  const std::string name = request.param("topic");
+  const std::shared_ptr<BrokerSession> session = co_await broker_->get();
+  const std::shared_ptr<const BrokerSurvey> survey = co_await session->survey();
+  const SurveyedTopic* topic = survey->topic(name);
+  if (topic == nullptr) co_return Error::not_found("the broker has no topic {}", name);
+  if (SurveyView(*survey).kind_of(*topic) != "events") {
+    co_return Error::failed_precondition("Skerry keeps its own records in {}; publish to a topic of events", name);
+  }
+  if (message.partition &&
+      (*message.partition < 0 || std::cmp_greater_equal(*message.partition, topic->marks.size()))) {
+    co_return Error::not_found("{} has no partition {}", name, *message.partition);
+  }
+  skerry::kafka::Record record = co_await record_of_typed(session->types(), name, std::move(message));
+  const std::string trace_id = trace_id_in(header_or_empty(record, "traceparent"));
+  const skerry::kafka::Delivery sent = co_await session->letters().producer().send(std::move(record));
+  co_return dashboard::describe_change(
+      json_reply(boost::json::object{
+          {"partition", sent.partition.partition}, {"offset", sent.offset}, {"trace_id", trace_id}}),
+      fmt::format("published a message to {}, at {}:{}", name, sent.partition.partition, sent.offset));
 }
 
 Task<http::Response> EventRoutes::groups(http::Request request) {

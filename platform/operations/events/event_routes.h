@@ -29,6 +29,7 @@ class EventRoutes final : public dashboard::ApiGroup {
  private:
   Task<http::Response> topics(http::Request request);
   Task<http::Response> messages(http::Request request);
+  Task<http::Response> publish(http::Request request);
   Task<http::Response> groups(http::Request request);
   Task<http::Response> set_paused(http::Request request, bool paused);
 

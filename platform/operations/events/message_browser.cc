@@ -5,6 +5,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <map>
 #include <vector>
 
@@ -12,6 +13,9 @@
 #include "platform/operations/listing.h"
 #include "platform/operations/message_view.h"
 #include "skerry/async/parallel_map.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform {
 namespace {
@@ -19,6 +23,9 @@ namespace {
 // Each read has a Kafka client of its own.
 constexpr std::size_t kMaxConcurrentPartitionReads = 3;
 constexpr std::size_t kMaxBytesPerRead = std::size_t{2} << 20;
+/// A search reads this many messages, shared among the partitions, before it looks at the time.
+constexpr std::size_t kMessagesPerSearchStep = 10'000;
+constexpr std::chrono::seconds kMessageSearchTime{2};
 
 struct BrowsedMessage {
   std::int64_t offset = 0;
@@ -33,7 +40,8 @@ struct PartitionTail {
   /// The range that is read. `to` moves down as messages are taken.
   std::int64_t from = 0;
   std::int64_t to = 0;
-  std::vector<BrowsedMessage> messages = {};
+  std::deque<BrowsedMessage> messages = {};
+  std::size_t read = 0;
 };
 
 Result<std::map<std::int32_t, std::int64_t>> parse_page_end(std::string_view text) {
@@ -65,10 +73,13 @@ Task<std::vector<PartitionTail>> plan_page(skerry::kafka::Admin& admin, std::str
     if (ends.empty() || ends.contains(number)) chosen.push_back({topic, number});
   }
   const std::vector<skerry::kafka::Watermarks> marks = co_await admin.all_watermarks(chosen);
+  const std::size_t window =
+      query.text.empty() ? query.limit
+                         : std::max(query.limit, kMessagesPerSearchStep / std::max<std::size_t>(chosen.size(), 1));
   std::vector<PartitionTail> tails;
   for (std::size_t i = 0; i < chosen.size(); ++i) {
     const std::int64_t to = ends.empty() ? marks[i].end : std::min(marks[i].end, ends.at(chosen[i].partition));
-    const std::int64_t from = std::max(marks[i].first, to - static_cast<std::int64_t>(query.limit));
+    const std::int64_t from = std::max(marks[i].first, to - static_cast<std::int64_t>(window));
     if (from < to) tails.push_back({.partition = chosen[i], .first = marks[i].first, .from = from, .to = to});
   }
   if (tails.size() > kMaxBrowsedPartitions) {
@@ -78,7 +89,17 @@ Task<std::vector<PartitionTail>> plan_page(skerry::kafka::Admin& admin, std::str
   co_return tails;
 }
 
-Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, PartitionTail tail) {
+// The whole value too, because the data that is shown may be cut.
+bool has_text(const skerry::kafka::Record& record, const boost::json::object& shown, const std::string& lower) {
+  const auto is_in = [&lower](std::string_view text) { return lower_case(text).contains(lower); };
+  return lower.empty() || is_in(record.key.value_or("")) || (record.value && is_in(*record.value)) ||
+         is_in(std::string_view(shown.at("data").at("text").as_string())) ||
+         std::ranges::any_of(record.headers, [&](const skerry::kafka::Header& header) { return is_in(header.value); });
+}
+
+Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, PartitionTail tail,
+                              MessageQuery query) {
+  const std::string wanted = lower_case(query.text);
   const skerry::kafka::ReadLimits limits{.max_bytes = kMaxBytesPerRead};
   for (std::int64_t next = tail.from; next < tail.to;) {
     const std::vector<skerry::kafka::Record> records = co_await admin.read_range(tail.partition, next, tail.to, limits);
@@ -86,8 +107,14 @@ Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, 
     next = records.back().offset + 1;
     for (const skerry::kafka::Record& record : records) {
       const std::shared_ptr<const grpc::RemoteType> type = co_await types.of(&record);
-      tail.messages.push_back({record.offset, record.timestamp, message_json(record, type.get())});
+      boost::json::object shown = message_json(record, type.get());
+      if (has_text(record, shown, wanted)) tail.messages.push_back({record.offset, record.timestamp, std::move(shown)});
+      if (tail.messages.size() <= query.limit) continue;
+      tail.from = tail.messages.front().offset + 1;
+      tail.messages.pop_front();
     }
+    tail.read += records.size();
+    co_await yield();
   }
   co_return tail;
 }
@@ -128,9 +155,18 @@ Result<> MessageQuery::validate() const {
 
 Task<boost::json::object> browse_messages(skerry::kafka::Admin& admin, MessageTypes& types, std::string topic,
                                           MessageQuery query) {
-  std::vector<PartitionTail> planned = co_await plan_page(admin, std::move(topic), query);
-  const auto read = [&](PartitionTail tail) { return read_tail(admin, types, std::move(tail)); };
-  co_return merge_tails(co_await parallel_map(std::move(planned), kMaxConcurrentPartitionReads, read), query.limit);
+  const auto deadline = steady_now() + kMessageSearchTime;
+  const auto read = [&](PartitionTail tail) { return read_tail(admin, types, std::move(tail), query); };
+  for (std::size_t searched = 0;;) {
+    std::vector<PartitionTail> planned = co_await plan_page(admin, topic, query);
+    std::vector<PartitionTail> tails = co_await parallel_map(std::move(planned), kMaxConcurrentPartitionReads, read);
+    for (const PartitionTail& tail : tails) searched += tail.read;
+    boost::json::object page = merge_tails(std::move(tails), query.limit);
+    if (query.text.empty()) co_return page;
+    page["searched"] = searched;
+    query.before = std::string(page.at("older").as_string());
+    if (!page.at("messages").as_array().empty() || query.before.empty() || steady_now() >= deadline) co_return page;
+  }
 }
 
 }  // namespace skerry::platform

@@ -27,12 +27,15 @@ struct MessageQuery {
   /// other partition. If empty, the page has the newest messages.
   std::string before = {};
   std::size_t limit = 25;
+  /// Only the messages that have this text in their key, a header or their data as it is shown, in any case.
+  std::string text = {};
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(MessageQuery, (), (partition, before, limit))
+BOOST_DESCRIBE_STRUCT(MessageQuery, (), (partition, before, limit, text))
 
 /// Returns {"messages": [...], "older": "0:12"}, where "older" is `before` for the next page, or empty on the last one.
+/// A search also has "searched", the number of messages read. After two seconds it returns what it has found.
 /// Errors: NOT_FOUND for an unknown topic or partition, INVALID_ARGUMENT, and those of kafka::Admin.
 Task<boost::json::object> browse_messages(skerry::kafka::Admin& admin, MessageTypes& types, std::string topic,
                                           MessageQuery query);

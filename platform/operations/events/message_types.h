@@ -23,14 +23,14 @@ class MessageTypes {
 
   /// Returns null unless the record is a protobuf event whose publisher is running and knows the type.
   Task<std::shared_ptr<const grpc::RemoteType>> of(const skerry::kafka::Record* record);
+  /// Asks a running instance of the service, without the cache.
+  Task<grpc::RemoteType> ask_publisher(std::string service, std::string type);
 
  private:
   struct Known {
     std::shared_ptr<const grpc::RemoteType> type;
     std::chrono::steady_clock::time_point expires;
   };
-
-  Task<grpc::RemoteType> ask_publisher(std::string service, std::string type);
 
   const dashboard::ReadRegistry read_registry_;
   Mutex mutex_;

@@ -19,4 +19,10 @@ Result<std::string> RemoteType::to_json(std::string_view bytes) const {
   return message_to_json(*message);
 }
 
+Result<std::string> RemoteType::from_json(std::string_view json) const {
+  const std::unique_ptr<google::protobuf::Message> message(schema_->type()->New());
+  if (Result<> read = message_from_json(json, *message); !read) return fail(std::move(read));
+  return message->SerializeAsString();
+}
+
 }  // namespace skerry::grpc

@@ -22,6 +22,8 @@ class RemoteType {
 
   /// Converts a serialized message. Fails with INVALID_ARGUMENT if the bytes are not of this type.
   Result<std::string> to_json(std::string_view bytes) const;
+  /// The reverse. INVALID_ARGUMENT names the field that does not fit.
+  Result<std::string> from_json(std::string_view json) const;
 
  private:
   explicit RemoteType(std::shared_ptr<const RemoteSchema> schema) : schema_(std::move(schema)) {}
