@@ -13,6 +13,7 @@ add_custom_command(OUTPUT ${built_in_page}
 # What every API group builds on.
 skerry_library(platform_dashboard_api
   SRCS api_group.cc directory_registry.cc etcd_registry.cc api/query_proxy.cc api/registry_view.cc api/response.cc
+       api/period.cc api/stored_lines.cc
   DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http)
 
 skerry_library(dashboard_frame
@@ -22,6 +23,15 @@ skerry_library(dashboard_frame
   TESTS access/gate_test.cc changes/change_log_test.cc)
 add_subdirectory(overview)
 
+# What explains an incident: alerts, charts, a service's performance and the timeline of changes.
+skerry_library(dashboard_incidents
+  SRCS alerts/alert_list.cc alerts/alert_routes.cc changes/timeline.cc changes/timeline_routes.cc
+       charts/board_routes.cc charts/chart.cc charts/chart_routes.cc charts/panel.cc
+       performance/performance_routes.cc
+  DEPS skerry::dashboard_overview skerry::config_store
+  TESTS alerts/alert_list_test.cc api/period_test.cc changes/timeline_test.cc charts/chart_test.cc
+        charts/panel_test.cc)
+
 # Each subfolder adds its library to this list, and its groups to built_in_groups.cc.
 set(group_libraries "")
 add_subdirectory(explore)
@@ -29,7 +39,7 @@ list(APPEND group_libraries skerry::dashboard_explore)
 
 skerry_library(platform_dashboard
   SRCS built_in_groups.cc dashboard.cc find_page.cc page/page.cc page/page_files.cc ${built_in_page}
-  DEPS skerry::dashboard_overview ${group_libraries}
+  DEPS skerry::dashboard_incidents ${group_libraries}
   TESTS dashboard_test.cc etcd_registry_test.cc api/health_board_test.cc api/health_test.cc api/registry_view_test.cc
         page/page_files_test.cc page/page_test.cc
   TEST_DEPS skerry::disk)

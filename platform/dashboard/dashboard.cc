@@ -4,13 +4,18 @@
 #include <utility>
 
 #include "platform/dashboard/access/gate.h"
+#include "platform/dashboard/alerts/alert_routes.h"
 #include "platform/dashboard/api/group_context.h"
 #include "platform/dashboard/api/registry_routes.h"
 #include "platform/dashboard/changes/change_routes.h"
+#include "platform/dashboard/changes/timeline_routes.h"
+#include "platform/dashboard/charts/board_routes.h"
+#include "platform/dashboard/charts/chart_routes.h"
 #include "platform/dashboard/overview/overview_routes.h"
 #include "platform/dashboard/overview/search_routes.h"
 #include "platform/dashboard/overview/traffic_routes.h"
 #include "platform/dashboard/page/page.h"
+#include "platform/dashboard/performance/performance_routes.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/telemetry/telemetry.h"
@@ -37,6 +42,11 @@ struct Dashboard::Parts {
     groups.push_back(std::make_shared<OverviewRoutes>(context, sources, *registry));
     groups.push_back(std::make_shared<SearchRoutes>(context, sources));
     groups.push_back(std::make_shared<TrafficRoutes>(context));
+    groups.push_back(std::make_shared<TimelineRoutes>(context, changes));
+    groups.push_back(std::make_shared<PerformanceRoutes>(context));
+    groups.push_back(std::make_shared<ChartRoutes>(context));
+    groups.push_back(std::make_shared<BoardRoutes>(options.boards));
+    groups.push_back(std::make_shared<AlertRoutes>(context));
   }
 
   // Middleware applies to the routes that are added after it.

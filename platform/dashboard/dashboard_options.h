@@ -45,6 +45,8 @@ struct DashboardOptions {
 
   /// The directory of the change log, which is created if necessary. If empty, the log is kept in memory.
   std::filesystem::path data = {};
+  /// The directory of the boards of charts. If empty, there are none.
+  std::filesystem::path boards = {};
   /// The token that clients must present. If empty, the dashboard listens only on loopback addresses.
   std::string token = {};
   /// Host names by which the dashboard is reached, besides IP addresses and localhost.

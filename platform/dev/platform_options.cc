@@ -29,6 +29,7 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
   platform.broker = settings.project.broker;
   platform.dashboard.kafka_properties = settings.project.platform.kafka_properties;
   platform.dashboard.amqp = settings.project.platform.amqp.value_or("");
+  platform.dashboard.boards = std::filesystem::absolute(settings.project_file).parent_path() / "boards";
   platform.triggers = settings.project.triggers;
   platform.kafka_properties = settings.project.platform.kafka_properties;
   platform.groups_scaled_to_zero = groups_scaled_to_zero(settings.project);

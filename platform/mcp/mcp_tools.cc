@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -31,60 +32,112 @@ struct Tool {
 };
 
 constexpr ToolParameter kSinceParameter{"since", "Only this far back, such as 15m"};
+constexpr ToolParameter kFromParameter{"from", "The start of the period in RFC 3339, instead of since"};
+constexpr ToolParameter kToParameter{"to", "The end of the period in RFC 3339; by default now"};
+constexpr ToolParameter kServiceParameter{"service", "A service's name"};
 constexpr ToolParameter kLimitParameter{"limit", "The maximum number of results", "integer"};
 constexpr ToolParameter kCursorParameter{"cursor", "The next_cursor of the previous result, for older results"};
 
+std::vector<Tool> incident_tools() {
+  std::vector<Tool> tools{
+      {"get_timeline",
+       "Lists what changed, newest first: releases, restarts, crashes, configuration, routes and scaling.",
+       "/api/timeline",
+       {kServiceParameter, kLimitParameter}},
+      {"list_alerts",
+       "Lists the alerts that fire, are suppressed or pending, and those that ended in the period.",
+       "/api/alerts",
+       {kServiceParameter, kLimitParameter}},
+      {"get_objectives", "Says how much of each objective's error budget is left, by default over 30 days.",
+       "/api/objectives"},
+      {"get_operations",
+       "Lists a service's operations with their calls, failures and latency, those that took the most time first.",
+       "/api/performance/operations",
+       {{"service", "A service's name", "string", true}}},
+      {"get_slow_statements",
+       "Lists the slow SQL statements, each with a trace of its slowest run.",
+       "/api/performance/statements",
+       {kServiceParameter}},
+      {"get_resources",
+       "Returns the processor use, memory and database pool of each instance at the end of the period.",
+       "/api/performance/resources",
+       {kServiceParameter}},
+      {"list_metrics", "Lists the metrics with their types and meanings.", "/api/metrics", {kServiceParameter}},
+      {"chart_metric",
+       "Returns a metric or a PromQL query over time: rates for counters, and quantiles with traces for histograms.",
+       "/api/chart",
+       {{"metric", "A metric's name"},
+        {"by", "A label to split the metric by"},
+        {"where", "A condition such as job=order"},
+        {"query", "PromQL, instead of the three above"},
+        {"points", "The maximum number of steps; 240 by default", "integer"}}}};
+  for (Tool& tool : tools)
+    tool.parameters.insert(tool.parameters.end(), {kSinceParameter, kFromParameter, kToParameter});
+  return tools;
+}
+
+std::vector<Tool> general_tools() {
+  return {{"get_problems",
+           "Says whether the system is healthy. Returns its problems, worst first and with their causes, the state of "
+           "every "
+           "service, and the firing alerts.",
+           "/api/overview"},
+          {"list_services", "Lists the project's services with their state, instances and restarts.",
+           "/api/project/services"},
+          {"get_service",
+           "Describes one service: why it is in its state, its probe results and the last lines that it printed.",
+           "/api/project/services/{name}",
+           {{"name", "The service's name", "string", true}}},
+          {"search_logs",
+           "Returns the stored log lines of all services that meet all given conditions, newest first.",
+           "/api/logs",
+           {{"service", "A service's name"},
+            {"level", "The lowest level: trace, debug, info, warning, error or fatal"},
+            {"text", "Text in the message or in a field"},
+            {"trace_id", "Only the lines of this trace"},
+            kSinceParameter,
+            kFromParameter,
+            kToParameter,
+            kLimitParameter,
+            kCursorParameter}},
+          {"search_traces",
+           "Lists traced requests with their route, status, business outcome, duration and trace_id, newest first.",
+           "/api/requests",
+           {{"service", "A service that took part"},
+            {"status", "ok, refused, failed, an HTTP status such as 404, or a class such as 5xx"},
+            {"text", "Text in a span's name, attributes or error"},
+            {"attribute", "A span attribute as KEY=VALUE, such as order.id=17"},
+            {"min_duration", "Such as 500ms"},
+            {"internal", "Include traces that no user's request started", "boolean"},
+            kSinceParameter,
+            kFromParameter,
+            kToParameter,
+            kLimitParameter,
+            kCursorParameter}},
+          {"get_trace",
+           "Returns all spans of a trace with their parents, times, attributes, events and errors.",
+           "/api/traces/{trace_id}",
+           {{"trace_id", "As in the x-trace-id response header", "string", true}}},
+          {"search",
+           "Finds what an ID or a name stands for: a trace, an order, a saga, an event or a service.",
+           "/api/search",
+           {{"q", "An ID or a name", "string", true}}},
+          {"get_service_map",
+           "Says who calls whom, with calls and errors per second and each service's latency, and marks cycles.",
+           "/api/map",
+           {{"minutes", "The period, 5 by default", "integer"}, kFromParameter, kToParameter}},
+          {"read_api",
+           "Reads any other path of the dashboard's API, such as /api/events/topics, /api/sagas or /api/changes.",
+           "{path}",
+           {{"path", "The path and query", "string", true}}}};
+}
+
 const std::vector<Tool>& all_tools() {
-  static const std::vector<Tool> tools{
-      {"get_problems",
-       "Says whether the system is healthy. Returns its problems, worst first and with their causes, the state of "
-       "every "
-       "service, and the firing alerts.",
-       "/api/overview"},
-      {"list_services", "Lists the project's services with their state, instances and restarts.",
-       "/api/project/services"},
-      {"get_service",
-       "Describes one service: why it is in its state, its probe results and the last lines that it printed.",
-       "/api/project/services/{name}",
-       {{"name", "The service's name", "string", true}}},
-      {"search_logs",
-       "Returns the stored log lines of all services that meet all given conditions, newest first.",
-       "/api/logs",
-       {{"service", "A service's name"},
-        {"level", "The lowest level: trace, debug, info, warning, error or fatal"},
-        {"text", "Text in the message or in a field"},
-        {"trace_id", "Only the lines of this trace"},
-        kSinceParameter,
-        kLimitParameter,
-        kCursorParameter}},
-      {"search_traces",
-       "Lists traced requests with their route, status, business outcome, duration and trace_id, newest first.",
-       "/api/requests",
-       {{"service", "A service that took part"},
-        {"status", "ok, refused, failed, an HTTP status such as 404, or a class such as 5xx"},
-        {"text", "Text in a span's name, attributes or error"},
-        {"attribute", "A span attribute as KEY=VALUE, such as order.id=17"},
-        {"min_duration", "Such as 500ms"},
-        {"internal", "Include traces that no user's request started", "boolean"},
-        kSinceParameter,
-        kLimitParameter,
-        kCursorParameter}},
-      {"get_trace",
-       "Returns all spans of a trace with their parents, times, attributes, events and errors.",
-       "/api/traces/{trace_id}",
-       {{"trace_id", "As in the x-trace-id response header", "string", true}}},
-      {"search",
-       "Finds what an ID or a name stands for: a trace, an order, a saga, an event or a service.",
-       "/api/search",
-       {{"q", "An ID or a name", "string", true}}},
-      {"get_service_map",
-       "Says who calls whom, with calls and errors per second, and marks cycles.",
-       "/api/map",
-       {{"minutes", "The period, 5 by default", "integer"}}},
-      {"read_api",
-       "Reads any other path of the dashboard's API, such as /api/events/topics, /api/sagas or /api/changes.",
-       "{path}",
-       {{"path", "The path and query", "string", true}}}};
+  static const std::vector<Tool> tools = [] {
+    std::vector<Tool> all = general_tools();
+    std::ranges::move(incident_tools(), std::back_inserter(all));
+    return all;
+  }();
   return tools;
 }
 

@@ -38,6 +38,16 @@ ConsoleCommands::ConsoleCommands(CLI::App& app) {
       ->add_option("--limit", limit_, "Maximum number of entries to show")
       ->check(CLI::Range(std::size_t{1}, kMaxListedChanges))
       ->capture_default_str();
+  CLI::App* timeline = with_period(
+      add(ctl, "timeline", "List releases, restarts, crashes and other changes, however they were made"), "24h");
+  timeline->add_option("SERVICE", word_, "Only what concerns this service");
+  timeline->add_option("--limit", limit_, "Maximum number of entries to show")
+      ->check(CLI::Range(std::size_t{1}, kMaxListedChanges))
+      ->capture_default_str();
+  CLI::App* top = add(ctl, "top", "Show the processor use, memory and database pool of each instance");
+  top->add_option("SERVICE", word_, "Only this service");
+  top->add_option("--at", to_, "An earlier time, in RFC 3339");
+  with_period(add(ctl, "objectives", "Show how much of each objective's error budget is left"), "30d");
   add(ctl, "get", "Print the data of any dashboard page as JSON")
       ->add_option("PATH", word_, "A path of the dashboard's API, such as /api/map or 'logs?level=error'")
       ->required();
@@ -51,10 +61,23 @@ CLI::App* ConsoleCommands::add(CLI::App& parent, const char* name, const char* w
   return command;
 }
 
+CLI::App* ConsoleCommands::with_period(CLI::App* command, const char* usual) {
+  command->add_option("--since", since_, fmt::format("How far to look back; default: {}", usual));
+  command->add_option("--from", from_, "The start of the period instead, in RFC 3339");
+  command->add_option("--to", to_, "The end of the period, in RFC 3339; default: now");
+  return command;
+}
+
 Task<std::string> ConsoleCommands::read_response() const {
   std::string target = "/api/overview";
   if (command_ == "search") target = "/api/search?q=" + http::percent_encode(word_);
   if (command_ == "changes") target = fmt::format("/api/changes?limit={}", limit_);
+  const std::string period =
+      fmt::format("since={}&from={}&to={}&service={}", http::percent_encode(since_), http::percent_encode(from_),
+                  http::percent_encode(to_), http::percent_encode(word_));
+  if (command_ == "timeline") target = fmt::format("/api/timeline?{}&limit={}", period, limit_);
+  if (command_ == "top") target = "/api/performance/resources?" + period;
+  if (command_ == "objectives") target = "/api/objectives?" + period;
   if (command_ == "get") target = platform::api_target_of(word_);
   return call_dashboard(arguments_, "GET", std::move(target));
 }
@@ -63,9 +86,12 @@ Result<std::string> ConsoleCommands::text_of(const std::string& json) const {
   if (arguments_.json || command_ == "get") return json + "\n";
   const Result<DashboardTarget> dashboard = dashboard_of(arguments_, arguments_.dashboard);
   if (!dashboard) return fail(dashboard.error());
-  Result<std::string> text = command_ == "status"   ? overview_text(json, dashboard->url)
-                             : command_ == "search" ? search_text(json, dashboard->url)
-                                                    : changes_text(json);
+  Result<std::string> text = command_ == "status"       ? overview_text(json, dashboard->url)
+                             : command_ == "search"     ? search_text(json, dashboard->url)
+                             : command_ == "timeline"   ? timeline_text(json)
+                             : command_ == "top"        ? resources_text(json)
+                             : command_ == "objectives" ? objectives_text(json)
+                                                        : changes_text(json);
   if (text) return text;
   return fail(Error::failed_precondition("{} does not serve the dashboard's API; check --dashboard", dashboard->url));
 }

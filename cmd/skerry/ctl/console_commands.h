@@ -3,6 +3,7 @@
 // The command line of the dashboard's clients:
 //
 //   skerry ctl status [--check]       skerry ctl search TEXT       skerry ctl changes [--limit N]
+//   skerry ctl timeline [SERVICE]     skerry ctl top [SERVICE]     skerry ctl objectives
 //   skerry ctl get PATH
 #pragma once
 
@@ -32,6 +33,7 @@ class ConsoleCommands {
 
  private:
   CLI::App* add(CLI::App& parent, const char* name, const char* what);
+  CLI::App* with_period(CLI::App* command, const char* usual);
   Task<std::string> read_response() const;
   Result<std::string> text_of(const std::string& json) const;
 
@@ -39,6 +41,9 @@ class ConsoleCommands {
   /// The name of the parsed command.
   std::string command_;
   std::string word_;
+  std::string since_;
+  std::string from_;
+  std::string to_;
   std::size_t limit_ = 100;
   bool check_ = false;
 };

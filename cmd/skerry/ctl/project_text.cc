@@ -80,6 +80,10 @@ std::string project_service_text(const platform::ProjectService& service) {
   for (const platform::ExitStatus& exit : service.exits)
     exits.push_back(exit.time + " " + exit.instance + ": " + exit.cause);
   text += indented_block("Recent exits", exits);
+  const auto crashed = std::ranges::find_if(service.exits, [](const auto& exit) { return exit.crash.has_value(); });
+  // The lines of the latest exit include its stack.
+  if (crashed != service.exits.end() && crashed != service.exits.begin())
+    text += indented_block("The latest crash", crashed->crash->stack);
   if (!exits.empty()) text += indented_block("Last lines before the latest exit", service.exits.front().last_lines);
   return text;
 }

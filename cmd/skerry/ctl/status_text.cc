@@ -5,6 +5,7 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/dashboard/incident_report.h"
 #include "platform/dashboard/overview_report.h"
 #include "platform/operations/printable_text.h"
 
@@ -22,6 +23,10 @@ std::string whole_line(std::string text) {
 std::string_view severity_word(dashboard::Severity severity) {
   if (severity == dashboard::Severity::kCritical) return "critical";
   return severity == dashboard::Severity::kError ? "error" : "warning";
+}
+
+std::string figure_text(std::optional<double> value, double factor = 1, int decimals = 0, std::string_view unit = "") {
+  return value ? fmt::format("{:.{}f}{}", *value * factor, decimals, unit) : "-";
 }
 
 }  // namespace
@@ -58,6 +63,51 @@ Result<std::string> changes_text(std::string_view json) {
     table.add({change.time, change.actor, change.what, change.error ? "failed: " + *change.error : "done"});
   }
   return table.empty() ? "nothing has been changed\n" : table.text();
+}
+
+Result<std::string> timeline_text(std::string_view json) {
+  const Result<dashboard::Timeline> timeline = parse_json<dashboard::Timeline>(json, {.bytes_max = json.size()});
+  if (!timeline) return fail(timeline.error());
+  std::string text = timeline->entries.empty() ? "nothing has changed in this period\n" : "";
+  for (const dashboard::TimelineEntry& entry : timeline->entries) {
+    std::string what = entry.what;
+    if (!entry.actor.empty()) what += fmt::format(" (by {})", entry.actor);
+    if (entry.error) what += "; failed: " + *entry.error;
+    text += fmt::format("{}  {:<7}  {}\n", whole_line(entry.time), whole_line(entry.kind), whole_line(what));
+  }
+  if (timeline->more) text += "older changes are left out; raise --limit, or set --to\n";
+  for (const std::string& warning : timeline->warnings) text += fmt::format("warning: {}\n", whole_line(warning));
+  return text;
+}
+
+Result<std::string> resources_text(std::string_view json) {
+  const Result<dashboard::ResourceList> list = parse_json<dashboard::ResourceList>(json, {.bytes_max = json.size()});
+  if (!list) return fail(list.error());
+  TextTable table({"INSTANCE", "CPU", "MEMORY", "TASKS", "REQUESTS", "FILES", "SQL IN USE", "SQL WAITING"});
+  for (const dashboard::InstanceResources& one : list->instances) {
+    std::string pool = "-";
+    if (one.sql_connections) {
+      pool = fmt::format("{:.0f} of {}", *one.sql_connections - one.sql_idle_connections.value_or(0),
+                         figure_text(one.sql_max_connections));
+    }
+    table.add({one.instance, figure_text(one.cpu_cores, 100, 1, "%"),
+               figure_text(one.memory_bytes, 1.0 / (1 << 20), 1, " MiB"), figure_text(one.tasks),
+               figure_text(one.requests_in_flight), figure_text(one.open_files), pool,
+               figure_text(one.sql_waiting_calls)});
+  }
+  return table.empty() ? "no instance has been scraped at that time\n" : table.text();
+}
+
+Result<std::string> objectives_text(std::string_view json) {
+  const Result<dashboard::ObjectiveList> list = parse_json<dashboard::ObjectiveList>(json, {.bytes_max = json.size()});
+  if (!list) return fail(list.error());
+  TextTable table({"SERVICE", "OBJECTIVE", "TARGET", "ACHIEVED", "BUDGET LEFT", "BURN RATE"});
+  for (const dashboard::Objective& one : list->objectives) {
+    table.add({one.service, one.threshold.empty() ? one.kind : "within " + one.threshold,
+               fmt::format("{:.6g}%", 100 * one.target), figure_text(one.achieved, 100, 3, "%"),
+               figure_text(one.budget_left, 100, 0, "%"), figure_text(one.burn_rate, 1, 1)});
+  }
+  return table.empty() ? "no service has objectives; give one an `slo` in the project file\n" : table.text();
 }
 
 }  // namespace skerry::cmd

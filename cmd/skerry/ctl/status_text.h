@@ -15,5 +15,8 @@ namespace skerry::cmd {
 Result<std::string> overview_text(std::string_view json, std::string_view dashboard);
 Result<std::string> search_text(std::string_view json, std::string_view dashboard);
 Result<std::string> changes_text(std::string_view json);
+Result<std::string> timeline_text(std::string_view json);
+Result<std::string> resources_text(std::string_view json);
+Result<std::string> objectives_text(std::string_view json);
 
 }  // namespace skerry::cmd

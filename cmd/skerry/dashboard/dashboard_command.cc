@@ -59,6 +59,10 @@ Task<DashboardOptions> dashboard_options(DashboardCommand command, std::shared_p
   options.gateway = command.gateway;
   options.gateway_admin = command.gateway_admin;
   options.data = command.data;
+  if (!options.data.empty()) options.boards = options.data / "boards";
+  if (!command.project_file.empty()) {
+    options.boards = std::filesystem::absolute(command.project_file).parent_path() / "boards";
+  }
   options.allowed_hosts = co_await platform::allowed_hosts_of(command.allowed_hosts, command.listen);
   options.tls = co_await make_tls_server(command.tls);
   platform::add_operation_groups(options, platform::groups_scaled_to_zero(project));

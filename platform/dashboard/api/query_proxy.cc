@@ -24,13 +24,29 @@ Task<> relay_stream(http::Body from, http::BodyWriter to) {
   }
 }
 
+struct PrometheusRefusal {
+  std::string error;
+};
+BOOST_DESCRIBE_STRUCT(PrometheusRefusal, (), (error))
+
+// Alertmanager's errors are JSON strings.
+std::string refusal_in(const std::string& body) {
+  if (const Result<PrometheusRefusal> refusal = parse_json<PrometheusRefusal>(body)) return refusal->error;
+  return parse_json<std::string>(body).value_or("the collector refused the request");
+}
+
 }  // namespace
 
 QueryProxy::QueryProxy(http::Client& client, http::Uri server, std::string token)
     : client_(client), server_(std::move(server)), token_(std::move(token)) {}
 
-Task<http::Response> QueryProxy::send(std::string target) {
+Task<http::Response> QueryProxy::send(std::string target, std::string method, std::string json) {
   http::Request query;
+  query.method = std::move(method);
+  if (!json.empty()) {
+    co_await query.headers.set("content-type", "application/json");
+    query.body = http::Body(std::move(json));
+  }
   query.scheme = server_.scheme;
   query.authority = server_.authority();
   query.target = base_path(server_) + target;
@@ -74,8 +90,15 @@ http::Handler QueryProxy::forward_to(std::string path) {
   return [this, path = std::move(path)](http::Request request) { return pass_on(std::move(request), path); };
 }
 
-Task<std::string> QueryProxy::get_text(std::string target) {
-  http::Response answer = co_await send(std::move(target));
+Task<std::string> QueryProxy::get_text(std::string target) { return change("GET", std::move(target)); }
+
+Task<std::string> QueryProxy::change(std::string method, std::string target, std::string json) {
+  const bool has_own_errors = target.starts_with("/api/v1/") || target.starts_with("/api/v2/");
+  http::Response answer = co_await send(std::move(target), std::move(method), std::move(json));
+  if (has_own_errors && (answer.status == 400 || answer.status == 422)) {
+    const std::string body = co_await answer.body.read_all(kMaxQueryResponseBytes);
+    co_return Error(Code::kInvalidArgument, refusal_in(body));
+  }
   answer = co_await http::error_for_status(std::move(answer));
   co_return co_await answer.body.read_all(kMaxQueryResponseBytes);
 }

@@ -45,9 +45,11 @@ class QueryProxy {
     const std::string text = co_await get_text(std::move(target));
     co_return co_await parse_json<T>(text, {.bytes_max = kMaxQueryResponseBytes});
   }
+  /// Like get_text() with another method, and with `json` as the body unless it is empty.
+  Task<std::string> change(std::string method, std::string target, std::string json = {});
 
  private:
-  Task<http::Response> send(std::string target);
+  Task<http::Response> send(std::string target, std::string method = "GET", std::string json = {});
 
   http::Client& client_;
   const http::Uri server_;

@@ -237,7 +237,8 @@ Task<std::vector<Problem>> find_failing_requests(QueryProxy* query) {
     const Result<std::string> traces = co_await query->get_text(target).result();
     if (traces) failing.origin = origin_in(*traces, failing);
   }
-  const ServiceMap map = co_await read_service_map(query, kFailureWindow);
+  const MetricRange window = MetricRange::last(kFailureWindow, std::chrono::seconds(1));
+  const ServiceMap map = co_await read_service_map(query, {window.from, window.to});
   const std::map<std::string, double> counted = co_await read_counted_failures(query);
   std::vector<Problem> problems = problems_of(operations);
   for (Problem& problem : further_problems_of(operations, map, counted)) problems.push_back(std::move(problem));

@@ -57,6 +57,11 @@ MetricRange MetricRange::last(std::chrono::seconds length, std::chrono::seconds 
   return {now - length / step * step, now, step};
 }
 
+MetricRange MetricRange::over(Period period, int steps) {
+  const std::chrono::seconds step = std::max(period.length() / steps, std::chrono::seconds(1));
+  return {period.to - period.length() / step * step, period.to, step};
+}
+
 Task<std::vector<MetricSeries>> query_range(QueryProxy* query, std::string expression, MetricRange range) {
   const std::string target =
       fmt::format("/api/v1/query_range?query={}&start={}&end={}&step={}", http::percent_encode(expression),
@@ -76,6 +81,10 @@ Task<std::vector<MetricSeries>> query_now(QueryProxy* query, std::string express
   return query_range(query, std::move(expression), MetricRange::last({}, std::chrono::seconds(1)));
 }
 
+Task<std::vector<MetricSeries>> query_at(QueryProxy* query, std::string expression, std::chrono::sys_seconds time) {
+  return query_range(query, std::move(expression), {time, time, std::chrono::seconds(1)});
+}
+
 Task<SeriesOnsets> query_onsets(QueryProxy* query, std::string expression) {
   constexpr std::chrono::seconds kStep{15};
   // On fixed times, so that the result does not move from one call to the next.
@@ -92,9 +101,9 @@ Task<SeriesOnsets> query_onsets(QueryProxy* query, std::string expression) {
   co_return onsets;
 }
 
-Task<SeriesStarts> query_starts(QueryProxy* query, std::string expression, std::chrono::seconds length) {
+Task<SeriesStarts> query_starts(QueryProxy* query, std::string expression, Period period) {
   constexpr int kSteps = 100;
-  const MetricRange range = MetricRange::last(length, std::max(length / kSteps, std::chrono::seconds(1)));
+  const MetricRange range = MetricRange::over(period, kSteps);
   const std::vector<MetricSeries> found = co_await query_range(query, std::move(expression), range);
   SeriesStarts starts;
   for (const MetricSeries& series : found) starts[series.labels] = series.values.begin()->first - range.step;
@@ -106,6 +115,14 @@ double rate_while_measured(double rate, std::chrono::seconds window, std::chrono
   constexpr std::chrono::seconds kShortest{10};
   return rate * static_cast<double>(window.count()) /
          static_cast<double>(std::min(std::max(age, kShortest), window).count());
+}
+
+std::string quantile_expression(double quantile, std::string_view metric, std::string_view matchers,
+                                std::string_view by, std::chrono::seconds window) {
+  return fmt::format(
+      "(histogram_quantile({0}, sum by ({1}) (rate({2}{{{3}}}[{4}s]))) >= 0 or "
+      "histogram_quantile({0}, sum by (le, {1}) (rate({2}_bucket{{{3}}}[{4}s]))))",
+      quantile, by, metric, matchers, window.count());
 }
 
 std::string promql_literal(std::string_view text) {

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/dashboard/api_group.h"
+
 namespace skerry::platform::dashboard {
 namespace {
 
@@ -61,10 +63,12 @@ void mark_cycles(std::vector<MapEdge>& edges) {
   }
 }
 
-Task<KnownServices> read_known_services(QueryProxy* query) {
-  const std::vector<MetricSeries> found = co_await query_now(
-      query, R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
-             R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))");
+Task<KnownServices> read_known_services(QueryProxy* query, std::chrono::sys_seconds time) {
+  const std::vector<MetricSeries> found =
+      co_await query_at(query,
+                        R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
+                        R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))",
+                        time);
   KnownServices known;
   for (const MetricSeries& series : found) {
     const std::string service = series.label("service");
@@ -72,6 +76,25 @@ Task<KnownServices> read_known_services(QueryProxy* query) {
     known[method.empty() ? service : method.substr(0, method.find('/'))] = service;
   }
   co_return known;
+}
+
+// A database or an external peer has no spans, so its time is what its callers saw.
+Task<> add_latency(QueryProxy* query, Period period, double quantile, std::optional<double> MapNode::* field,
+                   ServiceMap* map) {
+  for (const bool is_service : {true, false}) {
+    const std::string expression = quantile_expression(
+        quantile,
+        is_service ? "traces_service_graph_request_server_seconds" : "traces_service_graph_request_client_seconds",
+        is_service ? R"(connection_type!="database")" : R"(connection_type=~"database|virtual_node")", "server",
+        period.length());
+    const std::vector<MetricSeries> found = co_await query_at(query, expression, period.to);
+    std::map<std::string, double> seconds;
+    for (const MetricSeries& series : found) seconds[series.label("server")] = series.last();
+    for (MapNode& node : map->nodes) {
+      const auto own = seconds.find(node.name);
+      if (own != seconds.end() && is_service == (node.kind == NodeKind::kService)) node.*field = own->second;
+    }
+  }
 }
 
 }  // namespace
@@ -110,25 +133,31 @@ ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<Metr
   return map;
 }
 
-Task<ServiceMap> read_service_map(QueryProxy* query, std::chrono::seconds window) {
+Task<ServiceMap> read_service_map(QueryProxy* query, Period period) {
+  const std::chrono::seconds window = period.length();
   constexpr std::string_view kByEdge = "sum by (client, server, connection_type, virtual_node)";
   const auto rates = [&](std::string_view metric) {
-    return query_now(query, fmt::format("{} (rate({}[{}s])) > 0", kByEdge, metric, window.count()));
+    return query_at(query, fmt::format("{} (rate({}[{}s])) > 0", kByEdge, metric, window.count()), period.to);
   };
   std::vector<MetricSeries> calls = co_await rates("traces_service_graph_request_total");
   std::vector<MetricSeries> failures = co_await rates("traces_service_graph_request_failed_total");
+  // The same time for all edges, so that what enters a node and what leaves it agree.
   const SeriesStarts starts =
-      co_await query_starts(query, fmt::format("{} (traces_service_graph_request_total)", kByEdge), window);
+      co_await query_starts(query, R"(count(traces_service_graph_request_total{server!~"etcdserverpb[.].*"}))", period);
+  const std::chrono::seconds age = starts.empty() ? window : period.to - starts.begin()->second;
   for (std::vector<MetricSeries>* list : {&calls, &failures}) {
-    for (MetricSeries& edge : *list) {
-      auto& [time, rate] = *edge.values.rbegin();
-      if (const auto start = starts.find(edge.labels); start != starts.end()) {
-        rate = rate_while_measured(rate, window, time - start->second);
-      }
-    }
+    for (MetricSeries& edge : *list) edge.values.rbegin()->second = rate_while_measured(edge.last(), window, age);
   }
-  KnownServices known = co_await read_known_services(query);
-  co_return map_of(calls, failures, std::move(known));
+  KnownServices known = co_await read_known_services(query, period.to);
+  ServiceMap map = map_of(calls, failures, std::move(known));
+  map.from = format_time(period.from);
+  map.to = format_time(period.to);
+  co_return map;
+}
+
+Task<> add_latencies(QueryProxy* query, Period period, ServiceMap* map) {
+  co_await add_latency(query, period, 0.5, &MapNode::p50_seconds, map);
+  co_await add_latency(query, period, 0.99, &MapNode::p99_seconds, map);
 }
 
 }  // namespace skerry::platform::dashboard

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,8 +31,11 @@ struct MapNode {
   /// Of the calls and events that it receives.
   double rate = 0;
   double error_rate = 0;
+  /// Estimates from the buckets of a histogram.
+  std::optional<double> p50_seconds = {};
+  std::optional<double> p99_seconds = {};
 };
-BOOST_DESCRIBE_STRUCT(MapNode, (), (id, name, kind, rate, error_rate))
+BOOST_DESCRIBE_STRUCT(MapNode, (), (id, name, kind, rate, error_rate, p50_seconds, p99_seconds))
 
 struct MapEdge {
   std::string from;
@@ -48,8 +52,10 @@ BOOST_DESCRIBE_STRUCT(MapEdge, (), (from, to, events, rate, error_rate, cycle))
 struct ServiceMap {
   std::vector<MapNode> nodes;
   std::vector<MapEdge> edges;
+  std::string from = {};
+  std::string to = {};
 };
-BOOST_DESCRIBE_STRUCT(ServiceMap, (), (nodes, edges))
+BOOST_DESCRIBE_STRUCT(ServiceMap, (), (nodes, edges, from, to))
 
 /// The services known to exist, by the names under which callers know them: their own, and those of their gRPC
 /// services.
@@ -60,7 +66,8 @@ using KnownServices = std::map<std::string, std::string>;
 ServiceMap map_of(const std::vector<MetricSeries>& calls, const std::vector<MetricSeries>& failures,
                   KnownServices known);
 
-/// The calls of the last `window`.
-Task<ServiceMap> read_service_map(QueryProxy* query, std::chrono::seconds window);
+/// Without the latencies, which take most of the time.
+Task<ServiceMap> read_service_map(QueryProxy* query, Period period);
+Task<> add_latencies(QueryProxy* query, Period period, ServiceMap* map);
 
 }  // namespace skerry::platform::dashboard

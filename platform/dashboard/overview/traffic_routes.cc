@@ -13,24 +13,6 @@ namespace skerry::platform::dashboard {
 namespace {
 
 constexpr int kSamplesPerChart = 60;
-/// Four times the default interval of scrapes and of span metrics.
-constexpr std::chrono::seconds kMinRateWindow{60};
-
-Result<> check_minutes(std::int64_t minutes) {
-  if (minutes >= 1 && minutes <= kMaxTrafficWindow.count()) return {};
-  return fail(invalid_field("minutes", fmt::format("expected 1 to {}", kMaxTrafficWindow.count())));
-}
-
-struct MapFilter {
-  std::int64_t minutes = 5;
-};
-BOOST_DESCRIBE_STRUCT(MapFilter, (), (minutes))
-
-struct TrafficFilter {
-  std::string service;
-  std::int64_t minutes = 15;
-};
-BOOST_DESCRIBE_STRUCT(TrafficFilter, (), (service, minutes))
 
 struct TrafficSample {
   std::string time;
@@ -62,8 +44,8 @@ std::string traffic_spans(const std::string& service) {
 // Spans are counted from a series' first request and come from any SDK, but are sampled under load. The servers' own
 // counters miss the requests before their first scrape, but none after it. The larger of the two rates is the truer.
 std::vector<TrafficColumn> traffic_columns(const std::string& service, std::chrono::seconds window) {
-  const auto rate = [&](std::string_view metric, std::string_view matchers, std::string_view by = "") {
-    return fmt::format("sum by ({}) (rate({}{{{}}}[{}s]))", by, metric, matchers, window.count());
+  const auto rate = [&](std::string_view metric, std::string_view matchers) {
+    return fmt::format("sum(rate({}{{{}}}[{}s]))", metric, matchers, window.count());
   };
   const auto total = [](const std::string& one, const std::string& other) {
     return fmt::format("({0} + {1} or {0} or {1})", one, other);
@@ -78,30 +60,34 @@ std::vector<TrafficColumn> traffic_columns(const std::string& service, std::chro
   std::string requests = fmt::format("({0} > {1} or {1} or {0})", counted, sampled);
   std::string errors = total(rate("traces_spanmetrics_calls_total", spans + R"(, status_code="STATUS_CODE_ERROR")"),
                              rate("traces_spanmetrics_unsampled_errors_total", spans));
-  std::string buckets = rate("traces_spanmetrics_latency_bucket", spans, "le");
+  // Without traffic at a gateway, the requests that have no caller.
+  static constexpr std::string_view kRoots = R"(client="user", connection_type="virtual_node", virtual_node="")";
+  const auto latency = [&](double quantile) {
+    std::string own = quantile_expression(quantile, "traces_spanmetrics_latency", spans, "", window);
+    if (!service.empty()) return own;
+    return fmt::format(
+        "({} and on () {} > 0) or {}", own, sampled,
+        quantile_expression(quantile, "traces_service_graph_request_server_seconds", kRoots, "", window));
+  };
   if (service.empty()) {
-    // Without traffic at a gateway, the requests that have no caller.
-    constexpr std::string_view kRoots = R"(client="user", connection_type="virtual_node", virtual_node="")";
     requests = fmt::format("{0} > 0 or {1} or {0}", requests, rate("traces_service_graph_request_total", kRoots));
     errors = fmt::format("{} or {} unless {} > 0", errors, rate("traces_service_graph_request_failed_total", kRoots),
                          sampled);
-    buckets = fmt::format("({} and on () {} > 0) or {}", buckets, sampled,
-                          rate("traces_service_graph_request_server_seconds_bucket", kRoots, "le"));
   }
   return {{&TrafficSample::rate, requests},
           {&TrafficSample::error_rate, errors},
-          {&TrafficSample::p50_seconds, fmt::format("histogram_quantile(0.5, {})", buckets)},
-          {&TrafficSample::p99_seconds, fmt::format("histogram_quantile(0.99, {})", buckets)}};
+          {&TrafficSample::p50_seconds, latency(0.5)},
+          {&TrafficSample::p99_seconds, latency(0.99)}};
 }
 
-Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
-  co_await check_minutes(filter.minutes);
-  const std::chrono::seconds length = std::chrono::minutes(filter.minutes);
-  const MetricRange range = MetricRange::last(length, length / kSamplesPerChart);
+Task<TrafficHistory> read_traffic(QueryProxy* query, http::Request request) {
+  const PeriodQuery asked = co_await PeriodQuery::of(request, std::chrono::minutes(15));
+  const std::string service = asked.text("service");
+  const MetricRange range = MetricRange::over(asked.period, kSamplesPerChart);
   std::map<std::chrono::sys_seconds, TrafficSample> samples;
   for (auto time = range.from; time <= range.to; time += range.step) samples[time].time = format_time(time);
   const std::chrono::seconds window = std::max(range.step, kMinRateWindow);
-  const std::vector<TrafficColumn> columns = traffic_columns(filter.service, window);
+  const std::vector<TrafficColumn> columns = traffic_columns(service, window);
   for (const TrafficColumn& column : columns) {
     const std::vector<MetricSeries> found = co_await query_range(query, column.expression, range);
     if (found.empty()) continue;
@@ -110,9 +96,9 @@ Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
     }
   }
   TrafficHistory history{format_time(range.from), format_time(range.to)};
-  const SeriesStarts starts = co_await query_starts(
-      query, fmt::format("count(traces_spanmetrics_calls_total{{{}}})", traffic_spans(filter.service)),
-      length + window);
+  const SeriesStarts starts =
+      co_await query_starts(query, fmt::format("count(traces_spanmetrics_calls_total{{{}}})", traffic_spans(service)),
+                            {range.from - window, range.to});
   for (auto& [time, sample] : samples) {
     if (sample.rate) {
       const bool has_spans = !starts.empty() && time >= starts.begin()->second;
@@ -125,16 +111,24 @@ Task<TrafficHistory> read_traffic(QueryProxy* query, TrafficFilter filter) {
   co_return history;
 }
 
-Task<ServiceMap> read_map(QueryProxy* query, MapFilter filter) {
-  co_await check_minutes(filter.minutes);
-  co_return co_await read_service_map(query, std::chrono::minutes(filter.minutes));
+Task<ServiceMap> read_map(QueryProxy* query, http::Request request) {
+  const PeriodQuery asked = co_await PeriodQuery::of(request, std::chrono::minutes(5));
+  Period period = asked.parameters.get("minutes") ? asked.period : asked.period.last(kMaxMapPeriod);
+  period.from = std::min(period.from, period.to - kMinRateWindow);
+  ServiceMap map = co_await read_service_map(query, period);
+  co_await add_latencies(query, period, &map);
+  co_return map;
 }
 
 }  // namespace
 
 void TrafficRoutes::add_routes(http::Routes& routes) {
-  routes.get("/api/map", [this](http::FromQuery<MapFilter> filter) { return read_map(&query_, *filter); });
-  routes.get("/api/traffic", [this](http::FromQuery<TrafficFilter> filter) { return read_traffic(&query_, *filter); });
+  routes.get("/api/map", [this](http::Request request) -> Task<http::Response> {
+    co_return http::json(to_json(co_await read_map(&query_, std::move(request))));
+  });
+  routes.get("/api/traffic", [this](http::Request request) -> Task<http::Response> {
+    co_return http::json(to_json(co_await read_traffic(&query_, std::move(request))));
+  });
 }
 
 }  // namespace skerry::platform::dashboard

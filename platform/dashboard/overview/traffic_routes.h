@@ -9,7 +9,8 @@
 
 namespace skerry::platform::dashboard {
 
-inline constexpr std::chrono::minutes kMaxTrafficWindow{7 * 24 * 60};
+/// The map reads every series of the service graph, so it shows only this much of a longer range.
+inline constexpr std::chrono::hours kMaxMapPeriod{1};
 
 class TrafficRoutes : public ApiGroup {
  public:

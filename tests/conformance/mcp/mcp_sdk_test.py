@@ -40,6 +40,14 @@ class McpSdk(unittest.TestCase):
             "search": ({"q": trace}, f"#/trace/{trace}"),
             "get_service_map": ({"minutes": 1}, '"edges"'),
             "read_api": ({"path": "/api/changes"}, '"changes"'),
+            "get_timeline": ({"since": "1h"}, '"entries"'),
+            "list_alerts": ({}, '"alerts"'),
+            "get_objectives": ({}, '"objectives"'),
+            "get_operations": ({"service": "hello"}, '"operations"'),
+            "get_slow_statements": ({}, '"statements"'),
+            "get_resources": ({}, '"instances"'),
+            "list_metrics": ({}, '"metrics"'),
+            "chart_metric": ({"query": "vector(7)", "points": 2}, '"series"'),
         }
 
         async def ask() -> None:

@@ -169,9 +169,19 @@ class ServiceRules {
                       "took longer than " + promql::format_duration(threshold));
   }
 
+  // For whoever shows the remaining budget. `window` completes the names of the other recorded series.
+  void write_objective(bool is_latency, double percent) {
+    text_ += "      - record: service:objective:ratio\n";
+    text_ += expression_text(fmt::format("vector({:.12g})", percent / 100));
+    text_ += fmt::format(
+        "        labels: {{service: {}, window: {}, objective: {}}}\n", yaml_quoted(service_.name), range_,
+        is_latency ? "latency, threshold: " + promql::format_duration(*service_.slo.latency) : "availability");
+  }
+
   void write_burn_alerts(std::string_view name, std::string_view bad, std::string_view all, double objective,
                          std::string_view state, std::string_view outcome) {
     const double budget = 100 - objective;
+    write_objective(name == kLatencyBurnAlert, objective);
     for (const BurnRateWindow& window : settings_.windows) {
       const std::string long_window = promql::format_duration(window.long_);
       const std::string short_window = promql::format_duration(window.short_);
