@@ -23,7 +23,7 @@ SPDX_LICENCES = {
     "libzstd": "BSD-3-Clause", "lz4": "BSD-2-Clause", "openssl": "Apache-2.0", "postgresql": "PostgreSQL",
     "preact": "MIT", "prometheus-cpp": "MIT", "protobuf": "BSD-3-Clause", "re2": "BSD-3-Clause",
     "simdjson": "Apache-2.0", "snappy": "BSD-3-Clause", "spdlog": "MIT", "sqlite3": "blessing", "tomlplusplus": "MIT",
-    "yaml-cpp": "MIT", "zlib": "Zlib"}
+    "uplot": "MIT", "yaml-cpp": "MIT", "zlib": "Zlib"}
 
 
 @dataclasses.dataclass(frozen=True, order=True)

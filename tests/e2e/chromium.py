@@ -217,6 +217,25 @@ class Page:
 
         self.wait_for(f"a click on {selector}", hits)
 
+    def drag(self, selector: str, start: float, end: float) -> None:
+        """Drags across the first element that matches, between two shares of its width."""
+        left, width, y = self.evaluate(f"""(e => {{
+            e.scrollIntoView({{block: "center"}});
+            const r = e.getBoundingClientRect();
+            return [r.x, r.width, r.y + r.height / 2];
+        }})(document.querySelector({json.dumps(selector)}))""")
+        for kind, share in [("mouseMoved", start), ("mousePressed", start), ("mouseMoved", (start + end) / 2),
+                            ("mouseMoved", end), ("mouseReleased", end)]:
+            self._send("Input.dispatchMouseEvent", type=kind, x=left + share * width, y=y, button="left", clickCount=1)
+
+    def choose(self, selector: str, value: str) -> None:
+        """Picks an option of a select element, once it has that option."""
+        self.wait_for(f"the option {value} of {selector}", lambda: self.evaluate(f"""(e => {{
+            if (![...e?.options ?? []].some(option => option.value === {json.dumps(value)})) return false;
+            e.value = {json.dumps(value)};
+            return e.dispatchEvent(new Event("change", {{bubbles: true}}));
+        }})(document.querySelector({json.dumps(selector)}))"""))
+
     def insert(self, text):
         """Writes into what has the focus, as a paste does."""
         self._send("Input.insertText", text=text)
@@ -247,6 +266,10 @@ class Page:
     def close(self) -> None:
         self._send("Page.close")
 
-    def save_screenshot(self, path):
-        picture = self._send("Page.captureScreenshot", format="png")["data"]
+    def save_screenshot(self, path, whole=False):
+        """With `whole`, also of what is below the window."""
+        self.evaluate("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
+        width, height = self.evaluate("[innerWidth, Math.min(document.documentElement.scrollHeight, 6000)]")
+        area = {"clip": {"x": 0, "y": 0, "width": width, "height": height, "scale": 1}, "captureBeyondViewport": True}
+        picture = self._send("Page.captureScreenshot", format="png", **(area if whole else {}))["data"]
         pathlib.Path(path).write_bytes(base64.b64decode(picture))

@@ -37,12 +37,14 @@ class InChromium(unittest.TestCase):
     dev: Running
 
     @classmethod
-    def start(cls, project: Json, **variables: str) -> None:
+    def start(cls, project: Json, files: dict[str, str] | None = None, **variables: str) -> None:
         program = chromium.program()
         if program is None:
             raise unittest.SkipTest("there is no Chromium: SKERRY_CHROMIUM, or chromium on the path")
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-")))
-        (cls.folder / "skerry.yaml").write_text(json.dumps(project | {"telemetry": QUICK_TELEMETRY}))
+        telemetry = QUICK_TELEMETRY | project.get("telemetry", {})
+        for name, text in {"skerry.yaml": json.dumps(project | {"telemetry": telemetry}), **(files or {})}.items():
+            (cls.folder / name).write_text(text)
         cls.dev = cls.enterClassContext(Running(cls.folder / "skerry.yaml", EndToEnd.binaries.resolve(),
                                                 environment=variables))
         if b"page is not built" in cls.dev.request("GET", "/", to="dashboard").body:
@@ -56,7 +58,19 @@ class InChromium(unittest.TestCase):
 
     def photograph(self, page: chromium.Page, name: str) -> None:
         if folder := os.environ.get("SKERRY_SCREENSHOTS"):
-            page.save_screenshot(pathlib.Path(folder) / f"{name}.png")
+            page.save_screenshot(pathlib.Path(folder) / f"{name}.png", whole=True)
+
+    def assert_usable(self, page: chromium.Page, name: str) -> None:
+        for phone, dark in (False, True), (True, True), (True, False), (False, False):
+            page.emulate(phone=phone, dark=dark)
+            self.photograph(page, f"{name}-{'phone' if phone else 'desktop'}-{'dark' if dark else 'light'}")
+            if phone == dark:
+                where, contrast = page.evaluate(LOWEST_CONTRAST)
+                self.assertGreaterEqual(contrast, 4.5, where)
+            self.assertLessEqual(page.evaluate("document.documentElement.scrollWidth - innerWidth"), 0, "too wide")
+        self.assertEqual(page.count(".injected"), 0)
+        self.assertEqual(page.count("h1"), 1)
+        self.assertEqual(page.evaluate(UNNAMED_CONTROLS), [])
 
 
 class ManyFaults(InChromium):
@@ -162,6 +176,12 @@ class ManyFaults(InChromium):
                                   ("api", "api", "gateway"),
                                   ("changes", "changes", MARKUP),
                                   ("alerts", "alerts", MARKUP),
+                                  ("silences", "alerts?view=silences", "No silences"),
+                                  ("objectives", "alerts?view=objectives", "No service has objectives"),
+                                  ("metrics", "metrics?metric=traces_spanmetrics_calls_total&by=service", MARKUP),
+                                  ("promql", "metrics?query=up", "clinic"),
+                                  ("boards", "boards", "No boards yet"),
+                                  ("compare", f"compare/{self.trace}/{self.trace}", MARKUP),
                                   ("search", f"search?q={quoted(MARKUP + '?')}", "Nothing found")]:
             with self.subTest(name):
                 page.evaluate(f"new Promise(done => {{ location.hash = {json.dumps('#/' + place)}; "
@@ -170,18 +190,6 @@ class ManyFaults(InChromium):
                 page.wait_for("it has loaded", lambda: not page.count(".loading"))
                 self.assert_usable(page, name)
         self.assertEqual(page.problems, [])
-
-    def assert_usable(self, page: chromium.Page, name: str) -> None:
-        for phone, dark in (False, True), (True, True), (True, False), (False, False):
-            page.emulate(phone=phone, dark=dark)
-            if phone == dark:
-                self.photograph(page, f"{name}-{'phone-dark' if phone else 'desktop-light'}")
-                where, contrast = page.evaluate(LOWEST_CONTRAST)
-                self.assertGreaterEqual(contrast, 4.5, where)
-            self.assertLessEqual(page.evaluate("document.documentElement.scrollWidth - innerWidth"), 0, "too wide")
-        self.assertEqual(page.count(".injected"), 0)
-        self.assertEqual(page.count("h1"), 1)
-        self.assertEqual(page.evaluate(UNNAMED_CONTROLS), [])
 
     def test_the_keyboard_alone_leads_from_a_problem_to_a_change(self) -> None:
         page = self.open()

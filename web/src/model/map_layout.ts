@@ -5,7 +5,7 @@
 import type { MapEdge, MapNode, ServiceMap } from "./overview";
 
 export const kNodeWidth = 132;
-export const kNodeHeight = 34;
+export const kNodeHeight = 42;
 const kColumnGap = 116;
 const kRowGap = 22;
 const kLaneHeight = 4;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The responses of /api/overview, /api/map, /api/search and /api/changes (docs/reference/dashboard-api.md).
+// The responses of /api/overview, /api/map and /api/search (docs/reference/dashboard-api.md).
 
 export interface Problem {
   id: string;
@@ -19,19 +19,10 @@ export interface ServiceSummary {
   healthy: boolean;
 }
 
-export interface FiringAlert {
-  id: string;
-  labels: Record<string, string>;
-  annotations: Record<string, string>;
-  since: string;
-  suppressed: boolean;
-}
-
 export interface Overview {
   summary: string;
   problems: Problem[];
   services: ServiceSummary[];
-  alerts: FiringAlert[];
 }
 
 export interface MapNode {
@@ -40,6 +31,8 @@ export interface MapNode {
   kind: "clients" | "service" | "database" | "external";
   rate: number;
   error_rate: number;
+  p50_seconds?: number;
+  p99_seconds?: number;
 }
 
 export interface MapEdge {
@@ -54,18 +47,12 @@ export interface MapEdge {
 export interface ServiceMap {
   nodes: MapNode[];
   edges: MapEdge[];
+  /** The period that it covers. */
+  from?: string;
+  to?: string;
 }
 
 export interface SearchResults {
   hits: { kind: string; title: string; detail: string; link: string; exact: boolean }[];
   failures: string[];
-}
-
-export interface Change {
-  time: string;
-  actor: string;
-  address: string;
-  what: string;
-  request: string;
-  error?: string;
 }

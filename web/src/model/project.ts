@@ -54,6 +54,23 @@ export interface Exit {
   instance: string;
   cause: string;
   last_lines: string[];
+  crash?: CrashReport;
+}
+
+export interface CrashReport {
+  frame: string;
+  request: string;
+  trace_id: string;
+  stack: string[];
+}
+
+export const kCrashReportStart = "*** fatal signal";
+
+/** The head of a crash report, as the log store has it. */
+export function crashIn(report: string): Omit<CrashReport, "frame"> {
+  const head = report.split("\n*** live tasks")[0]!;
+  const after = (word: string) => new RegExp(`^  ${word} (.*)`, "m").exec(head)?.[1] ?? "";
+  return { request: after("request"), trace_id: after("trace"), stack: head.split("\n") };
 }
 
 export interface Scaling {

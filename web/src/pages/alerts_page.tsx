@@ -1,57 +1,89 @@
 // SPDX-License-Identifier: Apache-2.0
-import { Fragment } from "preact";
-import { useApi } from "../hooks";
-import { hashOf, type Address } from "../model/address";
-import type { FiringAlert, Overview } from "../model/overview";
-import { Card, Live, PageHead } from "../parts/live";
-import { Age } from "../parts/small";
+//
+// #/alerts lists the present alerts and those that ended in the time range; ?view=silences and ?view=objectives.
+import { useApi, type Loaded } from "../hooks";
+import { hashOf, withParams, type Address } from "../model/address";
+import { alertHash, kAlertTones, type Alert, type AlertList } from "../model/alerts";
+import { formatAge, plural } from "../model/format";
+import { rangeParams, type TimeRange } from "../model/time_range";
+import { DataTable, type Column } from "../parts/data_table";
+import { Card, Live, PageHead, Tabs } from "../parts/live";
+import { Objectives } from "../parts/objectives";
+import { RangePicker, useRange } from "../parts/range_picker";
+import { Silences } from "../parts/silences";
+import { Age, Status, Time } from "../parts/small";
+import { TimelineWarnings } from "../parts/timeline";
+import "../style/incidents.css";
+import { AlertPage } from "./alert_page";
 
-/** #/alerts lists all firing alerts, and #/alerts/{id} one. */
+export const kAlertsRange = "24h";
+const kRefreshMs = 3000;
+const kViews = { "": "Alerts", silences: "Silences", objectives: "Objectives" };
+
+export function useAlerts(range: TimeRange): Loaded<AlertList> {
+  return useApi<AlertList>(withParams("/api/alerts", rangeParams(range)), kRefreshMs);
+}
+
 export function AlertsPage({ address }: { address: Address }) {
   const [id] = address.path;
-  const overview = useApi<Overview>("/api/overview");
+  if (id !== undefined) return <OneAlert key={id} id={id} at={address.params.get("at")} />;
+  const view = address.params.get("view") ?? "";
+  const tabs = Object.entries(kViews).map(([name, text]) => ({ text, hash: hashOf(["alerts"], { view: name }), current: name === view }));
   return (
     <>
-      <PageHead title="Firing alerts">{id !== undefined && <a href="#/alerts">Show all</a>}</PageHead>
-      <Live loaded={overview} what="alerts" part="collector">
-        {({ alerts }) => {
-          const shown = alerts.filter((alert) => id === undefined || alert.id === id);
-          if (shown.length === 0) return <p class="empty">{id === undefined ? "No alert is firing." : "This alert has ended."}</p>;
-          return (
-            <div class="stack">
-              {shown.map((alert) => (
-                <AlertCard key={alert.id} alert={alert} />
-              ))}
-            </div>
-          );
-        }}
-      </Live>
+      <PageHead title="Alerts" actions={view === "" && <RangePicker fallback={kAlertsRange} />} />
+      <Tabs label="Views of the alerts" tabs={tabs} />
+      {view === "silences" ? <Silences /> : view === "objectives" ? <Objectives /> : <Lists />}
     </>
   );
 }
 
-function AlertCard({ alert: { labels, annotations, since, suppressed } }: { alert: FiringAlert }) {
-  const service = labels["service"];
-  const links = service !== undefined && (
-    <span class="actions">
-      <a href={hashOf(["services", service])}>Service</a> · <a href={hashOf(["logs"], { service })}>Logs</a> ·
-      <a href={hashOf(["traces"], { service, errors: true })}>Failed traces</a>
-    </span>
-  );
+function OneAlert({ id, at }: { id: string; at: string | null }) {
+  return <AlertPage id={id} at={at} loaded={useAlerts(useRange(kAlertsRange))} />;
+}
+
+function Lists() {
   return (
-    <Card title={`${labels["alertname"] ?? "Alert"}${suppressed ? " (silenced)" : ""}`} actions={links}>
-      <dl class="alert-facts">
-        <dt>firing for</dt>
-        <dd>
-          <Age since={since} />
-        </dd>
-        {[...Object.entries(annotations), ...Object.entries(labels)].map(([name, value], index) => (
-          <Fragment key={index}>
-            <dt>{name}</dt>
-            <dd>{value}</dd>
-          </Fragment>
-        ))}
-      </dl>
-    </Card>
+    <Live loaded={useAlerts(useRange(kAlertsRange))} what="alerts" part="collector">
+      {({ alerts, more, rules, warnings }) => {
+        const table = (label: string, ended: boolean, empty: string) => (
+          <Card title={label}>
+            <DataTable
+              label={label}
+              columns={kColumns}
+              rows={alerts.filter(({ until }) => (until !== undefined) === ended)}
+              rowKey={({ id, since }) => `${id} ${since}`}
+              empty={empty}
+            />
+          </Card>
+        );
+        return (
+          <div class="stack alerts">
+            <TimelineWarnings warnings={more ? [...warnings, `Only the first ${plural(alerts.length, "alert")} are listed.`] : warnings} />
+            {table("Now", false, `No alert is firing or pending. The collector evaluates ${plural(rules, "rule")}.`)}
+            {table("Ended", true, "No alert has ended in this time range.")}
+          </div>
+        );
+      }}
+    </Live>
   );
 }
+
+function otherLabels({ labels, service }: Alert): string | null {
+  const others = Object.entries(labels).filter(([name, value]) => name !== "alertname" && value !== service);
+  return others.map((pair) => pair.join("=")).join(", ") || null;
+}
+
+const kColumns: Column<Alert>[] = [
+  { title: "Alert", cell: (alert) => <a href={alertHash(alert)}>{alert.name || "Alert"}</a> },
+  { title: "State", cell: ({ state }) => <Status tone={kAlertTones[state]}>{state}</Status> },
+  { title: "Service", minor: true, cell: ({ service }) => (service === "" ? null : <span class="whole">{service}</span>) },
+  { title: "Since", minor: true, cell: ({ since }) => <Time at={since} /> },
+  {
+    title: "For",
+    minor: true,
+    cell: ({ since, until }) => (until === undefined ? <Age since={since} /> : <span class="whole">up to {formatAge(Date.parse(until) - Date.parse(since))}</span>),
+  },
+  { title: "What", minor: true, cell: ({ annotations }) => annotations["description"] ?? annotations["summary"] ?? null },
+  { title: "Labels", minor: true, cell: otherLabels },
+];

@@ -1,18 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from "preact/hooks";
-import { useApi, useTitle } from "../hooks";
-import { hashOf, internalLink } from "../model/address";
+import { useApi, useRangeApi, useTitle } from "../hooks";
+import { internalLink } from "../model/address";
+import { alertHash } from "../model/alerts";
 import { formatNumber } from "../model/format";
-import type { Change, FiringAlert, Overview, Problem, ServiceMap } from "../model/overview";
+import type { Overview, Problem, ServiceMap } from "../model/overview";
+import { describeRange, periodOf, type TimeRange } from "../model/time_range";
 import { Card, Live } from "../parts/live";
+import { ResourceCharts } from "../parts/performance";
+import { RangePicker, useRange } from "../parts/range_picker";
 import { ServiceMapView } from "../parts/service_map";
 import { Age, Status, Time } from "../parts/small";
+import { RecentChanges, WithChanges } from "../parts/timeline";
 import { TrafficCharts } from "../parts/traffic_charts";
 import "../style/overview.css";
+import { kAlertsRange, useAlerts } from "./alerts_page";
 
-const kSlowRefreshMs = 5000;
 const kFirstProblems = 8;
-const kRecentItems = 6;
+const kRecentAlerts = 6;
+// Until a range is chosen, the map shows the present, and the lists reach back to last night.
+const kChartsRange = "15m";
+const kMapRange = "5m";
+const kMapLongestMs = 3_600_000;
 
 export function OverviewPage() {
   const overview = useApi<Overview>("/api/overview");
@@ -24,41 +33,52 @@ export function OverviewPage() {
   );
 }
 
+/** The server limits the map to the end of a long range. */
+function mapRangeOf(range: TimeRange): TimeRange {
+  const { from, to } = periodOf(range);
+  return to - from <= kMapLongestMs ? range : "since" in range ? { since: "1h" } : { from: to - kMapLongestMs, to };
+}
+
 function Content({ overview }: { overview: Overview }) {
-  const map = useApi<ServiceMap>("/api/map", kSlowRefreshMs);
-  const changes = useApi<{ changes: Change[] }>(`/api/changes?limit=${kRecentItems}`, kSlowRefreshMs).data?.changes ?? [];
+  const range = useRange(kChartsRange);
+  const mapRange = mapRangeOf(useRange(kMapRange));
+  const map = useRangeApi<ServiceMap>("/api/map", {}, mapRange);
+  const mapTime = describeRange(mapRange).replace("Last", "last");
   const healthy = overview.services.filter((service) => service.healthy).length;
   const entering = map.data?.edges.filter(({ from }) => from === "clients").reduce((sum, { rate }) => sum + rate, 0);
   const facts = [
+    !("since" in range) && "now",
     overview.problems.length > 0 && `${healthy} of ${overview.services.length} services healthy`,
-    entering !== undefined && `${formatNumber(entering)} requests/s over 5 minutes`,
+    entering !== undefined && `${formatNumber(entering)} requests/s (${mapTime})`,
   ];
   return (
-    <>
+    <WithChanges range={useRange(kAlertsRange)}>
       <div class="page-head">
         <h1 class="verdict" aria-live="polite">
           {overview.summary}
         </h1>
         <p class="totals">{facts.filter(Boolean).join(" · ")}</p>
-      </div>
-      <div class="stack">
-        <div class="overview">
-          <div class="stack">
-            {overview.problems.length > 0 && <Problems problems={overview.problems} />}
-            <Card title="Calls of the last 5 minutes">
-              <Live loaded={map} what="the service map" part="collector">
-                {(data) => <ServiceMapView map={data} overview={overview} />}
-              </Live>
-            </Card>
-          </div>
-          <div class="stack">
-            <Alerts alerts={overview.alerts} />
-            <RecentChanges changes={changes} />
-          </div>
+        <div class="page-actions">
+          <RangePicker fallback={kChartsRange} />
         </div>
-        <TrafficCharts marks={changes.map(({ time, what }) => ({ time: Date.parse(time), text: what }))} />
       </div>
-    </>
+      <div class="overview">
+        <div class="stack">
+          {overview.problems.length > 0 && <Problems problems={overview.problems} />}
+          <Card title={`Calls, ${mapTime}`}>
+            <Live loaded={map} what="the service map" part="collector">
+              {(data) => <ServiceMapView map={data} overview={overview} />}
+            </Live>
+          </Card>
+          <TrafficCharts range={range} />
+          <ResourceCharts range={range} />
+        </div>
+        <div class="stack">
+          <Alerts />
+          <RecentChanges />
+        </div>
+      </div>
+    </WithChanges>
   );
 }
 
@@ -92,39 +112,23 @@ function Problems({ problems }: { problems: Problem[] }) {
   );
 }
 
-function Alerts({ alerts }: { alerts: FiringAlert[] }) {
+/** Those that fire, and then those that have ended. */
+function Alerts() {
+  const range = useRange(kAlertsRange);
+  const { data, error } = useAlerts(range);
+  const alerts = data?.alerts.filter(({ state }) => state !== "pending") ?? [];
   return (
-    <Card title="Firing alerts" actions={alerts.length > 0 && <a href="#/alerts">All {alerts.length}</a>}>
-      {alerts.length === 0 && <p class="muted">None.</p>}
+    <Card title="Alerts" actions={<a href="#/alerts">All alerts</a>}>
+      <p class="chart-note">{describeRange(range)}</p>
+      {error !== null && <p class="stale">{error.message}</p>}
+      {data !== null && alerts.length === 0 && <p class="muted">None.</p>}
       <ul class="recent">
-        {alerts.slice(0, kRecentItems).map(({ id, labels, since, suppressed }) => (
-          <li key={id}>
-            <Time at={since} />
+        {alerts.slice(0, kRecentAlerts).map((alert) => (
+          <li key={`${alert.id} ${alert.since}`}>
+            <Time at={alert.since} />
             <div>
-              <a href={hashOf(["alerts", id])}>{labels["alertname"] ?? "Alert"}</a>
-              <p class="muted">{[labels["service"], labels["severity"], suppressed && "silenced"].filter(Boolean).join(" · ")}</p>
-            </div>
-          </li>
-        ))}
-      </ul>
-    </Card>
-  );
-}
-
-function RecentChanges({ changes }: { changes: Change[] }) {
-  return (
-    <Card title="What changed" actions={changes.length > 0 && <a href="#/changes">All changes</a>}>
-      {changes.length === 0 && <p class="muted">Nothing has been changed through the dashboard yet.</p>}
-      <ul class="recent">
-        {changes.map(({ time, what, actor, error }, index) => (
-          <li key={index}>
-            <Time at={time} />
-            <div>
-              {what}
-              <p class="muted">
-                by {actor}
-                {error !== undefined && "; failed"}
-              </p>
+              <a href={alertHash(alert)}>{alert.name || "Alert"}</a>
+              <p class="muted">{[alert.service, alert.labels["severity"], alert.state].filter(Boolean).join(" · ")}</p>
             </div>
           </li>
         ))}

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of pages, in the order of the navigation: Overview, Services, Logs, Traces, Events, Queues, Sagas, Jobs,
-// Configuration, Gateway, API, Changes. A page is a component that takes the Address, and imports its own style sheet.
+// The table of pages, in the order of the navigation. A page is a component that takes the Address, and imports its
+// own style sheet.
 import type { ComponentType } from "preact";
 import type { Address } from "../model/address";
 import { parseRoute } from "../model/route";
 import { UnknownPage } from "../parts/notice";
 import { AlertsPage } from "./alerts_page";
+import { BoardsPage } from "./boards_page";
+import { ComparePage } from "./compare_page";
+import { MetricsPage } from "./metrics_page";
 import { ChangesPage } from "./changes_page";
 import { OverviewPage } from "./overview_page";
 import { SearchPage } from "./search_page";
@@ -34,9 +37,13 @@ export interface PageEntry {
 
 export const kPages: PageEntry[] = [
   { name: "", label: "Overview", component: OverviewPage },
+  { name: "alerts", label: "Alerts", component: AlertsPage },
   { name: "services", label: "Services", component: ServicesPage },
+  { name: "metrics", label: "Metrics", component: MetricsPage },
+  { name: "boards", under: "metrics", component: BoardsPage },
   { name: "logs", label: "Logs", component: LogsPage },
   { name: "traces", label: "Traces", component: Traces },
+  { name: "compare", under: "traces", component: ComparePage },
   { name: "trace", under: "traces", component: Traces },
   { name: "events", label: "Events", component: EventsPage },
   { name: "queues", label: "Queues", component: QueuesPage },
@@ -46,7 +53,6 @@ export const kPages: PageEntry[] = [
   { name: "gateway", label: "Gateway", component: GatewayPage },
   { name: "api", label: "API", component: ApiPage },
   { name: "changes", label: "Changes", component: ChangesPage },
-  { name: "alerts", under: "", component: AlertsPage },
   { name: "search", component: SearchPage },
 ];
 

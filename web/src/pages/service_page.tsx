@@ -1,61 +1,139 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One service: its state and the reason, its instances and their output, its traffic, and its live tasks.
-import { useApi } from "../hooks";
+// One service: its state and the reason, its instances and their output, where it spends time and memory, and its live
+// tasks.
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { useApi, useRangeApi } from "../hooks";
 import { hashOf } from "../model/address";
 import type { Follower } from "../model/config";
 import { plural } from "../model/format";
-import { servicePath, toneOf, type Exit, type ProjectInstance, type ProjectService } from "../model/project";
+import type { LogPage } from "../model/logs";
+import { crashIn, kCrashReportStart, servicePath, toneOf, type CrashReport, type Exit, type ProjectInstance, type ProjectService } from "../model/project";
+import { traceHash } from "../model/route";
+import { periodOf } from "../model/time_range";
 import { DataTable, type Column } from "../parts/data_table";
+import { LaunchCard } from "../parts/launch";
 import { Card, Live, PageHead } from "../parts/live";
+import { Operations, ResourceCharts, ResourceTable, SlowStatements } from "../parts/performance";
+import { RangePicker, useRange } from "../parts/range_picker";
 import { ReleaseList } from "../parts/release_list";
 import { RunStatus, ServiceActions } from "../parts/service_actions";
 import { Age, Time } from "../parts/small";
 import { TaskList } from "../parts/task_list";
+import { RecentChanges, WithChanges } from "../parts/timeline";
 import { TrafficCharts } from "../parts/traffic_charts";
 import { RegistryView } from "./registry_view";
 
 const kRefreshMs = 1000;
 const kDocumentsRefreshMs = 10_000;
+const kDefaultRange = "15m";
 
 export function ServicePage({ name }: { name: string }) {
   const loaded = useApi<ProjectService>(servicePath(name), kRefreshMs);
-  if (loaded.data === null && loaded.error?.failure === "not_found") return <RegistryView filter={name} />;
-  return (
+  const range = useRange(kDefaultRange);
+  const actions = (
     <>
-      <PageHead title={name} actions={loaded.data && <ServiceActions service={loaded.data} onDone={loaded.reload} />}>
-        {loaded.data && <RunStatus state={loaded.data.state} />}
-      </PageHead>
-      <Live loaded={loaded} what="the service" part="supervisor">
-        {(service) => <Details service={service} />}
-      </Live>
+      {loaded.data && <ServiceActions service={loaded.data} onDone={loaded.reload} />}
+      <RangePicker fallback={kDefaultRange} />
     </>
+  );
+  const isUnsupervised = loaded.data === null && loaded.error?.failure === "not_found";
+  return (
+    <WithChanges range={range} service={name}>
+      {isUnsupervised ? (
+        <>
+          <RegistryView filter={name} />
+          <div class="stack unsupervised">
+            <div class="page-actions">{actions}</div>
+            <Performance service={name} />
+            <RecentChanges service={name} />
+          </div>
+        </>
+      ) : (
+        <>
+          <PageHead title={name} actions={actions}>
+            {loaded.data && <RunStatus state={loaded.data.state} />}
+          </PageHead>
+          <Live loaded={loaded} what="the service" part="supervisor">
+            {(service) => <Details service={service} />}
+          </Live>
+        </>
+      )}
+    </WithChanges>
+  );
+}
+
+function Performance({ service }: { service: string }) {
+  const subject = { service, range: useRange(kDefaultRange) };
+  return (
+    <div class="stack">
+      <TrafficCharts {...subject} />
+      <ResourceCharts {...subject} />
+      <Operations {...subject} />
+      <SlowStatements {...subject} />
+      <ResourceTable {...subject} />
+    </div>
   );
 }
 
 function Details({ service }: { service: ProjectService }) {
   const { name, build_failure: build, exits, instances } = service;
-  const marks = exits.map(({ time, instance, cause }) => ({ time: Date.parse(time), text: `${instance}: ${cause}` }));
+  // The output explains a service that does not run, and the figures one that does.
+  const isRunning = ["ready", "sleeping"].includes(service.state);
   return (
-    <div class="stack project">
-      <Summary service={service} />
-      {build && (
-        <Card title="The latest build failed" actions={<Time at={build.time} />} class="build-failure">
-          <p class="failure">{build.cause}</p>
-          <Lines lines={build.output} label="Output of the build" />
-        </Card>
-      )}
-      {service.managed && <ReleaseList service={name} />}
-      <Output service={service} />
-      <Card title="Instances">
-        <DataTable label="Instances" columns={kColumns} rows={instances} rowKey={(one) => one.name} empty="None." />
-      </Card>
-      {exits.length > 0 && <Exits exits={exits} />}
-      <Card title="Traffic" actions={<a href={hashOf(["traces"], { service: name })}>Traces</a>}>
-        <TrafficCharts service={name} marks={marks} />
-      </Card>
-      <TaskList service={service} />
+    <div class="overview">
+      <div class="stack">
+        <div class="stack project">
+          <Summary service={service} />
+          {build && (
+            <Card title="The latest build failed" actions={<Time at={build.time} />} class="build-failure">
+              <p class="failure">{build.cause}</p>
+              <Lines lines={build.output} label="Output of the build" />
+            </Card>
+          )}
+          <LatestCrash service={service} />
+          {service.managed && <ReleaseList service={name} />}
+        </div>
+        {isRunning && <Performance service={name} />}
+        <div class="stack project">
+          <Output service={service} />
+          <Card title="Instances">
+            <DataTable label="Instances" columns={kColumns} rows={instances} rowKey={(one) => one.name} empty="None." />
+          </Card>
+          {exits.length > 0 && <Exits exits={exits} />}
+          {service.managed && <LaunchCard service={name} />}
+          <TaskList service={service} />
+        </div>
+        {!isRunning && <Performance service={name} />}
+      </div>
+      <div class="stack">
+        <RecentChanges service={name} />
+      </div>
     </div>
+  );
+}
+
+/** The supervisor knows the crashes since its own start, and the log store the earlier ones. */
+function LatestCrash({ service }: { service: ProjectService }) {
+  const range = useRange(kDefaultRange);
+  const { from, to } = periodOf(range);
+  const stored = useRangeApi<LogPage>("/api/logs", { service: service.name, level: "fatal", text: kCrashReportStart, limit: 1 }, range).data?.lines[0];
+  const isShown = ({ time, crash }: Exit) => crash !== undefined && ("since" in range || (Date.parse(time) >= from && Date.parse(time) <= to));
+  const exit = service.exits.find(isShown);
+  if (exit !== undefined) return <Crash {...exit} {...exit.crash!} />;
+  return stored === undefined ? null : <Crash time={stored.time} instance={stored.instance} frame="" {...crashIn(stored.message)} />;
+}
+
+function Crash({ time, instance, frame, request, trace_id, stack }: Pick<Exit, "time" | "instance"> & CrashReport) {
+  return (
+    <Card title={`The latest crash, of ${instance}`} actions={<Time at={time} />} class="crash">
+      <p class="failure">
+        It crashed{frame !== "" && " in "}
+        <code>{frame}</code>
+        {request !== "" && ` while it handled ${request}`}. {trace_id !== "" && <a href={traceHash(encodeURIComponent(trace_id))}>Open the trace</a>}
+      </p>
+      <Lines lines={stack} label="The stack that crashed" />
+    </Card>
   );
 }
 
@@ -123,10 +201,17 @@ function Documents({ service }: { service: string }) {
   );
 }
 
-function Lines({ lines, label }: { lines: string[]; label: string }) {
+/** With `atEnd`, it opens at the newest line, and follows until the reader scrolls away. */
+function Lines({ lines, label, atEnd = false }: { lines: string[]; label: string; atEnd?: boolean }) {
+  const box = useRef<HTMLPreElement>(null);
+  const follows = useRef(atEnd);
+  useLayoutEffect(() => {
+    if (follows.current) box.current?.scrollTo(0, box.current.scrollHeight);
+  }, [lines]);
   if (lines.length === 0) return <p class="empty">No output.</p>;
+  const scrolled = ({ scrollTop, scrollHeight, clientHeight }: HTMLElement) => (follows.current = atEnd && scrollTop + clientHeight >= scrollHeight - 4);
   return (
-    <pre class="text" tabIndex={0} role="group" aria-label={label}>
+    <pre ref={box} class="text" tabIndex={0} role="group" aria-label={label} onScroll={(event) => scrolled(event.currentTarget)}>
       {lines.join("\n")}
     </pre>
   );
@@ -141,7 +226,7 @@ function Output({ service }: { service: ProjectService }) {
   return (
     <Card title={title} actions={<a href={hashOf(["logs"], { service: service.name })}>All logs</a>} class="last-lines">
       {service.managed && (exit ?? instance) ? (
-        <Lines lines={exit?.last_lines ?? instance?.last_lines ?? []} label={title} />
+        <Lines lines={exit?.last_lines ?? instance?.last_lines ?? []} label={title} atEnd />
       ) : (
         <p class="empty">skerry dev runs no process of this service.</p>
       )}

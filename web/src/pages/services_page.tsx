@@ -2,23 +2,21 @@
 //
 // Every service that the project file expects, worst first. A dashboard without a supervisor shows the registry.
 import { useEffect, useState } from "preact/hooks";
-import { useApi } from "../hooks";
+import { useApi, useRangeApi } from "../hooks";
 import { hashOf, type Address } from "../model/address";
+import { formatBytes, formatEstimate } from "../model/chart";
 import { formatNumber, plural } from "../model/format";
+import type { ServiceMap } from "../model/overview";
 import { kProjectPath, matching, noteOf, toneOf, type ProjectService } from "../model/project";
 import { DataTable, type Column } from "../parts/data_table";
 import { Live, PageHead, Tabs } from "../parts/live";
+import { cpuText, type Resources } from "../parts/performance";
+import { RangePicker, useRange } from "../parts/range_picker";
 import { MainAction, RunStatus } from "../parts/service_actions";
 import { RegistryView } from "./registry_view";
 import { ServicePage } from "./service_page";
 
-const kRatesRefreshMs = 5000;
-
-interface MapNode {
-  id: string;
-  rate: number;
-  error_rate: number;
-}
+const kDefaultRange = "5m";
 
 export function ServicesPage({ address }: { address: Address }) {
   const [isSupervised, setSupervised] = useState(true);
@@ -44,7 +42,9 @@ function ProjectView({ onMissing }: { onMissing: () => void }) {
   if (isMissing) return null;
   return (
     <>
-      <PageHead title="Services">{project.data && summaryOf(project.data.services)}</PageHead>
+      <PageHead title="Services" actions={<RangePicker fallback={kDefaultRange} />}>
+        {project.data && summaryOf(project.data.services)}
+      </PageHead>
       <Views />
       <Live loaded={project} what="services" part="supervisor">
         {({ services }) => <ProjectTable services={services} reload={project.reload} />}
@@ -66,11 +66,21 @@ function summaryOf(services: ProjectService[]): string {
 
 function ProjectTable({ services, reload }: { services: ProjectService[]; reload: () => void }) {
   const [filter, setFilter] = useState("");
-  const map = useApi<{ nodes: MapNode[] }>("/api/map", kRatesRefreshMs);
+  const range = useRange(kDefaultRange);
+  const map = useRangeApi<ServiceMap>("/api/map", {}, range);
+  const resources = useRangeApi<{ instances: Resources[] }>("/api/performance/resources", {}, range).data?.instances ?? [];
   const nodes = new Map(map.data?.nodes.map((node) => [node.id, node]));
   const perSecond = (service: ProjectService, key: "rate" | "error_rate") => {
     const value = nodes.get(`service/${service.name}`)?.[key] ?? 0;
     return value > 0 ? formatNumber(value) : null;
+  };
+  const latency = ({ name }: ProjectService, key: "p50_seconds" | "p99_seconds") => {
+    const seconds = nodes.get(`service/${name}`)?.[key];
+    return seconds === undefined ? null : formatEstimate(seconds);
+  };
+  const used = ({ name }: ProjectService, key: "cpu_cores" | "memory_bytes", format: (sum: number) => string) => {
+    const values = resources.flatMap((one) => (one.service === name && one[key] !== undefined ? [one[key]] : []));
+    return values.length === 0 ? null : format(values.reduce((sum, value) => sum + value));
   };
   const columns: Column<ProjectService>[] = [
     { title: "Service", cell: ({ name }) => <a href={hashOf(["services", name])}>{name}</a> },
@@ -79,6 +89,10 @@ function ProjectTable({ services, reload }: { services: ProjectService[]; reload
     { title: "Restarts", numeric: true, minor: true, cell: ({ restarts }) => restarts || null },
     { title: "Requests/s", numeric: true, minor: true, cell: (service) => perSecond(service, "rate") },
     { title: "Errors/s", numeric: true, minor: true, cell: (service) => perSecond(service, "error_rate") },
+    { title: "p50", numeric: true, minor: true, cell: (service) => latency(service, "p50_seconds") },
+    { title: "p99", numeric: true, minor: true, cell: (service) => latency(service, "p99_seconds") },
+    { title: "Processor", numeric: true, minor: true, cell: (service) => used(service, "cpu_cores", cpuText) },
+    { title: "Memory", numeric: true, minor: true, cell: (service) => used(service, "memory_bytes", formatBytes) },
     { title: "Why", minor: true, cell: (service) => noteOf(service) || null },
     { title: "Action", numeric: true, cell: (service) => <MainAction service={service} onDone={reload} /> },
   ];

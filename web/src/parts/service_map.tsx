@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import { useMemo, useState } from "preact/hooks";
 import { hashOf } from "../model/address";
+import { formatEstimate } from "../model/chart";
 import { formatNumber, plural } from "../model/format";
 import { busiestPart, kNodeHeight, kNodeWidth, layOut, type PlacedEdge, type PlacedNode } from "../model/map_layout";
-import type { MapEdge, Overview, ServiceMap, ServiceSummary } from "../model/overview";
+import type { MapEdge, MapNode, Overview, ServiceMap, ServiceSummary } from "../model/overview";
 import { DataTable } from "./data_table";
 import { Status, type Tone } from "./small";
 
@@ -17,13 +18,18 @@ function toneOf(service: ServiceSummary | undefined, overview: Overview): Tone {
   return isBad ? "bad" : "warn";
 }
 
+function latencyOf(node: MapNode | undefined): string | null {
+  return node?.p99_seconds === undefined ? null : formatEstimate(node.p99_seconds);
+}
+
 function failedShare({ rate, error_rate }: MapEdge): string {
   return `${Math.max(1, Math.round((100 * error_rate) / rate))} %`;
 }
 
 export function ServiceMapView({ map, overview }: { map: ServiceMap; overview: Overview }) {
   const [whole, setWhole] = useState(false);
-  const [asTable, setAsTable] = useState(false);
+  // A phone has room for only two of its columns.
+  const [asTable, setAsTable] = useState(() => matchMedia("(max-width: 700px)").matches);
   const layout = useMemo(() => layOut(whole ? map : busiestPart(map, kMaxDrawnNodes)), [map, whole]);
   const services = new Map(overview.services.map((service) => [service.name, service]));
   const drawn = new Set(map.nodes.filter(({ kind }) => kind === "service").map(({ name }) => name));
@@ -31,7 +37,7 @@ export function ServiceMapView({ map, overview }: { map: ServiceMap; overview: O
   return (
     <>
       {map.edges.length === 0 ? (
-        <p class="empty">No calls yet. They appear here about 15 seconds after they are made.</p>
+        <p class="empty">No calls in this time. They appear here about 15 seconds after they are made.</p>
       ) : asTable ? (
         <CallTable map={map} />
       ) : (
@@ -104,14 +110,20 @@ function Box({ node, left, top, service, overview }: PlacedNode & { service?: Se
   const isService = node.kind === "service";
   const state = !isService ? node.kind : service === undefined || service.healthy ? service?.state : "has a problem";
   const description = state === undefined ? node.name : `${node.name}: ${state}`;
+  const latency = latencyOf(node);
   const box = (
     <g class={`map-node map-${node.kind} status-${toneOf(isService ? service : undefined, overview)}`} transform={`translate(${left} ${top})`}>
       <title>{description}</title>
       <rect width={kNodeWidth} height={kNodeHeight} rx={isService ? 6 : kNodeHeight / 2} />
       {isService && <circle cx="13" cy={kNodeHeight / 2} r="4.5" />}
-      <text x={isService ? 24 : 14} y={kNodeHeight / 2 + 4.5}>
+      <text x={isService ? 24 : 14} y={kNodeHeight / 2 + (latency === null ? 4.5 : -2.5)}>
         {node.name.length > kMaxNameCharacters ? `${node.name.slice(0, kMaxNameCharacters - 1)}…` : node.name}
       </text>
+      {latency !== null && (
+        <text class="map-latency" x={isService ? 24 : 14} y={kNodeHeight / 2 + 13}>
+          p99 {latency}
+        </text>
+      )}
     </g>
   );
   if (!isService) return box;
@@ -148,6 +160,7 @@ function CallTable({ map }: { map: ServiceMap }) {
         { title: "Call", cell: (edge) => `${names.get(edge.from)} → ${names.get(edge.to)}${note(edge)}` },
         { title: "Per second", numeric: true, cell: ({ rate }) => formatNumber(rate) },
         { title: "Failing", numeric: true, cell: (edge) => (edge.error_rate > 0 ? failedShare(edge) : "–") },
+        { title: "p99 of the callee", numeric: true, minor: true, cell: ({ to }) => latencyOf(map.nodes.find(({ id }) => id === to)) },
       ]}
     />
   );

@@ -33,6 +33,7 @@ export function TraceHead({ trace, request, correctSkew, onCorrectSkew, onRefres
         <p class="trace-id">
           <span class="mono">{trace.id}</span>
           <CopyButton value={trace.id} what="trace ID" />
+          <a href={`#/compare/${trace.id}`}>Compare</a>
           <a href={`/api/traces/${trace.id}`}>JSON</a>
           <button type="button" class="quiet" onClick={onRefresh}>
             Refresh

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Requests, errors and latency over time, from GET /api/traffic: <TrafficCharts service="order" />. The current rates
-// of all services are in GET /api/map: {"nodes": [{"name", "rate", "error_rate"}], "edges": [...]}, per second.
-import { useApi } from "../hooks";
-import { withParams } from "../model/address";
-import type { Point } from "../model/chart";
-import { formatDuration, formatNumber } from "../model/format";
-import { TimeChart } from "./time_chart";
-
-const kRefreshMs = 5000;
+// Requests, errors and latency over time, from GET /api/traffic: <TrafficCharts service="order" range={range} />
+import { useMemo } from "preact/hooks";
+import { useRangeApi } from "../hooks";
+import { formatEstimate } from "../model/chart";
+import type { TimeRange } from "../model/time_range";
+import { TimeChart, type ChartContent } from "./time_chart";
 
 interface Sample {
   time: string;
@@ -24,43 +21,31 @@ interface Traffic {
   samples: Sample[];
 }
 
-interface TrafficProps {
-  /** Without a service, the charts show the requests that enter the system. */
-  service?: string;
-  minutes?: number;
-  marks?: { time: number; text: string }[];
+function contentsOf({ from, to, samples }: Traffic): ChartContent[] {
+  const shared = { period: { from: Date.parse(from), to: Date.parse(to) }, times: samples.map(({ time }) => Date.parse(time) / 1000) };
+  const values = (read: (sample: Sample) => number | undefined) => samples.map((sample) => read(sample) ?? null);
+  const failed = values(({ rate, error_rate }) => (rate ? (error_rate ?? 0) / rate : undefined));
+  const quantiles = [
+    { name: "p50", color: "--accent", values: values((sample) => sample.p50_seconds) },
+    { name: "p99", color: "--service-1", values: values((sample) => sample.p99_seconds) },
+  ];
+  return [
+    { ...shared, unit: "/s", lines: [{ name: "requests", values: values((sample) => sample.rate) }] },
+    { ...shared, unit: "ratio", lines: [{ name: "failed", color: "--bad", values: failed }] },
+    { ...shared, unit: "seconds", format: formatEstimate, lines: quantiles },
+  ];
 }
 
-export function TrafficCharts({ service, minutes = 15, marks }: TrafficProps) {
-  const { data, error } = useApi<Traffic>(withParams("/api/traffic", { service, minutes }), kRefreshMs);
-  if (data === null) return error && <p class="empty">No charts: {error.message}.</p>;
-  const shared = { from: Date.parse(data.from), to: Date.parse(data.to), marks };
-  const points = (read: (sample: Sample) => number | undefined) =>
-    data.samples.map((sample): Point => [Date.parse(sample.time), read(sample) ?? null]);
-  const failed = points(({ rate, error_rate }) => (rate ? (100 * (error_rate ?? 0)) / rate : undefined));
+/** Without a service, the charts show the requests that enter the system. */
+export function TrafficCharts({ service, range }: { service?: string; range: TimeRange }) {
+  const { data, error } = useRangeApi<Traffic>("/api/traffic", { service }, range);
+  const contents = useMemo(() => (data === null ? [] : contentsOf(data)), [data]);
+  if (data === null && error !== null) return <p class="empty">No charts: {error.message}.</p>;
   return (
     <div class="charts">
-      <TimeChart
-        {...shared}
-        title="Requests"
-        format={formatNumber}
-        lines={[{ name: "per second", points: points((sample) => sample.rate) }]}
-      />
-      <TimeChart
-        {...shared}
-        title="Errors"
-        format={(value) => `${formatNumber(value)} %`}
-        lines={[{ name: "of requests", tone: "bad", points: failed }]}
-      />
-      <TimeChart
-        {...shared}
-        title="Latency"
-        format={(seconds) => formatDuration(seconds * 1e6)}
-        lines={[
-          { name: "p50", points: points((sample) => sample.p50_seconds) },
-          { name: "p99", tone: "other", points: points((sample) => sample.p99_seconds) },
-        ]}
-      />
+      {["Requests", "Errors", "Latency"].map((title, index) => (
+        <TimeChart key={title} title={title} content={contents[index] ?? null} />
+      ))}
     </div>
   );
 }

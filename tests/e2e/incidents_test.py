@@ -1,0 +1,153 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Five incidents in the shop. In Chromium, each leads from the first page to its cause in at most four clicks, after
+it has ended and the platform has restarted. With SKERRY_SCREENSHOTS, pictures of the pages go into that directory."""
+
+import contextlib
+import json
+import resource
+import sqlite3
+
+import chromium
+from dashboard_test import InChromium
+from running import EndToEnd, Running, main, wait_until
+
+SHOP = ["user", "inventory", "payment", "points", "logistics", "order"]
+WATCHED = {"slo": {"latency": "250ms", "latency_target": 90}, "env": {"SKERRY_SLOW_QUERY": "200ms"}}
+# Seconds instead of hours, so that an incident raises its alert at once.
+WINDOWS = {"rate_window": "3s", "min_requests": 2, "min_bad_requests": 2,
+           "windows": [{"long": "10s", "short": "3s", "factor": 2, "for": "1s"}]}
+PROJECT = {
+    "gateway": {"routes": [{"path_prefix": f"/api/{path}", "service": service}
+                           for path, service in [("orders", "order"), ("reviews", "reviews")]]},
+    "services": [{"name": name, "program": f"shop-{name}"} | (WATCHED if name in ("payment", "logistics") else {})
+                 for name in SHOP] + [{"name": "reviews", "program": "e2e-reviews"}],
+    "telemetry": {"alerts": {"evaluation_interval": "500ms", "generated_rules": WINDOWS}}}
+# Each payment now counts to a few millions.
+SLOW_TRIGGER = """
+    create view numbers as
+        with recursive n(i) as (select 1 union all select i + 1 from n where i < 4000000) select i from n;
+    create trigger audit after insert on payments begin select count(*) from numbers; end"""
+MAX_CLICKS = 4
+
+
+class Incidents(InChromium):
+    @classmethod
+    def setUpClass(cls) -> None:
+        resource.setrlimit(resource.RLIMIT_CORE, (0, resource.getrlimit(resource.RLIMIT_CORE)[1]))
+        cls.start(PROJECT)
+        cls.order_until("an order in good times", lambda: cls.order().status == 201)
+        cls.good_trace = cls.order().headers["x-trace-id"]
+        cls.slow_down_a_query()
+        cls.misconfigure()
+        cls.burn_and_leak()
+        cls.dev.request("GET", "/api/reviews/stars/six")
+        wait_until("the crash", lambda: cls.api("timeline?kind=crash")["entries"])
+        wait_until("the alerts end", lambda: all(one["state"] == "resolved" for one in cls.api("alerts")["alerts"]))
+        cls.dev.stop()
+        restarted = Running(cls.folder / "skerry.yaml", EndToEnd.binaries.resolve(), data=cls.dev.data)
+        cls.dev = cls.enterClassContext(restarted)
+
+    @classmethod
+    def api(cls, path: str):
+        return cls.dev.request("GET", f"/api/{path}", to="dashboard").json
+
+    @classmethod
+    def order(cls):
+        return cls.dev.request("POST", "/api/orders", {"user_id": "u1", "items": [{"sku": "SKU-1929", "quantity": 1}]})
+
+    @classmethod
+    def order_until(cls, what: str, condition) -> None:
+        wait_until(what, lambda: cls.order() and condition(), interval=0.2)
+
+    @classmethod
+    def is_slow(cls, service: str) -> bool:
+        return any(one["name"] == "ServiceSlow" and one["state"] not in ("pending", "resolved")
+                   for one in cls.api(f"alerts?service={service}")["alerts"])
+
+    @classmethod
+    def slow_down_a_query(cls) -> None:
+        with contextlib.closing(sqlite3.connect(cls.dev.data / "services/payment/payment.db", timeout=60)) as database:
+            database.executescript(SLOW_TRIGGER)
+            cls.order_until("payment is slow", lambda: cls.is_slow("payment") and "insert into payments"
+                            in str(cls.api("performance/statements?service=payment")))
+            cls.slow_trace = cls.order().headers["x-trace-id"]
+            database.executescript("drop trigger audit")
+
+    @classmethod
+    def misconfigure(cls) -> None:
+        cls.dev.configure("logistics", {"processing_time_ms": 600})
+        cls.order_until("logistics is slow", lambda: cls.is_slow("logistics"))
+        cls.dev.configure("logistics", {})
+
+    @classmethod
+    def burn_and_leak(cls) -> None:
+        for _ in range(60):
+            for path in "similar", "thumbnail":
+                assert cls.dev.request("GET", f"/api/reviews/{path}").status == 200
+
+    def follow(self, *links: tuple[str, str]) -> chromium.Page:
+        """From the first page, clicks the link with each text, in the part of the page with that title."""
+        self.assertLessEqual(len(links), MAX_CLICKS)
+        page = self.open()
+        for title, text in links:
+            click = f"""(link => (link?.click(), !!link))([...document.querySelectorAll(".card")]
+                .filter(card => card.querySelector("h2")?.innerText.includes({json.dumps(title)}))
+                .flatMap(card => [...card.querySelectorAll("a")])
+                .find(link => (link.closest(".recent li") ?? link).innerText?.replace(/\\s+/g, " ")
+                    .includes({json.dumps(text)})))"""
+            page.wait_for(f"the link {text} under {title}", lambda click=click: page.evaluate(click))
+        return page
+
+    def assert_shows(self, page: chromium.Page, cause: str, name: str) -> None:
+        page.wait_for_text(cause, "main")
+        page.wait_for("it has loaded", lambda: not page.count(".loading, .chart-box:empty"))
+        self.assert_usable(page, name)
+        self.assertEqual(page.problems, [])
+
+    def test_the_first_page_lists_what_happened(self) -> None:
+        self.assert_shows(self.follow(), "public/shop/logistics has changed", "incidents-overview")
+
+    def test_a_slow_query(self) -> None:
+        self.assert_shows(self.follow(("Alerts", "ServiceSlow payment")), "insert into payments", "incidents-alert")
+
+    def test_a_bad_configuration(self) -> None:
+        page = self.follow(("Alerts", "ServiceSlow logistics"))
+        page.wait_for("the change is marked", lambda: page.count('.chart-mark a[title*="public/shop/logistics"]'))
+        page = self.follow(("Alerts", "ServiceSlow logistics"), ("ServiceSlow", "Service"))
+        self.assert_shows(page, "public/shop/logistics has changed", "incidents-service")
+
+    def test_a_crash_on_one_input(self) -> None:
+        page = self.follow(("What changed", "in reviews::parse_stars at"), ("The latest crash", "Open the trace"))
+        self.assert_shows(page, "/api/reviews/stars/six", "incidents-trace")
+        page = self.follow(("What changed", "reviews::parse_stars"))
+        self.assert_shows(page, "fatal signal SIGABRT", "incidents-crash")
+
+    def test_a_handler_that_burns_processor_time(self) -> None:
+        page = self.follow(("Processor", "reviews"), ("Processor", "Processor profile"))
+        self.assert_shows(page, "reviews::rank_by_similarity", "incidents-processor")
+
+    def test_a_leak(self) -> None:
+        page = self.follow(("Memory", "reviews"), ("Memory", "Heap profile"))
+        self.assert_shows(page, "reviews::remember_thumbnail", "incidents-heap")
+
+    def test_two_traces_side_by_side_name_the_span_that_differs(self) -> None:
+        page = self.open(f"#/trace/{self.slow_trace}")
+        page.click('a[href^="#/compare/"]')
+        page.click(f'a[href^="#/compare/{self.good_trace}"]')
+        self.assert_shows(page, "in the own time of", "incidents-compare")
+        self.assertGreater(page.count(".compare-bar"), 16)
+
+    def test_a_copy_of_a_protobuf_event_is_published(self) -> None:
+        topic = "/api/events/topics/shop.users/messages"
+        first = wait_until("a message as JSON", lambda: [one for one in self.api(topic[5:] + "?limit=1")["messages"]
+                                                         if one["data"]["format"] == "protobuf"])[0]
+        copy = {"type": first["attributes"]["type"], "source": "user", "format": "protobuf", "key": first["key"]}
+        sent = self.dev.request("POST", topic, copy | {"data": first["data"]["text"]}, to="dashboard").json
+        [found] = self.api(f"{topic[5:]}?text={sent['trace_id']}")["messages"]
+        self.assertEqual((found["data"], found["offset"]), (first["data"], sent["offset"]))
+        refused = self.dev.request("POST", topic, copy | {"data": '{"nonesuch": 1}'}, to="dashboard")
+        self.assertEqual(refused.status, 400, refused.body)
+
+
+if __name__ == "__main__":
+    main()
