@@ -12,8 +12,9 @@ add_subdirectory(traces/requests)
 # The settings of the parts that have libraries of their own.
 skerry_library(collector_settings
   SRCS telemetry_keys/metrics_settings.cc telemetry_keys/query_settings.cc telemetry_keys/trace_settings.cc
-  DEPS skerry::base skerry::platform_settings
-  PRIVATE_DEPS skerry::config)
+       telemetry_keys/client_settings.cc telemetry_keys/relabel_settings.cc
+  DEPS skerry::base skerry::net skerry::platform_settings
+  PRIVATE_DEPS skerry::config skerry::http skerry_re2)
 
 skerry_library(collector_metrics_text SRCS internal/metrics_text.cc DEPS skerry::collector_scrape)
 

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/client_settings.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
@@ -100,36 +101,11 @@ struct InhibitRule {
   void declare(Fields& fields);
 };
 
-struct ReceiverTls {
-  FilePath ca_file = {};
-  FilePath cert_file = {};
-  FilePath key_file = {};
-  std::string server_name = {};
-
-  void declare(Fields& fields);
-};
-
 // The structs that lead to secrets are also described, so that reread_secrets() finds them.
-struct ReceiverBasicAuth {
-  std::string username = {};
-  Secret password = {};
-
-  void declare(Fields& fields);
-};
-BOOST_DESCRIBE_STRUCT(ReceiverBasicAuth, (), (username, password))
-
-struct ReceiverAuthorization {
-  std::string type = "Bearer";
-  Secret credentials = {};
-
-  void declare(Fields& fields);
-};
-BOOST_DESCRIBE_STRUCT(ReceiverAuthorization, (), (type, credentials))
-
 struct ReceiverHttp {
-  ReceiverBasicAuth basic_auth = {};
-  ReceiverAuthorization authorization = {};
-  ReceiverTls tls_config = {};
+  ClientBasicAuth basic_auth = {};
+  ClientAuthorization authorization = {};
+  ClientTls tls_config = {};
   Secret proxy_url = {};
 
   void declare(Fields& fields);
@@ -199,7 +175,7 @@ struct EmailSettings {
   bool require_tls = true;
   /// Whether the connection begins with TLS. If unset, it does on port 465.
   std::optional<bool> force_implicit_tls = {};
-  ReceiverTls tls_config = {};
+  ClientTls tls_config = {};
   bool send_resolved = true;
 
   void declare(Fields& fields);

@@ -11,10 +11,14 @@
 #include <string>
 #include <vector>
 
+#include "platform/collector/client_settings.h"
+#include "platform/collector/relabel_settings.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector {
+
+inline constexpr std::chrono::milliseconds kMinScrapeInterval{100};
 
 /// One service's exceptions from the general limits.
 struct ServiceMetricsLimits {
@@ -32,6 +36,13 @@ struct StaticTarget {
   std::map<std::string, std::string> labels = {};
   std::optional<std::chrono::milliseconds> interval = {};
   Secret bearer_token = {};
+  ClientBasicAuth basic_auth = {};
+  ClientAuthorization authorization = {};
+  ClientTls tls_config = {};
+  /// Whether an exposed label wins over the target's.
+  bool honor_labels = false;
+  std::vector<RelabelRule> relabel_configs = {};
+  std::vector<RelabelRule> metric_relabel_configs = {};
 
   void declare(Fields& fields);
 };
@@ -49,6 +60,8 @@ struct ScrapeSettings {
   std::vector<StaticTarget> targets = {};
   /// Further targets are not scraped.
   std::size_t max_targets = 5000;
+  /// For all targets except the collector, after a target's own.
+  std::vector<RelabelRule> metric_relabel_configs = {};
 
   void declare(Fields& fields);
 };

@@ -1,5 +1,5 @@
 skerry_library(collector_series
-  SRCS labels.cc
+  SRCS labels.cc regex_groups.cc
   DEPS skerry::base skerry::collector_storage
   PRIVATE_DEPS skerry_re2
   TESTS labels_test.cc)

@@ -4,14 +4,13 @@
 #include <fmt/format.h>
 
 #include <set>
-#include <utility>
+#include <tuple>
 
 #include "platform/settings/fields.h"
 
 namespace skerry::platform::collector {
 namespace {
 
-constexpr std::chrono::milliseconds kMinScrapeInterval{100};
 constexpr std::uint64_t kMinMetricsQuota = 64 * 1024;
 
 Result<> check_metrics_quota(const std::string& field, ByteSize quota) {
@@ -33,9 +32,27 @@ void StaticTarget::declare(Fields& fields) {
   fields.add("labels", labels, "Labels that are added to the target's series.");
   fields.add("interval", interval, "The time between scrapes of this target.");
   fields.add("bearer_token", bearer_token, "The token that the target asks for.");
+  fields.add("basic_auth", basic_auth, "Instead of `bearer_token`: a user and a password.");
+  fields.add("authorization", authorization, "Instead of `bearer_token`: the header `Authorization`.");
+  fields.add("tls_config", tls_config, "The certificates for an `https` URL.");
+  fields.add("honor_labels", honor_labels, "Lets an exposed label win over the target's label of the same name.");
+  fields.add("relabel_configs", relabel_configs, "Rules that change the target's labels and URL, or drop it.");
+  fields.add("metric_relabel_configs", metric_relabel_configs, "Rules that change or drop the target's series.");
+  fields.check(check_credentials(basic_auth, authorization));
+  if (!bearer_token.value.empty() && !(basic_auth.username.empty() && authorization.credentials.value.empty())) {
+    fields.refuse("bearer_token", "cannot be combined with basic_auth or authorization");
+  }
+  if (basic_auth.username.empty() && !basic_auth.password.value.empty()) {
+    fields.refuse("basic_auth.username", "a password needs a user");
+  }
+  const std::string_view plain = std::string_view(url).substr(url.starts_with("dns+") ? 4 : 0);
+  if (tls_config != ClientTls() && !plain.starts_with("https://") && relabel_configs.empty()) {
+    fields.refuse("tls_config", "has no effect, because the url does not begin with https://");
+  }
   if (job.empty()) fields.refuse("job", "expected a name");
   if (url.empty() || url.contains('@') ||
-      (url.contains("://") && !url.starts_with("http://") && !url.starts_with("https://"))) {
+      (plain.substr(0, plain.find('?')).contains("://") && !plain.starts_with("http://") &&
+       !plain.starts_with("https://"))) {
     fields.refuse("url", "expected host:port, or an http or https URL without credentials");
   }
   if (interval && *interval < kMinScrapeInterval) fields.refuse("interval", "expected at least 100ms");
@@ -55,14 +72,16 @@ void ScrapeSettings::declare(Fields& fields) {
   fields.add("keep_down_for", keep_down_for, "How long `up` is 0 for a service that has lost all its instances.");
   fields.add("targets", targets, "Targets that are not in the registry.");
   fields.add("max_targets", max_targets, "The most targets that are scraped.");
+  fields.add("metric_relabel_configs", metric_relabel_configs,
+             "Rules that change or drop the series of all targets except the collector.");
   if (interval < kMinScrapeInterval) fields.refuse("interval", "expected at least 100ms");
   if (timeout.count() == 0) fields.refuse("timeout", "expected more than 0");
   if (max_samples == 0) fields.refuse("max_samples", "expected at least 1");
   if (max_targets == 0) fields.refuse("max_targets", "expected at least 1");
   if (max_body_size.value == 0) fields.refuse("max_body_size", "expected more than 0");
-  std::set<std::pair<std::string_view, std::string_view>> seen;
+  std::set<std::tuple<std::string_view, std::string_view, std::map<std::string, std::string>>> seen;
   for (std::size_t i = 0; i < targets.size(); ++i) {
-    if (seen.emplace(targets[i].job, targets[i].url).second) continue;
+    if (seen.emplace(targets[i].job, targets[i].url, targets[i].labels).second) continue;
     fields.refuse(fmt::format("targets[{}]", i), "duplicate target");
   }
 }

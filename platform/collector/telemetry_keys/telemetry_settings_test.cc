@@ -52,6 +52,14 @@ TEST(TelemetrySettings, an_error_names_the_field) {
       {"metrics: {quota: lots}", "telemetry.metrics.quota: expected a size"},
       {"metrics: {quota: 512}", "telemetry.metrics.quota: expected at least 64KiB"},
       {"metrics: {max_series: -1}", "telemetry.metrics.max_series: expected an integer"},
+      {"metrics: {scrape: {metric_relabel_configs: {action: drop, regex: '('}}}",
+       "telemetry.metrics.scrape.metric_relabel_configs.regex: invalid regular expression"},
+      {"metrics: {scrape: {metric_relabel_configs: [{target_label: a, replacement: '${1}'}]}}",
+       "telemetry.metrics.scrape.metric_relabel_configs[0].replacement: in this file, ${...} is an environment"},
+      {"metrics: {scrape: {targets: [{job: a, url: 'a:1', tls_config: {server_name: b}}]}}",
+       "telemetry.metrics.scrape.targets[0].tls_config: has no effect"},
+      {"metrics: {scrape: {targets: [{job: a, url: 'a:1', bearer_token: t, basic_auth: {username: u}}]}}",
+       "telemetry.metrics.scrape.targets[0].bearer_token: cannot be combined"},
       {"metrics: {scrape: 5s}", "telemetry.metrics.scrape: expected a mapping"},
       {"metrics: {scrape: {targets: [{job: a}]}}", "telemetry.metrics.scrape.targets[0].url: this field is required"}};
   for (const auto& [yaml, message] : cases) {

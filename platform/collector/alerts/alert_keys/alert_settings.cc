@@ -168,24 +168,6 @@ void InhibitRule::declare(Fields& fields) {
   fields.check(check_alert_matchers("target_matchers", target_matchers));
 }
 
-void ReceiverTls::declare(Fields& fields) {
-  fields.name("tls_config");
-  fields.add("ca_file", ca_file, "The CAs to trust instead of the system's.");
-  fields.add("cert_file", cert_file, "A client certificate.");
-  fields.add("key_file", key_file, "The private key of `cert_file`.");
-  fields.add("server_name", server_name, "The name in the server's certificate, if it is not the host's.");
-}
-
-void ReceiverBasicAuth::declare(Fields& fields) {
-  fields.add("username", username, "The user for basic authentication.");
-  fields.add("password", password, "That user's password.");
-}
-
-void ReceiverAuthorization::declare(Fields& fields) {
-  fields.add("type", type, "The scheme in the header.");
-  fields.add("credentials", credentials, "The token that follows it.");
-}
-
 void ReceiverHttp::declare(Fields& fields) {
   fields.name("http_config");
   fields.add("basic_auth", basic_auth, "A user and a password.");
@@ -196,12 +178,7 @@ void ReceiverHttp::declare(Fields& fields) {
 
 Result<> ReceiverHttp::validate() const {
   FailedChecks failed;
-  if (!basic_auth.username.empty() && !authorization.credentials.value.empty()) {
-    failed.refuse("authorization", "cannot be combined with basic_auth");
-  }
-  if (!http::is_valid_field_value(authorization.type + authorization.credentials.value)) {
-    failed.refuse("authorization", "a header cannot hold line breaks or control characters");
-  }
+  failed.check(check_credentials(basic_auth, authorization));
   if (!proxy_url.value.empty() && !http::Proxy::parse(proxy_url.value)) {
     failed.refuse("proxy_url", "expected a URL such as http://proxy:3128");
   }

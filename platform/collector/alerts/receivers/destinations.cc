@@ -75,7 +75,7 @@ class DestinationList {
 
   void add_mails(const std::vector<EmailSettings>& entries) {
     for (std::size_t i = 0; i < entries.size(); ++i) {
-      const auto made = make_receiver_tls(entries[i].tls_config, {});
+      const auto made = entries[i].tls_config.make_client({});
       if (!made) return refuse("email", i, made.error());
       all_.push_back({receiver_, fmt::format("email[{}]", i), entries[i].send_resolved, 0,
                       [entry = std::make_shared<EmailSettings>(entries[i]), tls = *made](

@@ -22,26 +22,18 @@ constexpr std::size_t kMinTokenBytes = 8;
 
 }  // namespace
 
-Result<std::shared_ptr<net::TlsClient>> make_receiver_tls(const ReceiverTls& settings,
-                                                          std::vector<std::string> protocols) {
-  return net::TlsClient::make({.ca = settings.ca_file.value,
-                               .certificate = {settings.cert_file.value, settings.key_file.value},
-                               .server_name = settings.server_name,
-                               .protocols = std::move(protocols)});
-}
-
 Result<JsonPoster> JsonPoster::make(const std::string& url, const ReceiverHttp& settings,
                                     std::vector<std::string> secrets) {
   const Result<http::Uri> uri = http::Uri::parse(url);
   if (!uri) return fail(Error::invalid_argument("the url is invalid"));
   http::ClientOptions options{.redirects = {.max = 0}};
   if (uri->scheme == "https") {
-    Result<std::shared_ptr<net::TlsClient>> tls = make_receiver_tls(settings.tls_config, {"http/1.1"});
+    Result<std::shared_ptr<net::TlsClient>> tls = settings.tls_config.make_client({"http/1.1"});
     if (!tls) return fail(std::move(tls));
     options.tls = *std::move(tls);
   }
   if (auto proxy = http::Proxy::parse(settings.proxy_url.value)) options.proxies = {.http = *proxy, .https = *proxy};
-  const ReceiverBasicAuth& user = settings.basic_auth;
+  const ClientBasicAuth& user = settings.basic_auth;
   const std::string credentials = user.username.empty() ? settings.authorization.credentials.value
                                                         : base64_encode(user.username + ":" + user.password.value);
   Result<> added = options.headers.add("user-agent", fmt::format("Skerry/{}", kVersion));

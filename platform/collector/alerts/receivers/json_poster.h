@@ -11,17 +11,12 @@
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/alerts/receivers/message_formats.h"
 #include "skerry/async/task.h"
-#include "skerry/net/tls.h"
 
 namespace skerry::http {
 class Client;
 }
 
 namespace skerry::platform::collector::alerts {
-
-/// Blocks to read the files. `protocols` is the ALPN list.
-Result<std::shared_ptr<net::TlsClient>> make_receiver_tls(const ReceiverTls& settings,
-                                                          std::vector<std::string> protocols);
 
 /// Thread-safe. Copies share their connections.
 class JsonPoster {

@@ -12,6 +12,7 @@
 #include "platform/collector/metrics/promql/evaluate.h"
 #include "platform/collector/metrics/promql/selection.h"
 #include "platform/collector/metrics/promql/statistics.h"
+#include "platform/collector/metrics/regex_groups.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::promql {
@@ -99,37 +100,6 @@ void call_label_join(QueryContext& context, const Node& call, const Grid& grid, 
   });
 }
 
-// Returns the text of the group with this number or name, or nothing if there is no such group.
-std::string_view captured(std::string_view name, const re2::RE2& regex, std::span<const re2::StringPiece> groups) {
-  std::size_t index = groups.size();
-  if (std::from_chars(name.data(), name.data() + name.size(), index).ptr != name.data() + name.size()) {
-    const auto named = regex.NamedCapturingGroups().find(std::string(name));
-    index = named == regex.NamedCapturingGroups().end() ? groups.size() : static_cast<std::size_t>(named->second);
-  }
-  return index < groups.size() ? std::string_view(groups[index].data(), groups[index].size()) : std::string_view();
-}
-
-// Replaces $1, ${1}, $name and $$ as Go does: a name without braces is as long as possible.
-std::string expand_groups(std::string_view rest, const re2::RE2& regex, std::span<const re2::StringPiece> groups) {
-  constexpr std::string_view kNameCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
-  std::string text;
-  while (rest.contains('$') && text.size() <= kMaxComputedLabelBytes) {
-    const std::size_t dollar = rest.find('$');
-    text += rest.substr(0, dollar);
-    rest.remove_prefix(dollar + 1);
-    const std::size_t braces = rest.starts_with('{') ? 1 : 0;
-    const std::size_t end = std::min(rest.find_first_not_of(kNameCharacters, braces), rest.size());
-    if (end > braces && (braces == 0 || rest.substr(end).starts_with('}'))) {
-      text += captured(rest.substr(braces, end - braces), regex, groups);
-      rest.remove_prefix(end + braces);
-    } else {
-      text += '$';
-      if (rest.starts_with('$')) rest.remove_prefix(1);
-    }
-  }
-  return text.append(rest);
-}
-
 void call_label_replace(QueryContext& context, const Node& call, const Grid& grid, const Sink& sink) {
   re2::RE2::Options options;
   options.set_log_errors(false);
@@ -146,7 +116,7 @@ void call_label_replace(QueryContext& context, const Node& call, const Grid& gri
     if (!regex.Match(source, 0, source.size(), re2::RE2::ANCHOR_BOTH, groups.data(), group_count)) {
       return std::string(labels.get(call.children[1].text));
     }
-    return expand_groups(call.children[2].text, regex, groups);
+    return expand_groups(call.children[2].text, regex, groups, kMaxComputedLabelBytes);
   });
 }
 

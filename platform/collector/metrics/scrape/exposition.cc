@@ -179,7 +179,8 @@ void read_exposed_metadata(ExpositionLine& line, std::vector<MetricMetadata>& al
 
 }  // namespace
 
-Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat format, std::size_t max_samples) {
+Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat format, std::size_t max_samples,
+                                    const std::function<bool(Labels&)>& rewrite) {
   const bool is_open_metrics = format == ExpositionFormat::kOpenMetrics;
   text = without_bom(text);
   Exposition exposition;
@@ -196,15 +197,19 @@ Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat form
       ended = true;
     } else if (!line.take('#')) {
       exposition.samples.push_back(read_exposed_sample(line, format));
+      if (rewrite && !rewrite(exposition.samples.back().labels)) {
+        exposition.samples.pop_back();
+        ++exposition.dropped;
+      }
     } else if (exposition.metadata.size() <= max_samples) {
       read_exposed_metadata(line, exposition.metadata);
     }
     if (!line.problem().empty()) return fail(Error::invalid_argument("line {}: {}", number, line.problem()));
     if (exposition.samples.size() > max_samples) {
-      return fail(
-          Error::resource_exhausted("the target has more than {} samples; remove labels with many values, or raise "
-                                    "telemetry.metrics.scrape.max_samples",
-                                    max_samples));
+      return fail(Error::resource_exhausted(
+          "the target has more than {} samples; drop some with metric_relabel_configs, or raise "
+          "telemetry.metrics.scrape.max_samples",
+          max_samples));
     }
   }
   if (is_open_metrics && !ended) return fail(Error::invalid_argument("the response is truncated: # EOF is missing"));

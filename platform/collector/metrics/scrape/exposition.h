@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -31,10 +32,14 @@ struct Exposition {
   std::vector<ExposedSample> samples;
   /// A counter has the name of its series, with _total, in both formats.
   std::vector<MetricMetadata> metadata;
+  /// The samples that `rewrite` has dropped.
+  std::size_t dropped = 0;
 };
 
-/// INVALID_ARGUMENT names the line. Fails with RESOURCE_EXHAUSTED beyond `max_samples`.
-Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat format, std::size_t max_samples);
+/// INVALID_ARGUMENT names the line. Fails with RESOURCE_EXHAUSTED beyond `max_samples`. `rewrite` may change
+/// the labels of each sample, or return false to drop it, so that it does not count.
+Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat format, std::size_t max_samples,
+                                    const std::function<bool(Labels&)>& rewrite = {});
 
 /// Parses an ExposedSample::series_text again.
 Result<Labels> parse_series_text(std::string_view text);

@@ -25,33 +25,42 @@ std::string warning_about(const WriteReport& report) {
 
 }  // namespace
 
-ScrapeRecorder::ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin)
+ScrapeRecorder::ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin,
+                               SeriesRules rules)
     : store_(store),
       target_(std::move(target)),
       owner_(target_.get(target_.get("service").empty() ? "job" : "service")),
       max_samples_(max_samples),
-      origin_(origin) {}
+      origin_(origin),
+      rules_(std::move(rules)) {}
 
 // As in Prometheus, the target's label wins and the exposed one gets a prefix.
-void ScrapeRecorder::add_target_labels(Labels& labels) const {
+bool ScrapeRecorder::rewrite(Labels& labels) const {
   for (const Label& label : target_) {
     if (const std::string exposed(labels.get(label.name)); !exposed.empty()) {
+      if (rules_.honor_labels) continue;
       std::string name = "exported_" + label.name;
       while (!labels.get(name).empty() || !target_.get(name).empty()) name.insert(0, "exported_");
       labels.set(name, exposed);
     }
     labels.set(label.name, label.value);
   }
+  return rules_.relabeler.apply(labels);
 }
 
-std::deque<Labels> ScrapeRecorder::vanished(std::string_view current) const {
-  std::deque<Labels> gone;
+std::unordered_set<Labels, HashLabels> ScrapeRecorder::vanished(std::string_view current,
+                                                                const Exposition& exposition) const {
+  std::unordered_set<Labels, HashLabels> gone;
   if (current == previous_) return gone;
   const std::vector<std::string_view> lines = series_lines(current);
   const std::unordered_set<std::string_view> present(lines.begin(), lines.end());
   for (const std::string_view line : series_lines(previous_)) {
     if (present.contains(line)) continue;
-    if (Result<Labels> labels = parse_series_text(line)) add_target_labels(gone.emplace_back(*std::move(labels)));
+    if (Result<Labels> labels = parse_series_text(line); labels && rewrite(*labels)) gone.insert(*std::move(labels));
+  }
+  // Another line may continue the same series.
+  for (const ExposedSample& sample : exposition.samples) {
+    if (!gone.empty()) gone.erase(sample.labels);
   }
   return gone;
 }
@@ -65,13 +74,12 @@ Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exp
   };
   std::ranges::for_each(exposition.samples, remember);
   // The stale markers come first, since they make room for new series.
-  const std::deque<Labels> gone = vanished(current);
+  const std::unordered_set<Labels, HashLabels> gone = vanished(current, exposition);
   std::vector<LabelledSample> samples;
   samples.reserve(gone.size() + exposition.samples.size());
   for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
   std::vector<LabelledExemplar> exemplars;
   for (ExposedSample& sample : exposition.samples) {
-    add_target_labels(sample.labels);
     samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}});
     if (sample.exemplar) exemplars.push_back({&sample.labels, *std::move(sample.exemplar)});
   }
@@ -94,7 +102,7 @@ Result<> ScrapeRecorder::write_report(Timestamp time, Report report) {
       {{"up", report.up},
        {"scrape_duration_seconds", report.seconds},
        {"scrape_samples_scraped", report.samples},
-       {"scrape_samples_post_metric_relabeling", report.samples},
+       {"scrape_samples_post_metric_relabeling", report.samples_kept},
        {"scrape_series_added", report.series_added}}};
   std::array<Labels, values.size()> labels;
   std::array<LabelledSample, values.size()> samples;
@@ -110,9 +118,14 @@ Result<> ScrapeRecorder::write_report(Timestamp time, Report report) {
 }
 
 Result<> ScrapeRecorder::record(Timestamp time, double seconds, const Result<ScrapedPage>& page) {
-  Result<Exposition> parsed = page ? parse_exposition(page->body, page->format, max_samples_) : fail(page.error());
+  const auto rewritten = [this](Labels& labels) { return rewrite(labels); };
+  Result<Exposition> parsed =
+      page ? parse_exposition(page->body, page->format, max_samples_, rewritten) : fail(page.error());
   Report report{.up = parsed ? 1.0 : 0.0, .seconds = seconds};
-  if (parsed) report.samples = static_cast<double>(parsed->samples.size());
+  if (parsed) {
+    report.samples = static_cast<double>(parsed->samples.size() + parsed->dropped);
+    report.samples_kept = static_cast<double>(parsed->samples.size());
+  }
   Result<> readable = parsed ? Result<>() : fail(parsed.error());
   const Result<WriteReport> written = write_samples(time, parsed ? *std::move(parsed) : Exposition());
   warning_ = written ? warning_about(*written) : "";
@@ -126,7 +139,7 @@ Result<> ScrapeRecorder::record(Timestamp time, double seconds, const Result<Scr
 Result<> ScrapeRecorder::end(Timestamp time) {
   if (!has_reported_) return {};
   if (Result<WriteReport> written = write_samples(time, {}); !written) return fail(std::move(written));
-  return write_report(time, {stale_marker(), stale_marker(), stale_marker(), stale_marker()});
+  return write_report(time, {stale_marker(), stale_marker(), stale_marker(), stale_marker(), stale_marker()});
 }
 
 }  // namespace skerry::platform::collector

@@ -5,12 +5,12 @@
 #pragma once
 
 #include <cstddef>
-#include <deque>
 #include <string>
 #include <string_view>
-#include <vector>
+#include <unordered_set>
 
 #include "platform/collector/metrics/scrape/exposition.h"
+#include "platform/collector/metrics/scrape/scrape_job.h"
 #include "platform/collector/metrics/series_store.h"
 
 namespace skerry::platform::collector {
@@ -24,7 +24,8 @@ struct ScrapedPage {
 class ScrapeRecorder {
  public:
   /// `store` must outlive the recorder. The label `service`, or else `job`, is the owner of the samples.
-  ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin = WriteOrigin::kScrape);
+  ScrapeRecorder(SeriesStore& store, Labels target, std::size_t max_samples, WriteOrigin origin = WriteOrigin::kScrape,
+                 SeriesRules rules = {});
 
   /// Returns why the scrape counts as failed, or why the store could not keep it.
   Result<> record(Timestamp time, double seconds, const Result<ScrapedPage>& page);
@@ -38,12 +39,14 @@ class ScrapeRecorder {
     double up = 0;
     double seconds = 0;
     double samples = 0;
+    double samples_kept = 0;
     double series_added = 0;
   };
 
-  void add_target_labels(Labels& labels) const;
-  /// Returns the labels of the series that are in previous_, but not in `current`.
-  std::deque<Labels> vanished(std::string_view current) const;
+  /// Turns exposed labels into those of the series. Returns false for a series that is dropped.
+  bool rewrite(Labels& labels) const;
+  /// Returns the labels of the series that are in previous_, but not in `current`, which lists those of `exposition`.
+  std::unordered_set<Labels, HashLabels> vanished(std::string_view current, const Exposition& exposition) const;
   Result<WriteReport> write_samples(Timestamp time, Exposition exposition);
   Result<> write_report(Timestamp time, Report report);
 
@@ -52,6 +55,7 @@ class ScrapeRecorder {
   const std::string owner_;
   const std::size_t max_samples_;
   const WriteOrigin origin_;
+  const SeriesRules rules_;
   std::string warning_;
   /// One line per series of the last scrape, which takes a fraction of the memory of their Labels.
   std::string previous_;

@@ -52,6 +52,24 @@ TEST_F(ScrapeTest, series_go_stale_when_they_vanish_the_scrape_fails_or_the_targ
   EXPECT_TRUE(is_stale_marker(newest("up").at(kOrderJob)));
 }
 
+TEST_F(ScrapeTest, relabelling_comes_before_the_sample_limit_and_decides_what_goes_stale) {
+  const std::vector<RelabelRule> rules{
+      {.action = RelabelAction::kDrop, .source_labels = {"__name__"}, .regex = "flood|up"},
+      {.action = RelabelAction::kLabeldrop, .regex = "pid"}};
+  ScrapeRecorder recorder(*store_, {{"job", "order"}}, 2, WriteOrigin::kScrape, {true, Relabeler::make(rules).value()});
+  ASSERT_TRUE(record(recorder, "flood{u=\"1\"} 1\nflood{u=\"2\"} 1\na{pid=\"1\"} 1\nb{job=\"pushed\",pid=\"1\"} 2\n"));
+  EXPECT_TRUE(newest("flood").empty());
+  EXPECT_EQ(newest("b").at(R"({job="pushed"})"), 2);
+  EXPECT_EQ(newest("scrape_samples_scraped").at(kOrderJob), 4);
+  EXPECT_EQ(newest("scrape_samples_post_metric_relabeling").at(kOrderJob), 2);
+
+  ASSERT_TRUE(record(recorder, "a{pid=\"2\"} 5\n"));
+  EXPECT_EQ(recorder.warning(), "");
+  EXPECT_EQ(newest("a").at(kOrderJob), 5);
+  EXPECT_TRUE(is_stale_marker(newest("b").at(R"({job="pushed"})")));
+  EXPECT_EQ(newest("up").at(kOrderJob), 1);
+}
+
 TEST_F(ScrapeTest, up_is_recorded_even_at_the_series_limit) {
   settings_.max_series = 2;
   reopen();

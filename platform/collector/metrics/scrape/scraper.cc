@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
+#include <iterator>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -15,6 +17,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/encoding.h"
 #include "skerry/discovery/directory.h"
 #include "skerry/http/client.h"
 #include "skerry/http/media_type.h"
@@ -61,10 +64,14 @@ std::vector<discovery::Instance> Scraper::registered() const {
   return instances;
 }
 
+http::ClientOptions Scraper::client_options(std::shared_ptr<net::TlsClient> tls) const {
+  return {.tls = std::move(tls), .decompress_bytes_max = settings_.max_body_size.value};
+}
+
 Task<> Scraper::run() {
   if (!settings_.enabled) co_return;
   if (directory_ != nullptr) co_await blocking([this] { return finder_.recall(store_, sample_time_now()); });
-  http::Client client({.decompress_bytes_max = settings_.max_body_size.value});
+  http::Client client(client_options(nullptr));
   const Defer forget([this] {
     const std::scoped_lock lock(mutex_);
     loops_.clear();
@@ -93,6 +100,10 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
   if (directory_ == nullptr || !directory_->is_ready()) {
     std::erase_if(found, [](const ScrapeTarget& target) { return target.kind == ScrapeTarget::Kind::kLostService; });
   }
+  const auto is_dropped = [](const ScrapeTarget& target) { return target.kind == ScrapeTarget::Kind::kDropped; };
+  std::vector<ScrapeTarget> dropped;
+  std::ranges::copy_if(found, std::back_inserter(dropped), is_dropped);
+  std::erase_if(found, is_dropped);
   const std::size_t kept = std::min(found.size(), settings_.max_targets);
   if (kept < found.size() && skipped_targets_.value() == 0) {
     log::warning("there are too many targets to scrape; raise telemetry.metrics.scrape.max_targets",
@@ -102,6 +113,7 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
   found.resize(kept);
   std::ranges::sort(found);
   const std::scoped_lock lock(mutex_);
+  dropped_ = std::move(dropped);
   std::set<Labels> ending;
   std::erase_if(loops_, [&](const auto& entry) {
     if (std::ranges::binary_search(found, entry.first)) return false;
@@ -113,8 +125,8 @@ void Scraper::update_targets(Scope& scope, http::Client& client) {
     // An instance with a new address waits one round, so that its samples follow the old stale markers.
     if (loops_.contains(target) || ending.contains(target.labels)) continue;
     const auto loop = loops_[target] = std::make_shared<Loop>();
-    loop->status = {.target = target, .timeout = std::min(settings_.timeout, target.interval)};
-    loop->bearer_token = target.bearer_token;
+    loop->status = {.target = target, .timeout = std::min(target.timeout, target.interval)};
+    loop->secret = target.job->secret;
     scope.go([this, loop, &client] { return run_loop(loop, &client); });
   }
 }
@@ -123,7 +135,10 @@ Task<> Scraper::run_loop(std::shared_ptr<Loop> loop, http::Client* client) {
   const ScrapeTarget& target = loop->status.target;
   const bool is_own = target.kind == ScrapeTarget::Kind::kCollector;
   ScrapeRecorder recorder(store_, target.labels, settings_.max_samples,
-                          is_own ? WriteOrigin::kHealth : WriteOrigin::kScrape);
+                          is_own ? WriteOrigin::kHealth : WriteOrigin::kScrape, target.job->series);
+  // A connection with one job's certificates must not serve another job.
+  std::optional<http::Client> own_client;
+  if (target.job->tls != nullptr) client = &own_client.emplace(client_options(target.job->tls));
   const Timestamp interval = target.interval.count();
   // The first scrape is immediate. The later ones of different targets are spread over the interval.
   const auto phase = static_cast<Timestamp>(HashLabels()(target.labels) % static_cast<std::size_t>(interval));
@@ -177,13 +192,18 @@ Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, Room* room) {
   if (target->kind == ScrapeTarget::Kind::kCollector) co_return ScrapedPage{own_metrics_.text()};
   if (target->kind == ScrapeTarget::Kind::kLostService)
     co_return Error::unavailable("the service has no registered instance");
+  if (!target->problem.empty()) co_return Error::invalid_argument("{}", target->problem);
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   http::Request request = co_await http::request_to("GET", target->url);
   co_await request.headers.add("accept", kScrapeAccept);
-  Secret& token = loop->bearer_token;
-  if (!token.file.empty()) co_await blocking([&token] { token.reread(); });
-  if (!token.value.empty() && !request.headers.add("authorization", "Bearer " + token.value)) {
-    co_return Error::invalid_argument("bearer_token has characters that a header cannot hold");
+  Secret& secret = loop->secret;
+  if (!secret.file.empty()) co_await blocking([&secret] { secret.reread(); });
+  const ScrapeJob& job = *target->job;
+  // The client removes the header when a redirect leads to another origin.
+  if (!job.user.empty()) {
+    co_await request.headers.add("authorization", "Basic " + base64_encode(job.user + ":" + secret.value));
+  } else if (!secret.value.empty() && !request.headers.add("authorization", job.scheme + " " + secret.value)) {
+    co_return Error::invalid_argument("the token has characters that a header cannot hold");
   }
   http::Response response = co_await client->send(std::move(request));
   if (response.status != 200) co_return Error::unavailable("the target answered with status {}", response.status);
@@ -229,13 +249,17 @@ Task<http::Response> Scraper::targets(http::Request request) const {
   const std::optional<std::string> state = co_await request.query_param("state");
   const std::optional<std::string> pool = co_await request.query_param("scrapePool");
   std::vector<TargetStatus> listed;
-  if (state != "dropped") {
+  std::vector<ScrapeTarget> dropped;
+  {
     const std::scoped_lock lock(mutex_);
     for (const auto& [target, loop] : loops_) {
-      if (!pool || *pool == target.labels.get("job")) listed.push_back(loop->status);
+      if (state != "dropped" && (!pool || *pool == target.pool())) listed.push_back(loop->status);
+    }
+    for (const ScrapeTarget& target : dropped_) {
+      if (state != "active" && (!pool || *pool == target.pool())) dropped.push_back(target);
     }
   }
-  co_return http::json(targets_json(listed));
+  co_return http::json(targets_json(listed, dropped));
 }
 
 Task<http::Response> Scraper::http_sd() const {

@@ -18,6 +18,7 @@
 #include "platform/collector/metrics/series_store.h"
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
+#include "skerry/http/client_options.h"
 #include "skerry/http/routes.h"
 #include "skerry/telemetry/metrics.h"
 
@@ -41,7 +42,7 @@ inline constexpr std::size_t kMaxScrapesInProgress = 16;
 
 class Scraper {
  public:
-  /// `store` and the caller's telemetry must outlive the scraper. `directory` may be null.
+  /// `store` and the caller's telemetry must outlive the scraper. `directory` may be null. Blocks.
   static Result<std::unique_ptr<Scraper>> make(SeriesStore& store, const ScrapeSettings& settings,
                                                std::shared_ptr<discovery::Directory> directory);
 
@@ -56,7 +57,7 @@ class Scraper {
     TargetStatus status;
     Event removed;
     /// The target's, as its file had it last.
-    Secret bearer_token;
+    Secret secret;
   };
 
   /// What one scrape has taken.
@@ -70,6 +71,7 @@ class Scraper {
   std::vector<discovery::Instance> registered() const;
   Task<> follow_name(net::HostPort name);
   void update_targets(Scope& scope, http::Client& client);
+  http::ClientOptions client_options(std::shared_ptr<net::TlsClient> tls) const;
   Task<> run_loop(std::shared_ptr<Loop> loop, http::Client* client);
   Task<> scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* client, Timestamp time);
   Task<ScrapedPage> fetch(Loop* loop, http::Client* client, Room* room);
@@ -89,6 +91,7 @@ class Scraper {
 
   mutable std::mutex mutex_;
   std::map<ScrapeTarget, std::shared_ptr<Loop>> loops_;
+  std::vector<ScrapeTarget> dropped_;
 };
 
 }  // namespace skerry::platform::collector

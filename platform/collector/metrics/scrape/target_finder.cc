@@ -19,47 +19,63 @@ Labels instance_labels(const discovery::Instance& instance) {
 }
 
 Result<TargetFinder> TargetFinder::make(const ScrapeSettings& settings) {
+  Result<std::shared_ptr<const ScrapeJob>> job = ScrapeJob::make({}, settings);
+  if (!job) return fail(std::move(job).error().annotate("telemetry.metrics.scrape"));
   TargetFinder finder;
-  finder.interval_ = settings.interval;
+  finder.registered_ = {
+      .labels = {}, .interval = settings.interval, .timeout = settings.timeout, .job = *std::move(job)};
   finder.max_targets_ = settings.max_targets;
   finder.keep_down_for_ = settings.keep_down_for;
   const std::string self(kCollectorJob);
   finder.fixed_.push_back({.kind = ScrapeTarget::Kind::kCollector,
                            .labels = {{"instance", self}, {"job", self}, {"service", self}},
-                           .interval = settings.interval});
-  for (const StaticTarget& target : settings.targets) {
-    constexpr std::string_view kDnsPrefix = "dns+";
-    const bool is_dns = target.url.starts_with(kDnsPrefix);
-    std::string url = target.url.substr(is_dns ? kDnsPrefix.size() : 0);
-    if (!url.contains("://")) url.insert(0, "http://");
-    const UrlParts parts = split_url(url).value_or(UrlParts{});
-    const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
-    Labels labels{{"instance", std::string(parts.authority)}, {"job", target.job}};
-    for (const auto& [name, value] : target.labels) labels.set(name, value);
-    const Result<net::HostPort> host = net::HostPort::parse(parts.authority);
-    if (url[path] != '/') url.insert(path, "/metrics");
-    // The parser's message could quote a secret in the query.
-    if (!http::Uri::parse(url)) {
-      return fail(Error::invalid_argument("telemetry.metrics.scrape.targets[{}].url: expected host:port or a URL",
-                                          finder.fixed_.size() - 1));
-    }
-    if (std::ranges::find(finder.fixed_, labels, &ScrapeTarget::labels) != finder.fixed_.end()) {
-      return fail(Error::invalid_argument(
-          "telemetry.metrics.scrape.targets[{}]: an earlier target has the same labels; use another job or add a label",
-          finder.fixed_.size() - 1));
-    }
-    if (is_dns && (!host || target.labels.contains("instance"))) {
-      return fail(Error::invalid_argument(
-          "telemetry.metrics.scrape.targets[{}]: expected dns+host:port, and no label `instance`",
-          finder.fixed_.size() - 1));
-    }
-    if (is_dns) finder.by_dns_[finder.fixed_.size()] = {*host, url.substr(path)};
-    finder.fixed_.push_back({.labels = std::move(labels),
-                             .url = std::move(url),
-                             .bearer_token = target.bearer_token,
-                             .interval = target.interval.value_or(settings.interval)});
+                           .interval = settings.interval,
+                           .timeout = settings.timeout,
+                           .job = std::make_shared<const ScrapeJob>()});
+  for (const StaticTarget& entry : settings.targets) {
+    if (Result<> added = finder.add_static(entry, settings); !added) return fail(std::move(added));
   }
   return finder;
+}
+
+Result<> TargetFinder::add_static(StaticTarget entry, const ScrapeSettings& settings) {
+  const auto refuse = [&](std::string_view key, std::string_view problem) {
+    return fail(Error::invalid_argument("telemetry.metrics.scrape.targets[{}]{}: {}", fixed_.size() - 1, key, problem));
+  };
+  constexpr std::string_view kDnsPrefix = "dns+";
+  const bool is_dns = entry.url.starts_with(kDnsPrefix);
+  std::string url = entry.url.substr(is_dns ? kDnsPrefix.size() : 0);
+  if (!url.substr(0, url.find('?')).contains("://")) url.insert(0, "http://");
+  const UrlParts parts = split_url(url).value_or(UrlParts{});
+  const std::size_t path = parts.scheme.size() + std::string_view("://").size() + parts.authority.size();
+  const Result<net::HostPort> host = net::HostPort::parse(parts.authority);
+  if (url[path] != '/') url.insert(path, "/metrics");
+  // The parser's message could quote a secret in the query.
+  if (!http::Uri::parse(url)) return refuse(".url", "expected host:port or a URL");
+  if (is_dns && (!host || entry.labels.contains("instance"))) {
+    return refuse("", "expected dns+host:port, and no label `instance`");
+  }
+  if (is_dns && url.starts_with("https:") && entry.tls_config.server_name.empty())
+    entry.tls_config.server_name = host->host;
+  Result<std::shared_ptr<const ScrapeJob>> job = ScrapeJob::make(entry, settings);
+  if (!job) return refuse("", job.error().message());
+  ScrapeTarget written{.labels = {{"job", entry.job}},
+                       .url = std::move(url),
+                       .interval = entry.interval.value_or(settings.interval),
+                       .timeout = settings.timeout,
+                       .job = *std::move(job)};
+  for (const auto& [name, value] : entry.labels) written.labels.set(name, value);
+  ScrapeTarget target = relabelled(written);
+  if (!target.problem.empty() && !is_dns) return refuse("", target.problem);
+  const auto is_same = [&](const ScrapeTarget& other) {
+    return other.kind != ScrapeTarget::Kind::kDropped && other.labels == target.labels;
+  };
+  if (target.kind != ScrapeTarget::Kind::kDropped && std::ranges::any_of(fixed_, is_same)) {
+    return refuse("", "an earlier target has the same labels; use another job or add a label");
+  }
+  if (is_dns) by_dns_[fixed_.size()] = {*host, std::move(written)};
+  fixed_.push_back(std::move(target));
+  return {};
 }
 
 Result<> TargetFinder::recall(const SeriesStorage& storage, Timestamp now) {
@@ -86,7 +102,14 @@ std::vector<net::HostPort> TargetFinder::dns_names() const {
 
 void TargetFinder::set_addresses(const net::HostPort& name, const std::vector<net::Address>& addresses) {
   for (auto& [index, target] : by_dns_) {
-    if (target.name == name) target.addresses = addresses;
+    if (target.name != name) continue;
+    target.found.clear();
+    for (const net::Address& address : addresses) {
+      ScrapeTarget one = target.written;
+      const std::size_t host = one.url.find("//") + 2;
+      one.url.replace(host, one.url.find('/', host) - host, address.to_string());
+      target.found.push_back(relabelled(std::move(one)));
+    }
   }
 }
 
@@ -94,14 +117,10 @@ std::vector<ScrapeTarget> TargetFinder::fixed_targets() const {
   std::vector<ScrapeTarget> all;
   for (std::size_t i = 0; i < fixed_.size(); ++i) {
     const auto found = by_dns_.find(i);
-    if (found == by_dns_.end() || found->second.addresses.empty()) {
+    if (found == by_dns_.end() || found->second.found.empty()) {
       all.push_back(fixed_[i]);
-      continue;
-    }
-    for (const net::Address& address : found->second.addresses) {
-      ScrapeTarget& target = all.emplace_back(fixed_[i]);
-      target.labels.set("instance", address.to_string());
-      target.url = "http://" + address.to_string() + found->second.path;
+    } else {
+      all.insert(all.end(), found->second.found.begin(), found->second.found.end());
     }
   }
   return all;
@@ -114,9 +133,9 @@ std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Insta
     present.insert(instance.service);
     if (instance.admin_address.empty()) continue;
     if (known_.size() < max_targets_ || known_.contains(instance.service)) known_[instance.service] = {now, now};
-    all.push_back({.labels = instance_labels(instance),
-                   .url = "http://" + instance.admin_address + "/metrics",
-                   .interval = interval_});
+    ScrapeTarget& target = all.emplace_back(registered_);
+    target.labels = instance_labels(instance);
+    target.url = "http://" + instance.admin_address + "/metrics";
   }
   for (auto& [service, known] : known_) {
     // The clock has been set back.
@@ -125,9 +144,9 @@ std::vector<ScrapeTarget> TargetFinder::targets(std::span<const discovery::Insta
   std::erase_if(known_, [&](const auto& entry) { return now - entry.second.last_seen > keep_down_for_.count(); });
   for (const auto& [service, known] : known_) {
     if (present.contains(service) || now < known.reported_from) continue;
-    all.push_back({.kind = ScrapeTarget::Kind::kLostService,
-                   .labels = {{"job", service}, {"service", service}},
-                   .interval = interval_});
+    ScrapeTarget& target = all.emplace_back(registered_);
+    target.kind = ScrapeTarget::Kind::kLostService;
+    target.labels = {{"job", service}, {"service", service}};
   }
   return all;
 }

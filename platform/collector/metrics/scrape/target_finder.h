@@ -5,15 +5,14 @@
 #pragma once
 
 #include <chrono>
-#include <compare>
 #include <cstddef>
-#include <cstdint>
 #include <map>
-#include <optional>
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
 
+#include "platform/collector/metrics/scrape/scrape_job.h"
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/metrics_settings.h"
 #include "skerry/discovery/instance.h"
@@ -25,24 +24,13 @@ inline constexpr std::string_view kCollectorJob = "collector";
 /// After the collector starts, the services that it knew before have this long to register.
 inline constexpr Timestamp kRegistrationGrace = 60'000;
 
-struct ScrapeTarget {
-  enum class Kind : std::uint8_t { kHttp, kCollector, kLostService };
-
-  Kind kind = Kind::kHttp;
-  Labels labels;
-  std::string url = {};
-  Secret bearer_token = {};
-  std::chrono::milliseconds interval{};
-  friend std::strong_ordering operator<=>(const ScrapeTarget&, const ScrapeTarget&) = default;
-};
-
 /// job, service, instance, and version if the instance has one.
 Labels instance_labels(const discovery::Instance& instance);
 
 /// Not thread-safe.
 class TargetFinder {
  public:
-  /// Fails with INVALID_ARGUMENT for an invalid URL.
+  /// Fails for an invalid URL, rule or certificate. Blocks.
   static Result<TargetFinder> make(const ScrapeSettings& settings);
 
   /// Learns from the stored `up` series which services had instances before a restart. Blocks.
@@ -51,7 +39,7 @@ class TargetFinder {
   std::vector<net::HostPort> dns_names() const;
   /// Makes each address of such a name a target. A name without addresses is one target, so that its `up` is 0.
   void set_addresses(const net::HostPort& name, const std::vector<net::Address>& addresses);
-  /// Returns all targets, the fixed ones first.
+  /// Returns all targets, the fixed ones first, including those that relabelling has dropped.
   std::vector<ScrapeTarget> targets(std::span<const discovery::Instance> registered, Timestamp now);
 
  private:
@@ -62,13 +50,17 @@ class TargetFinder {
 
   struct DnsTarget {
     net::HostPort name;
-    std::string path;
-    std::vector<net::Address> addresses = {};
+    /// Before relabelling.
+    ScrapeTarget written;
+    /// One for each address.
+    std::vector<ScrapeTarget> found = {};
   };
 
+  Result<> add_static(StaticTarget entry, const ScrapeSettings& settings);
   std::vector<ScrapeTarget> fixed_targets() const;
 
-  std::chrono::milliseconds interval_{};
+  /// What the targets of registered services have in common.
+  ScrapeTarget registered_;
   std::chrono::milliseconds keep_down_for_{};
   std::size_t max_targets_ = 0;
   std::vector<ScrapeTarget> fixed_;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include <utility>
 
 #include "skerry/base/internal/rfc3339.h"
@@ -30,16 +31,16 @@ std::string scrape_duration_text(std::chrono::milliseconds duration) {
 
 }  // namespace
 
-std::string targets_json(std::span<const TargetStatus> targets) {
+std::string targets_json(std::span<const TargetStatus> targets, std::span<const ScrapeTarget> dropped) {
   JsonWriter json;
   json.begin_object().key("status").value("success").key("data").begin_object().key("activeTargets").begin_array();
   for (const TargetStatus& status : targets) {
     const ScrapeTarget& target = status.target;
     const std::string url = target.url.substr(0, target.url.find('?'));
     json.begin_object();
-    write_target_labels(json, "discoveredLabels", target.labels);
+    write_target_labels(json, "discoveredLabels", target.discovered.empty() ? target.labels : target.discovered);
     write_target_labels(json, "labels", target.labels);
-    json.key("scrapePool").value(target.labels.get("job")).key("scrapeUrl").value(url).key("globalUrl").value(url);
+    json.key("scrapePool").value(target.pool()).key("scrapeUrl").value(url).key("globalUrl").value(url);
     json.key("health").value(status.last_scrape == 0 ? "unknown" : status.last_error.empty() ? "up" : "down");
     json.key("lastError").value(status.last_error.empty() ? status.last_warning : status.last_error);
     json.key("lastScrape").value(scrape_time_text(status.last_scrape));
@@ -47,7 +48,16 @@ std::string targets_json(std::span<const TargetStatus> targets) {
     json.key("scrapeInterval").value(scrape_duration_text(target.interval));
     json.key("scrapeTimeout").value(scrape_duration_text(status.timeout)).end_object();
   }
-  json.end_array().key("droppedTargets").begin_array().end_array().end_object().end_object();
+  json.end_array().key("droppedTargets").begin_array();
+  std::map<std::string_view, std::int64_t> counts;
+  for (const ScrapeTarget& target : dropped) {
+    write_target_labels(json.begin_object(), "discoveredLabels", target.discovered);
+    json.key("scrapePool").value(target.pool()).end_object();
+    ++counts[target.pool()];
+  }
+  json.end_array().key("droppedTargetCounts").begin_object();
+  for (const auto& [pool, count] : counts) json.key(pool).value(count);
+  json.end_object().end_object().end_object();
   return std::move(json).text();
 }
 

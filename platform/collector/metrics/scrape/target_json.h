@@ -23,7 +23,7 @@ struct TargetStatus {
 };
 
 /// Omits tokens and the queries of URLs.
-std::string targets_json(std::span<const TargetStatus> targets);
+std::string targets_json(std::span<const TargetStatus> targets, std::span<const ScrapeTarget> dropped);
 /// Lists the instances that have an admin address.
 std::string http_sd_json(std::span<const discovery::Instance> instances);
 

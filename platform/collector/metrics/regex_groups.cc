@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/collector/metrics/regex_groups.h"
+
+#include <algorithm>
+#include <charconv>
+
+namespace skerry::platform::collector {
+namespace {
+
+// Returns the text of the group with this number or name, or nothing if there is no such group.
+std::string_view captured(std::string_view name, const re2::RE2& regex, std::span<const re2::StringPiece> groups) {
+  std::size_t index = groups.size();
+  if (std::from_chars(name.data(), name.data() + name.size(), index).ptr != name.data() + name.size()) {
+    const auto named = regex.NamedCapturingGroups().find(std::string(name));
+    index = named == regex.NamedCapturingGroups().end() ? groups.size() : static_cast<std::size_t>(named->second);
+  }
+  return index < groups.size() ? std::string_view(groups[index].data(), groups[index].size()) : std::string_view();
+}
+
+}  // namespace
+
+std::string expand_groups(std::string_view rest, const re2::RE2& regex, std::span<const re2::StringPiece> groups,
+                          std::size_t max_bytes) {
+  constexpr std::string_view kNameCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
+  std::string text;
+  while (rest.contains('$') && text.size() <= max_bytes) {
+    const std::size_t dollar = rest.find('$');
+    text += rest.substr(0, dollar);
+    rest.remove_prefix(dollar + 1);
+    const std::size_t braces = rest.starts_with('{') ? 1 : 0;
+    const std::size_t end = std::min(rest.find_first_not_of(kNameCharacters, braces), rest.size());
+    if (end > braces && (braces == 0 || rest.substr(end).starts_with('}'))) {
+      text += captured(rest.substr(braces, end - braces), regex, groups);
+      rest.remove_prefix(end + braces);
+    } else {
+      text += '$';
+      if (rest.starts_with('$')) rest.remove_prefix(1);
+    }
+  }
+  return text.append(rest);
+}
+
+}  // namespace skerry::platform::collector
