@@ -17,11 +17,30 @@ bool is_unfinished_crash_report(std::string_view text) {
   return text.starts_with(kCrashReportStart) && !text.ends_with(kCrashReportEnd);
 }
 
+// A traceback follows the error that was logged with it. After its indented frames comes the exception, and then
+// perhaps the exception that it led to.
+bool continues_python_traceback(std::string_view entry, std::string_view line) {
+  if (!entry.contains(kPythonTraceback)) return line.starts_with(kPythonTraceback) && is_printed_error(entry);
+  const auto links = [](std::string_view text) {
+    return text.starts_with("During handling of the above exception") ||
+           text.starts_with("The above exception was the direct cause");
+  };
+  const std::string_view last = entry.substr(entry.rfind('\n') + 1);
+  return line.starts_with(kPythonTraceback) ? links(last) : last.starts_with(' ') || links(line);
+}
+
+// The names of functions, such as "main.(*T).run(0x1)", are not indented.
+bool continues_go_panic(std::string_view entry, std::string_view line) {
+  if (!entry.starts_with("panic: ") && !entry.starts_with("fatal error: ")) return false;
+  return line.starts_with("goroutine ") || line.starts_with("[signal ") || line.starts_with("created by ") ||
+         (line.ends_with(')') && line.find('(') < line.find(' '));
+}
+
 bool continues_entry(std::string_view entry, std::string_view line) {
   if (entry.size() + line.size() >= kMaxOutputEntryBytes || entry.starts_with('{') || line.starts_with('{'))
     return false;
   return is_unfinished_crash_report(entry) || line.starts_with(' ') || line.starts_with('\t') ||
-         line.starts_with("Caused by: ");
+         line.starts_with("Caused by: ") || continues_go_panic(entry, line) || continues_python_traceback(entry, line);
 }
 
 }  // namespace

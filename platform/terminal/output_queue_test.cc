@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform {
 namespace {
@@ -29,6 +30,25 @@ TEST(OutputQueue, joins_stack_traces_and_crash_reports) {
   EXPECT_EQ(take_texts(queue, true),
             (std::vector<std::string>{"*** fatal signal\nstack:\n*** end of report", "after"}));
   internal::set_thread_clock(previous);
+}
+
+TEST(OutputQueue, keeps_tracebacks_and_panics_with_their_errors) {
+  const std::string traceback = "Traceback (most recent call last):\n  File \"a.py\", line 1\n    f()\nKeyError: 'sku'";
+  const std::vector<std::string> entries{"ERROR:root:no stock\n" + traceback +
+                                             "\nDuring handling of the above exception, another exception occurred:\n" +
+                                             traceback,
+                                         "INFO:root:next",
+                                         traceback,
+                                         traceback,
+                                         "after",
+                                         "panic: nil map\ngoroutine 1 [running]:\nmain.(*T).run(0x1, {0x2, "
+                                         "0x3})\n\t/a.go:5 +0x1d\ncreated by main.main\n\t/a.go:9",
+                                         "listening (again)"};
+  OutputQueue queue;
+  for (std::string_view rest : entries) {
+    while (!rest.empty()) queue.add({"order"}, take_until(rest, '\n'));
+  }
+  EXPECT_EQ(take_texts(queue, true), entries);
 }
 
 TEST(OutputQueue, a_log_line_neither_splits_a_crash_report_nor_holds_it_back) {

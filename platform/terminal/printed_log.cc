@@ -27,7 +27,8 @@ namespace {
 using OtlpLogRecord = opentelemetry::proto::logs::v1::LogRecord;
 
 constexpr int kFatalSeverity = 21;
-constexpr std::array<std::pair<std::string_view, int>, 12> kPrintedLevels{{{"trace", 1},
+constexpr std::array<std::pair<std::string_view, int>, 13> kPrintedLevels{{{"trace", 1},
+                                                                           {"verbose", 1},
                                                                            {"debug", 5},
                                                                            {"info", 9},
                                                                            {"information", 9},
@@ -53,8 +54,30 @@ bool set_level(OtlpLogRecord& record, std::string_view name) {
   return false;
 }
 
+// The level of a stack trace, or of a line of .NET's console logger or of glog.
+std::string_view level_by_prefix(std::string_view text) {
+  constexpr std::pair<std::string_view, std::string_view> kPrefixes[] = {{kCrashReportStart, "fatal"},
+                                                                         {"fatal error: ", "fatal"},
+                                                                         {kPythonTraceback, "error"},
+                                                                         {"Exception in thread ", "error"},
+                                                                         {"Unhandled exception. ", "fatal"},
+                                                                         {"trce: ", "trace"},
+                                                                         {"dbug: ", "debug"},
+                                                                         {"fail: ", "error"},
+                                                                         {"crit: ", "fatal"}};
+  for (const auto& [prefix, level] : kPrefixes) {
+    if (text.starts_with(prefix)) return level;
+  }
+  // "E1226 15:04:05.000000".
+  if (text.size() < 9 || text.find_first_not_of("0123456789", 1) != 5 || text[5] != ' ' || text[8] != ':') return {};
+  constexpr std::array<std::string_view, 4> kLevels{"info", "warning", "error", "fatal"};
+  const std::size_t index = std::string_view("IWEF").find(text[0]);
+  return index < kLevels.size() ? kLevels[index] : "";
+}
+
 // Finds "ERROR", "error:", "[error]" and "level=error", but not the word in a sentence.
 void guess_level(OtlpLogRecord& record, std::string_view text) {
+  if (set_level(record, level_by_prefix(text))) return;
   constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_";
   for (std::size_t start = text.find_first_of(kLetters); start < kLevelSearchBytes;) {
     const std::size_t end = std::min(text.find_first_not_of(kLetters, start), text.size());
@@ -102,14 +125,15 @@ bool take_known_member(OtlpLogRecord& record, std::string_view key, const boost:
     return std::ranges::find(keys, key) != keys.end();
   };
   const std::string_view text = value.is_string() ? std::string_view(value.get_string()) : std::string_view();
-  if (is({"time", "@timestamp", "timestamp", "ts"})) return record.time_unix_nano() == 0 && set_time(record, value);
-  if (is({"level", "log.level", "severity", "levelname", "lvl"}) && record.severity_text().empty()) {
+  if (is({"time", "@timestamp", "timestamp", "ts", "@t", "Timestamp"}))
+    return record.time_unix_nano() == 0 && set_time(record, value);
+  if (is({"level", "log.level", "severity", "levelname", "lvl", "@l", "LogLevel"}) && record.severity_text().empty()) {
     // Pino and Bunyan number their levels 10, 20, ... 60.
     static constexpr std::array<std::string_view, 6> kNumbered{"trace", "debug", "info", "warn", "error", "fatal"};
     const std::int64_t number = value.is_int64() ? value.get_int64() : 0;
     return set_level(record, number >= 10 && number < 70 ? kNumbered[number / 10 - 1] : text);
   }
-  if (is({"message", "msg"}) && value.is_string() && !record.has_body()) {
+  if (is({"message", "msg", "@m", "@mt", "Message"}) && value.is_string() && !record.has_body()) {
     record.mutable_body()->set_string_value(std::string(text));
     return true;
   }
@@ -174,16 +198,20 @@ void read_printed_log(std::string_view text, std::string_view service, std::chro
     const boost::json::value parsed = boost::json::parse(text, failed);
     if (parsed.is_object()) {
       read_members(record, parsed.get_object(), "", service);
+      // Serilog leaves out this level.
+      if (record.severity_text().empty() && parsed.get_object().contains("@t")) set_level(record, "info");
       if (!record.has_body()) record.mutable_body()->set_string_value(std::string(text));
       return;
     }
   }
   record.mutable_body()->set_string_value(plain_message(text));
-  if (text.starts_with(kCrashReportStart)) {
-    set_level(record, "fatal");
-  } else {
-    guess_level(record, record.body().string_value());
-  }
+  guess_level(record, record.body().string_value());
+}
+
+bool is_printed_error(std::string_view text) {
+  OtlpLogRecord record;
+  guess_level(record, plain_message(text.substr(0, text.find('\n'))));
+  return record.severity_number() >= opentelemetry::proto::logs::v1::SEVERITY_NUMBER_ERROR;
 }
 
 }  // namespace skerry::platform

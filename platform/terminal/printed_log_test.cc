@@ -35,6 +35,17 @@ TEST(PrintedLog, reads_the_json_of_skerry_and_of_other_libraries) {
             R"(0|0|{"time":"noon","ok":true}||time=string_value: "noon";ok=bool_value: true;)");
 }
 
+TEST(PrintedLog, finds_the_level_of_stack_traces_dotnet_serilog_and_glog) {
+  for (const std::string text : {"Traceback (most recent call last):", "Exception in thread \"main\" java.lang.Error",
+                                 "fail: Shop.Orders[0]", "E1226 15:04:05.000001 7 a.cc:1] info: x"}) {
+    EXPECT_EQ(printed_as(text), "0|17|" + text + "||");
+  }
+  EXPECT_EQ(printed_as("E1226 is a part"), "0|0|E1226 is a part||");
+  EXPECT_EQ(printed_as(R"({"LogLevel":"Warning","Message":"m"})"), "0|13|m||");
+  EXPECT_EQ(printed_as(R"({"@t":"2026-01-02T03:04:05Z","@m":"m","@l":"Error"})"), "1767323045000000000|17|m||");
+  EXPECT_EQ(printed_as(R"({"@t":"2026-01-02T03:04:05Z","@mt":"m"})"), "1767323045000000000|9|m||");
+}
+
 TEST(PrintedLog, keeps_plain_text_and_finds_its_level) {
   EXPECT_EQ(printed_as("2026-01-02 03:04:05 \x1b[31mERROR\x1b[0m failed"), "0|17|2026-01-02 03:04:05 ERROR failed||");
   EXPECT_EQ(printed_as("warning: \xff\n  more"), "0|13|warning: \xef\xbf\xbd\n  more||");
