@@ -41,7 +41,18 @@ bool has_tag(const StoredSpan& stored, std::string_view key, std::string_view va
   if (key == "otel.status_code") {
     return (value == "ERROR" && code == Status::STATUS_CODE_ERROR) || (value == "OK" && code == Status::STATUS_CODE_OK);
   }
-  return has_attribute(span.attributes(), key, value) ||
+  const auto is = [&](std::string_view name, const std::string& text) {
+    return key == name && !text.empty() && value == text;
+  };
+  if (is("otel.scope.name", stored.origin->scope.name()) || is("otel.scope.version", stored.origin->scope.version()) ||
+      is("otel.status_description", span.status().message()) || is("w3c.tracestate", span.trace_state())) {
+    return true;
+  }
+  // `error` says whether the span has failed, which an event does not decide.
+  const auto is_in_event = [&](const OtlpSpan::Event& event) {
+    return is("event", event.name()) || (key != "error" && has_attribute(event.attributes(), key, value));
+  };
+  return has_attribute(span.attributes(), key, value) || std::ranges::any_of(span.events(), is_in_event) ||
          has_attribute(stored.origin->resource.attributes(), key, value);
 }
 

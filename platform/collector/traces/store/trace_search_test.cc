@@ -91,6 +91,18 @@ TEST_F(TraceSearchTest, tags_match_attributes_resources_status_and_kind) {
   EXPECT_EQ(found({.service = "order", .tags = {{"user", "u2"}}}), Numbers{});
 }
 
+TEST_F(TraceSearchTest, tags_match_events_and_the_scope) {
+  OtlpTraceRequest request = make_request("order", {{.trace = 1, .span = 1}, {.trace = 2, .span = 2, .start = 2000}});
+  OtlpSpan::Event& event = *request.mutable_resource_spans(0)->mutable_scope_spans(0)->mutable_spans(0)->add_events();
+  event.set_name("exception");
+  *event.mutable_attributes() = fixtures::make_span({.attributes = {{"exception.type", "KeyError"}}}).attributes();
+  ASSERT_TRUE(store_->append(request));
+  EXPECT_EQ(found({.service = "order", .tags = {{"exception.type", "KeyError"}}}), Numbers{1});
+  EXPECT_EQ(found({.service = "order", .tags = {{"event", "exception"}}}), Numbers{1});
+  EXPECT_EQ(found({.service = "order", .tags = {{"otel.scope.name", "test"}}}), (Numbers{2, 1}));
+  EXPECT_EQ(found({.service = "order", .tags = {{"otel.scope.name", "other"}}}), Numbers{});
+}
+
 TEST_F(TraceSearchTest, all_conditions_hold_for_one_span) {
   append("order", {{.trace = 1, .span = 1, .name = "a"}, {.trace = 1, .span = 2, .name = "b", .failed = true}});
   EXPECT_EQ(found({.service = "order", .operation = "a", .tags = {{"error", "true"}}}), Numbers{});
