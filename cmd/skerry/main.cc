@@ -306,7 +306,8 @@ CLI::App* add_rules_command(CLI::App& app, RulesOptions& options) {
   command->add_subcommand("print", "Print the rules for a project's services as a Prometheus rule file")
       ->add_option("FILE", options.project_file, "The project file; default: skerry.yaml");
   CLI::App* check = command->add_subcommand("check", "Validate rule files");
-  check->add_option("FILE", options.files, "A Prometheus rule file");
+  CLI::Option* files = check->add_option("FILE", options.files, "A Prometheus rule file");
+  check->add_flag("--logs", options.are_for_logs, "The expressions in FILE are LogQL")->needs(files);
   check->add_option("--project", options.project_file, "Validate this project file and the rule files that it names");
   check->require_option();
   command->add_subcommand("test", "Run unit tests of rules")
@@ -345,7 +346,7 @@ CLI::App* add_migrate_command(CLI::App& app, MigrateCommand& options) {
 int run_rules_command(const CLI::App& command, const RulesOptions& options) {
   if (command.got_subcommand("print"))
     return print_rules(options.project_file.empty() ? "skerry.yaml" : options.project_file);
-  if (command.got_subcommand("check")) return check_rules(options.files, options.project_file);
+  if (command.got_subcommand("check")) return check_rules(options);
   return test_rules(options.files);
 }
 

@@ -38,33 +38,44 @@ bool has_mistake_in(const ExaminedProject& examined, std::string_view path) {
 }
 
 /// The collector's pod gets the files of the project's directory that are named one by one.
-void find_deployed_rule_files(const SettingValue& root, ProjectFile& project) {
+void find_deployed_alert_files(const SettingValue& root, ProjectFile& project) {
   const SettingValue alerts = root["telemetry"].is_mapping() ? root["telemetry"]["alerts"] : root["telemetry"];
-  if (!alerts.is_mapping() || !alerts["rule_files"].is_set()) return;
-  for (const SettingValue& written : alerts["rule_files"].one_or_more()) {
-    FilePath file;
-    written.with(ReadingRules()).read(file);
-    if (file.value.contains("${") || file.value.starts_with('/')) continue;
-    const std::filesystem::path path = root.rules().folder / file.value;
-    if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
-      project.telemetry.alerts.rule_files.push_back({path.string()});
-    } else if (!written.text().starts_with(config::internal::kFileReference)) {
-      project.warnings.push_back(fmt::format(
-          "telemetry.alerts.rule_files: {} is no file here, so the collector's pod will not have those rules; name "
-          "each file, without wildcards",
-          file.value));
+  if (!alerts.is_mapping()) return;
+  collector::AlertSettings& settings = project.telemetry.alerts;
+  for (const auto& [key, files] :
+       {std::pair("rule_files", &settings.rule_files), std::pair("log_rule_files", &settings.log_rule_files),
+        std::pair("templates", &settings.templates)}) {
+    if (!alerts[key].is_set()) continue;
+    for (const SettingValue& written : alerts[key].one_or_more()) {
+      FilePath file;
+      written.with(ReadingRules()).read(file);
+      if (file.value.contains("${") || file.value.starts_with('/')) continue;
+      const std::filesystem::path path = root.rules().folder / file.value;
+      if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) {
+        files->push_back({path.string()});
+      } else if (!written.text().starts_with(config::internal::kFileReference)) {
+        project.warnings.push_back(fmt::format(
+            "telemetry.alerts.{}: {} is no file here, so the collector's pod will not have those {}; name each file, "
+            "without wildcards",
+            key, file.value, files == &settings.templates ? "templates" : "rules"));
+      }
     }
   }
 }
 
-void check_rule_files(ExaminedProject& examined) {
-  const auto refuse = [&](const Error& error) {
-    examined.mistakes.push_back("telemetry.alerts.rule_files: " + error.message());
+void check_alert_files(ExaminedProject& examined) {
+  const auto refuse = [&](std::string_view key, const Error& error) {
+    examined.mistakes.push_back(fmt::format("telemetry.alerts.{}: {}", key, error.message()));
   };
-  const Result<std::vector<std::string>> files = collector::list_rule_files(examined.project.telemetry.alerts);
-  if (!files) return refuse(files.error());
-  for (const std::string& file : *files) {
-    if (const Result<std::size_t> count = collector::check_rule_file(file); !count) refuse(count.error());
+  const collector::AlertSettings& settings = examined.project.telemetry.alerts;
+  if (!has_mistake_in(examined, "telemetry.alerts.receivers")) {
+    if (const Result<> valid = collector::check_message_templates(settings); !valid) refuse("templates", valid.error());
+  }
+  const Result<std::vector<collector::RuleFile>> files = collector::list_rule_files(settings);
+  if (!files) return refuse("rule_files", files.error());
+  for (const collector::RuleFile& file : *files) {
+    const Result<std::size_t> count = collector::check_rule_file(file);
+    if (!count) refuse(file.is_for_logs ? "log_rule_files" : "rule_files", count.error());
   }
 }
 
@@ -206,7 +217,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
   PlatformEntry platform = project.platform;
   if (for_pods) {
     read_setting(root["platform"], platform);
-    if (written["platform"]["otlp"].text().empty()) find_deployed_rule_files(written, project);
+    if (written["platform"]["otlp"].text().empty()) find_deployed_alert_files(written, project);
     // `skerry deploy` refuses credentials itself, and says how to pass them to the pods.
     if (platform.etcd.value_or("").contains('@')) platform.etcd.reset();
     if (platform.registry.value_or("").contains('@')) platform.registry.reset();
@@ -221,7 +232,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
   if (options.flags != nullptr && !options.flags->registry.empty()) platform.registry.reset();
   // A list of addresses with a reference among them is incomplete.
   if (!root["platform"]["etcd"].is_sound()) platform.etcd.reset();
-  check_rule_files(examined);
+  check_alert_files(examined);
   check_engine_addresses(examined, platform);
   warn_of_kafka_properties(platform, project);
   warn_of_broker_addresses(platform.kafka.value_or(""), project);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "platform/collector/client_settings.h"
+#include "platform/collector/time_interval_settings.h"
 #include "platform/settings/setting_types.h"
 #include "skerry/base/result.h"
 
@@ -89,6 +90,9 @@ struct AlertRoute {
   std::optional<std::chrono::milliseconds> repeat_interval = {};
   bool continue_ = false;
   std::vector<AlertRoute> routes = {};
+  /// Names of `time_intervals`. These two are not inherited.
+  std::vector<std::string> mute_time_intervals = {};
+  std::vector<std::string> active_time_intervals = {};
 
   void declare(Fields& fields);
 };
@@ -113,6 +117,14 @@ struct ReceiverHttp {
 };
 BOOST_DESCRIBE_STRUCT(ReceiverHttp, (), (basic_auth, authorization, tls_config, proxy_url))
 
+/// The templates of a destination's messages. One that is empty leaves the usual text.
+struct MessageSettings {
+  std::string title = {};
+  std::string text = {};
+  /// For mail.
+  std::string html = {};
+};
+
 struct WebhookSettings {
   Secret url;
   /// Zero means all.
@@ -130,6 +142,7 @@ struct SlackSettings {
   std::string channel = {};
   bool send_resolved = true;
   ReceiverHttp http_config = {};
+  MessageSettings message = {};
 
   void declare(Fields& fields);
   Result<> validate() const;
@@ -141,6 +154,7 @@ struct PagerDutySettings {
   Secret routing_key;
   bool send_resolved = true;
   ReceiverHttp http_config = {};
+  MessageSettings message = {};
 
   void declare(Fields& fields);
   Result<> validate() const;
@@ -156,6 +170,7 @@ struct ChatBotSettings {
   std::vector<std::string> mention = {};
   bool send_resolved = true;
   ReceiverHttp http_config = {};
+  MessageSettings message = {};
 
   void declare(Fields& fields);
   Result<> validate() const;
@@ -177,6 +192,7 @@ struct EmailSettings {
   std::optional<bool> force_implicit_tls = {};
   ClientTls tls_config = {};
   bool send_resolved = true;
+  MessageSettings message = {};
 
   void declare(Fields& fields);
   Result<> validate() const;
@@ -229,6 +245,11 @@ struct AlertSettings {
   std::size_t max_alerts = kDefaultMaxAlerts;
   /// The groups of the rule files that are evaluated at once. The generated ones have as many turns again.
   std::size_t max_concurrent_groups = 4;
+  /// Like `rule_files`, but their expressions are LogQL.
+  std::vector<FilePath> log_rule_files = {};
+  /// Paths or shell patterns of the files that define templates for messages.
+  std::vector<FilePath> templates = {};
+  std::vector<NamedTimeIntervals> time_intervals = {};
   /// From the `services` section.
   std::vector<MonitoredService> services = {};
 

@@ -169,6 +169,10 @@ Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options
                    otlp_server_options(options_.tls, export_limit(options_.settings))),
       query_server_(query_guard(options_).around(query_routes_.handler()), {.tls = options_.tls}) {
   query_api_->add_routes(query_routes_);
+  // The port listens only once the stores are open.
+  for (const std::string_view path : {"/-/healthy", "/-/ready"}) {
+    query_routes_.get(path, [](http::Request) -> Task<http::Response> { co_return http::text("OK\n"); });
+  }
   register_metrics(telemetry::current().metrics());
 }
 

@@ -15,10 +15,19 @@ namespace skerry::platform::collector {
 
 /// Returns the rules for `settings.services` as a Prometheus rule file.
 std::string generated_rule_file(const AlertSettings& settings);
-/// Returns the files that `settings.rule_files` names at present.
-Result<std::vector<std::string>> list_rule_files(const AlertSettings& settings);
+
+struct RuleFile {
+  std::string path;
+  /// Whether its expressions are LogQL.
+  bool is_for_logs = false;
+};
+
+/// Returns the files that `rule_files` and `log_rule_files` name at present.
+Result<std::vector<RuleFile>> list_rule_files(const AlertSettings& settings);
 /// Returns the number of rules in the file. An error names the file, the line and the cause.
-Result<std::size_t> check_rule_file(const std::string& path);
+Result<std::size_t> check_rule_file(const RuleFile& file);
+/// Reads the files of `templates`, and checks that they define what the receivers use.
+Result<> check_message_templates(const AlertSettings& settings);
 /// Returns a description of each expectation in the file that is not met.
 Result<std::vector<std::string>> run_rule_test_file(const std::string& path);
 

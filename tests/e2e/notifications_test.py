@@ -7,7 +7,8 @@ import json
 import time
 
 import running
-from alerting import Alerting, skerry
+from alerting import QUICK_ROUTE, Alerting, skerry
+from log_collector import Collector
 from running import wait_until
 
 ALERT = {"labels": {"alertname": "DiskFull", "service": "order", "severity": "warning"},
@@ -137,6 +138,53 @@ class Receivers(Alerting):
         self.assertEqual((answer.status, answer.json), (400, "[0].labels: an alert needs at least one label"))
         self.assertEqual([alert["labels"] for alert in collector.get("/api/v2/alerts").json], [ALERT["labels"]])
 
+    def test_templates_word_each_kind_of_message(self) -> None:
+        (self.folder / "a.tmpl").write_text(
+            '{{ define "text" }}*{{ range .Alerts }}{{ .Annotations.summary }}'
+            '{{ end }}*{{ end }}{{ define "slack.default.title" }}{{ .Receiver }}{{ end }}')
+        url, text = self.receiver.url, {"text": '{{ template "text" . }}'}
+        bots = {f"{bot}_configs": [{"url": f"{url}/{bot}", "title": "{{ .Status }}"} | text]
+                for bot in ("dingtalk", "feishu", "wecom")}
+        collector = self.collector(templates=["*.tmpl"], receivers=[bots | {
+            "name": "team", "slack_configs": [{"api_url": url + "/slack"} | text],
+            "pagerduty_configs": [{"url": url + "/pd", "routing_key": "k", "description": "{{ .Nope }}"} | text]}])
+        self.post_alerts(collector.url, ALERT | {"annotations": {"summary": "<!here> [a](b)"}})
+        slack, pager = self.receiver.wait("/slack").json, self.receiver.wait("/pd").json["payload"]
+        self.assertEqual((slack["text"], slack["attachments"][0]["text"]), ("team", "*&lt;!here&gt; [a](b)*"))
+        markdown = r"*&lt;!here&gt; \[a\]\(b)*"
+        self.assertEqual(self.receiver.wait("/dingtalk").json["markdown"],
+                         {"title": "firing", "text": "### firing  \n" + markdown})
+        self.assertEqual(self.receiver.wait("/wecom").json["markdown"]["content"], "### firing\n" + markdown)
+        self.assertEqual(self.receiver.wait("/feishu").json["content"]["post"]["zh_cn"],
+                         {"title": "firing", "content": [[{"tag": "text", "text": "*<!here> [a](b)*"}]]})
+        self.assertEqual(pager["custom_details"]["alerts"], "*<!here> [a](b)*")
+        self.assertRegex(pager["summary"], r"^\[FIRING:1\] DiskFull order \(the template failed: .*Nope")
+        collector.wait_for("a message template fails")
+        project = str(self.folder / "skerry.yaml")
+        self.assertEqual(skerry("check", project).returncode, 0)
+        (self.folder / "a.tmpl").unlink()
+        self.assertIn('slack_configs[0].text: template "text" is not defined', skerry("check", project).stderr)
+
+    def test_a_muted_route_sends_nothing_and_the_api_says_why(self) -> None:
+        times = [{"name": "always", "time_intervals": [{"weekdays": ["sunday:saturday"], "location": "+08:00"}]},
+                 {"name": "never", "time_intervals": [{"years": [1999]}]}]
+        routes = [{"matchers": ["alertname=Muted"], "mute_time_intervals": ["never", "always"]},
+                  {"matchers": ["alertname=Inactive"], "active_time_intervals": ["never"]},
+                  {"active_time_intervals": ["never", "always"], "mute_time_intervals": ["never"]}]
+        collector = self.collector(receivers=self.webhook(), time_intervals=times,
+                                   route=QUICK_ROUTE | {"routes": routes})
+        self.post_alerts(collector.url, *({"labels": {"alertname": name}} for name in ("Muted", "Inactive", "First")))
+        self.receiver.wait("/hook")
+        self.post_alerts(collector.url, {"labels": {"alertname": "Second"}})
+        self.receiver.wait("/hook", 2)
+        self.assertEqual([post.json["groupLabels"]["alertname"] for post in self.receiver.posts], ["First", "Second"])
+        self.assertEqual({alert["labels"]["alertname"]: (alert["status"]["state"], alert["status"]["mutedBy"])
+                          for alert in collector.get("/api/v2/alerts").json},
+                         {"Muted": ("suppressed", ["always"]), "Inactive": ("suppressed", ["never"]),
+                          "First": ("active", []), "Second": ("active", [])})
+        self.assertEqual(len(collector.get("/api/v2/alerts/groups?muted=false").json), 2)
+        self.assertEqual([collector.get(path).status for path in ("/-/healthy", "/-/ready")], [200, 200])
+
     def test_without_receivers_alerts_are_logged(self) -> None:
         collector = self.collector()
         self.post_alerts(collector.url, ALERT)
@@ -181,6 +229,36 @@ class RuleFiles(Alerting):
         seen = sorted((post.json["groupLabels"]["alertname"], post.json["status"]) for post in self.receiver.posts)
         self.assertEqual(seen, [(name, status) for name in ("First", "Second") for status in ("firing", "resolved")])
         wait_until("the group is gone", lambda: collector.get("/api/v1/rules").json["data"]["groups"] == [])
+
+    def test_a_rule_on_logs_fires_records_and_resolves(self) -> None:
+        errors = 'sum by (service_name) (count_over_time({level="error"} |= "declined" [1h]))'
+        expression = errors + ' > 1 unless on () count_over_time({service_name="order"} |= "repaired" [1h])'
+        logs = self.folder / "logs.rules"
+        logs.write_text(json.dumps({"namespace": "shop", "groups": [{"name": "logs", "rules": [
+            {"alert": "Declined", "expr": expression, "annotations": {"summary": "{{ $value }} times"}},
+            {"record": "declined", "expr": errors}]}]}))
+        (self.folder / "metrics.rules").write_text(RULES.format(name="Slow", pending="1h"))
+        collector = self.collector(rule_files=["*.rules"], log_rule_files=["logs.rules"], receivers=self.webhook())
+        sender = Collector(collector, "", collector.wait_for(r"and (http://\S+), query")[1], collector.url)
+        sender.export("order", [{"severityNumber": 17, "body": {"stringValue": "card declined"}}] * 2)
+        (alert,) = self.receiver.wait("/hook").json["alerts"]
+        self.assertEqual((alert["labels"], alert["annotations"]["summary"]),
+                         ({"alertname": "Declined", "service_name": "order"}, "2 times"))
+        for path in (alert["generatorURL"].removeprefix(collector.url), "/api/v1/query?query=declined"):
+            (series,) = wait_until(path, lambda path=path: collector.get(path).json["data"]["result"])
+            self.assertEqual(series["value"][1], "2")
+        groups = collector.get("/api/v1/rules?type=alert").json["data"]["groups"]
+        self.assertEqual([(rule["query"], rule.get("language")) for group in groups for rule in group["rules"]],
+                         [(expression, "logql"), ("answer > 1", None)])
+        sender.export("order", [{"body": {"stringValue": "repaired"}}])
+        self.assertEqual(self.receiver.wait("/hook", 2).json["status"], "resolved")
+
+        for words in (["--logs", str(logs)], ["--project", str(self.folder / "skerry.yaml")]):
+            self.assertIn("logs.rules: 2 rules", skerry("rules", "check", *words).stdout)
+        logs.write_text(json.dumps({"groups": [{"name": "g", "rules": [{"alert": "A", "expr": errors}]}]}))
+        self.assertIn("log_rule_files", skerry("rules", "check", str(logs)).stderr)
+        logs.write_text(json.dumps({"groups": [{"name": "g", "rules": [{"alert": "A", "expr": '{level="error"}'}]}]}))
+        self.assertIn("expected a metric query", skerry("rules", "check", "--logs", str(logs)).stderr)
 
     def test_a_restart_keeps_for_and_does_not_notify_again(self) -> None:
         (self.folder / "a.rules").write_text(RULES.format(name="Lasting", pending="1s"))

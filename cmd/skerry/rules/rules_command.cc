@@ -24,21 +24,26 @@ int print_rules(const std::string& project_file) {
   return print_to(stdout, "{}", platform::collector::generated_rule_file(project->telemetry.alerts)) ? 0 : 1;
 }
 
-int check_rules(std::vector<std::string> files, const std::string& project_file) {
-  if (!project_file.empty()) {
+int check_rules(const RulesOptions& options) {
+  using platform::collector::RuleFile;
+  std::vector<RuleFile> files;
+  for (const std::string& path : options.files) files.push_back({path, options.are_for_logs});
+  if (const std::string& project_file = options.project_file; !project_file.empty()) {
     const Result<platform::ProjectFile> project =
         platform::read_project_file(project_file, platform::ProjectUse::kCollector);
     if (!project) return rules_failure(project.error());
-    const Result<std::vector<std::string>> named = platform::collector::list_rule_files(project->telemetry.alerts);
+    const Result<> worded = platform::collector::check_message_templates(project->telemetry.alerts);
+    if (!worded) return rules_failure(worded.error());
+    const Result<std::vector<RuleFile>> named = platform::collector::list_rule_files(project->telemetry.alerts);
     if (!named) return rules_failure(named.error());
     print_to(stdout, "{}: valid\n", project_file);
     files.insert(files.end(), named->begin(), named->end());
   }
   int exit_code = 0;
-  for (const std::string& file : files) {
+  for (const RuleFile& file : files) {
     const Result<std::size_t> count = platform::collector::check_rule_file(file);
     if (!count) exit_code = rules_failure(count.error());
-    if (count) print_to(stdout, "{}: {} {}\n", file, *count, *count == 1 ? "rule" : "rules");
+    if (count) print_to(stdout, "{}: {} {}\n", file.path, *count, *count == 1 ? "rule" : "rules");
   }
   return exit_code;
 }

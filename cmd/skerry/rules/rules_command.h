@@ -11,11 +11,13 @@ namespace skerry::cmd {
 struct RulesOptions {
   std::string project_file;
   std::vector<std::string> files;
+  /// Whether the expressions in `files` are LogQL.
+  bool are_for_logs = false;
 };
 
 int print_rules(const std::string& project_file);
-/// With a project file, also checks the rule files that it names.
-int check_rules(std::vector<std::string> files, const std::string& project_file);
+/// With a project file, also checks the rule files and message templates that it names.
+int check_rules(const RulesOptions& options);
 int test_rules(const std::vector<std::string>& files);
 
 }  // namespace skerry::cmd

@@ -21,8 +21,7 @@ StateFile alerting_file(const std::string& directory, std::string_view name) {
 
 Task<std::unique_ptr<Alerting>> Alerting::open(AlertingOptions options) {
   co_await options.settings.validate();
-  std::vector<Destination> destinations =
-      co_await blocking([&] { return make_destinations(options.settings.receivers); });
+  std::vector<Destination> destinations = co_await blocking([&] { return make_destinations(options.settings); });
   std::unique_ptr<SilenceStore> silences =
       co_await blocking([&] { return SilenceStore::open(alerting_file(options.directory, "silences.json")); });
   auto alerting = std::make_unique<Alerting>(std::move(options), std::move(destinations), std::move(silences));
@@ -44,8 +43,9 @@ Alerting::Alerting(AlertingOptions options, std::vector<Destination> destination
       contexts_([this](ContextQuery query) { return find_context(std::move(query)); }),
       notifier_({options_.settings, std::move(destinations), alerting_file(options_.directory, "notifications.json"),
                  silences_.get(), &contexts_, options_.calls}),
-      rules_(options_.settings, *options_.storage,
-             [this](std::vector<Alert> alerts) { notifier_.put(std::move(alerts)); }),
+      rules_(
+          options_.settings, *options_.storage, [this](std::vector<Alert> alerts) { notifier_.put(std::move(alerts)); },
+          options_.logs),
       rules_api_(rules_, contexts_),
       alertmanager_api_(options_.settings, notifier_, *silences_, contexts_) {}
 

@@ -25,6 +25,8 @@ struct AlertingOptions {
   /// Either may be null.
   ContextSource context = nullptr;
   std::function<Task<CallGraph>()> calls = nullptr;
+  /// For rules on logs. Must outlive the Alerting.
+  const LogStore* logs = nullptr;
 };
 
 /// Belongs to one worker. Its routes may be called on any.

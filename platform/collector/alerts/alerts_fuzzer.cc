@@ -13,6 +13,7 @@
 #include "platform/collector/alerts/receivers/smtp.h"
 #include "platform/collector/alerts/rules/rule_file.h"
 #include "platform/collector/alerts/rules/rule_unit_tests.h"
+#include "platform/settings/fields.h"
 #include "skerry/base/check.h"
 
 namespace skerry::platform::collector::alerts::fuzzer {
@@ -25,6 +26,25 @@ void check_template(const std::string& text) {
   };
   const Result<std::string> output = parsed->expand({{{"job", "api"}}, 1234.5}, {.query = query});
   SKERRY_CHECK(!output || output->size() <= std::max(text.size(), kMaxTemplateOutputBytes), "the output is bounded");
+}
+
+void check_message(const std::string& text) {
+  const Result<Wordings> wordings = read_wordings(
+      {.receivers = {
+           {.name = "a", .slack_configs = {{.api_url = {}, .message = {.title = text, .text = text, .html = text}}}}}});
+  if (!wordings) return;
+  const Alert alert{.labels = {{"alertname", "A"}, {"text", text}}, .starts_at = 1};
+  const Notification notification{.alerts = {std::make_shared<const Alert>(alert)}};
+  (void)chat_bot_post(ChatBot::kDingTalk, {}, notification, 0, wordings->begin()->second);
+  (void)html_of(notification, wordings->begin()->second);
+}
+
+void check_time_interval(std::string_view text) {
+  const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
+  if (!document) return;
+  NamedTimeIntervals intervals;
+  read_setting(document->root(), intervals);
+  (void)intervals.contains({});
 }
 
 void check_silence(std::string_view text) {
@@ -54,6 +74,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(reinterpret_cast<const char*>(data) + 1, size - 1);
   if (data[0] == 'T') fuzzer::check_template(text);
   if (data[0] == 'R') (void)parse_rule_file(text);
+  if (data[0] == 'L') (void)parse_rule_file(text, RuleLanguage::kLogql);
+  if (data[0] == 'N') fuzzer::check_message(text);
+  if (data[0] == 'I') fuzzer::check_time_interval(text);
   if (data[0] == 'V') (void)expand_series_values(text);
   if (data[0] == 'M') (void)parse_alert_matchers(std::vector{text});
   if (data[0] == 'S') fuzzer::check_silence(text);

@@ -223,7 +223,8 @@ Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSou
                          .directory = std::move(directory),
                          .storage = &sources.series,
                          .context = [evidence](ContextQuery query) { return evidence->context(std::move(query)); },
-                         .calls = [evidence] { return evidence->calls(); }});
+                         .calls = [evidence] { return evidence->calls(); },
+                         .logs = sources.logs});
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -47,6 +47,7 @@ class LogSearcher {
   Event stopping_;
 };
 
+Error log_query_timeout();
 /// Like LogStore::search and LogStore::scan, but fail with DEADLINE_EXCEEDED after kLogQueryTimeout.
 Result<LogPage> search_in_time(const LogStore& store, LogQuery query, const LogPaging& paging);
 Result<> scan_in_time(const LogStore& store, LogQuery query, const LogStore::Visitor& visit);

@@ -10,6 +10,7 @@
 
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/rfc3339.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -27,6 +28,17 @@ std::optional<double> parse_log_number(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size() || !std::isfinite(number)) return std::nullopt;
   return number;
+}
+
+std::optional<double> parse_log_bytes(std::string_view text) {
+  constexpr QuantityUnit kUnits[] = {{"", 1},        {"k", 1e3},     {"m", 1e6},     {"g", 1e9},
+                                     {"t", 1e12},    {"p", 1e15},    {"ki", 0x1p10}, {"mi", 0x1p20},
+                                     {"gi", 0x1p30}, {"ti", 0x1p40}, {"pi", 0x1p50}};
+  std::string lower = lower_case(text);
+  if (lower.ends_with('b')) lower.pop_back();
+  const std::optional<double> bytes = parse_quantity(trim(lower), {.units = kUnits, .allows_space = true});
+  if (!bytes || !std::isfinite(*bytes)) return std::nullopt;
+  return std::floor(*bytes);
 }
 
 std::optional<std::int64_t> parse_log_time(std::string_view text) {

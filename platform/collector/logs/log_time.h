@@ -19,6 +19,8 @@ std::string format_log_time(std::int64_t time);
 std::optional<std::int64_t> parse_log_time(std::string_view text);
 /// Reads "250ms", "1h30m" or "7d", or a number of seconds. At most 100 years.
 std::optional<std::int64_t> parse_log_duration(std::string_view text);
+/// Reads a number of bytes, or a size such as "1.5KB" or "2 MiB", in any case.
+std::optional<double> parse_log_bytes(std::string_view text);
 /// Reads a finite decimal number that makes up the whole text.
 std::optional<double> parse_log_number(std::string_view text);
 

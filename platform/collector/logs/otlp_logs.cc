@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/collector/logs/loki/line_labels.h"
+#include "platform/collector/logs/loki/line_parsers.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/json_writer.h"
 
@@ -127,9 +127,9 @@ Severity severity_named_in(const LogLine& line) {
   const bool may_name_it = text.contains("level") || text.contains("severity") || text.contains("lvl");
   if (in_attributes != Severity::kUnknown || !may_name_it || text.size() > kMaxLogLineBytes) return in_attributes;
   if (text.starts_with('{')) {
-    labels.parse_json();
+    extract_json(labels);
   } else {
-    labels.parse_logfmt();
+    extract_logfmt(labels);
   }
   return named();
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The times of a cron expression, for recurring work of the platform, which has no database for jobs.
+// The times of a cron expression and of a zone, for the platform, which has no database for jobs.
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <string>
 
@@ -17,5 +18,10 @@ using Timetable = std::function<Moment(Moment)>;
 
 /// Reads the zone from the system's database.
 Result<Timetable> load_timetable(const std::string& expression, const std::string& zone);
+
+/// Returns a zone's offset from UTC at a time since 1970, both in seconds.
+using ZoneOffsets = std::function<std::int64_t(std::int64_t)>;
+/// Reads the zone from the system's database. "Local" is the machine's own.
+Result<ZoneOffsets> load_zone_offsets(const std::string& zone);
 
 }  // namespace skerry::schedule::internal

@@ -94,6 +94,15 @@ class Mail(Alerting):
         self.assert_delivered()
         self.assertEqual(self.mailbox.mechanisms, ["LOGIN"])
 
+    def test_templates_give_the_subject_and_an_html_part(self) -> None:
+        self.notify(self.starttls(), subject="{{ .Receiver }}\nBcc: x", text="plain {{ .Status }}",
+                    html='<b>{{ print "<" .CommonLabels.service }}</b>')
+        (envelope,) = wait_until("a mail", lambda: self.mailbox.envelopes)
+        message = email.message_from_bytes(envelope.content, policy=email.policy.strict)
+        self.assertEqual(message["subject"], "team Bcc: x")
+        self.assertEqual([(part.get_content_type(), part.get_content().strip()) for part in message.iter_parts()],
+                         [("text/plain", "plain firing"), ("text/html", "<b>&lt;order</b>")])
+
     def test_a_busy_server_without_tls(self) -> None:
         self.mailbox.busy = 1
         self.notify({}, require_tls=False, auth_username="")

@@ -8,6 +8,7 @@
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/receivers/mail_message.h"
+#include "platform/collector/alerts/receivers/message_templates.h"
 #include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/service_name.h"
@@ -44,13 +45,29 @@ Result<> check_alert_matchers(std::string_view field, const std::vector<std::str
   return {};
 }
 
-void check_route_receivers(const AlertRoute& route, const std::string& path, const std::set<std::string>& names,
-                           FailedChecks& failed) {
+void add_message_key(Fields& fields, std::string_view key, std::string& text, std::string_view description) {
+  fields.add(key, text, description);
+  if (const Result<> valid = alerts::check_message_template(text); !valid) fields.refuse(key, valid.error().message());
+}
+
+void check_route_names(const AlertRoute& route, const std::string& path, const std::set<std::string>& names,
+                       const std::set<std::string>& times, FailedChecks& failed) {
   if (!route.receiver.empty() && !names.contains(route.receiver)) {
     failed.refuse(path + ".receiver", fmt::format("no receiver is named \"{}\"", route.receiver));
   }
+  for (const auto& [key, used] : {std::pair(".mute_time_intervals", &route.mute_time_intervals),
+                                  std::pair(".active_time_intervals", &route.active_time_intervals)}) {
+    for (const std::string& name : *used) {
+      if (path == "route") {
+        failed.refuse(path + key,
+                      "the top route cannot have times, because others do not inherit them; put them under `routes`");
+      } else if (!times.contains(name)) {
+        failed.refuse(path + key, fmt::format("no time interval is named \"{}\"", name));
+      }
+    }
+  }
   for (std::size_t i = 0; i < route.routes.size(); ++i) {
-    check_route_receivers(route.routes[i], fmt::format("{}.routes[{}]", path, i), names, failed);
+    check_route_names(route.routes[i], fmt::format("{}.routes[{}]", path, i), names, times, failed);
   }
 }
 
@@ -138,8 +155,10 @@ void AlertRoute::declare(Fields& fields) {
   fields.add("group_interval", group_interval, "The time between notifications about a group that changes.");
   fields.add("repeat_interval", repeat_interval, "The time between notifications about a group that stays the same.");
   fields.add("continue", continue_, "Whether a matching alert also tries the following routes.");
+  fields.add("mute_time_intervals", mute_time_intervals, "The `time_intervals` during which the route sends nothing.");
+  fields.add("active_time_intervals", active_time_intervals, "The `time_intervals` outside which it sends nothing.");
   const SettingValue inner =
-      fields.custom("routes", "Routes for some of these alerts. They inherit what they do not set.");
+      fields.custom("routes", "Routes for some of these alerts. They inherit what they do not set, except for times.");
   if (inner.is_set() && !inner.is_list()) read_setting(inner, routes);
   for (const SettingValue& entry : inner.is_list() ? inner.elements() : std::vector<SettingValue>()) {
     if (entry.is_set()) {
@@ -197,6 +216,8 @@ Result<> WebhookSettings::validate() const { return check_receiver_url("url", ur
 void SlackSettings::declare(Fields& fields) {
   fields.required("api_url", api_url, "The URL of the incoming webhook.");
   fields.add("channel", channel, "A channel other than the webhook's own.");
+  add_message_key(fields, "title", message.title, "A template for the title.");
+  add_message_key(fields, "text", message.text, "A template for the text.");
   fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
   fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
 }
@@ -208,6 +229,8 @@ void ChatBotSettings::declare(Fields& fields) {
   fields.required("url", url, "The URL of the bot's webhook.");
   fields.add("secret", secret, "The key for signatures. WeCom has none.");
   fields.add("mention", mention, "Who is mentioned: `all`, or user IDs (for DingTalk, mobile numbers).");
+  add_message_key(fields, "title", message.title, "A template for the title.");
+  add_message_key(fields, "text", message.text, "A template for the text.");
   fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
   fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
 }
@@ -224,6 +247,8 @@ Result<> AlertmanagerSettings::validate() const { return check_receiver_url("url
 void PagerDutySettings::declare(Fields& fields) {
   fields.required("url", url, "The URL of the Events API.");
   fields.required("routing_key", routing_key, "The key of the integration.");
+  add_message_key(fields, "description", message.title, "A template for the incident's summary.");
+  add_message_key(fields, "text", message.text, "A template for its details.");
   fields.add("send_resolved", send_resolved, "Whether resolved alerts are sent too.");
   fields.add("http_config", http_config, "Credentials, certificates and a proxy for the requests.");
 }
@@ -239,6 +264,11 @@ void EmailSettings::declare(Fields& fields) {
   fields.required("to", to, "The addresses of the recipients.");
   fields.required("from", from, "The sender's address.");
   fields.required("smarthost", smarthost, "The SMTP server, as `host:port`.");
+  static constexpr KeyAdvice kAdvice[] = {{" headers ", "only the subject can be set, with `subject`"}};
+  fields.advise(kAdvice);
+  add_message_key(fields, "subject", message.title, "A template for the subject.");
+  add_message_key(fields, "text", message.text, "A template for the plain text.");
+  add_message_key(fields, "html", message.html, "A template for an HTML version beside it.");
   fields.add("hello", hello, "The host name that the collector gives to that server.");
   fields.add("auth_username", auth_username, "The user to log in as.");
   fields.add("auth_password", auth_password, "That user's password.");
@@ -286,6 +316,7 @@ void AlertReceiver::declare(Fields& fields) {
 
 void AlertSettings::declare(Fields& fields) {
   fields.add("rule_files", rule_files, "Prometheus rule files, as paths or shell patterns.");
+  fields.add("log_rule_files", log_rule_files, "Rule files whose expressions are LogQL, as for Loki's ruler.");
   fields.add("evaluation_interval", evaluation_interval, "How often rules are evaluated.");
   fields.add("external_labels", external_labels, "Labels that are added to every alert.");
   fields.add("external_url", external_url, "The query port as the readers of notifications reach it.");
@@ -294,6 +325,8 @@ void AlertSettings::declare(Fields& fields) {
   fields.add("route", route, "Which receiver gets which alerts, and how they are grouped.");
   fields.add("inhibit_rules", inhibit_rules, "Mute some alerts while others fire.");
   fields.add("receivers", receivers, "Where notifications go.");
+  fields.add("templates", templates, "Files that define templates for messages, as paths or shell patterns.");
+  fields.add("time_intervals", time_intervals, "Named times at which routes are muted or active.");
   fields.add("alertmanagers", alertmanagers, "External Alertmanagers, which get every alert.");
   fields.add("max_alerts", max_alerts, "The most firing and recently resolved alerts.");
   fields.add("max_concurrent_groups", max_concurrent_groups,
@@ -322,7 +355,11 @@ Result<> AlertSettings::validate() const {
   }
   failed.check(check_alert_interval("evaluation_interval", evaluation_interval));
   if (!external_url.empty()) failed.check(check_receiver_url("external_url", external_url));
-  check_route_receivers(route, "route", names, failed);
+  std::set<std::string> times;
+  for (const NamedTimeIntervals& one : time_intervals) {
+    if (!times.insert(one.name).second) failed.refuse("time_intervals", fmt::format("two are named \"{}\"", one.name));
+  }
+  check_route_names(route, "route", names, times, failed);
   return failed.result();
 }
 

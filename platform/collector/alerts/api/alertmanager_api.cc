@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <span>
 #include <utility>
 
 #include "platform/collector/alerts/api/rules_api.h"
@@ -28,6 +30,16 @@ Result<std::vector<Matcher>> filter_of(const http::Query& query) {
   return parse_alert_matchers(std::vector<std::string>(filters.begin(), filters.end()));
 }
 
+// An alert counts as muted only if none of its routes may notify it.
+std::set<std::string> muting_times(std::span<const AlertStatus::Membership> groups) {
+  std::set<std::string> names;
+  for (const AlertStatus::Membership& group : groups) {
+    if (group.muted_by.empty()) return {};
+    names.insert(group.muted_by.begin(), group.muted_by.end());
+  }
+  return names;
+}
+
 Result<std::vector<AlertStatus>> select_alerts(std::vector<AlertStatus> statuses, const http::Query& query) {
   const Result<std::vector<Matcher>> filter = filter_of(query);
   if (!filter) return fail(filter.error());
@@ -36,20 +48,22 @@ Result<std::vector<AlertStatus>> select_alerts(std::vector<AlertStatus> statuses
       Matcher::make(Matcher::Type::kRegex, "receiver", std::string(pattern.empty() ? ".*" : pattern));
   if (!receiver) return fail(receiver.error());
   for (AlertStatus& status : statuses) {
-    std::erase_if(status.groups,
-                  [&](const AlertStatus::Membership& group) { return !receiver->matches(group.receiver); });
+    std::erase_if(status.groups, [&](const AlertStatus::Membership& group) {
+      return !receiver->matches(group.receiver) || (!group.muted_by.empty() && query.get("muted") == "false");
+    });
   }
   std::erase_if(statuses, [&](const AlertStatus& status) {
     const bool silenced = !status.silenced_by.empty();
     const bool inhibited = status.inhibited_by != nullptr;
     return status.groups.empty() || !matches_all(*filter, status.alert->labels) ||
            (silenced && query.get("silenced") == "false") || (inhibited && query.get("inhibited") == "false") ||
-           (!silenced && !inhibited && query.get("active") == "false");
+           (!silenced && !inhibited && muting_times(status.groups).empty() && query.get("active") == "false");
   });
   return statuses;
 }
 
-void write_alert_status(JsonWriter& json, const AlertStatus& status, const AlertContext* context, Timestamp now) {
+void write_alert_status(JsonWriter& json, const AlertStatus& status, const std::set<std::string>& muted_by,
+                        const AlertContext* context, Timestamp now) {
   const Alert& alert = *status.alert;
   write_labels(json.begin_object(), "labels", alert.labels);
   write_labels(json, "annotations", with_context_annotations(alert.annotations, context));
@@ -64,11 +78,14 @@ void write_alert_status(JsonWriter& json, const AlertStatus& status, const Alert
   for (const AlertStatus::Membership& group : status.groups)
     json.begin_object().key("name").value(group.receiver).end_object();
   json.end_array().key("status").begin_object();
-  json.key("state").value(status.silenced_by.empty() && !status.inhibited_by ? "active" : "suppressed");
+  json.key("state").value(status.silenced_by.empty() && !status.inhibited_by && muted_by.empty() ? "active"
+                                                                                                 : "suppressed");
   json.key("silencedBy").begin_array();
   for (const std::string& id : status.silenced_by) json.value(id);
   json.end_array().key("inhibitedBy").begin_array();
   if (status.inhibited_by) json.value(fingerprint_of(status.inhibited_by->labels));
+  json.end_array().key("mutedBy").begin_array();
+  for (const std::string& name : muted_by) json.value(name);
   json.end_array().end_object().end_object();
 }
 
@@ -156,7 +173,9 @@ Task<std::string> AlertmanagerApi::list_alerts(http::Request request) const {
   JsonWriter json;
   json.begin_array();
   if (!request.path().ends_with("/groups")) {
-    for (std::size_t i = 0; i < statuses.size(); ++i) write_alert_status(json, statuses[i], contexts[i].get(), now);
+    for (std::size_t i = 0; i < statuses.size(); ++i) {
+      write_alert_status(json, statuses[i], muting_times(statuses[i].groups), contexts[i].get(), now);
+    }
     co_return std::move(json.end_array()).text();
   }
   std::map<std::string_view, std::pair<const AlertStatus::Membership*, std::vector<std::size_t>>> groups;
@@ -170,7 +189,9 @@ Task<std::string> AlertmanagerApi::list_alerts(http::Request request) const {
     const auto& [group, members] = entry.second;
     write_labels(json.begin_object(), "labels", group->labels);
     json.key("receiver").begin_object().key("name").value(group->receiver).end_object().key("alerts").begin_array();
-    for (const std::size_t i : members) write_alert_status(json, statuses[i], contexts[i].get(), now);
+    for (const std::size_t i : members) {
+      write_alert_status(json, statuses[i], muting_times({group, 1}), contexts[i].get(), now);
+    }
     json.end_array().end_object();
   }
   co_return std::move(json.end_array()).text();

@@ -35,7 +35,8 @@ void write_templates(JsonWriter& json, std::string_view key, const RuleTemplates
 void write_rule(JsonWriter& json, const RuleState& state, bool with_alerts) {
   const Rule& rule = state.rule;
   json.begin_object().key("type").value(rule.is_alert ? "alerting" : "recording").key("name").value(rule.name);
-  json.key("query").value(rule.expression.text());
+  json.key("query").value(rule.query_text());
+  if (rule.log_query != nullptr) json.key("language").value("logql");
   write_templates(json, "labels", rule.labels);
   json.key("health").value(!state.evaluated_at ? "unknown" : state.error.empty() ? "ok" : "err");
   if (!state.error.empty()) json.key("lastError").value(state.error);

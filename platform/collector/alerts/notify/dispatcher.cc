@@ -2,6 +2,7 @@
 #include "platform/collector/alerts/notify/dispatcher.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "platform/collector/alerts/notify/alert_matchers.h"
@@ -17,6 +18,7 @@ constexpr Timestamp span_of(std::chrono::milliseconds duration) { return duratio
 Dispatcher::Dispatcher(const AlertSettings& settings, std::vector<Destination> destinations)
     : destinations_(std::move(destinations)),
       max_alerts_(settings.max_alerts),
+      time_intervals_(settings.time_intervals),
       pending_(destinations_.size()),
       inhibitor_(settings) {
   Route defaults;
@@ -32,6 +34,8 @@ Dispatcher::Route Dispatcher::make_route(const AlertRoute& settings, Route inher
   route.group_interval = settings.group_interval.value_or(route.group_interval);
   route.repeat_interval = settings.repeat_interval.value_or(route.repeat_interval);
   route.continues = settings.continue_;
+  route.mute_times = settings.mute_time_intervals;
+  route.active_times = settings.active_time_intervals;
   std::vector<Route> children;
   std::map<std::string, int> uses;
   for (const AlertRoute& child : settings.routes) {
@@ -93,6 +97,17 @@ bool Dispatcher::join_groups(const Route& route, const std::string& fingerprint,
   return true;
 }
 
+std::vector<std::string> Dispatcher::muted_by(const Route& route, Timestamp now) const {
+  const auto is_now = [&](const std::string& name) {
+    const std::chrono::sys_seconds time{std::chrono::seconds(now / 1000)};
+    return std::ranges::find(time_intervals_, name, &NamedTimeIntervals::name)->contains(time);
+  };
+  std::vector<std::string> names;
+  if (std::ranges::none_of(route.active_times, is_now)) names = route.active_times;
+  std::ranges::copy_if(route.mute_times, std::back_inserter(names), is_now);
+  return names;
+}
+
 void Dispatcher::expire_alerts(Timestamp now) {
   for (auto& [fingerprint, entry] : alerts_) {
     if (!entry.alert->is_firing() || entry.alert->expires_at == 0 || now < entry.alert->expires_at) continue;
@@ -136,9 +151,11 @@ void Dispatcher::flush(const std::string& key, Group& group, const Silences& sil
       audible.push_back(fingerprint);
     }
   }
+  const bool is_muted = !muted_by(*group.route, now).empty();
+  if (is_muted) group.last_muted = now;
   bool congested = false;
   for (std::size_t i = 0; i < destinations_.size(); ++i) {
-    if (destinations_[i].receiver != group.route->receiver || group.sent[i].pending) continue;
+    if (is_muted || destinations_[i].receiver != group.route->receiver || group.sent[i].pending) continue;
     std::vector<SharedAlert> news = news_for(i, group, audible, now);
     const bool is_catch_up = news.empty() && !group.sent[i].reached.empty();
     if (is_catch_up) {
@@ -188,7 +205,8 @@ std::vector<SharedAlert> Dispatcher::news_for(std::size_t destination, Group& gr
   const std::size_t forgotten = std::erase_if(sent.firing, [&](const std::string& fingerprint) {
     const SharedAlert& alert = alerts_.at(fingerprint).alert;
     if (alert->is_firing()) return false;
-    if (!destinations_[destination].send_resolved || now - alert->resolved_at > span_of(kMaxResolvedDelay)) return true;
+    const Timestamp delay = now - std::max(alert->resolved_at, group.last_muted);
+    if (!destinations_[destination].send_resolved || delay > span_of(kMaxResolvedDelay)) return true;
     news.push_back(alert);
     changed = true;
     return false;
@@ -233,7 +251,8 @@ std::vector<AlertStatus> Dispatcher::statuses(const Silences& silences, Timestam
     if (!alert.is_firing()) continue;
     all.push_back({entry.alert, {}, silenced_by(silences, alert.labels, now), inhibitor_.inhibited_by(alert, now)});
     for (const std::string& key : entry.groups) {
-      all.back().groups.push_back({key, groups_.at(key).route->receiver, groups_.at(key).labels});
+      const Group& group = groups_.at(key);
+      all.back().groups.push_back({key, group.route->receiver, group.labels, muted_by(*group.route, now)});
     }
   }
   return all;

@@ -45,6 +45,8 @@ struct AlertStatus {
     std::string key;
     std::string receiver;
     Labels labels;
+    /// The time intervals because of which the group's route sends nothing at present.
+    std::vector<std::string> muted_by = {};
   };
   SharedAlert alert;
   std::vector<Membership> groups;
@@ -88,6 +90,8 @@ class Dispatcher {
     std::chrono::milliseconds repeat_interval = std::chrono::hours(4);
     bool continues = false;
     std::vector<Route> routes = {};
+    std::vector<std::string> mute_times = {};
+    std::vector<std::string> active_times = {};
   };
   /// What one destination knows of a group.
   struct Sent {
@@ -105,6 +109,8 @@ class Dispatcher {
     /// Fingerprints.
     std::set<std::string> members = {};
     std::map<std::size_t, Sent> sent = {};
+    /// The last flush at which the route's times held everything back.
+    Timestamp last_muted = 0;
   };
   struct Entry {
     SharedAlert alert;
@@ -116,6 +122,7 @@ class Dispatcher {
   static Route make_route(const AlertRoute& settings, Route inherited);
   bool has_room_for(const std::string& name) const;
   bool join_groups(const Route& route, const std::string& fingerprint, Entry& entry, Timestamp now);
+  std::vector<std::string> muted_by(const Route& route, Timestamp now) const;
   void expire_alerts(Timestamp now);
   void flush(const std::string& key, Group& group, const Silences& silences, Timestamp now,
              std::vector<Notification>& notifications);
@@ -125,6 +132,7 @@ class Dispatcher {
 
   const std::vector<Destination> destinations_;
   const std::size_t max_alerts_;
+  const std::vector<NamedTimeIntervals> time_intervals_;
   /// For each destination, the rules of its pending notifications.
   std::vector<std::multiset<std::string>> pending_;
   Route root_;

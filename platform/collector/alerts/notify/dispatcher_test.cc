@@ -78,6 +78,29 @@ TEST_F(DispatcherTest, waits_groups_repeats_and_resolves_once) {
   EXPECT_TRUE(dispatcher_->alerts().empty());
 }
 
+TEST_F(DispatcherTest, mute_times_hold_back_alerts_and_resolutions_of_one_route_until_they_end) {
+  // The clock starts at 00:16 on Thursday, 1 January 1970.
+  settings_.time_intervals = {{"days_off", {{.days_of_month = {{2, 3}}}}}, {"early", {{.times = {{{0}, {60}}}}}}};
+  settings_.route.repeat_interval = 1000h;
+  settings_.route.routes = {{.receiver = "pager", .continue_ = true, .active_time_intervals = {"early"}},
+                            {.mute_time_intervals = {"days_off"}}};
+  start();
+  fire(a_);
+  const std::string first = after(24h);
+  EXPECT_TRUE(first == "pager: +A; team: +A" || first == "team: +A; pager: +A") << first;
+  resolve(a_);
+  EXPECT_EQ(after(1h), "");
+  fire(b_);
+  const AlertStatus status = dispatcher_->statuses(silences_, now_).at(0);
+  std::set<std::vector<std::string>> reasons;
+  for (const AlertStatus::Membership& group : status.groups) reasons.insert(group.muted_by);
+  EXPECT_EQ(reasons, (std::set<std::vector<std::string>>{{"days_off"}, {"early"}}));
+  EXPECT_EQ(after(22h), "");
+  EXPECT_EQ(after(24h), "pager: +B");
+  const std::string later = after(1h);
+  EXPECT_TRUE(later == "team: +B; team: -A" || later == "team: -A; team: +B") << later;
+}
+
 TEST_F(DispatcherTest, short_flaps_notify_nobody) {
   start();
   fire(a_);

@@ -3,6 +3,7 @@
 // A Notification is one message about a group of alerts, and a Destination is where it goes.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -35,6 +36,15 @@ struct Notification {
   /// Rules share a destination fairly by this name.
   std::string rule() const { return std::string(alerts.front()->labels.get(kAlertNameLabel)); }
   bool is_firing() const { return alerts.front()->is_firing(); }
+  /// The labels or annotations that all its alerts have.
+  Labels common(Labels Alert::* part) const {
+    Labels shared;
+    for (const Label& label : (*alerts.front()).*part) {
+      const auto has_it = [&](const SharedAlert& alert) { return ((*alert).*part).get(label.name) == label.value; };
+      if (std::ranges::all_of(alerts, has_it)) shared.set(label.name, label.value);
+    }
+    return shared;
+  }
   const AlertContext* context(std::size_t index) const { return contexts.empty() ? nullptr : contexts[index].get(); }
 };
 

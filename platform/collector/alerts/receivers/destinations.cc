@@ -17,8 +17,6 @@
 namespace skerry::platform::collector::alerts {
 namespace {
 
-constexpr std::size_t kMaxMailTextBytes = 256 * 1024;
-
 Task<> log_notification(const Notification* notification) {
   log::write(notification->is_firing() ? telemetry::LogLevel::kWarning : telemetry::LogLevel::kInfo,
              notification->is_firing() ? "alert firing" : "alert resolved",
@@ -27,27 +25,31 @@ Task<> log_notification(const Notification* notification) {
 }
 
 template <class Settings, class Format>
-Task<> post_notification(std::shared_ptr<FollowingPoster<Settings>> target, Format format,
+Task<> post_notification(std::shared_ptr<FollowingPoster<Settings>> target, Format format, Wording wording,
                          const Notification* notification, std::optional<ChatBot> bot) {
   const JsonPoster poster = co_await target->current();
-  JsonPost request = format(target->settings(), *notification);
+  JsonPost request = co_await blocking([&] { return format(target->settings(), *notification, wording); });
   const std::string response = co_await poster.post(std::move(request));
   const Result<> accepted = bot ? check_chat_bot_response(*bot, response) : Result<>();
   if (!accepted) co_await poster.without_secrets(accepted.error());
 }
 
-Task<> mail_notification(std::shared_ptr<EmailSettings> settings, std::shared_ptr<net::TlsClient> tls,
+Task<> mail_notification(std::shared_ptr<EmailSettings> settings, std::shared_ptr<net::TlsClient> tls, Wording wording,
                          const Notification* notification) {
-  co_await blocking([&] { reread_secrets(*settings); });
-  const std::string text = shortened(notification_text(*notification), kMaxMailTextBytes);
-  std::string message = mail_message(*settings, notification_title(*notification), text, current_timestamp());
+  std::string message = co_await blocking([&] {
+    reread_secrets(*settings);
+    return mail_message(*settings, title_of(*notification, wording),
+                        shortened(text_of(*notification, wording), kMaxMessageBytes), current_timestamp(),
+                        html_of(*notification, wording));
+  });
   co_await send_mail(*settings, std::move(tls), std::move(message), &notification->reached);
 }
 
 /// Collects the destinations of one receiver, and the first error.
 class DestinationList {
  public:
-  DestinationList(std::string receiver, std::vector<Destination>& all) : receiver_(std::move(receiver)), all_(all) {}
+  DestinationList(std::string receiver, const Wordings& wordings, std::vector<Destination>& all)
+      : receiver_(std::move(receiver)), wordings_(wordings), all_(all) {}
 
   template <class Settings, class Format>
   void add_posts(std::string_view kind, const std::vector<Settings>& entries, Secret Settings::* url,
@@ -60,15 +62,16 @@ class DestinationList {
       if (!target->poster()) return refuse(kind, i, target->poster().error());
       all_.push_back({receiver_, fmt::format("{}[{}]", kind, i), entry.send_resolved,
                       bot && bot != ChatBot::kFeishu ? kMaxBotMessagesPerMinute : 0,
-                      [target, format, bot](const Notification* notification) {
-                        return post_notification(target, format, notification, bot);
+                      [target, format, bot, wording = wording_of(kind, i)](const Notification* notification) {
+                        return post_notification(target, format, wording, notification, bot);
                       }});
     }
   }
 
   void add_bots(std::string_view kind, const std::vector<ChatBotSettings>& entries, ChatBot bot) {
-    const auto format = [bot](const ChatBotSettings& settings, const Notification& notification) {
-      return chat_bot_post(bot, settings, notification, current_timestamp());
+    const auto format = [bot](const ChatBotSettings& settings, const Notification& notification,
+                              const Wording& wording) {
+      return chat_bot_post(bot, settings, notification, current_timestamp(), wording);
     };
     add_posts(kind, entries, &ChatBotSettings::url, &ChatBotSettings::secret, format, bot);
   }
@@ -77,33 +80,45 @@ class DestinationList {
     for (std::size_t i = 0; i < entries.size(); ++i) {
       const auto made = entries[i].tls_config.make_client({});
       if (!made) return refuse("email", i, made.error());
-      all_.push_back({receiver_, fmt::format("email[{}]", i), entries[i].send_resolved, 0,
-                      [entry = std::make_shared<EmailSettings>(entries[i]), tls = *made](
-                          const Notification* notification) { return mail_notification(entry, tls, notification); }});
+      all_.push_back(
+          {receiver_, fmt::format("email[{}]", i), entries[i].send_resolved, 0,
+           [entry = std::make_shared<EmailSettings>(entries[i]), tls = *made, wording = wording_of("email", i)](
+               const Notification* notification) { return mail_notification(entry, tls, wording, notification); }});
     }
   }
 
   const std::optional<Error>& error() const { return error_; }
 
  private:
+  Wording wording_of(std::string_view kind, std::size_t index) const {
+    const auto found = wordings_.find({receiver_, fmt::format("{}[{}]", kind, index)});
+    return found != wordings_.end() ? found->second : Wording();
+  }
+
   void refuse(std::string_view kind, std::size_t index, Error error) {
     if (!error_) error_ = std::move(error).annotate(fmt::format("receiver {}, {}_configs[{}]", receiver_, kind, index));
   }
 
   const std::string receiver_;
+  const Wordings& wordings_;
   std::vector<Destination>& all_;
   std::optional<Error> error_;
 };
 
 }  // namespace
 
-Result<std::vector<Destination>> make_destinations(const std::vector<AlertReceiver>& receivers) {
+Result<std::vector<Destination>> make_destinations(const AlertSettings& settings) {
+  const Result<Wordings> wordings = read_wordings(settings);
+  if (!wordings) return fail(wordings.error());
+  const auto webhook = [](const WebhookSettings& entry, const Notification& notification, const Wording&) {
+    return webhook_post(entry, notification);
+  };
   std::vector<Destination> all;
-  if (receivers.empty())
+  if (settings.receivers.empty())
     all.push_back({.receiver = std::string(kLogReceiver), .name = "log", .send = log_notification});
-  for (const AlertReceiver& receiver : receivers) {
-    DestinationList list(receiver.name, all);
-    list.add_posts("webhook", receiver.webhook_configs, &WebhookSettings::url, &WebhookSettings::url, &webhook_post);
+  for (const AlertReceiver& receiver : settings.receivers) {
+    DestinationList list(receiver.name, *wordings, all);
+    list.add_posts("webhook", receiver.webhook_configs, &WebhookSettings::url, &WebhookSettings::url, webhook);
     list.add_posts("slack", receiver.slack_configs, &SlackSettings::api_url, &SlackSettings::api_url, &slack_post);
     list.add_posts("pagerduty", receiver.pagerduty_configs, &PagerDutySettings::url, &PagerDutySettings::routing_key,
                    &pagerduty_post);

@@ -10,7 +10,7 @@
 
 namespace skerry::platform::collector::alerts {
 
-/// Without receivers, the only destination is the log. Contacts nobody, but blocks to read certificates.
-Result<std::vector<Destination>> make_destinations(const std::vector<AlertReceiver>& receivers);
+/// Without receivers, the only destination is the log. Contacts nobody, but blocks to read certificates and templates.
+Result<std::vector<Destination>> make_destinations(const AlertSettings& settings);
 
 }  // namespace skerry::platform::collector::alerts

@@ -41,6 +41,20 @@ std::string sender_header(const std::string& from) {
   return header_text(name) + " " + from.substr(bracket);
 }
 
+std::string mail_part(std::string_view subtype, std::string_view text) {
+  std::string part =
+      fmt::format("Content-Type: text/{}; charset=utf-8\r\nContent-Transfer-Encoding: base64\r\n\r\n", subtype);
+  std::string canonical;
+  for (const char character : text) {
+    if (character == '\n') canonical += '\r';
+    canonical += character;
+  }
+  constexpr std::size_t kLineBytes = 76;
+  const std::string encoded = base64_encode(canonical + "\r\n");
+  for (std::size_t at = 0; at < encoded.size(); at += kLineBytes) part += encoded.substr(at, kLineBytes) + "\r\n";
+  return part;
+}
+
 }  // namespace
 
 std::optional<std::vector<std::string>> mail_addresses(const std::vector<std::string>& lists) {
@@ -60,23 +74,17 @@ std::optional<std::vector<std::string>> mail_addresses(const std::vector<std::st
   return addresses;
 }
 
-std::string mail_message(const EmailSettings& settings, std::string_view subject, std::string_view text,
-                         Timestamp now) {
-  std::string message = fmt::format(
+std::string mail_message(const EmailSettings& settings, std::string_view subject, std::string_view text, Timestamp now,
+                         std::string_view html) {
+  const std::string headers = fmt::format(
       "From: {}\r\nTo: {}\r\nSubject: {}\r\nDate: {:%a, %d %b %Y %H:%M:%S} +0000\r\nMessage-ID: <{}@{}>\r\n"
-      "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n"
-      "Content-Transfer-Encoding: base64\r\n\r\n",
+      "Auto-Submitted: auto-generated\r\nMIME-Version: 1.0\r\n",
       sender_header(settings.from), fmt::join(mail_addresses(settings.to).value(), ",\r\n "), header_text(subject),
       utc_calendar(now / 1000), random_id(), settings.hello);
-  std::string canonical;
-  for (const char character : text) {
-    if (character == '\n') canonical += '\r';
-    canonical += character;
-  }
-  constexpr std::size_t kLineBytes = 76;
-  const std::string encoded = base64_encode(canonical + "\r\n");
-  for (std::size_t at = 0; at < encoded.size(); at += kLineBytes) message += encoded.substr(at, kLineBytes) + "\r\n";
-  return message;
+  if (html.empty()) return headers + mail_part("plain", text);
+  // Base64 has no hyphens, so no part can hold the boundary.
+  return fmt::format("{}Content-Type: multipart/alternative; boundary=part\r\n\r\n--part\r\n{}--part\r\n{}--part--\r\n",
+                     headers, mail_part("plain", text), mail_part("html", html));
 }
 
 }  // namespace skerry::platform::collector::alerts

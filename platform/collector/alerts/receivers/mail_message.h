@@ -17,8 +17,9 @@ namespace skerry::platform::collector::alerts {
 /// there are none.
 std::optional<std::vector<std::string>> mail_addresses(const std::vector<std::string>& lists);
 
-/// Returns the headers and the body. Lines end in CRLF, and none begins with a dot. Precondition: the settings are
-/// valid, and the texts are UTF-8.
-std::string mail_message(const EmailSettings& settings, std::string_view subject, std::string_view text, Timestamp now);
+/// Returns the headers and the body, with `html` as an alternative to the text. Lines end in CRLF, and none begins with
+/// a dot. Precondition: the settings are valid, and the texts are UTF-8.
+std::string mail_message(const EmailSettings& settings, std::string_view subject, std::string_view text, Timestamp now,
+                         std::string_view html = {});
 
 }  // namespace skerry::platform::collector::alerts

@@ -6,31 +6,26 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 #include <vector>
 
+#include "platform/collector/alerts/receivers/chat_markup.h"
 #include "platform/settings/settings_document.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 #include "skerry/http/uri.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
 
 constexpr std::size_t kMaxTitleBytes = 250;
+/// Fits on a line of a mail's header, and into PagerDuty's summary.
+constexpr std::size_t kMaxWordedTitleBytes = 900;
 constexpr std::size_t kMaxPagerDutyDetailBytes = 64 * 1024;
-
-Labels common_to(const Notification& notification, Labels Alert::* part) {
-  Labels common;
-  for (const Label& label : (*notification.alerts.front()).*part) {
-    const auto has_it = [&](const SharedAlert& alert) { return ((*alert).*part).get(label.name) == label.value; };
-    if (std::ranges::all_of(notification.alerts, has_it)) common.set(label.name, label.value);
-  }
-  return common;
-}
 
 std::string alert_paragraph(const Alert& alert, const AlertContext* context) {
   Labels annotations = with_context_annotations(alert.annotations, alert.is_firing() ? context : nullptr);
@@ -59,56 +54,31 @@ std::string alert_paragraph(const Alert& alert, const AlertContext* context) {
   return text + sections;
 }
 
-// Labels and log lines are outside input. They must not mention anybody, nor become a link, an image or a heading.
-std::string without_tags(std::string_view text, std::string_view line_break, bool ampersands = false) {
-  std::string escaped;
-  for (const char character : text) {
-    std::string_view replacement(&character, 1);
-    if (character == '<') replacement = "&lt;";
-    if (character == '>') replacement = "&gt;";
-    if (character == '&' && ampersands) replacement = "&amp;";
-    if (character == '\n') replacement = line_break;
-    escaped += replacement;
+// A broken template must not hide the alert, so the usual text takes its place.
+std::string worded(const Notification& notification, const std::optional<MessageTemplate>& wanted, std::string usual,
+                   TemplateEscape escape) {
+  if (wanted) {
+    const Result<std::string> text = wanted->expand(
+        message_data(notification, notification_title(notification), notification_text(notification)), escape);
+    if (text && !trim(*text, " \t\r\n").empty()) return std::string(trim(*text, " \t\r\n"));
+    if (!text) {
+      log::warning("a message template fails",
+                   {{"receiver", notification.receiver}, {"error", text.error().message()}});
+      usual = fmt::format("{} (the template failed: {})", usual, text.error().message());
+    }
   }
+  if (escape == nullptr) return usual;
+  std::string escaped;
+  escape(escaped, usual);
   return escaped;
 }
 
-std::string without_markdown(std::string_view text, std::string_view line_break) {
-  const auto is_word = [text](std::size_t at) {
-    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
-  };
-  std::string escaped;
-  bool starts_line = true;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const char character = text[at] == '\r' || text[at] == '\t' ? ' ' : text[at];
-    // The parenthesis keeps a link broken even in a chat that knows no escapes. Within a word, "_" means nothing.
-    const bool is_special = std::string_view("\\`*~[]").contains(character) ||
-                            (character == '(' && escaped.ends_with(']')) ||
-                            (character == '_' && !(is_word(at - 1) && is_word(at + 1))) ||
-                            (starts_line && std::string_view("#-+=|").contains(character));
-    if (is_special) escaped += '\\';
-    escaped += character;
-    starts_line = character == '\n' || (starts_line && character == ' ');
-  }
-  return without_tags(escaped, line_break);
-}
-
-std::string markdown_message(const Notification& notification, std::string_view line_break) {
-  const std::string title = notification_title(notification);
-  // The status, such as "[FIRING:1]", is not from outside.
-  const std::size_t status = title.find(']') + 1;
-  return "### " + title.substr(0, status) +
-         without_markdown(title.substr(status) + "\n" + notification_text(notification), line_break);
-}
-
-// WeCom's plain text has no escapes, but it knows <@user> and <a href>.
-std::string without_wecom_tags(std::string_view text) {
-  std::string plain;
-  for (const char character : text) {
-    if (plain.ends_with('<') && (character == '@' || character == 'a' || character == 'A')) plain += ' ';
-    plain += character;
-  }
-  return plain;
+std::string markdown_message(const Notification& notification, const Wording& wording, TemplateEscape escape,
+                             std::string_view line_break) {
+  std::string title = title_of(notification, wording, escape);
+  // The brackets of the usual status, such as "[FIRING:1]", are not from outside.
+  if (!wording.title) title.erase(title.find("\\]"), 1).erase(0, 1);
+  return fmt::format("### {}{}{}", title, line_break, text_of(notification, wording, escape));
 }
 
 std::string_view status_of(bool firing) { return firing ? "firing" : "resolved"; }
@@ -124,9 +94,11 @@ std::string_view pagerduty_severity(const Notification& notification) {
   return kSeverities[worst];
 }
 
-JsonPost dingtalk_post(const ChatBotSettings& settings, const Notification& notification, Timestamp now) {
-  const std::string title = notification_title(notification);
-  std::string text = shortened(markdown_message(notification, "  \n"), kMaxChatTextBytes);
+JsonPost dingtalk_post(const ChatBotSettings& settings, const Notification& notification, Timestamp now,
+                       const Wording& wording) {
+  const std::string title = title_of(notification, wording);
+  std::string text =
+      shortened(markdown_message(notification, wording, append_dingtalk_text, "  \n"), kMaxChatTextBytes);
   JsonWriter json;
   json.begin_object().key("msgtype").value("markdown").key("at").begin_object().key("atMobiles").begin_array();
   for (const std::string& mobile : settings.mention) {
@@ -146,7 +118,8 @@ JsonPost dingtalk_post(const ChatBotSettings& settings, const Notification& noti
   return {std::move(url), std::move(json).text()};
 }
 
-JsonPost feishu_post(const ChatBotSettings& settings, const Notification& notification, Timestamp now) {
+JsonPost feishu_post(const ChatBotSettings& settings, const Notification& notification, Timestamp now,
+                     const Wording& wording) {
   JsonWriter json;
   json.begin_object();
   if (!settings.secret.value.empty()) {
@@ -156,9 +129,9 @@ JsonPost feishu_post(const ChatBotSettings& settings, const Notification& notifi
     json.key("sign").value(base64_encode(auth::internal::hmac("SHA256", timestamp + "\n" + settings.secret.value, "")));
   }
   json.key("msg_type").value("post").key("content").begin_object().key("post").begin_object();
-  json.key("zh_cn").begin_object().key("title").value(notification_title(notification));
+  json.key("zh_cn").begin_object().key("title").value(title_of(notification, wording));
   json.key("content").begin_array().begin_array().begin_object().key("tag").value("text");
-  json.key("text").value(shortened(notification_text(notification), kMaxChatTextBytes)).end_object();
+  json.key("text").value(shortened(text_of(notification, wording), kMaxChatTextBytes)).end_object();
   for (const std::string& user : settings.mention) {
     json.begin_object().key("tag").value("at").key("user_id").value(user).end_object();
   }
@@ -166,17 +139,19 @@ JsonPost feishu_post(const ChatBotSettings& settings, const Notification& notifi
   return {settings.url.value, std::move(json).text()};
 }
 
-JsonPost wecom_post(const ChatBotSettings& settings, const Notification& notification) {
+JsonPost wecom_post(const ChatBotSettings& settings, const Notification& notification, const Wording& wording) {
   JsonWriter json;
   json.begin_object().key("msgtype");
   if (settings.mention.empty()) {
     json.value("markdown").key("markdown").begin_object();
-    json.key("content").value(shortened(markdown_message(notification, "\n"), kMaxWeComTextBytes));
+    json.key("content").value(
+        shortened(markdown_message(notification, wording, append_markdown_text, "\n"), kMaxWeComTextBytes));
   } else {
     // Only plain text, which has half the limit, can mention everybody.
-    const std::string text = notification_title(notification) + "\n" + notification_text(notification);
+    const std::string text =
+        title_of(notification, wording, append_wecom_text) + "\n" + text_of(notification, wording, append_wecom_text);
     json.value("text").key("text").begin_object();
-    json.key("content").value(shortened(without_wecom_tags(text), kMaxWeComTextBytes / 2));
+    json.key("content").value(shortened(text, kMaxWeComTextBytes / 2));
     json.key("mentioned_list").begin_array();
     for (const std::string& user : settings.mention) json.value(user == "all" ? "@all" : user);
     json.end_array();
@@ -190,7 +165,7 @@ JsonPost wecom_post(const ChatBotSettings& settings, const Notification& notific
 std::string notification_title(const Notification& notification) {
   const auto firing = std::ranges::count_if(notification.alerts, &Alert::is_firing);
   std::string title = firing > 0 ? fmt::format("[FIRING:{}]", firing) : "[RESOLVED]";
-  const std::string name(common_to(notification, &Alert::labels).get(kAlertNameLabel));
+  const std::string name(notification.common(&Alert::labels).get(kAlertNameLabel));
   if (!name.empty()) title += " " + name;
   for (const Label& label : notification.group_labels) {
     if (label.name != kAlertNameLabel) title += " " + label.value;
@@ -212,6 +187,20 @@ std::string notification_text(const Notification& notification) {
   return fmt::format("{}", fmt::join(paragraphs, "\n\n"));
 }
 
+std::string title_of(const Notification& notification, const Wording& wording, TemplateEscape escape) {
+  std::string title = worded(notification, wording.title, notification_title(notification), escape);
+  std::ranges::replace_if(title, [](unsigned char byte) { return byte < ' '; }, ' ');
+  return shortened(title, kMaxWordedTitleBytes);
+}
+
+std::string text_of(const Notification& notification, const Wording& wording, TemplateEscape escape) {
+  return worded(notification, wording.text, notification_text(notification), escape);
+}
+
+std::string html_of(const Notification& notification, const Wording& wording) {
+  return wording.html ? worded(notification, wording.html, notification_text(notification), append_html_text) : "";
+}
+
 JsonPost webhook_post(const WebhookSettings& settings, const Notification& notification) {
   const std::size_t total = notification.alerts.size();
   const std::size_t count = settings.max_alerts == 0 ? total : std::min(total, settings.max_alerts);
@@ -220,8 +209,8 @@ JsonPost webhook_post(const WebhookSettings& settings, const Notification& notif
   json.key("truncatedAlerts").value(total - count).key("status").value(status_of(notification.is_firing()));
   json.key("receiver").value(notification.receiver).key("externalURL").value(notification.external_url);
   write_labels(json, "groupLabels", notification.group_labels);
-  write_labels(json, "commonLabels", common_to(notification, &Alert::labels));
-  write_labels(json, "commonAnnotations", common_to(notification, &Alert::annotations));
+  write_labels(json, "commonLabels", notification.common(&Alert::labels));
+  write_labels(json, "commonAnnotations", notification.common(&Alert::annotations));
   json.key("alerts").begin_array();
   for (std::size_t i = 0; i < count; ++i) {
     const Alert& alert = *notification.alerts[i];
@@ -238,28 +227,28 @@ JsonPost webhook_post(const WebhookSettings& settings, const Notification& notif
   return {settings.url.value, std::move(json).text()};
 }
 
-JsonPost slack_post(const SlackSettings& settings, const Notification& notification) {
+JsonPost slack_post(const SlackSettings& settings, const Notification& notification, const Wording& wording) {
   JsonWriter json;
   json.begin_object();
   if (!settings.channel.empty()) json.key("channel").value(settings.channel);
-  json.key("text").value(without_tags(notification_title(notification), "\n", true));
+  json.key("text").value(title_of(notification, wording, append_slack_text));
   json.key("attachments").begin_array().begin_object().key("color").value(notification.is_firing() ? "danger" : "good");
-  json.key("text").value(shortened(without_tags(notification_text(notification), "\n", true), kMaxChatTextBytes));
+  json.key("text").value(shortened(text_of(notification, wording, append_slack_text), kMaxChatTextBytes));
   json.end_object().end_array().end_object();
   return {settings.api_url.value, std::move(json).text()};
 }
 
-JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& notification) {
+JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& notification, const Wording& wording) {
   JsonWriter json;
   json.begin_object().key("routing_key").value(settings.routing_key.value);
   json.key("dedup_key").value(hex_encode(auth::internal::sha256(notification.group_key)));
   json.key("event_action").value(notification.is_firing() ? "trigger" : "resolve");
-  const Labels common = common_to(notification, &Alert::labels);
+  const Labels common = notification.common(&Alert::labels);
   const std::string_view service = service_named_by(common);
   json.key("client").value("Skerry").key("payload").begin_object();
-  json.key("summary").value(notification_title(notification)).key("source").value(service.empty() ? "skerry" : service);
+  json.key("summary").value(title_of(notification, wording)).key("source").value(service.empty() ? "skerry" : service);
   json.key("severity").value(pagerduty_severity(notification)).key("custom_details").begin_object();
-  json.key("alerts").value(shortened(notification_text(notification), kMaxPagerDutyDetailBytes));
+  json.key("alerts").value(shortened(text_of(notification, wording), kMaxPagerDutyDetailBytes));
   json.end_object().end_object().key("links").begin_array();
   if (const AlertContext* context = notification.context(0)) {
     for (const ContextTrace& trace : context->traces) {
@@ -271,11 +260,13 @@ JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& n
   return {settings.url.value, std::move(json).text()};
 }
 
-JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notification& notification, Timestamp now) {
+JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notification& notification, Timestamp now,
+                       const Wording& wording) {
   ChatBotSettings effective = settings;
   if (!notification.is_firing()) effective.mention.clear();
-  if (bot == ChatBot::kDingTalk) return dingtalk_post(effective, notification, now);
-  return bot == ChatBot::kFeishu ? feishu_post(effective, notification, now) : wecom_post(effective, notification);
+  if (bot == ChatBot::kDingTalk) return dingtalk_post(effective, notification, now, wording);
+  return bot == ChatBot::kFeishu ? feishu_post(effective, notification, now, wording)
+                                 : wecom_post(effective, notification, wording);
 }
 
 Result<> check_chat_bot_response(ChatBot bot, std::string_view body) {

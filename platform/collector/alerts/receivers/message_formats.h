@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The messages for each kind of receiver, and how to read its response. The functions are pure.
+// The messages for each kind of receiver, and how to read its response.
 #pragma once
 
 #include <cstddef>
@@ -10,6 +10,7 @@
 
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/alerts/notify/notification.h"
+#include "platform/collector/alerts/receivers/message_templates.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector::alerts {
@@ -33,14 +34,21 @@ struct JsonPost {
 std::string notification_title(const Notification& notification);
 /// Plain text with a paragraph per alert.
 std::string notification_text(const Notification& notification);
+/// These use the wording's template, or else the texts above. They may block to read a time zone.
+std::string title_of(const Notification& notification, const Wording& wording, TemplateEscape escape = nullptr);
+std::string text_of(const Notification& notification, const Wording& wording, TemplateEscape escape = nullptr);
+/// Empty without a template.
+std::string html_of(const Notification& notification, const Wording& wording);
 
 /// Version 4 of Alertmanager's webhook, and the `context` of each alert.
 JsonPost webhook_post(const WebhookSettings& settings, const Notification& notification);
-JsonPost slack_post(const SlackSettings& settings, const Notification& notification);
+JsonPost slack_post(const SlackSettings& settings, const Notification& notification, const Wording& wording = {});
 /// An event of the Events API v2.
-JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& notification);
+JsonPost pagerduty_post(const PagerDutySettings& settings, const Notification& notification,
+                        const Wording& wording = {});
 /// Signed with the time `now`, if there is a secret.
-JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notification& notification, Timestamp now);
+JsonPost chat_bot_post(ChatBot bot, const ChatBotSettings& settings, const Notification& notification, Timestamp now,
+                       const Wording& wording = {});
 
 /// The bots report failures inside a response with the status 200. Fails with UNAVAILABLE if the bot is busy or limits
 /// the rate, and otherwise with FAILED_PRECONDITION.

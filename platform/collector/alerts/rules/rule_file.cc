@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/collector/alerts/prometheus_values.h"
+#include "platform/collector/logs/loki/logql.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
 
@@ -24,7 +25,28 @@ void read_templates(const SettingValue& mapping, RuleTemplates& templates) {
   }
 }
 
-std::optional<Rule> read_rule(const SettingValue& field, const RuleTemplates& group_labels) {
+// Returns a rule that has only its query.
+std::optional<Rule> read_rule_query(const SettingValue& field, RuleLanguage language) {
+  const std::string text = field.required_text();
+  if (language == RuleLanguage::kPromql) {
+    Result<promql::Expression> expression = promql::Expression::parse(text);
+    if (expression) return Rule{.name = {}, .expression = *std::move(expression)};
+    const bool is_logql = !parse_logql(text).value_or(Logql()).ranges.empty();
+    field.refuse(expression.error().message() + (is_logql ? "; this is LogQL, so list the file under "
+                                                            "telemetry.alerts.log_rule_files, or check it with --logs"
+                                                          : ""));
+    return std::nullopt;
+  }
+  std::optional<Logql> query = field.take(parse_logql(text));
+  if (query && !query->expression) field.refuse("expected a metric query, such as count_over_time({...}[5m]) > 0");
+  if (!query || !query->expression) return std::nullopt;
+  return Rule{.name = {},
+              .expression = *query->expression,
+              .log_query = std::make_shared<const Logql>(*query),
+              .log_query_text = text};
+}
+
+std::optional<Rule> read_rule(const SettingValue& field, const RuleTemplates& group_labels, RuleLanguage language) {
   field.expect_keys({"alert", "record", "expr", "for", "keep_firing_for", "labels", "annotations"});
   const bool is_alert = field["alert"].is_set();
   if (is_alert == field["record"].is_set()) field.refuse("expected either `alert` or `record`");
@@ -35,21 +57,19 @@ std::optional<Rule> read_rule(const SettingValue& field, const RuleTemplates& gr
   for (const std::string_view key : {"for", "keep_firing_for", "annotations"}) {
     if (!is_alert && field[key].is_set()) field[key].refuse("only alerting rules have this field");
   }
-  std::optional<promql::Expression> expression =
-      field["expr"].take(promql::Expression::parse(field["expr"].required_text()));
-  if (!expression) return std::nullopt;
-  Rule rule{.name = std::move(name),
-            .is_alert = is_alert,
-            .expression = *std::move(expression),
-            .pending_for = read_duration(field["for"]),
-            .keep_firing_for = read_duration(field["keep_firing_for"]),
-            .labels = group_labels};
-  read_templates(field["labels"], rule.labels);
-  read_templates(field["annotations"], rule.annotations);
+  std::optional<Rule> rule = read_rule_query(field["expr"], language);
+  if (!rule) return std::nullopt;
+  rule->name = std::move(name);
+  rule->is_alert = is_alert;
+  rule->pending_for = read_duration(field["for"]);
+  rule->keep_firing_for = read_duration(field["keep_firing_for"]);
+  rule->labels = group_labels;
+  read_templates(field["labels"], rule->labels);
+  read_templates(field["annotations"], rule->annotations);
   return rule;
 }
 
-RuleGroupDefinition read_rule_group(const SettingValue& field) {
+RuleGroupDefinition read_rule_group(const SettingValue& field, RuleLanguage language) {
   field.expect_keys({"name", "interval", "query_offset", "limit", "labels", "rules"});
   RuleGroupDefinition group{.name = field["name"].required_text(),
                             .interval = read_duration(field["interval"]),
@@ -63,33 +83,35 @@ RuleGroupDefinition read_rule_group(const SettingValue& field) {
   RuleTemplates labels;
   read_templates(field["labels"], labels);
   for (const SettingValue& element : field["rules"].elements()) {
-    if (std::optional<Rule> rule = read_rule(element, labels)) group.rules.push_back(*std::move(rule));
+    if (std::optional<Rule> rule = read_rule(element, labels, language)) group.rules.push_back(*std::move(rule));
   }
   return group;
 }
 
 }  // namespace
 
-Result<std::vector<RuleGroupDefinition>> parse_rule_file(std::string_view text) {
+Result<std::vector<RuleGroupDefinition>> parse_rule_file(std::string_view text, RuleLanguage language) {
   const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
   const SettingValue root = document->root();
   if (root["spec"].is_set()) root["spec"].refuse("this is a Kubernetes resource; a rule file is the content of `spec`");
-  root.expect_keys({"groups"});
+  // Loki's tools put a file's groups into a namespace, for which the path stands here.
+  root.expect_keys(language == RuleLanguage::kLogql ? std::vector<std::string_view>{"groups", "namespace"}
+                                                    : std::vector<std::string_view>{"groups"});
   std::vector<RuleGroupDefinition> groups;
   std::set<std::string> names;
   for (const SettingValue& field : root["groups"].elements()) {
-    groups.push_back(read_rule_group(field));
+    groups.push_back(read_rule_group(field, language));
     if (!names.insert(groups.back().name).second) field["name"].refuse("another group in this file has this name");
   }
   if (Result<> valid = document->check(); !valid) return fail(std::move(valid));
   return groups;
 }
 
-Result<std::vector<RuleGroupDefinition>> read_rule_file(const std::string& path) {
+Result<std::vector<RuleGroupDefinition>> read_rule_file(const std::string& path, RuleLanguage language) {
   const Result<std::string> text = config::internal::read_small_file(path, config::kMaxYamlBytes);
   if (!text) return fail(text.error());
-  Result<std::vector<RuleGroupDefinition>> groups = parse_rule_file(*text);
+  Result<std::vector<RuleGroupDefinition>> groups = parse_rule_file(*text, language);
   if (!groups) return fail(std::move(groups).error().annotate(path));
   return groups;
 }

@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "platform/collector/logs/loki/log_metrics.h"
 #include "skerry/base/clock.h"
 #include "skerry/http/uri.h"
 
@@ -47,6 +48,11 @@ Result<TemplateValue> query_for_template(const SeriesStorage& storage, const std
   return list_value(std::move(samples));
 }
 
+Result<std::vector<promql::Series>> query_logs(const Logql& query, Timestamp time, const RuleEnvironment& environment) {
+  if (environment.logs == nullptr) return fail(Error::failed_precondition("there is no log store"));
+  return evaluate_log_metrics(*environment.logs, query, {.start = time * 1'000'000}, environment.query.cancelled);
+}
+
 // A broken template must not hide the alert, so its error takes its place.
 void expand_into(Labels& labels, const RuleTemplates& templates, const TemplateData& data,
                  const TemplateEnvironment& environment) {
@@ -81,12 +87,13 @@ struct RuleGroup::Evaluation {
 
   void report(const Rule& rule, const Labels& labels, const ActiveAlert& alert, bool resolved) {
     if (!alert.fired_at) return;
-    alerts.push_back({.labels = labels,
-                      .annotations = alert.annotations,
-                      .starts_at = *alert.fired_at,
-                      .resolved_at = resolved ? now : 0,
-                      .generator_url = http::add_query(environment.external_url + "/api/v1/query",
-                                                       {{"query", rule.expression.text()}})});
+    alerts.push_back(
+        {.labels = labels,
+         .annotations = alert.annotations,
+         .starts_at = *alert.fired_at,
+         .resolved_at = resolved ? now : 0,
+         .generator_url = http::add_query(environment.external_url + (rule.log_query ? "/loki" : "") + "/api/v1/query",
+                                          {{"query", rule.query_text()}})});
     for (const Label& label : environment.external_labels) {
       if (labels.get(label.name).empty()) alerts.back().labels.set(label.name, label.value);
     }
@@ -189,7 +196,9 @@ std::vector<Alert> RuleGroup::evaluate(SeriesStorage& storage, Timestamp now, co
 Result<> RuleGroup::evaluate_rule(std::size_t index, Evaluation& evaluation) {
   RuleState& state = rules_[index];
   Result<std::vector<promql::Series>> result =
-      query_vector(evaluation.storage, state.rule.expression, evaluation.query_time, evaluation.environment.query);
+      state.rule.log_query ? query_logs(*state.rule.log_query, evaluation.query_time, evaluation.environment)
+                           : query_vector(evaluation.storage, state.rule.expression, evaluation.query_time,
+                                          evaluation.environment.query);
   if (!result) return fail(std::move(result));
   const Result<Output> output = state.rule.is_alert ? update_alerts(state, *std::move(result), evaluation)
                                                     : record(state.rule, *std::move(result));

@@ -15,6 +15,10 @@
 #include "platform/collector/alerts/alert.h"
 #include "platform/collector/alerts/rules/rule_file.h"
 
+namespace skerry::platform::collector {
+class LogStore;
+}
+
 namespace skerry::platform::collector::alerts {
 
 /// The quota that recorded series and ALERTS count against.
@@ -29,6 +33,8 @@ struct RuleEnvironment {
   Labels external_labels = {};
   std::string external_url = {};
   promql::QueryOptions query = {};
+  /// If null, rules on logs fail.
+  const LogStore* logs = nullptr;
 };
 
 /// A pending or firing alert.

@@ -22,10 +22,11 @@ constexpr std::chrono::minutes kMissedWarningInterval{10};
 
 }  // namespace
 
-RuleManager::RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSink sink)
+RuleManager::RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSink sink, const LogStore* logs)
     : settings_(std::move(settings)), storage_(storage), sink_(std::move(sink)) {
   for (const auto& [name, value] : settings_.external_labels) environment_.external_labels.set(name, value);
   environment_.query.subquery_step = settings_.evaluation_interval;
+  environment_.logs = logs;
   environment_.query.cancelled = &stopping_;
   telemetry::Metrics& metrics = telemetry::current().metrics();
   evaluations_ = metrics.counter("skerry_rule_evaluations_total", "Evaluations of rules");
@@ -42,7 +43,7 @@ Task<> RuleManager::load() {
     for (RuleGroupDefinition& group : groups) generated.push_back(std::move(group));
   }
   define(std::string(kGeneratedRulesFile), std::move(generated));
-  if (settings_.rule_files.empty()) co_return;
+  if (!has_files()) co_return;
   FileContents contents = co_await blocking([this] { return read_files(); });
   co_await apply_files(std::move(contents));
   if (const std::vector<std::string> errors = file_errors(); !errors.empty()) {
@@ -52,11 +53,14 @@ Task<> RuleManager::load() {
 
 RuleManager::FileContents RuleManager::read_files() const {
   FileContents contents;
-  for (const FilePath& pattern : settings_.rule_files) {
-    const Result<std::vector<std::string>> paths = match_rule_files(pattern.value);
-    if (!paths) contents.emplace(pattern.value, fail(paths.error()));
-    for (const std::string& path : paths.value_or(std::vector<std::string>())) {
-      contents.emplace(path, config::internal::read_small_file(path, config::kMaxYamlBytes));
+  // A file that is in both lists has rules on logs.
+  for (const RuleLanguage language : {RuleLanguage::kLogql, RuleLanguage::kPromql}) {
+    for (const FilePath& pattern : language == RuleLanguage::kLogql ? settings_.log_rule_files : settings_.rule_files) {
+      const Result<std::vector<std::string>> paths = match_rule_files(pattern.value);
+      if (!paths) contents.try_emplace(pattern.value, fail(paths.error()), language);
+      for (const std::string& path : paths.value_or(std::vector<std::string>())) {
+        contents.try_emplace(path, config::internal::read_small_file(path, config::kMaxYamlBytes), language);
+      }
     }
   }
   return contents;
@@ -84,15 +88,17 @@ Task<> RuleManager::apply_files(FileContents contents) {
     const std::lock_guard lock(mutex_);
     errors = file_errors_;
   }
-  for (const auto& [path, text] : contents) {
-    if (applied_.contains(path) && applied_.at(path) == text) continue;
+  for (const auto& [path, content] : contents) {
+    if (applied_.contains(path) && applied_.at(path) == content) continue;
+    const Result<std::string>& text = content.first;
+    const RuleLanguage language = content.second;
     errors.erase(path);
     if (!text) {
       errors[path] = text.error().message();
       continue;
     }
     const std::string_view source = *text;
-    auto groups = co_await blocking([source] { return parse_rule_file(source); }).result();
+    auto groups = co_await blocking([source, language] { return parse_rule_file(source, language); }).result();
     if (groups) {
       define(path, *std::move(groups));
     } else {
@@ -137,7 +143,7 @@ Task<> RuleManager::run(std::string external_url) {
   environment_.external_url = std::move(external_url);
   stopping_ = false;
   co_await with_scope([this](Scope& scope) -> Task<> {
-    if (!settings_.rule_files.empty()) scope.go([this] { return follow_files(); });
+    if (has_files()) scope.go([this] { return follow_files(); });
     // A child, because it must end the running queries as soon as the scope is cancelled.
     scope.go([this, &scope]() -> Task<> {
       const Defer stop_queries([this] { stopping_ = true; });

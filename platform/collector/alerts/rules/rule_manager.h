@@ -47,8 +47,8 @@ class RuleManager {
   /// Receives the firing and the newly resolved alerts after each evaluation of a group.
   using AlertSink = std::function<void(std::vector<Alert>)>;
 
-  /// `storage` must outlive the manager.
-  RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSink sink);
+  /// `storage` and `logs` must outlive the manager.
+  RuleManager(AlertSettings settings, SeriesStorage& storage, AlertSink sink, const LogStore* logs = nullptr);
 
   /// Loads the generated rules and the files. Fails if a file is invalid.
   Task<> load();
@@ -64,8 +64,8 @@ class RuleManager {
 
  private:
   using GroupKey = std::pair<std::string, std::string>;
-  /// The content of each file, or why it cannot be read.
-  using FileContents = std::map<std::string, Result<std::string>>;
+  /// The content of each file, or why it cannot be read, and its language.
+  using FileContents = std::map<std::string, std::pair<Result<std::string>, RuleLanguage>>;
   struct Slot {
     RuleGroup group;
     RuleGroupStatus description;
@@ -81,6 +81,7 @@ class RuleManager {
     Timestamp next = 0;
   };
 
+  bool has_files() const { return !settings_.rule_files.empty() || !settings_.log_rule_files.empty(); }
   FileContents read_files() const;
   Task<> follow_files();
   Task<> apply_files(FileContents contents);

@@ -4,22 +4,15 @@
 // $externalLabels and $externalURL, as in Prometheus.
 #pragma once
 
-#include <cstddef>
 #include <memory>
 #include <string>
 #include <string_view>
 
-#include "platform/collector/alerts/templates/template_functions.h"
 #include "platform/collector/metrics/labels.h"
+#include "platform/collector/templates/template_parser.h"
 #include "skerry/base/result.h"
 
 namespace skerry::platform::collector::alerts {
-
-struct TemplateTree;
-
-/// How many actions and loop iterations, and how many queries, one expansion may run.
-inline constexpr std::size_t kMaxTemplateSteps = 100'000;
-inline constexpr std::size_t kMaxTemplateQueries = 100;
 
 /// The element of the query result that the alert is about.
 struct TemplateData {

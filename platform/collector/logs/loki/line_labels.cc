@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs/loki/line_labels.h"
 
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
-#include <boost/json/value.hpp>
-#include <fmt/core.h>
-
 #include <algorithm>
 
 #include "skerry/base/internal/text.h"
@@ -13,7 +8,6 @@
 namespace skerry::platform::collector {
 namespace {
 
-constexpr std::size_t kMaxParsedNameBytes = 256;
 constexpr std::size_t kMaxLevelBytes = 64;
 
 // The store keeps only the range of a severity, which these labels give as OpenTelemetry names and numbers it.
@@ -34,44 +28,10 @@ std::string label_name_of(std::string_view key) {
   return name;
 }
 
-template <class F>
-void for_each_json_scalar(const boost::json::object& object, const std::string& prefix, const F& visit) {
-  if (prefix.size() > kMaxParsedNameBytes) return;
-  for (const boost::json::key_value_pair& member : object) {
-    const std::string key = prefix + std::string(member.key());
-    const boost::json::value& value = member.value();
-    if (value.is_object()) {
-      for_each_json_scalar(value.get_object(), key + "_", visit);
-    } else if (value.is_string()) {
-      visit(key, std::string(value.get_string()));
-    } else if (value.is_double()) {
-      visit(key, fmt::format("{}", value.get_double()));
-    } else if (!value.is_array() && !value.is_null()) {
-      visit(key, boost::json::serialize(value));
-    }
-  }
-}
-
-std::string take_logfmt_value(std::string_view& rest) {
-  if (!rest.starts_with('"')) {
-    const std::string_view bare = rest.substr(0, rest.find(' '));
-    rest.remove_prefix(bare.size());
-    return std::string(bare);
-  }
-  std::string value;
-  std::size_t at = 1;
-  for (; at < rest.size() && rest[at] != '"'; ++at) {
-    const bool escaped = rest[at] == '\\' && at + 1 < rest.size();
-    if (escaped) ++at;
-    value += escaped && rest[at] == 'n' ? '\n' : rest[at];
-  }
-  rest.remove_prefix(std::min(at + 1, rest.size()));
-  return value;
-}
-
 }  // namespace
 
 bool LineLabels::is_hidden(std::string_view name) const {
+  if (std::ranges::find(replaced_, name) != replaced_.end()) return true;
   return std::ranges::any_of(hidden_, [name](const auto& entry) {
     return (std::ranges::find(*entry.first, name) != entry.first->end()) != entry.second;
   });
@@ -81,9 +41,8 @@ std::string LineLabels::own_value(std::string_view name) const {
   if (name == "service_name") return line_.source->service;
   if (name == "service_instance_id") return line_.source->instance;
   if (name == "level" && line_.severity == Severity::kUnknown) {
-    const auto parsed = parsed_.find("level_extracted");
     std::string level = field_value(name);
-    if (level.empty() && parsed != parsed_.end()) level = parsed->second;
+    if (level.empty()) level = parsed_level_;
     if (!level.empty() && level.size() <= kMaxLevelBytes) return level;
   }
   if (name == "level" || name == "detected_level") return std::string(severity_name(line_.severity));
@@ -102,9 +61,9 @@ std::string LineLabels::field_value(std::string_view name) const {
 }
 
 std::string LineLabels::get(std::string_view name) const {
-  if (is_hidden(name)) return {};
   const auto parsed = parsed_.find(name);
   if (parsed != parsed_.end()) return parsed->second;
+  if (is_hidden(name)) return {};
   std::string value = own_value(name);
   if (value.empty()) value = severity_label(name, line_.severity);
   return value;
@@ -129,7 +88,7 @@ LokiLabels LineLabels::of_kind(Kind kind) const {
     if (!value.empty() && !is_hidden(name)) labels.emplace(name, value);
   };
   if (kind == Kind::kParsed) {
-    for (const auto& [name, value] : parsed_) add(name, value);
+    labels.insert(parsed_.begin(), parsed_.end());
   } else if (kind == Kind::kStream) {
     for (const std::string_view name : kStreamLabels) add(name, own_value(name));
   } else {
@@ -150,29 +109,29 @@ LokiLabels LineLabels::all() const {
 }
 
 void LineLabels::add_parsed(std::string_view key, std::string value) {
-  if (key.empty() || parsed_.size() >= kMaxParsedLabels) return;
+  if (key.empty() || value.empty() || parsed_.size() >= kMaxParsedLabels) return;
   std::string name = label_name_of(key);
   if (!own_value(name).empty()) name += "_extracted";
+  if (name == "level_extracted" && parsed_level_.empty()) parsed_level_ = value;
   parsed_.emplace(std::move(name), std::move(value));
 }
 
-void LineLabels::parse_json() {
-  if (!line_.message.contains('{')) return;
-  boost::system::error_code failed;
-  const boost::json::value parsed = boost::json::parse(line_.message, failed);
-  if (!parsed.is_object()) return;
-  for_each_json_scalar(parsed.get_object(), "",
-                       [this](const std::string& key, std::string value) { add_parsed(key, std::move(value)); });
+void LineLabels::set(const std::string& name, std::string value) {
+  replaced_.push_back(name);
+  parsed_.erase(name);
+  if (!value.empty()) parsed_.emplace(name, std::move(value));
 }
 
-void LineLabels::parse_logfmt() {
-  std::string_view rest = line_.message;
-  while (!rest.empty()) {
-    const std::string_view key = rest.substr(0, rest.find_first_of("= "));
-    const bool has_value = rest.substr(key.size()).starts_with('=');
-    rest.remove_prefix(std::min(key.size() + 1, rest.size()));
-    if (has_value) add_parsed(key, take_logfmt_value(rest));
-  }
+void LineLabels::set_error(std::string kind, std::string details) {
+  if (parsed_.emplace(kErrorLabel, std::move(kind)).second) parsed_["__error_details__"] = std::move(details);
+}
+
+void LineLabels::hide(const std::vector<std::string>& names, bool keep) {
+  hidden_.emplace_back(&names, keep);
+  std::erase_if(parsed_, [&](const auto& label) {
+    const bool is_named = std::ranges::find(names, label.first) != names.end();
+    return keep ? !is_named && !label.first.starts_with("__error_") : is_named;
+  });
 }
 
 }  // namespace skerry::platform::collector

@@ -4,6 +4,8 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <map>
+#include <utility>
 
 #include "platform/collector/logs/log_time.h"
 
@@ -68,20 +70,60 @@ void narrow_query(LogQuery& query, const LabelCondition& condition) {
   }
 }
 
+void select_labels(const LogStage& stage, LineLabels& labels) {
+  const bool keeps = stage.kind == LogStage::Kind::kKeep;
+  std::map<std::string, bool> matched;
+  for (const LabelCondition& one : stage.condition.operands) matched[one.name] |= one.holds(labels);
+  labels.hide(stage.texts, keeps);
+  for (const auto& [name, holds] : matched) {
+    if (holds != keeps) labels.set(name, "");
+  }
+}
+
+// All templates of a stage see the labels from before it.
+void apply_formats(const LogStage& stage, const LogLine& line, LineLabels& labels) {
+  std::vector<Result<std::string>> values;
+  for (const LabelFormat& one : stage.formats) {
+    values.push_back(one.format ? one.format->expand(line, labels) : labels.get(one.source));
+  }
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const LabelFormat& one = stage.formats[i];
+    if (!values[i]) {
+      labels.set_error("TemplateFormatErr", values[i].error().message());
+    } else if (one.label.empty()) {
+      labels.set_message(*std::move(values[i]));
+    } else if (one.format || !values[i]->empty()) {
+      if (!one.format) labels.set(one.source, "");
+      labels.set(one.label, *std::move(values[i]));
+    }
+  }
+}
+
+void remove_colours(LineLabels& labels) {
+  static const RE2 kControlSequence(R"(\x1b\[[0-?]*[ -/]*[@-~])");
+  std::string message = labels.message();
+  if (RE2::GlobalReplace(&message, kControlSequence, "") > 0) labels.set_message(std::move(message));
+}
+
 }  // namespace
+
+std::optional<double> parse_label_value(LabelCondition::Kind kind, std::string_view text) {
+  if (kind == LabelCondition::Kind::kBytes) return parse_log_bytes(text);
+  if (kind != LabelCondition::Kind::kDuration) return parse_log_number(text);
+  const std::optional<std::int64_t> ticks = parse_log_duration(text);
+  return ticks ? std::optional(static_cast<double>(*ticks) / kLogTicksPerSecond) : std::nullopt;
+}
 
 bool LabelCondition::holds(const LineLabels& labels) const {
   const auto operand_holds = [&labels](const LabelCondition& operand) { return operand.holds(labels); };
   switch (kind) {
     case Kind::kMatcher:
       return label_matches(*matcher, labels);
-    case Kind::kNumber: {
-      const std::optional<double> value = parse_log_number(labels.get(name));
+    case Kind::kNumber:
+    case Kind::kDuration:
+    case Kind::kBytes: {
+      const std::optional<double> value = parse_label_value(kind, labels.get(name));
       return value && compares(*value, comparison, number);
-    }
-    case Kind::kDuration: {
-      const std::optional<std::int64_t> value = parse_log_duration(labels.get(name));
-      return value && compares(static_cast<double>(*value), comparison, number);
     }
     case Kind::kAll:
       return std::ranges::all_of(operands, operand_holds);
@@ -92,8 +134,8 @@ bool LabelCondition::holds(const LineLabels& labels) const {
 }
 
 bool LogPipeline::run(const LogLine& line, LineLabels& labels) const {
-  const auto contains = [&line](const std::string& text) { return line.message.contains(text); };
-  const auto matches = [&line](const auto& expression) { return RE2::PartialMatch(line.message, *expression); };
+  const auto contains = [&labels](const std::string& text) { return labels.message().contains(text); };
+  const auto matches = [&labels](const auto& expression) { return RE2::PartialMatch(labels.message(), *expression); };
   for (const LogStage& stage : stages) {
     switch (stage.kind) {
       case LogStage::Kind::kContains:
@@ -106,14 +148,29 @@ bool LogPipeline::run(const LogLine& line, LineLabels& labels) const {
         if (!stage.condition.holds(labels)) return false;
         break;
       case LogStage::Kind::kJson:
-        labels.parse_json();
+        if (!extract_json(labels, stage.fields)) labels.set_error("JSONParserErr", "the line is not a JSON object");
         break;
       case LogStage::Kind::kLogfmt:
-        labels.parse_logfmt();
+        if (!extract_logfmt(labels, stage.fields, stage.strict) && stage.strict) {
+          labels.set_error("LogfmtParserErr", "the line has a malformed pair");
+        }
+        break;
+      case LogStage::Kind::kPattern:
+        stage.pattern.extract(labels);
+        break;
+      case LogStage::Kind::kRegexp:
+        extract_groups(labels, *stage.expressions.front());
         break;
       case LogStage::Kind::kDrop:
       case LogStage::Kind::kKeep:
-        labels.hide(stage.texts, stage.kind == LogStage::Kind::kKeep);
+        select_labels(stage, labels);
+        break;
+      case LogStage::Kind::kLabelFormat:
+      case LogStage::Kind::kLineFormat:
+        apply_formats(stage, line, labels);
+        break;
+      case LogStage::Kind::kDecolorize:
+        remove_colours(labels);
     }
   }
   return true;
@@ -121,12 +178,14 @@ bool LogPipeline::run(const LogLine& line, LineLabels& labels) const {
 
 LogQuery LogPipeline::candidates(std::int64_t from, std::int64_t to) const {
   LogQuery query{.from = from, .to = to};
-  // After a parser, a label may come from the message, which the indexes know only as text.
-  bool parsed = false;
+  // The indexes know the labels and the message only as they are stored.
+  bool has_stored_labels = true;
+  bool has_stored_message = true;
   for (const LogStage& stage : stages) {
-    parsed = parsed || stage.kind == LogStage::Kind::kJson || stage.kind == LogStage::Kind::kLogfmt;
-    if (stage.kind == LogStage::Kind::kCondition && !parsed) narrow_query(query, stage.condition);
-    if (stage.kind == LogStage::Kind::kContains && !stage.negated && stage.texts.size() == 1) {
+    has_stored_labels = has_stored_labels && stage.kind <= LogStage::Kind::kCondition;
+    has_stored_message = has_stored_message && stage.kind < LogStage::Kind::kLineFormat;
+    if (stage.kind == LogStage::Kind::kCondition && has_stored_labels) narrow_query(query, stage.condition);
+    if (stage.kind == LogStage::Kind::kContains && has_stored_message && !stage.negated && stage.texts.size() == 1) {
       query.indexed_texts.push_back(stage.texts.front());
     }
   }

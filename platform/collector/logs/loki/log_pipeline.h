@@ -11,16 +11,18 @@
 
 #include "platform/collector/logs/log_query.h"
 #include "platform/collector/logs/loki/line_labels.h"
+#include "platform/collector/logs/loki/line_parsers.h"
+#include "platform/collector/logs/loki/line_template.h"
 #include "platform/collector/metrics/labels.h"
 
 namespace skerry::platform::collector {
 
 /// A condition on labels, such as `status >= 500 or path =~ "/api.*"`.
 struct LabelCondition {
-  enum class Kind : std::uint8_t { kMatcher, kNumber, kDuration, kAll, kAny };
+  enum class Kind : std::uint8_t { kMatcher, kNumber, kDuration, kBytes, kAll, kAny };
   Kind kind = Kind::kAll;
   std::optional<Matcher> matcher = {};
-  /// For kNumber and kDuration: `name` compared with `number` by ==, !=, <, <=, > or >=. Durations are nanoseconds.
+  /// For numbers, durations in seconds and sizes: `name` compared with `number` by ==, !=, <, <=, > or >=.
   std::string name = {};
   std::string comparison = {};
   double number = 0;
@@ -29,15 +31,46 @@ struct LabelCondition {
   bool holds(const LineLabels& labels) const;
 };
 
+/// Reads a kNumber, a kDuration in seconds, or kBytes.
+std::optional<double> parse_label_value(LabelCondition::Kind kind, std::string_view text);
+
+/// One assignment of label_format.
+struct LabelFormat {
+  std::string label;
+  /// Without a template, the label that is renamed.
+  std::string source = {};
+  std::optional<LineTemplate> format = {};
+};
+
 struct LogStage {
-  enum class Kind : std::uint8_t { kContains, kRegex, kCondition, kJson, kLogfmt, kDrop, kKeep };
+  /// In three groups: filters, stages that change labels, and stages that change the message.
+  enum class Kind : std::uint8_t {
+    kContains,
+    kRegex,
+    kCondition,
+    kJson,
+    kLogfmt,
+    kPattern,
+    kRegexp,
+    kDrop,
+    kKeep,
+    kLabelFormat,
+    kLineFormat,
+    kDecolorize
+  };
   Kind kind = Kind::kContains;
   /// A line filter passes a line that has one of its texts or expressions, or if `negated`, none.
   bool negated = false;
   /// The texts of kContains; the label names of kDrop and kKeep.
   std::vector<std::string> texts = {};
   std::vector<std::shared_ptr<const re2::RE2>> expressions = {};
+  /// For kDrop and kKeep, its operands are the labels that are named with a value.
   LabelCondition condition = {};
+  std::vector<WantedField> fields = {};
+  bool strict = false;
+  LinePattern pattern = {};
+  /// kLineFormat has one, without a label.
+  std::vector<LabelFormat> formats = {};
 };
 
 struct LogPipeline {

@@ -1,304 +1,239 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/logs/loki/logql.h"
 
-#include <re2/re2.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <optional>
 #include <utility>
 
 #include "platform/collector/logs/log_time.h"
+#include "platform/collector/logs/loki/pipeline_parser.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::collector {
 namespace {
 
-constexpr std::array<std::string_view, 4> kRangeFunctions{"count_over_time", "rate", "bytes_over_time", "bytes_rate"};
-constexpr std::array<std::string_view, 7> kLogAggregations{"sum", "count", "min", "max", "avg", "topk", "bottomk"};
-constexpr std::array<std::string_view, 8> kUnsupportedStages{"line_format", "label_format", "pattern",    "regexp",
-                                                             "unpack",      "unwrap",       "decolorize", "distinct"};
-constexpr std::array<std::pair<std::string_view, Matcher::Type>, 4> kMatcherOperators{{{"=~", Matcher::Type::kRegex},
-                                                                                       {"!~", Matcher::Type::kNotRegex},
-                                                                                       {"!=", Matcher::Type::kNotEqual},
-                                                                                       {"=", Matcher::Type::kEqual}}};
-constexpr std::int64_t kMaxLineRegexBytes = 1024 * 1024;
+enum class Unwrapping : std::uint8_t { kNever, kOptional, kRequired };
 
-bool is_listed(const auto& names, std::string_view name) { return std::ranges::find(names, name) != names.end(); }
+struct RangeSyntax {
+  std::string_view name;
+  Unwrapping unwrapping;
+  /// The aggregation that gives the same result when it groups lines instead of series.
+  std::string_view merged_by = {};
+  bool takes_grouping = false;
+};
 
-// A recursive descent parser. After the first error it has no input left, so every loop ends.
+constexpr RangeSyntax kRangeFunctions[] = {{"count_over_time", Unwrapping::kNever, "sum"},
+                                           {"bytes_over_time", Unwrapping::kNever, "sum"},
+                                           {"bytes_rate", Unwrapping::kNever, "sum"},
+                                           {"rate", Unwrapping::kOptional, "sum"},
+                                           {"absent_over_time", Unwrapping::kOptional},
+                                           {"sum_over_time", Unwrapping::kRequired, "sum"},
+                                           {"min_over_time", Unwrapping::kRequired, "min", true},
+                                           {"max_over_time", Unwrapping::kRequired, "max", true},
+                                           {"avg_over_time", Unwrapping::kRequired, "", true},
+                                           {"first_over_time", Unwrapping::kRequired, "", true},
+                                           {"last_over_time", Unwrapping::kRequired, "", true},
+                                           {"stddev_over_time", Unwrapping::kRequired, "", true},
+                                           {"stdvar_over_time", Unwrapping::kRequired, "", true},
+                                           {"quantile_over_time", Unwrapping::kRequired, "", true}};
+constexpr std::array<std::string_view, 11> kLogAggregations{"sum",    "count", "min",     "max",  "avg",      "stddev",
+                                                            "stdvar", "topk",  "bottomk", "sort", "sort_desc"};
+/// With their precedence. An operator comes before those that it begins with.
+constexpr std::pair<std::string_view, int> kLogOperators[] = {
+    {"or", 1}, {"and", 2}, {"unless", 2}, {"==", 3}, {"!=", 3}, {"<=", 3}, {">=", 3}, {"<", 3},
+    {">", 3},  {"+", 4},   {"-", 4},      {"*", 5},  {"/", 5},  {"%", 5},  {"^", 6}};
+
+/// A part of a metric query, in PromQL.
+struct TranslatedPart {
+  std::string text;
+  bool is_scalar = false;
+  /// If the part is just the latest range function, its RangeSyntax::merged_by.
+  std::string_view merged_by = {};
+};
+
+std::string quoted_names(const std::vector<std::string>& names) {
+  std::vector<std::string> quoted;
+  for (const std::string& name : names) quoted.push_back(to_json(name));
+  return fmt::format("({})", fmt::join(quoted, ","));
+}
+
 class LogqlParser {
  public:
-  explicit LogqlParser(std::string_view text) : text_(text), rest_(text) {}
+  explicit LogqlParser(std::string_view text) : in_(text) {}
 
   Result<Logql> parse() {
-    Logql query = peek("{") ? Logql{.pipeline = selector()} : sum();
-    if (query.kind == Logql::Kind::kLogs) stages(query.pipeline);
-    if (!at_end()) refuse("expected the end of the query");
-    if (error_) return fail(*std::move(error_));
-    return query;
+    std::string translated;
+    if (in_.peek("{")) {
+      query_.pipeline = read_stream_selector(in_);
+      if (read_log_stages(in_, query_.pipeline))
+        in_.refuse("unwrap needs a range function such as sum_over_time around the query");
+    } else {
+      translated = expression(0).text;
+    }
+    if (!in_.at_end()) in_.refuse("expected the end of the query");
+    if (in_.error()) return fail(*in_.error());
+    if (translated.empty()) return std::move(query_);
+    Result<promql::Expression> parsed = promql::Expression::parse(translated);
+    if (!parsed) {
+      // The position is not one in the query.
+      const std::string& message = parsed.error().message();
+      return fail(Error::invalid_argument("{}", message.substr(message.find(' ') + 1)));
+    }
+    query_.expression = *std::move(parsed);
+    return std::move(query_);
   }
 
  private:
-  void refuse(std::string_view problem) {
-    if (!error_)
-      error_ = Error::invalid_argument("parse error at column {}: {}", text_.size() - rest_.size() + 1, problem);
-    rest_ = {};
-  }
-  bool at_end() {
-    while (!rest_.empty() && (std::isspace(static_cast<unsigned char>(rest_[0])) != 0 || rest_[0] == '#')) {
-      rest_.remove_prefix(rest_[0] == '#' ? std::min(rest_.find('\n'), rest_.size()) : 1);
-    }
-    return rest_.empty();
-  }
-  bool peek(std::string_view token) { return !at_end() && rest_.starts_with(token); }
-  bool take(std::string_view token) {
-    const bool found = peek(token);
-    if (found) rest_.remove_prefix(token.size());
-    return found;
-  }
-  void expect(std::string_view token) {
-    if (!take(token)) refuse(fmt::format("expected '{}'", token));
-  }
-  // A name, a number or a duration.
-  std::string_view peek_word() {
-    at_end();
-    const auto* end =
-        std::ranges::find_if(rest_, [](unsigned char c) { return !std::isalnum(c) && c != '_' && c != '.'; });
-    return {rest_.begin(), end};
-  }
-  bool take_word(std::string_view wanted) { return peek_word() == wanted && take(wanted); }
-  std::string word(std::string_view what) {
-    std::string found(peek_word());
-    if (found.empty()) refuse(fmt::format("expected {}", what));
-    take(found);
-    return found;
-  }
-  void count_node() {
-    if (++nodes_ > kMaxLogqlNodes) refuse("the query is too complex");
-  }
-  bool at_string() { return peek("\"") || peek("`"); }
-
-  std::string string() {
-    if (!at_string()) {
-      refuse("expected a quoted string");
-      return {};
-    }
-    const char quote = rest_[0];
-    std::size_t end = 1;
-    while (end < rest_.size() && rest_[end] != quote) end += quote == '"' && rest_[end] == '\\' ? 2 : 1;
-    if (end >= rest_.size()) {
-      refuse("the string has no closing quote");
-      return {};
-    }
-    Result<std::string> value =
-        quote == '`' ? std::string(rest_.substr(1, end - 1)) : parse_json<std::string>(rest_.substr(0, end + 1));
-    if (value) {
-      rest_.remove_prefix(end + 1);
-    } else {
-      refuse("invalid escape in a string; double the backslash, or use backticks");
-    }
-    return value.value_or("");
-  }
-
-  double number() {
-    const bool negative = take("-");
-    const std::optional<double> value = parse_log_number(peek_word());
-    if (!value) refuse("expected a number");
-    take(peek_word());
-    return negative ? -value.value_or(0) : value.value_or(0);
-  }
-
-  std::int64_t duration() {
-    const std::optional<std::int64_t> value = parse_log_duration(peek_word());
-    if (!value) refuse("expected a duration such as 5m");
-    take(peek_word());
-    return value.value_or(0);
-  }
-
-  std::vector<std::string> label_names() {
+  std::vector<std::string> label_list() {
     std::vector<std::string> names;
-    do {
-      names.push_back(word("a label name"));
-    } while (take(","));
+    in_.expect("(");
+    while (!in_.at_end() && !in_.peek(")")) {
+      names.push_back(in_.word("a label name"));
+      if (!in_.take(",")) break;
+    }
+    in_.expect(")");
     return names;
   }
 
-  LabelCondition comparison() {
-    LabelCondition condition{.kind = LabelCondition::Kind::kMatcher, .name = word("a label name")};
-    const std::string_view before = rest_;
-    for (const auto& [token, type] : kMatcherOperators) {
-      if (take(token) && at_string()) {
-        Result<Matcher> matcher = Matcher::make(type, condition.name, string());
-        if (!matcher) refuse(matcher.error().message());
-        if (matcher) condition.matcher = *std::move(matcher);
-        if (type == Matcher::Type::kRegex || type == Matcher::Type::kNotRegex) count_node();
-        return condition;
+  std::optional<LogGrouping> grouping() {
+    const bool without = in_.take_word("without");
+    if (!without && !in_.take_word("by")) return std::nullopt;
+    return LogGrouping{without, label_list()};
+  }
+
+  void stages(LogRange& range) {
+    while (read_log_stages(in_, range.unwrap ? range.unwrap->filters : range.pipeline)) {
+      if (range.unwrap) in_.refuse("a query can unwrap only one label");
+      LogRange::Unwrap& unwrap = range.unwrap.emplace(LogRange::Unwrap{in_.word("a label name")});
+      if (!in_.take("(")) continue;
+      if (unwrap.label != "bytes" && unwrap.label != "duration" && unwrap.label != "duration_seconds") {
+        in_.refuse("expected the conversion duration, duration_seconds or bytes");
       }
-      rest_ = before;
+      unwrap.conversion = unwrap.label == "bytes" ? LabelCondition::Kind::kBytes : LabelCondition::Kind::kDuration;
+      unwrap.label = in_.word("a label name");
+      in_.expect(")");
     }
-    for (const std::string_view token : {"==", "!=", "<=", ">=", "<", ">", "="}) {
-      if (condition.comparison.empty() && take(token)) condition.comparison = token;
+  }
+
+  TranslatedPart range_function(const RangeSyntax& syntax) {
+    LogRange range{.function = in_.word("a function")};
+    in_.expect("(");
+    if (range.function == "quantile_over_time") {
+      range.quantile = in_.number();
+      if (range.quantile < 0 || range.quantile > 1) in_.refuse("expected a quantile from 0 to 1");
+      in_.expect(",");
     }
-    if (condition.comparison.empty()) refuse("expected an operator and a quoted string or a number");
-    const bool is_duration = !parse_log_number(peek_word()) && parse_log_duration(peek_word());
-    condition.kind = is_duration ? LabelCondition::Kind::kDuration : LabelCondition::Kind::kNumber;
-    condition.number = is_duration ? static_cast<double>(duration()) : number();
-    return condition;
-  }
-
-  LabelCondition conjunction() {
-    LabelCondition all;
-    do {
-      const bool nested = take("(");
-      if (nested) count_node();
-      all.operands.push_back(nested ? disjunction() : comparison());
-      if (nested) expect(")");
-    } while (take_word("and") || take(","));
-    return all;
-  }
-
-  LabelCondition disjunction() {
-    LabelCondition any{.kind = LabelCondition::Kind::kAny};
-    do {
-      any.operands.push_back(conjunction());
-    } while (take_word("or"));
-    return any.operands.size() == 1 ? std::move(any.operands.front()) : std::move(any);
-  }
-
-  LogPipeline selector() {
-    LogStage stage{.kind = LogStage::Kind::kCondition};
-    expect("{");
-    while (!at_end() && !peek("}")) {
-      stage.condition.operands.push_back(comparison());
-      if (!take(",")) break;
+    const bool nested = in_.take("(");
+    range.pipeline = read_stream_selector(in_);
+    stages(range);
+    if (nested) in_.expect(")");
+    in_.expect("[");
+    range.range = in_.duration();
+    if (range.range == 0) in_.refuse("the range must not be empty");
+    in_.expect("]");
+    if (in_.take_word("offset")) range.offset = in_.duration();
+    stages(range);
+    if (syntax.unwrapping == (range.unwrap ? Unwrapping::kNever : Unwrapping::kRequired)) {
+      in_.refuse(fmt::format("{} {} | unwrap LABEL", syntax.name, range.unwrap ? "does not take" : "needs"));
     }
-    expect("}");
-    return {{std::move(stage)}};
+    in_.expect(")");
+    range.grouping = grouping();
+    if (range.grouping && !syntax.takes_grouping)
+      in_.refuse(fmt::format("{} takes no grouping; put sum by (...) around it", syntax.name));
+    const std::string_view merged_by = range.grouping ? "" : syntax.merged_by;
+    if (range.function == "absent_over_time") range.grouping.emplace();
+    query_.ranges.push_back(std::move(range));
+    return {.text = fmt::format("r{}", query_.ranges.size() - 1), .merged_by = merged_by};
   }
 
-  LogStage line_filter(bool is_regex, bool negated) {
-    LogStage stage{.kind = is_regex ? LogStage::Kind::kRegex : LogStage::Kind::kContains, .negated = negated};
-    do {
-      stage.texts.push_back(string());
-      if (!is_regex) continue;
-      count_node();
-      RE2::Options options;
-      options.set_log_errors(false);
-      options.set_max_mem(kMaxLineRegexBytes);
-      stage.expressions.push_back(std::make_shared<const RE2>(stage.texts.back(), options));
-      if (!stage.expressions.back()->ok()) refuse("invalid regular expression: " + stage.expressions.back()->error());
-    } while (take_word("or"));
-    return stage;
-  }
-
-  LogStage named_stage() {
-    const bool is_json = take_word("json");
-    if (is_json || take_word("logfmt")) {
-      if (!peek_word().empty() || peek("-")) refuse("parser arguments are not supported; all fields are extracted");
-      return {.kind = is_json ? LogStage::Kind::kJson : LogStage::Kind::kLogfmt};
+  TranslatedPart aggregation() {
+    const std::string name = in_.word("a function");
+    std::optional<LogGrouping> groups = grouping();
+    in_.expect("(");
+    std::string count;
+    if (name.ends_with('k')) {
+      count = fmt::format("{},", in_.number());
+      in_.expect(",");
     }
-    if (take_word("drop")) return {.kind = LogStage::Kind::kDrop, .texts = label_names()};
-    if (take_word("keep")) return {.kind = LogStage::Kind::kKeep, .texts = label_names()};
-    if (is_listed(kUnsupportedStages, peek_word())) refuse(fmt::format("'{}' is not supported", peek_word()));
-    return {.kind = LogStage::Kind::kCondition, .condition = disjunction()};
+    const TranslatedPart inner = expression(0);
+    in_.expect(")");
+    if (!groups) groups = grouping();
+    // Nearly every line has its own set of labels, so it is best to group them during the scan.
+    if (inner.merged_by == name) query_.ranges.back().grouping = groups.value_or(LogGrouping());
+    const std::string clause = groups ? (groups->without ? " without " : " by ") + quoted_names(groups->names) : "";
+    return {
+        fmt::format("{}({}{}){}", name, count, inner.is_scalar ? "vector(" + inner.text + ")" : inner.text, clause)};
   }
 
-  void stages(LogPipeline& pipeline) {
+  TranslatedPart label_replace() {
+    in_.expect("(");
+    std::string text = "label_replace(" + expression(0).text;
+    for (int argument = 0; argument < 4; ++argument) {
+      in_.expect(",");
+      text += "," + to_json(in_.string());
+    }
+    in_.expect(")");
+    return {text + ")"};
+  }
+
+  TranslatedPart operand() {
+    in_.count_node();
+    const bool is_vector = in_.take_word("vector");
+    if (is_vector || in_.peek("(")) {
+      in_.expect("(");
+      TranslatedPart inner = is_vector ? TranslatedPart{fmt::format("vector({})", in_.number())} : expression(0);
+      in_.expect(")");
+      return inner;
+    }
+    const std::string_view word = in_.peek_word();
+    const auto* syntax = std::ranges::find(kRangeFunctions, word, &RangeSyntax::name);
+    if (syntax != std::end(kRangeFunctions)) return range_function(*syntax);
+    if (std::ranges::count(kLogAggregations, word) > 0) return aggregation();
+    if (in_.take_word("label_replace")) return label_replace();
+    if (in_.peek("{")) in_.refuse("expected a range function such as count_over_time around this selector");
+    if (!in_.peek("-") && !parse_log_number(word)) {
+      in_.refuse(word.empty() ? "expected a selector such as {service_name=\"order\"}, or a function"
+                              : fmt::format("'{}' is not a supported function", word));
+    }
+    return {fmt::format("({})", in_.number()), true};
+  }
+
+  std::string modifiers() {
+    std::string text = in_.take_word("bool") ? " bool" : "";
+    if (in_.peek_word() != "on" && in_.peek_word() != "ignoring") return text;
+    text += " " + in_.word("a modifier");
+    text += quoted_names(label_list());
+    if (in_.peek_word() != "group_left" && in_.peek_word() != "group_right") return text;
+    text += " " + in_.word("a modifier");
+    return text + quoted_names(in_.peek("(") ? label_list() : std::vector<std::string>());
+  }
+
+  /// Reads operators with a precedence above `weakest`.
+  TranslatedPart expression(int weakest) {
+    TranslatedPart left = operand();
     for (;;) {
-      const bool negated = peek("!");
-      const bool is_regex = take("|~") || take("!~");
-      if (is_regex || take("|=") || take("!=")) {
-        pipeline.stages.push_back(line_filter(is_regex, negated));
-      } else if (take("|")) {
-        pipeline.stages.push_back(named_stage());
-      } else {
-        return;
-      }
+      const auto* found = std::ranges::find_if(kLogOperators, [&](const auto& entry) {
+        return entry.second <= 2 ? in_.peek_word() == entry.first : in_.peek(entry.first);
+      });
+      if (found == std::end(kLogOperators) || found->second <= weakest) return left;
+      const auto [symbol, precedence] = *found;
+      in_.take(symbol);
+      std::string how = modifiers();
+      TranslatedPart right = expression(symbol == "^" ? precedence - 1 : precedence);
+      const bool is_scalar = left.is_scalar && right.is_scalar;
+      if (is_scalar && precedence == 3 && how.empty()) how = " bool";
+      // In LogQL, a division by zero is not infinite, so it never exceeds a threshold.
+      if (symbol == "/")
+        right.text = fmt::format(fmt::runtime(right.is_scalar ? "scalar(vector({}) != 0)" : "({} != 0)"), right.text);
+      left = {fmt::format("({} {}{} {})", left.text, symbol, how, right.text), is_scalar};
     }
   }
 
-  Logql range_function(std::string name) {
-    Logql node{.kind = Logql::Kind::kRange, .name = std::move(name)};
-    expect("(");
-    const bool nested = take("(");
-    node.pipeline = selector();
-    stages(node.pipeline);
-    if (nested) expect(")");
-    expect("[");
-    node.range = duration();
-    if (node.range == 0) refuse("the range must not be empty");
-    expect("]");
-    if (take_word("offset")) node.offset = duration();
-    stages(node.pipeline);
-    expect(")");
-    return node;
-  }
-
-  void grouping(Logql& node) {
-    const bool without = take_word("without");
-    if (!without && !take_word("by")) return;
-    node.without = without;
-    expect("(");
-    if (!peek(")")) node.grouping = label_names();
-    expect(")");
-  }
-
-  Logql aggregation(std::string name) {
-    Logql node{.kind = Logql::Kind::kAggregation, .name = std::move(name)};
-    grouping(node);
-    expect("(");
-    if (node.name.ends_with('k')) {
-      node.number = number();
-      expect(",");
-    }
-    node.operands.push_back(sum());
-    expect(")");
-    grouping(node);
-    return node;
-  }
-
-  Logql operand() {
-    count_node();
-    if (take("(")) {
-      Logql nested = sum();
-      expect(")");
-      return nested;
-    }
-    if (is_listed(kRangeFunctions, peek_word())) return range_function(word("a function"));
-    if (is_listed(kLogAggregations, peek_word())) return aggregation(word("a function"));
-    if (take_word("vector")) {
-      expect("(");
-      Logql node{.kind = Logql::Kind::kVector, .number = number()};
-      expect(")");
-      return node;
-    }
-    if (!peek("-") && !parse_log_number(peek_word())) {
-      refuse(peek_word().empty() ? "expected a selector such as {service_name=\"order\"}, or a function"
-                                 : fmt::format("'{}' is not a supported function", peek_word()));
-    }
-    return {.kind = Logql::Kind::kNumber, .number = number()};
-  }
-
-  Logql binary(std::string_view operators, Logql (LogqlParser::*next)()) {
-    Logql left = (this->*next)();
-    while (!at_end() && operators.contains(rest_[0])) {
-      Logql node{.kind = Logql::Kind::kBinary, .name = std::string(1, rest_[0])};
-      rest_.remove_prefix(1);
-      node.operands.push_back(std::move(left));
-      node.operands.push_back((this->*next)());
-      left = std::move(node);
-    }
-    return left;
-  }
-  Logql product() { return binary("*/", &LogqlParser::operand); }
-  Logql sum() { return binary("+-", &LogqlParser::product); }
-
-  const std::string_view text_;
-  std::string_view rest_;
-  std::size_t nodes_ = 0;
-  std::optional<Error> error_;
+  LogqlScanner in_;
+  Logql query_;
 };
 
 }  // namespace

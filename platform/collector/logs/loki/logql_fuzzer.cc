@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fuzzes LogQL, the json and logfmt stages, times and bulk responses. A query that parses is run on a small store, and
+// Fuzzes LogQL, its parsers and templates, times and bulk responses. A query that parses is run on a small store, and
 // must select the same lines with and without the indexes.
 #include <cstdint>
 #include <string_view>
@@ -28,8 +28,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   skerry::disk::MemoryDisk disk;
   const auto store = LogStore::open(disk, "logs", {}).value();
   store->append({line});
-  if (query->kind != Logql::Kind::kLogs) {
-    (void)evaluate_log_metrics(*store, *query, {line.time, kLogTicksPerSecond, 3}, 2);
+  if (query->expression) {
+    (void)evaluate_log_metrics(*store, *query, {line.time, kLogTicksPerSecond, 3});
     return 0;
   }
   LineLabels labels(line);

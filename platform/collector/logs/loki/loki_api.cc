@@ -52,15 +52,19 @@ struct LokiCall {
 Result<LogPipeline> loki_pipeline_of(const std::string& text) {
   Result<Logql> query = parse_logql(text.empty() ? "{}" : text);
   if (!query) return fail(std::move(query));
-  if (query->kind != Logql::Kind::kLogs)
-    return fail(Error::invalid_argument("expected a log query, got a metric query"));
+  if (query->expression) return fail(Error::invalid_argument("expected a log query, got a metric query"));
   return std::move(query->pipeline);
 }
 
 Task<std::string> loki_evaluate(LogSearcher* searcher, Logql query, LogSteps steps, bool instant) {
   co_return co_await searcher->run([&](const LogStore& store) -> Result<std::string> {
-    Result<LogSeries> series = evaluate_log_metrics(store, query, steps, searcher->max_series());
+    Result<std::vector<promql::Series>> series = evaluate_log_metrics(store, query, steps);
     if (!series) return fail(std::move(series));
+    if (series->size() > searcher->max_series()) {
+      return fail(Error::invalid_argument(
+          "the query has more than {} series; aggregate it with sum by (...), or raise telemetry.logs.max_query_series",
+          searcher->max_series()));
+    }
     return loki_metrics_json(*series, steps, instant);
   });
 }
@@ -80,6 +84,7 @@ Result<std::string> loki_select_lines(const LogStore& store, const LogPipeline& 
             fmt::format("the response ends after {} lines, because it has reached {} bytes; narrow the query",
                         streams.lines(), kMaxLokiStreamsBytes));
       }
+      if (steady_now() > query.deadline) return fail(log_query_timeout());
       streams.add(line);
     }
     paging.limit -= page->lines.size();
@@ -98,7 +103,7 @@ Task<std::string> loki_instant_query(LokiCall call) {
   const std::int64_t time = call.parameters.time("time", log_clock_now());
   co_await call.parameters.check();
   Logql query = co_await parse_logql(call.parameters.text("query"));
-  if (query.kind == Logql::Kind::kLogs) co_return Error::invalid_argument("a log query needs the query type 'range'");
+  if (!query.expression) co_return Error::invalid_argument("a log query needs the query type 'range'");
   co_return co_await loki_evaluate(call.searcher, std::move(query), {.start = time}, true);
 }
 
@@ -106,7 +111,7 @@ Task<std::string> loki_range_query(LokiCall call) {
   co_await call.read_range(kLokiDefaultRange);
   Logql query = co_await parse_logql(call.parameters.text("query"));
   const std::int64_t range = call.end - call.start;
-  if (query.kind != Logql::Kind::kLogs) {
+  if (query.expression) {
     const std::int64_t seconds = std::max<std::int64_t>(range / kLokiDefaultSteps / kLogTicksPerSecond, 1);
     const std::int64_t step = call.parameters.duration("step", seconds * kLogTicksPerSecond);
     if (step == 0 || static_cast<std::size_t>(range / step) > kMaxLogSteps) {
@@ -220,8 +225,8 @@ Task<std::string> loki_detected_fields(LokiCall call) {
   std::set<std::string> values;
   for (const LogLine& line : page.lines) {
     LineLabels labels(line);
-    labels.parse_json();
-    labels.parse_logfmt();
+    extract_json(labels);
+    extract_logfmt(labels);
     if (std::string value = labels.get(call.name); !value.empty() && values.size() < limit) values.insert(value);
   }
   JsonWriter json;

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include <algorithm>
+#include <array>
 
 #include "platform/collector/testing/log_lines.h"
 #include "skerry/async/runtime.h"
@@ -192,6 +193,98 @@ TEST_F(LokiApiTest, counts_lines_for_the_volume_bars_and_panels) {
   EXPECT_EQ(matrix(R"(avg without (level) (sum by (level) (count_over_time({}[1m]))))"), "{} 1=1 2=1.5");
 }
 
+TEST_F(LokiApiTest, compares_and_matches_series) {
+  const std::string levels = "sum by (level) (count_over_time({}[1m]))";
+  const std::string errors = R"(sum(count_over_time({level="error"}[1m])))";
+  const std::pair<std::string, std::string> cases[] = {
+      {levels + " > 1", R"({"level":"info"} 2=2)"},
+      {levels + " >= bool 1 + 1", R"({"level":"error"} 2=0{"level":"info"} 1=0 2=1)"},
+      {errors + " or vector(0)", "{} 0=0 1=0 2=1 3=0"},
+      {levels + " unless on () " + errors, R"({"level":"info"} 1=1)"},
+      {levels + " and ignoring (level) " + errors + " > 0", R"({"level":"error"} 2=1{"level":"info"} 2=2)"},
+      {levels + " / on () group_left sum(count_over_time({}[2m]))",
+       R"({"level":"error"} 2=0.25{"level":"info"} 1=1 2=0.5)"},
+      {"vector(1) / (" + errors + " or vector(0)) > 0", "{} 2=1"},
+      {errors + " * 2 ^ 3 ^ 2 % 500", "{} 2=12"},
+      {R"~(label_replace()~" + levels + R"~( > 1, "a", "$1\"", "level", "(.).*"))~",
+       R"({"a":"i\"","level":"info"} 2=2)"},
+      {R"(absent_over_time({service_name="user", level=~"info"}[1m]))", R"({"service_name":"user"} 0=1 1=1 3=1)"},
+  };
+  for (const auto& [query, expected] : cases) EXPECT_EQ(matrix(query), expected) << query;
+  const boost::json::value sorted =
+      get("query", "sort_desc(" + levels + ")", "&time=" + std::to_string(start_ + 120'000'000'000));
+  EXPECT_EQ(sorted.at_pointer("/data/result/0/metric/level"), "info");
+}
+
+TEST_F(LokiApiTest, computes_with_unwrapped_labels) {
+  store_->append({line("web", 30, "n=4 t=1s s=1KiB"), line("web", 10, "n=2 t=500ms s=1kB"), line("web", 20, "n=9"),
+                  line("web", 90, "n=x"), line("web", 100, "n=6"), line("web", 110, "none")});
+  const std::string lines = R"({service_name="web"} | logfmt | keep n | unwrap n | __error__="" [1m]))";
+  const std::pair<std::string, std::string> cases[] = {
+      {"sum_over_time(", "{} 1=15 2=6"},  {"avg_over_time(", "{} 1=5 2=6"},
+      {"min_over_time(", "{} 1=2 2=6"},   {"max_over_time(", "{} 1=9 2=6"},
+      {"first_over_time(", "{} 1=2 2=6"}, {"last_over_time(", "{} 1=4 2=6"},
+      {"rate(", "{} 1=0.25 2=0.1"},       {"quantile_over_time(0.75,", "{} 1=6.5 2=6"}};
+  for (const auto& [function, expected] : cases) EXPECT_EQ(matrix(function + lines), expected) << function;
+  EXPECT_EQ(matrix(R"(stddev_over_time({service_name="web"} | logfmt | unwrap duration(t) [1m]) by (level))"),
+            R"({"level":"info"} 1=0.25)");
+  EXPECT_EQ(matrix(R"(sum(sum_over_time({service_name="web"}[1m] offset 1m | logfmt | unwrap bytes(s))))"),
+            "{} 2=2024");
+  // An average of averages is not the average of the lines.
+  EXPECT_EQ(matrix(R"(avg(avg_over_time({service_name="web"} |= "t=" | logfmt | unwrap n [1m])))"), "{} 1=3");
+}
+
+TEST_F(LokiApiTest, parses_and_formats_lines) {
+  auto run = [this, count = 0](const std::string& message, const std::string& stages) mutable {
+    const std::string service = "s" + std::to_string(++count);
+    store_->append({line(service, 5, message, {{"user", "u1"}})});
+    const boost::json::value body = get("query_range", "{service_name=\"" + service + "\"} " + stages);
+    const boost::json::array& streams = body.at("data").at("result").as_array();
+    return streams.empty() ? "none" : std::string(streams[0].at_pointer("/values/0/1").as_string());
+  };
+  const std::array<std::string, 3> cases[] = {
+      {R"(10.0.0.1 - "GET /a" 200)",
+       R"(| pattern `<ip> <_> "<verb> <path>" <status>` | line_format "{{.status}} {{.path}} {{.ip}}")",
+       "200 /a 10.0.0.1"},
+      {"took 12 ms", R"(| regexp `(?P<n>\d+) (?P<user>\w+)` | line_format "{{.n}}{{.user_extracted}}")", "12ms"},
+      {R"({"a":{"b c":[1,{"d":2}]},"e":3,"f":4})",
+       R"(| json x=`a["b c"][1].d`, y="a", e | line_format "{{.x}}{{.y}}{{.e}}{{.f}}")", R"(2{"b c":[1,{"d":2}]}3)"},
+      {"a=1 b=2 c=3", R"(| logfmt --strict x="a", c | line_format "{{.x}}{{.b}}{{.c}}")", "13"},
+      {R"(a=1 b="2)", R"(| logfmt --strict | line_format "{{.a}}{{.b}}{{.__error__}}")", "1LogfmtParserErr"},
+      {"plain", R"(| json | __error__="")", "none"},
+      {R"({"log":"a=7"})", R"(| json | line_format "{{.log}}!" | logfmt |= "7!" | a="7!")", "a=7!"},
+      {"a=1", R"(| logfmt | label_format b=a, user="{{.user | upper}}" | user="U1" | line_format "{{.a}}/{{.b}}")",
+       "/1"},
+      {"a=1 b=2", R"(| logfmt | drop a="1", b="9", user | line_format "{{.a}}{{.b}}{{.user}}")", "2"},
+      {"a=1 b=2", R"(| keep user | logfmt | keep a="9", b, user | line_format "{{.a}}{{.b}}{{.user}}{{.level}}")",
+       "2u1"},
+      {"s=1.5KB", "| logfmt | s > 1KiB s <= 1500b", "s=1.5KB"},
+      {"s=1000", "| logfmt | s > 1KB", "none"},
+      {"\x1b[31mred\x1b[0m x", R"(| decolorize |> "red <_>" !> "<_>y")", "red x"},
+      {"故障 x", R"(| line_format `{{ __line__ | trunc 4 }}|{{ alignRight 3 .user }}|{{ .no | default "-" }}`)",
+       "故| u1|-"},
+      {"n=7", R"(| logfmt | line_format `{{ div (mul .n 3) 2 }} {{ divf .n 2 }}`)", "10 3.5"},
+      {"x", R"~(| line_format `{{ regexReplaceAll "u(.)" .user "${1}x" | replace "x" "$1" }}`)~", "1$1"},
+      {"x", R"(| line_format `{{ __timestamp__ | unixEpoch }}`)", std::to_string(start_ / fixtures::kLogSecond + 5)},
+      {"kept", R"(| line_format `{{ div 1 0 }}` | __error__="TemplateFormatErr")", "kept"},
+      {"kept", R"(| line_format `{{ repeat 99999999999 "ab" }}` | __error_details__=~".*longer than.*")", "kept"},
+      {"kept",
+       R"(| line_format `{{ range 9999 }}{{ $a := repeat 999999 "a" }}{{ end }}` | __error_details__=~".*steps")",
+       "kept"},
+  };
+  for (const auto& [message, stages, expected] : cases) EXPECT_EQ(run(message, stages), expected) << stages;
+}
+
+TEST_F(LokiApiTest, the_limit_on_series_applies_to_the_result) {
+  for (int n = 0; n < 600; ++n) store_->append({line("many", 5, "x", {{"id", std::to_string(n % 599)}})});
+  EXPECT_EQ(matrix(R"(topk(1, sum by (id) (count_over_time({service_name="many"}[1m]))))"), R"({"id":"0"} 1=2)");
+  const http::Response refused =
+      call("query_range",
+           R"(count(count_over_time({service_name="many"}[1m])) + count(rate({}[1m])) + count(bytes_rate({}[1m])))",
+           "&step=17ms");
+  EXPECT_TRUE(refused.body.bytes().contains("series exceed")) << refused.body.bytes().substr(0, 200);
+}
+
 TEST_F(LokiApiTest, the_number_of_series_is_a_setting) {
   LogSearcher narrow(*store_, 1);
   http::Routes routes;
@@ -213,8 +306,17 @@ TEST_F(LokiApiTest, explains_what_it_refuses) {
       {R"({a="b} )", "no closing quote"},
       {R"({} |~ "(")", "invalid regular expression"},
       {R"({} |~ "\d")", "use backticks"},
-      {R"({} | line_format "x")", "'line_format' is not supported"},
-      {R"(quantile_over_time(0.5, {}[1m]))", "'quantile_over_time' is not a supported function"},
+      {R"({} | line_format "{{ nope }}")", "function \"nope\" is not defined"},
+      {R"({} | pattern "<a><b>")", "text between two captures"},
+      {R"({} | regexp "a+")", "named group"},
+      {R"({} | json a="b[")", "expected a path"},
+      {R"({} | unwrap a)", "needs a range function"},
+      {R"(quantile_over_time(0.5, {}[1m]))", "needs | unwrap"},
+      {R"(count_over_time({} | unwrap a [1m]))", "does not take | unwrap"},
+      {R"(sum_over_time({} | unwrap user [1m]))", R"(cannot unwrap user="u1")"},
+      {R"(increase({}[1m]))", "'increase' is not a supported function"},
+      {R"(vector(1) or 1)", "parse error: "},
+      {R"(sum by (level) (rate({}[1m])) / on () sum by (user) (rate({}[1m])))", "match"},
       {R"(rate({}[$__auto]))", "expected a duration"},
       {std::string(5000, '('), "too complex"},
       {R"(rate({}[1m]))", "more than 500 series"},

@@ -4,16 +4,16 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <cmath>
 #include <map>
 
 #include "platform/collector/logs/log_time.h"
+#include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/json_writer.h"
 
 namespace skerry::platform::collector {
 namespace {
 
-void write_loki_labels(JsonWriter& json, const LokiLabels& labels) {
+void write_loki_labels(JsonWriter& json, const auto& labels) {
   json.begin_object();
   for (const auto& [name, value] : labels) json.key(name).value(value);
   json.end_object();
@@ -21,7 +21,7 @@ void write_loki_labels(JsonWriter& json, const LokiLabels& labels) {
 
 std::string loki_entry(const LogLine& line, const LineLabels& labels, bool categorized) {
   JsonWriter json;
-  json.begin_array().value(std::to_string(line.time)).value(line.message);
+  json.begin_array().value(std::to_string(line.time)).value(labels.message());
   if (categorized) {
     json.begin_object();
     for (const auto kind : {LineLabels::Kind::kMetadata, LineLabels::Kind::kParsed}) {
@@ -43,7 +43,7 @@ JsonWriter& begin_loki_data(JsonWriter& json, std::string_view warning = {}) {
 
 void write_loki_sample(JsonWriter& json, std::int64_t time, double value) {
   json.begin_array().raw(fmt::format("{}.{:03}", time / kLogTicksPerSecond, time % kLogTicksPerSecond / 1'000'000));
-  json.value(fmt::format("{}", value)).end_array();
+  json.value(promql::format_float(value)).end_array();
 }
 
 std::string_view detected_type(const std::set<std::string>& values) {
@@ -98,18 +98,16 @@ std::string LokiStreams::take_tail_json() {
   return std::move(json).text();
 }
 
-Result<std::string> loki_metrics_json(const LogSeries& series, const LogSteps& steps, bool instant) {
+Result<std::string> loki_metrics_json(const std::vector<promql::Series>& series, const LogSteps& steps, bool instant) {
   JsonWriter json;
   begin_loki_data(json).begin_object().key("resultType").value(instant ? "vector" : "matrix");
   json.key("result").begin_array();
-  for (const auto& [labels, values] : series) {
-    if (std::ranges::all_of(values, [](double value) { return std::isnan(value); })) continue;
+  for (const auto& [labels, samples] : series) {
     write_loki_labels(json.begin_object().key("metric"), labels);
     json.key(instant ? "value" : "values");
     if (!instant) json.begin_array();
-    for (std::size_t step = 0; step < values.size(); ++step) {
-      if (!std::isnan(values[step])) write_loki_sample(json, steps.at(step), values[step]);
-    }
+    for (const Sample& sample : samples)
+      write_loki_sample(json, steps.at(static_cast<std::size_t>(sample.time)), sample.value);
     if (!instant) json.end_array();
     json.end_object();
     if (json.size() > kMaxLokiMetricsBytes) {
@@ -154,8 +152,8 @@ std::string loki_detected_fields_json(const std::vector<LogLine>& lines, std::si
     LineLabels labels(line);
     add(labels.of_kind(LineLabels::Kind::kMetadata), "");
     const bool is_json = line.message.starts_with('{');
-    if (is_json) labels.parse_json();
-    if (!is_json) labels.parse_logfmt();
+    if (is_json) extract_json(labels);
+    if (!is_json) extract_logfmt(labels);
     add(labels.of_kind(LineLabels::Kind::kParsed), is_json ? "json" : "logfmt");
   }
   JsonWriter json;

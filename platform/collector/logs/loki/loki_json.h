@@ -48,7 +48,7 @@ class LokiStreams {
 };
 
 /// A vector if `instant`, otherwise a matrix. Fails with INVALID_ARGUMENT beyond kMaxLokiMetricsBytes.
-Result<std::string> loki_metrics_json(const LogSeries& series, const LogSteps& steps, bool instant);
+Result<std::string> loki_metrics_json(const std::vector<promql::Series>& series, const LogSteps& steps, bool instant);
 std::string loki_list_json(const std::set<std::string>& texts, std::string_view warning = {});
 std::string loki_series_json(const std::set<LokiLabels>& streams, std::string_view warning);
 /// Describes the structured metadata of the lines, and the labels that the json and logfmt stages would add.

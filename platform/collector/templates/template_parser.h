@@ -7,14 +7,15 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "platform/collector/alerts/templates/template_value.h"
+#include "platform/collector/templates/template_functions.h"
 #include "skerry/base/result.h"
 
-namespace skerry::platform::collector::alerts {
+namespace skerry::platform::collector {
 
 /// The nesting limit of blocks, parentheses and template calls.
 inline constexpr std::size_t kMaxTemplateDepth = 64;
@@ -53,10 +54,13 @@ struct TemplateNode {
 struct TemplateTree {
   std::vector<TemplateNode> nodes;
   std::map<std::string, std::vector<TemplateNode>> definitions;
+  /// The names of the templates that it calls.
+  std::set<std::string> calls;
 };
 
 /// `variables` are defined from the start, like `$`. Fails with INVALID_ARGUMENT, also for an unknown function or
 /// variable.
-Result<TemplateTree> parse_template(std::string_view text, std::vector<std::string> variables);
+Result<TemplateTree> parse_template(std::string_view text, const TemplateDialect& dialect,
+                                    std::vector<std::string> variables = {});
 
-}  // namespace skerry::platform::collector::alerts
+}  // namespace skerry::platform::collector

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/alerts/templates/template_parser.h"
+#include "platform/collector/templates/template_parser.h"
 
 #include <fmt/format.h>
 
@@ -9,13 +9,12 @@
 #include <optional>
 #include <utility>
 
-#include "platform/collector/alerts/templates/template_functions.h"
 #include "platform/collector/metrics/promql/literals.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
 
-namespace skerry::platform::collector::alerts {
+namespace skerry::platform::collector {
 namespace {
 
 constexpr std::string_view kTemplateBlanks = " \t\r\n";
@@ -23,8 +22,8 @@ constexpr std::string_view kTemplateBlanks = " \t\r\n";
 /// Recursive descent. An error empties the remaining input, which ends every loop.
 class TemplateParser {
  public:
-  TemplateParser(std::string_view text, std::vector<std::string> variables)
-      : rest_(text), variables_(std::move(variables)) {
+  TemplateParser(std::string_view text, const TemplateDialect& dialect, std::vector<std::string> variables)
+      : rest_(text), dialect_(dialect), variables_(std::move(variables)) {
     variables_.emplace_back("$");
   }
 
@@ -131,6 +130,7 @@ class TemplateParser {
     const bool defines = take_keyword("block");
     if (defines || take_keyword("template")) {
       node = {.kind = Kind::kCall, .text = read_name()};
+      tree_.calls.insert(node.text);
       if (!at_close()) node.pipeline = read_pipeline();
     } else if (const bool breaks = take_keyword("break"); breaks || take_keyword("continue")) {
       if (loops_ == 0) refuse("{{break}} and {{continue}} are allowed only in {{range}}");
@@ -263,7 +263,7 @@ class TemplateParser {
     if (word == "true" || word == "false") return {.constant = {word == "true"}};
     if (word == "nil") return {};
     if (word.empty()) refuse_next();
-    if (word != "and" && word != "or" && !is_template_function(word)) {
+    if (word != "and" && word != "or" && dialect_.find(word) == nullptr) {
       refuse(fmt::format("function \"{}\" is not defined", word));
     }
     return {.kind = TemplateOperand::Kind::kFunction, .name = std::move(word)};
@@ -319,6 +319,7 @@ class TemplateParser {
   }
 
   std::string_view rest_;
+  const TemplateDialect& dialect_;
   std::vector<std::string> variables_;
   TemplateTree tree_;
   std::size_t depth_ = 0;
@@ -328,8 +329,9 @@ class TemplateParser {
 
 }  // namespace
 
-Result<TemplateTree> parse_template(std::string_view text, std::vector<std::string> variables) {
-  return TemplateParser(text, std::move(variables)).parse();
+Result<TemplateTree> parse_template(std::string_view text, const TemplateDialect& dialect,
+                                    std::vector<std::string> variables) {
+  return TemplateParser(text, dialect, std::move(variables)).parse();
 }
 
-}  // namespace skerry::platform::collector::alerts
+}  // namespace skerry::platform::collector

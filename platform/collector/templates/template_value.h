@@ -3,6 +3,7 @@
 // The values that Go templates work with, and how Go's fmt package prints them.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -14,7 +15,15 @@
 
 #include "platform/collector/metrics/labels.h"
 
-namespace skerry::platform::collector::alerts {
+namespace skerry::platform::collector {
+
+struct TemplateTime {
+  /// Since 1970.
+  std::int64_t seconds = 0;
+  std::int64_t nanoseconds = 0;
+  /// The zone's offset from UTC, in seconds.
+  std::int64_t offset = 0;
+};
 
 /// Immutable and cheap to copy, unless it is a long string.
 struct TemplateValue {
@@ -24,7 +33,9 @@ struct TemplateValue {
   /// A missing field is an error.
   using Record = std::shared_ptr<const std::map<std::string, TemplateValue, std::less<>>>;
 
-  std::variant<std::monostate, bool, std::int64_t, double, std::string, Map, List, Record> data;
+  std::variant<std::monostate, bool, std::int64_t, double, std::string, Map, List, Record, TemplateTime,
+               std::chrono::nanoseconds>
+      data;
 
   template <class T>
   const T* as() const {
@@ -47,4 +58,4 @@ std::string value_text(const TemplateValue& value);
 /// Formats like fmt.Sprintf, including its markers for wrong arguments, such as "%!d(float64=1.5)".
 std::string go_sprintf(std::string_view format, std::span<const TemplateValue> arguments);
 
-}  // namespace skerry::platform::collector::alerts
+}  // namespace skerry::platform::collector

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/alerts/templates/template_value.h"
+#include "platform/collector/templates/template_value.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,10 +11,11 @@
 #include <optional>
 #include <utility>
 
+#include "platform/collector/templates/template_time.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/utf8.h"
 
-namespace skerry::platform::collector::alerts {
+namespace skerry::platform::collector {
 namespace {
 
 constexpr int kMaxVerbWidth = 1000;
@@ -123,6 +124,10 @@ std::string apply_verb(const Verb& verb, const TemplateValue& value) {
     text = integer_text(verb, *integer);
   } else if (const auto* string = value.as<std::string>()) {
     text = string_text(verb, *string);
+  } else if (const auto* time = value.as<TemplateTime>()) {
+    text = string_text(verb, go_time_text(*time));
+  } else if (const auto* duration = value.as<std::chrono::nanoseconds>()) {
+    text = string_text(verb, go_duration_text(*duration));
   } else if (const auto* flag = value.as<bool>()) {
     if (verb.letter == 'v' || verb.letter == 't') text = *flag ? "true" : "false";
   } else {
@@ -181,12 +186,13 @@ bool is_true(const TemplateValue& value) {
   if (const auto* text = value.as<std::string>()) return !text->empty();
   if (const auto* map = value.as<TemplateValue::Map>()) return !(*map)->empty();
   if (const auto* list = value.as<TemplateValue::List>()) return !(*list)->empty();
-  return value.as<TemplateValue::Record>() != nullptr;
+  if (const auto* duration = value.as<std::chrono::nanoseconds>()) return duration->count() != 0;
+  return value.as<std::monostate>() == nullptr;
 }
 
 std::string_view type_name(const TemplateValue& value) {
-  constexpr std::array<std::string_view, 8> kNames{"nil",  "bool",  "int", "float64", "string", "map[string]string",
-                                                   "list", "struct"};
+  constexpr std::array<std::string_view, 10> kNames{"nil",  "bool",   "int",  "float64", "string", "map[string]string",
+                                                    "list", "struct", "time", "duration"};
   return kNames[value.data.index()];
 }
 
@@ -218,4 +224,4 @@ std::string go_sprintf(std::string_view format, std::span<const TemplateValue> a
   return text + fmt::format("%!(EXTRA {})", fmt::join(extra, ", "));
 }
 
-}  // namespace skerry::platform::collector::alerts
+}  // namespace skerry::platform::collector

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/collector/alerts/templates/template_functions.h"
+#include "platform/collector/templates/template_functions.h"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <re2/re2.h>
 
@@ -13,28 +12,19 @@
 #include <utility>
 #include <vector>
 
-#include "platform/collector/alerts/alert.h"
 #include "platform/collector/metrics/promql/literals.h"
+#include "platform/collector/metrics/regex_groups.h"
+#include "platform/collector/templates/template_time.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/http/uri.h"
 
-namespace skerry::platform::collector::alerts {
+namespace skerry::platform::collector {
 namespace {
 
 using Returned = Result<TemplateValue>;
 
-/// Arguments whose types have been checked against the function's signature.
-struct Call {
-  std::span<const TemplateValue> arguments;
-  const TemplateEnvironment& environment;
-
-  const std::string& text(std::size_t index) const { return *arguments[index].as<std::string>(); }
-  double number(std::size_t index) const { return *arguments[index].as<double>(); }
-  const std::vector<TemplateValue>& list(std::size_t index) const {
-    return **arguments[index].as<TemplateValue::List>();
-  }
-};
+using Call = TemplateCall;
 
 Returned returned(std::string text) { return TemplateValue{std::move(text)}; }
 
@@ -73,42 +63,18 @@ std::string humanize_duration(double seconds) {
   return text + fmt::format("{}m {}s", whole / 60 % 60, whole % 60);
 }
 
-// Go's times and durations are 64 bits of nanoseconds.
-constexpr double kMaxGoSeconds = 9.2e9;
-
-std::string without_trailing_zeros(std::string decimal) {
-  decimal.resize(trim_end(decimal, "0").size());
-  if (decimal.ends_with('.')) decimal.pop_back();
-  return decimal;
-}
-
 Returned go_time(const Call& call) {
   const double seconds = call.number(0);
   if (!std::isfinite(seconds)) return returned(four_digits(seconds));
   if (std::abs(seconds) > kMaxGoSeconds) return fail(Error::invalid_argument("{} is out of range", seconds));
   const std::chrono::milliseconds time(static_cast<std::int64_t>(seconds * 1e9) / 1'000'000);
-  const auto whole = std::chrono::floor<std::chrono::seconds>(time);
-  const std::string text =
-      fmt::format("{:%Y-%m-%d %H:%M:%S}.{:03}", utc_calendar(whole.count()), (time - whole).count());
-  return returned(without_trailing_zeros(text) + " +0000 UTC");
+  return returned(go_time_text(template_time(time)));
 }
 
 Returned go_duration(const Call& call) {
   const double seconds = std::abs(call.number(0));
   if (!(seconds <= kMaxGoSeconds)) return fail(Error::invalid_argument("{} is out of range", call.number(0)));
-  const auto nanoseconds = static_cast<std::int64_t>(seconds * 1e9);
-  const auto decimal = [](std::int64_t count, std::int64_t unit, int digits) {
-    return without_trailing_zeros(fmt::format("{}.{:0{}}", count / unit, count % unit, digits));
-  };
-  if (nanoseconds == 0) return returned("0s");
-  std::string text = call.number(0) < 0 ? "-" : "";
-  if (nanoseconds < 1000) return returned(text + fmt::format("{}ns", nanoseconds));
-  if (nanoseconds < 1'000'000) return returned(text + decimal(nanoseconds, 1000, 3) + "µs");
-  if (nanoseconds < 1'000'000'000) return returned(text + decimal(nanoseconds, 1'000'000, 6) + "ms");
-  const std::int64_t minutes = nanoseconds / 60'000'000'000;
-  if (minutes >= 60) text += fmt::format("{}h", minutes / 60);
-  if (minutes > 0) text += fmt::format("{}m", minutes % 60);
-  return returned(text + decimal(nanoseconds % 60'000'000'000, 1'000'000'000, 9) + "s");
+  return returned(go_duration_text(std::chrono::nanoseconds(static_cast<std::int64_t>(call.number(0) * 1e9))));
 }
 
 Returned duration_seconds(const Call& call) {
@@ -130,57 +96,15 @@ Returned with_case(const Call& call, bool upper, bool initials_only = false) {
   return returned(std::move(text));
 }
 
-Result<std::unique_ptr<re2::RE2>> compile_pattern(const std::string& pattern) {
-  auto regex = std::make_unique<re2::RE2>(pattern, re2::RE2::Quiet);
+// A template that formats log lines uses the same few expressions for each of them.
+Result<std::shared_ptr<const re2::RE2>> compile_pattern(const std::string& pattern) {
+  constexpr std::size_t kMaxCachedPatterns = 4;
+  thread_local std::map<std::string, std::shared_ptr<const re2::RE2>> cached;
+  if (const auto found = cached.find(pattern); found != cached.end()) return found->second;
+  auto regex = std::make_shared<const re2::RE2>(pattern, re2::RE2::Quiet);
   if (!regex->ok()) return fail(Error::invalid_argument("invalid regular expression: {}", regex->error()));
-  return regex;
-}
-
-// Expands $1, ${1}, $name and $$.
-void append_replacement(std::string& out, std::string_view replacement, const re2::RE2& regex,
-                        std::span<const re2::StringPiece> groups) {
-  static const re2::RE2 kReference(R"(\$(?:(\$)|(\w+)|\{(\w+)\}))");
-  re2::StringPiece rest(replacement.data(), replacement.size());
-  while (!rest.empty() && out.size() <= kMaxTemplateOutputBytes) {
-    std::string dollar;
-    std::string name;
-    std::string braced;
-    if (rest[0] != '$' || !re2::RE2::Consume(&rest, kReference, &dollar, &name, &braced)) {
-      out += rest[0];
-      rest.remove_prefix(1);
-      continue;
-    }
-    out += dollar;
-    name += braced;
-    const auto named = regex.NamedCapturingGroups().find(name);
-    if (named != regex.NamedCapturingGroups().end()) name = std::to_string(named->second);
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      if (name == std::to_string(i)) out.append(groups[i].begin(), groups[i].end());
-    }
-  }
-}
-
-Returned replace_all(const Call& call) {
-  const auto regex = compile_pattern(call.text(0));
-  if (!regex) return fail(regex.error());
-  const std::string& text = call.text(2);
-  std::vector<re2::StringPiece> groups((*regex)->NumberOfCapturingGroups() + 1);
-  std::string out;
-  std::size_t copied = 0;
-  for (std::size_t from = 0; from <= text.size() && out.size() <= kMaxTemplateOutputBytes;) {
-    if (!(*regex)->Match(text, from, text.size(), re2::RE2::UNANCHORED, groups.data(),
-                         static_cast<int>(groups.size()))) {
-      break;
-    }
-    const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
-    const std::size_t end = begin + groups[0].size();
-    out.append(text, copied, begin - copied);
-    // An empty match directly after another match is not replaced.
-    if (end > copied || begin == 0) append_replacement(out, call.text(1), **regex, groups);
-    copied = end;
-    from = end > from ? end : from + std::max<std::size_t>(1, utf8_sequence_bytes(std::string_view(text).substr(from)));
-  }
-  return returned(out.append(text, copied));
+  if (cached.size() == kMaxCachedPatterns) cached.clear();
+  return cached[pattern] = std::move(regex);
 }
 
 Returned matches_pattern(const Call& call) {
@@ -210,14 +134,8 @@ Returned strip_domain(const Call& call) {
   return returned(host.substr(0, host.find('.')) + address.substr(host.size()));
 }
 
-std::string query_escaped(std::string_view text) {
-  std::string escaped = http::percent_encode(text);
-  re2::RE2::GlobalReplace(&escaped, "%20", "+");
-  return escaped;
-}
-
 Returned expression_link(const Call& call, int tab) {
-  return returned(fmt::format("/graph?g0.expr={}&g0.tab={}", query_escaped(call.text(0)), tab));
+  return returned(fmt::format("/graph?g0.expr={}&g0.tab={}", url_query_escaped(call.text(0)), tab));
 }
 
 Returned path_prefix(const Call& call) {
@@ -238,11 +156,7 @@ std::string printed(const Call& call, bool as_line = false) {
 
 Returned html_escaped(const Call& call) {
   std::string text;
-  for (const char byte : printed(call)) {
-    constexpr std::array<std::string_view, 5> kEntities{"&amp;", "&lt;", "&gt;", "&#34;", "&#39;"};
-    const std::size_t special = std::string_view("&<>\"'").find(byte);
-    text += special == std::string_view::npos ? std::string_view(&byte, 1) : kEntities[special];
-  }
+  append_html_escaped(text, printed(call));
   return returned(std::move(text));
 }
 
@@ -358,16 +272,9 @@ Returned compared(const Call& call, bool (*holds)(std::partial_ordering)) {
   return TemplateValue{false};
 }
 
-struct Function {
-  std::string_view name;
-  /// One letter per argument: s is a string, n a number or its text, l a list, and a anything. A final * allows more.
-  std::string_view signature;
-  Returned (*call)(const Call&);
-};
-
 using Order = std::partial_ordering;
 
-constexpr Function kFunctions[] = {
+constexpr TemplateFunction kFunctions[] = {
     {"not", "a", [](const Call& call) -> Returned { return TemplateValue{!is_true(call.arguments[0])}; }},
     {"eq", "aa*", [](const Call& call) { return compared(call, [](Order order) { return order == 0; }); }},
     {"ne", "aa", [](const Call& call) { return compared(call, [](Order order) { return order != 0; }); }},
@@ -382,8 +289,8 @@ constexpr Function kFunctions[] = {
     {"println", "*", [](const Call& call) { return returned(printed(call, true)); }},
     {"printf", "s*", [](const Call& call) { return returned(go_sprintf(call.text(0), call.arguments.subspan(1))); }},
     {"html", "*", html_escaped},
-    {"urlquery", "*", [](const Call& call) { return returned(query_escaped(printed(call))); }},
-    {"urlQueryEscape", "s", [](const Call& call) { return returned(query_escaped(call.text(0))); }},
+    {"urlquery", "*", [](const Call& call) { return returned(url_query_escaped(printed(call))); }},
+    {"urlQueryEscape", "s", [](const Call& call) { return returned(url_query_escaped(call.text(0))); }},
     {"query", "s", run_query},
     {"first", "l", first_sample},
     {"label", "sa", [](const Call& call) { return sample_label(call.arguments[1], call.text(0)); }},
@@ -391,7 +298,8 @@ constexpr Function kFunctions[] = {
     {"strvalue", "a", [](const Call& call) { return sample_label(call.arguments[0], "__value__"); }},
     {"sortByLabel", "sl", sort_by_label},
     {"args", "*", named_arguments},
-    {"reReplaceAll", "sss", replace_all},
+    {"reReplaceAll", "sss",
+     [](const Call& call) { return replace_matches(call.text(0), call.text(2), call.text(1), call.max_bytes); }},
     {"match", "ss", matches_pattern},
     {"safeHtml", "s", [](const Call& call) { return returned(call.text(0)); }},
     {"title", "s", [](const Call& call) { return with_case(call, true, true); }},
@@ -419,26 +327,72 @@ constexpr Function kFunctions[] = {
 Result<> conform(TemplateValue& argument, char letter) {
   if (letter == 'n') {
     if (const auto* integer = argument.as<std::int64_t>()) argument.data = static_cast<double>(*integer);
+    if (const auto* duration = argument.as<std::chrono::nanoseconds>())
+      argument.data = std::chrono::duration<double>(*duration).count();
     if (const auto* text = argument.as<std::string>()) {
       const std::optional<double> number = promql::parse_float(*text);
       if (!number) return fail(Error::invalid_argument("expected a number, got \"{}\"", *text));
       argument.data = *number;
     }
   }
-  const std::string_view wanted = letter == 'n' ? "float64" : letter == 's' ? "string" : "list";
+  const std::string_view wanted = letter == 'n'   ? "float64"
+                                  : letter == 's' ? "string"
+                                  : letter == 't' ? "time"
+                                                  : "list";
   if (letter == 'a' || type_name(argument) == wanted) return {};
   return fail(Error::invalid_argument("expected {}, got {}", wanted, type_name(argument)));
 }
 
 }  // namespace
 
-bool is_template_function(std::string_view name) {
-  return std::ranges::find(kFunctions, name, &Function::name) != std::end(kFunctions);
+Returned replace_matches(const std::string& pattern, const std::string& text, std::string_view replacement,
+                         std::size_t max_bytes) {
+  const auto regex = compile_pattern(pattern);
+  if (!regex) return fail(regex.error());
+  std::vector<re2::StringPiece> groups((*regex)->NumberOfCapturingGroups() + 1);
+  std::string out;
+  std::size_t copied = 0;
+  for (std::size_t from = 0; from <= text.size() && out.size() <= max_bytes;) {
+    if (!(*regex)->Match(text, from, text.size(), re2::RE2::UNANCHORED, groups.data(),
+                         static_cast<int>(groups.size()))) {
+      break;
+    }
+    const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
+    const std::size_t end = begin + groups[0].size();
+    out.append(text, copied, begin - copied);
+    // An empty match directly after another match is not replaced.
+    if (end > copied || begin == 0) out += expand_groups(replacement, **regex, groups, max_bytes);
+    copied = end;
+    from = end > from ? end : from + std::max<std::size_t>(1, utf8_sequence_bytes(std::string_view(text).substr(from)));
+  }
+  return returned(out.append(text, copied));
 }
 
-Result<TemplateValue> call_template_function(std::string_view name, std::span<const TemplateValue> arguments,
-                                             const TemplateEnvironment& environment) {
-  const Function& function = *std::ranges::find(kFunctions, name, &Function::name);
+std::string url_query_escaped(std::string_view text) {
+  std::string escaped = http::percent_encode(text);
+  re2::RE2::GlobalReplace(&escaped, "%20", "+");
+  return escaped;
+}
+
+void append_html_escaped(std::string& out, std::string_view text) {
+  for (const char byte : text) {
+    constexpr std::array<std::string_view, 5> kEntities{"&amp;", "&lt;", "&gt;", "&#34;", "&#39;"};
+    const std::size_t special = std::string_view("&<>\"'").find(byte);
+    out += special == std::string_view::npos ? std::string_view(&byte, 1) : kEntities[special];
+  }
+}
+
+const TemplateFunction* TemplateDialect::find(std::string_view name) const {
+  for (const std::span<const TemplateFunction> table : {functions, std::span<const TemplateFunction>(kFunctions)}) {
+    if (const auto found = std::ranges::find(table, name, &TemplateFunction::name); found != table.end())
+      return &*found;
+  }
+  return nullptr;
+}
+
+Result<TemplateValue> TemplateDialect::call(std::string_view name, std::span<const TemplateValue> arguments,
+                                            const TemplateEnvironment& environment) const {
+  const TemplateFunction& function = *find(name);
   const bool variadic = function.signature.ends_with('*');
   const std::size_t fixed = function.signature.size() - (variadic ? 1 : 0);
   if (arguments.size() < fixed || (arguments.size() > fixed && !variadic)) {
@@ -449,11 +403,11 @@ Result<TemplateValue> call_template_function(std::string_view name, std::span<co
   for (std::size_t i = 0; i < fixed; ++i) {
     if (Result<> valid = conform(checked[i], function.signature[i]); !valid) return fail(std::move(valid));
   }
-  Returned result = function.call({checked, environment});
-  if (result && result->as<std::string>() != nullptr && result->as<std::string>()->size() > kMaxTemplateOutputBytes) {
-    return fail(Error::resource_exhausted("the result is longer than {} bytes", kMaxTemplateOutputBytes));
+  Returned result = function.call({checked, environment, max_bytes});
+  if (result && result->as<std::string>() != nullptr && result->as<std::string>()->size() > max_bytes) {
+    return fail(Error::resource_exhausted("the result is longer than {} bytes", max_bytes));
   }
   return result;
 }
 
-}  // namespace skerry::platform::collector::alerts
+}  // namespace skerry::platform::collector
