@@ -186,6 +186,7 @@ class Expansion {
       value = field_of(value, field, given);
     }
     if (const auto* text = value.as<std::string>()) steps_ += text->size() / 1024;
+    if (const auto* map = value.as<TemplateValue::Map>()) steps_ += (*map)->size() + (*map)->memory_bytes() / 1024;
     return value;
   }
 

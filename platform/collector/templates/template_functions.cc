@@ -15,6 +15,7 @@
 #include "platform/collector/metrics/promql/literals.h"
 #include "platform/collector/metrics/regex_groups.h"
 #include "platform/collector/templates/template_time.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/http/uri.h"
@@ -28,7 +29,9 @@ using Call = TemplateCall;
 
 Returned returned(std::string text) { return TemplateValue{std::move(text)}; }
 
-std::string four_digits(double number) { return go_sprintf("%.4g", std::array{TemplateValue{number}}); }
+std::string four_digits(double number) {
+  return go_sprintf("%.4g", std::array{TemplateValue{number}}, kMaxTemplateOutputBytes);
+}
 
 std::string scaled(double number, double base, std::span<const std::string_view> prefixes, bool down) {
   std::string_view prefix;
@@ -146,7 +149,7 @@ Returned path_prefix(const Call& call) {
 // Like fmt.Sprint, which puts a space between operands if neither is a string, or fmt.Sprintln.
 std::string printed(const Call& call, bool as_line = false) {
   std::string text;
-  for (std::size_t i = 0; i < call.arguments.size(); ++i) {
+  for (std::size_t i = 0; i < call.arguments.size() && text.size() <= call.max_bytes; ++i) {
     const auto is_string = [&](std::size_t index) { return call.arguments[index].as<std::string>() != nullptr; };
     if (i > 0 && (as_line || (!is_string(i) && !is_string(i - 1)))) text += ' ';
     text += value_text(call.arguments[i]);
@@ -287,7 +290,8 @@ constexpr TemplateFunction kFunctions[] = {
     {"slice", "a*", slice_of},
     {"print", "*", [](const Call& call) { return returned(printed(call)); }},
     {"println", "*", [](const Call& call) { return returned(printed(call, true)); }},
-    {"printf", "s*", [](const Call& call) { return returned(go_sprintf(call.text(0), call.arguments.subspan(1))); }},
+    {"printf", "s*",
+     [](const Call& call) { return returned(go_sprintf(call.text(0), call.arguments.subspan(1), call.max_bytes)); }},
     {"html", "*", html_escaped},
     {"urlquery", "*", [](const Call& call) { return returned(url_query_escaped(printed(call))); }},
     {"urlQueryEscape", "s", [](const Call& call) { return returned(url_query_escaped(call.text(0))); }},
@@ -299,7 +303,7 @@ constexpr TemplateFunction kFunctions[] = {
     {"sortByLabel", "sl", sort_by_label},
     {"args", "*", named_arguments},
     {"reReplaceAll", "sss",
-     [](const Call& call) { return replace_matches(call.text(0), call.text(2), call.text(1), call.max_bytes); }},
+     [](const Call& call) { return replace_matches(call.text(0), call.text(2), call.text(1), call); }},
     {"match", "ss", matches_pattern},
     {"safeHtml", "s", [](const Call& call) { return returned(call.text(0)); }},
     {"title", "s", [](const Call& call) { return with_case(call, true, true); }},
@@ -346,13 +350,14 @@ Result<> conform(TemplateValue& argument, char letter) {
 }  // namespace
 
 Returned replace_matches(const std::string& pattern, const std::string& text, std::string_view replacement,
-                         std::size_t max_bytes) {
+                         const Call& call) {
   const auto regex = compile_pattern(pattern);
   if (!regex) return fail(regex.error());
   std::vector<re2::StringPiece> groups((*regex)->NumberOfCapturingGroups() + 1);
   std::string out;
   std::size_t copied = 0;
-  for (std::size_t from = 0; from <= text.size() && out.size() <= max_bytes;) {
+  for (std::size_t from = 0; from <= text.size() && out.size() <= call.max_bytes;) {
+    if (steady_now() > call.environment.deadline) return fail(Error::deadline_exceeded("it takes too long"));
     if (!(*regex)->Match(text, from, text.size(), re2::RE2::UNANCHORED, groups.data(),
                          static_cast<int>(groups.size()))) {
       break;
@@ -361,7 +366,7 @@ Returned replace_matches(const std::string& pattern, const std::string& text, st
     const std::size_t end = begin + groups[0].size();
     out.append(text, copied, begin - copied);
     // An empty match directly after another match is not replaced.
-    if (end > copied || begin == 0) out += expand_groups(replacement, **regex, groups, max_bytes);
+    if (end > copied || begin == 0) out += expand_groups(replacement, **regex, groups, call.max_bytes);
     copied = end;
     from = end > from ? end : from + std::max<std::size_t>(1, utf8_sequence_bytes(std::string_view(text).substr(from)));
   }

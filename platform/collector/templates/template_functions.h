@@ -4,6 +4,7 @@
 // its own.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <optional>
@@ -30,6 +31,8 @@ struct TemplateEnvironment {
   /// The log line that is being formatted, and its time.
   std::string_view line = {};
   TemplateTime line_time = {};
+  /// For replacing the matches of a regular expression, whose time the steps do not bound.
+  std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
 };
 
 struct TemplateDialect;
@@ -64,7 +67,7 @@ struct TemplateDialect {
                                                       std::span<const TemplateValue> arguments) = nullptr;
   /// The size limit of the output, and of every string on the way to it.
   std::size_t max_bytes = kMaxTemplateOutputBytes;
-  /// Each action, operand and loop iteration is a step, and so is each KiB of a string that is passed on.
+  /// Each action, operand and loop iteration is a step, and so is each KiB and each label that is passed on.
   std::size_t max_steps = kMaxTemplateSteps;
   /// Whether a longer output is cut instead of being an error.
   bool cuts_output = false;
@@ -76,9 +79,9 @@ struct TemplateDialect {
                              const TemplateEnvironment& environment) const;
 };
 
-/// Like Go's Regexp.ReplaceAllString. Stops once the result is longer than `max_bytes`.
+/// Like Go's Regexp.ReplaceAllString. Keeps to the limits of the call.
 Result<TemplateValue> replace_matches(const std::string& pattern, const std::string& text, std::string_view replacement,
-                                      std::size_t max_bytes);
+                                      const TemplateCall& call);
 std::string url_query_escaped(std::string_view text);
 void append_html_escaped(std::string& out, std::string_view text);
 

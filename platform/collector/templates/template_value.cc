@@ -198,9 +198,10 @@ std::string_view type_name(const TemplateValue& value) {
 
 std::string value_text(const TemplateValue& value) { return apply_verb({}, value); }
 
-std::string go_sprintf(std::string_view format, std::span<const TemplateValue> arguments) {
+std::string go_sprintf(std::string_view format, std::span<const TemplateValue> arguments, std::size_t max_bytes) {
   std::string text;
   for (std::size_t percent = format.find('%'); percent != std::string_view::npos; percent = format.find('%')) {
+    if (text.size() > max_bytes) return text;
     text += format.substr(0, percent);
     format.remove_prefix(percent + 1);
     const std::optional<Verb> verb = take_verb(format);
@@ -217,11 +218,10 @@ std::string go_sprintf(std::string_view format, std::span<const TemplateValue> a
   }
   text += format;
   if (arguments.empty()) return text;
-  std::vector<std::string> extra;
-  for (const TemplateValue& unused : arguments) {
-    extra.push_back(fmt::format("{}={}", type_name(unused), value_text(unused)));
+  for (std::size_t i = 0; i < arguments.size() && text.size() <= max_bytes; ++i) {
+    text += fmt::format("{}{}={}", i == 0 ? "%!(EXTRA " : ", ", type_name(arguments[i]), value_text(arguments[i]));
   }
-  return text + fmt::format("%!(EXTRA {})", fmt::join(extra, ", "));
+  return text + ")";
 }
 
 }  // namespace skerry::platform::collector

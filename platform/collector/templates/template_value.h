@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -55,7 +56,8 @@ bool is_true(const TemplateValue& value);
 std::string_view type_name(const TemplateValue& value);
 /// Formats like %v.
 std::string value_text(const TemplateValue& value);
-/// Formats like fmt.Sprintf, including its markers for wrong arguments, such as "%!d(float64=1.5)".
-std::string go_sprintf(std::string_view format, std::span<const TemplateValue> arguments);
+/// Formats like fmt.Sprintf, including its markers for wrong arguments, such as "%!d(float64=1.5)". Stops
+/// once the result is longer than `max_bytes`.
+std::string go_sprintf(std::string_view format, std::span<const TemplateValue> arguments, std::size_t max_bytes);
 
 }  // namespace skerry::platform::collector

@@ -147,7 +147,7 @@ struct WordingReader {
   void add(const std::string& receiver, std::string_view kind, std::string_view title_key,
            const std::vector<Settings>& entries) {
     for (std::size_t i = 0; i < entries.size(); ++i) {
-      const auto read = [&](std::string_view key, std::string text) -> std::optional<MessageTemplate> {
+      const auto read = [&](std::string_view key, const std::string& text) -> std::optional<MessageTemplate> {
         // As in Alertmanager, a file can replace the default of all receivers.
         const std::string usual = fmt::format("{}.default.{}", kind, key);
         if (text.empty() && !library->definitions.contains(usual)) return std::nullopt;

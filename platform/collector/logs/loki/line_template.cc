@@ -11,6 +11,7 @@
 #include "platform/collector/logs/log_time.h"
 #include "platform/collector/templates/template_expansion.h"
 #include "platform/collector/templates/template_time.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
@@ -106,6 +107,7 @@ Returned aligned(const Call& call, bool to_left) {
 
 Returned repeated(const Call& call) {
   std::string all;
+  if (call.text(1).empty()) return text(all);
   for (std::size_t left = length_of(call, 0); left > 0 && all.size() <= call.max_bytes; --left) all += call.text(1);
   return text(all);
 }
@@ -113,7 +115,7 @@ Returned repeated(const Call& call) {
 Returned replaced_literally(const Call& call, const std::string& pattern, const std::string& subject,
                             std::string replacement) {
   RE2::GlobalReplace(&replacement, "\\$", "$$");
-  return replace_matches(pattern, subject, replacement, call.max_bytes);
+  return replace_matches(pattern, subject, replacement, call);
 }
 
 Returned without_affix(const Call& call, bool is_prefix) {
@@ -177,7 +179,7 @@ constexpr TemplateFunction kFunctions[] = {
        return replaced_literally(call, RE2::QuoteMeta(call.text(0)), call.text(2), call.text(1));
      }},
     {"regexReplaceAll", "sss",
-     [](const Call& call) { return replace_matches(call.text(0), call.text(1), call.text(2), call.max_bytes); }},
+     [](const Call& call) { return replace_matches(call.text(0), call.text(1), call.text(2), call); }},
     {"regexReplaceAllLiteral", "sss",
      [](const Call& call) { return replaced_literally(call, call.text(0), call.text(1), call.text(2)); }},
     {"b64enc", "s", [](const Call& call) { return text(base64_encode(call.text(0))); }},
@@ -225,7 +227,9 @@ Result<std::string> LineTemplate::expand(const LogLine& line, const LineLabels& 
   std::vector<Label> sorted;
   for (auto& [name, value] : all) sorted.push_back({name, std::move(value)});
   return expand_template(*tree_, line_functions::kDialect, {map_value(Labels(std::move(sorted)))},
-                         {.line = labels.message(), .line_time = template_time(std::chrono::nanoseconds(line.time))});
+                         {.line = labels.message(),
+                          .line_time = template_time(std::chrono::nanoseconds(line.time)),
+                          .deadline = steady_now() + kMaxLineTemplateTime});
 }
 
 }  // namespace skerry::platform::collector

@@ -3,6 +3,7 @@
 // LineTemplate is the Go template of a line_format or label_format stage, with Loki's functions.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -18,6 +19,7 @@ struct TemplateTree;
 /// Twice the longest line that can be stored.
 inline constexpr std::size_t kMaxFormattedLineBytes = 2 * 1024 * 1024;
 inline constexpr std::size_t kMaxLineTemplateSteps = 10'000;
+inline constexpr std::chrono::seconds kMaxLineTemplateTime{10};
 
 /// Immutable, thread-safe and cheap to copy.
 class LineTemplate {

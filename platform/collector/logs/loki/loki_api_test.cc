@@ -271,6 +271,9 @@ TEST_F(LokiApiTest, parses_and_formats_lines) {
       {"kept",
        R"(| line_format `{{ range 9999 }}{{ $a := repeat 999999 "a" }}{{ end }}` | __error_details__=~".*steps")",
        "kept"},
+      {"a=" + std::string(200'000, 'x'),
+       R"(| logfmt | line_format `{{range 99}}{{$a := args $}}{{end}}` | line_format "{{.__error_details__}}")",
+       "more than 10000 steps"},
   };
   for (const auto& [message, stages, expected] : cases) EXPECT_EQ(run(message, stages), expected) << stages;
 }
