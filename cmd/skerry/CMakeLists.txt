@@ -31,6 +31,7 @@ target_link_libraries(skerry PRIVATE skerry::cmd skerry::cmd_ctl skerry::cmd_new
 if(NOT SKERRY_SANITIZE)
   # Requests are often freed on another thread than the one that allocated them, so a registry write costs a third more
   # CPU with the C library's allocator. Sanitizers bring their own allocator.
-  target_link_libraries(skerry PRIVATE PkgConfig::jemalloc)
+  # skerry::profile comes first, so that heap profiles also see operator new if jemalloc is a static library.
+  target_link_libraries(skerry PRIVATE skerry::profile PkgConfig::jemalloc)
 endif()
 skerry_use_pch(skerry)

@@ -11,8 +11,9 @@ skerry_library(async
     internal/biased_lock.cc internal/worker_steps.cc internal/blocking_pool.cc diagnostics/code_place.cc condition.cc
     context.cc crash_report.cc internal/frame_memory.cc internal/inspection.cc leak_check.cc internal/live_view.cc
     once.cc panic.cc diagnostics/panic_origin.cc internal/reactor.cc internal/ready_wait.cc runtime.cc rw_lock.cc
-    internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc diagnostics/symbol_name.cc sync.cc
-    task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc ${debug_sources}
+    internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc internal/symbol_name.cc sync.cc
+    task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
+    ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
@@ -20,7 +21,7 @@ skerry_library(async
         once_test.cc parallel_map_test.cc race_test.cc recover_test.cc runtime_test.cc rw_lock_test.cc scope_all_test.cc
         scope_test.cc select_queue_test.cc select_test.cc select_wait_test.cc signals_test.cc single_flight_test.cc
         sleep_test.cc sync_test.cc task_info_test.cc task_test.cc ticker_test.cc timeout_test.cc wait_group_test.cc
-        with_test.cc diagnostics/symbol_name_test.cc diagnostics/watchdog_test.cc internal/biased_lock_test.cc
+        with_test.cc internal/symbol_name_test.cc diagnostics/watchdog_test.cc internal/biased_lock_test.cc
         internal/cancel_test.cc internal/recycled_test.cc internal/timer_wheel_test.cc testing/channel_history_test.cc
         testing/channel_model_test.cc testing/channel_programs_test.cc testing/channel_stress_test.cc
         catching_test.cc)

@@ -12,6 +12,7 @@
 #include "skerry/http/media_type.h"
 #include "skerry/process/reports/call_report.h"
 #include "skerry/process/reports/task_report.h"
+#include "skerry/profile/internal/profile_routes.h"
 
 namespace skerry {
 
@@ -87,7 +88,10 @@ void add_health_routes(http::Routes& routes, telemetry::Telemetry& telemetry, co
   });
 }
 
-void add_debug_routes(http::Routes& routes) { add_if_free(routes, "/debug/tasks", list_tasks); }
+void add_debug_routes(http::Routes& routes) {
+  add_if_free(routes, "/debug/tasks", list_tasks);
+  profile::add_profile_routes(routes);
+}
 
 void add_call_route(http::Routes& routes, std::shared_ptr<const grpc::Dispatcher> dispatcher,
                     std::vector<std::weak_ptr<grpc::Channel>> channels) {

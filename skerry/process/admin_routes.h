@@ -24,8 +24,8 @@ inline constexpr std::size_t kMaxListedTasks = 10'000;
 /// routes.
 void add_health_routes(http::Routes& routes, telemetry::Telemetry& telemetry, const Readiness& readiness);
 
-/// Adds /debug/tasks, which returns JSON, or text with ?format=text or `Accept: text/plain`. Exposes process internals,
-/// so serve it on the admin port only.
+/// Adds /debug/tasks, which returns JSON, or text with ?format=text or `Accept: text/plain`, and the profiles under
+/// /debug/pprof/. Exposes process internals, so serve them on the admin port only.
 void add_debug_routes(http::Routes& routes);
 
 /// Adds /debug/grpc, a JSON counterpart of gRPC's channelz: call counts per method for the server and for each channel,

@@ -8,7 +8,7 @@ from collections.abc import Collection, Iterator
 from tree import Problem, Tree
 
 STACK = ["base", "disk", "async", "telemetry", "resilience", "net", "http", "grpc"]
-CLIENTS = ["otlp", "etcd", "nacos", "kafka", "amqp", "sql", "redis", "auth"]
+CLIENTS = ["otlp", "etcd", "nacos", "kafka", "amqp", "sql", "redis", "auth", "profile"]
 MIDDLE = ["discovery", "config", "events", "cache", "idempotency"]
 
 

@@ -9,5 +9,6 @@ target_link_libraries(shop_order PUBLIC skerry::auth skerry::queue skerry::saga)
 target_link_libraries(shop-order PRIVATE skerry::service_queue)
 if(NOT SKERRY_SANITIZE)
   # SQLite allocates and frees a large block in every transaction, which defeats the C library's caches of small ones.
-  target_link_libraries(shop-order PRIVATE PkgConfig::jemalloc)
+  # skerry::profile comes first, so that heap profiles also see operator new if jemalloc is a static library.
+  target_link_libraries(shop-order PRIVATE skerry::profile PkgConfig::jemalloc)
 endif()

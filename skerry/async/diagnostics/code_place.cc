@@ -15,7 +15,7 @@
 
 #include "skerry/async/diagnostics/libbacktrace.h"
 #include "skerry/async/diagnostics/signal_writer.h"
-#include "skerry/async/diagnostics/symbol_name.h"
+#include "skerry/async/internal/symbol_name.h"
 
 namespace skerry::internal {
 namespace {

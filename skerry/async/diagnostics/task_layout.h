@@ -4,7 +4,10 @@
 // program, in this order, because a release build has no debug information for types.
 #pragma once
 
+#include <array>
+#include <bit>
 #include <cstddef>
+#include <cstdint>
 
 #include "skerry/async/internal/fiber.h"
 #include "skerry/async/internal/request_label.h"
@@ -33,6 +36,15 @@ struct TaskLayout {
   std::size_t parent = offsetof(Continuation, parent);
   std::size_t trace_id = kTraceIdOffset;
   std::size_t label_kind = static_cast<std::size_t>(ValueKind::kRequestLabel);
+
+  // For profiles.
+  static constexpr std::size_t kValues = offsetof(Fiber, values);
+  static constexpr std::size_t kWaitingFrame = offsetof(Fiber, frame_);
+  /// The compiler may inline resume(). A pointer to a member function starts with the address of its code.
+  static bool is_step_function(std::uintptr_t function) {
+    return function == reinterpret_cast<std::uintptr_t>(&Fiber::run_step) ||
+           function == std::bit_cast<std::array<std::uintptr_t, 2>>(&Fiber::resume)[0];
+  }
 };
 #pragma GCC diagnostic pop
 

@@ -10,6 +10,7 @@
 
 #include "skerry/async/context.h"
 #include "skerry/async/crash_report.h"
+#include "skerry/async/internal/running_task.h"
 #include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
 
@@ -138,7 +139,9 @@ void BlockingPool::execute(BlockingJob& job, std::unique_lock<std::mutex>& lock)
   {
     // The call inherits the waiting task's trace and baggage.
     const BorrowedValues values(fiber->values);
+    blocking_call_of_thread = {&fiber->values, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0))};
     job.execute();
+    blocking_call_of_thread = {};
   }
   lock.lock();
   --busy_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/async/diagnostics/symbol_name.h"
+#include "skerry/async/internal/symbol_name.h"
 
 #include <gtest/gtest.h>
 

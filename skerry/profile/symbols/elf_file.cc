@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/profile/symbols/elf_file.h"
+
+#include <elf.h>
+
+#include <algorithm>
+
+#include "skerry/profile/internal/byte_reader.h"
+
+namespace skerry::profile {
+
+ElfFile::ElfFile(std::string_view bytes) {
+  const auto head = ByteReader(bytes).read<Elf64_Ehdr>();
+  if (!bytes.starts_with(ELFMAG) || head.e_ident[EI_CLASS] != ELFCLASS64) return;
+  const auto header_of = [&](std::uint64_t index) {
+    return ByteReader(bytes, head.e_shoff + (index * sizeof(Elf64_Shdr))).read<Elf64_Shdr>();
+  };
+  const auto bytes_of = [&](const Elf64_Shdr& header) {
+    const bool is_readable = header.sh_type != SHT_NOBITS && (header.sh_flags & SHF_COMPRESSED) == 0;
+    return ByteReader(bytes, header.sh_offset).take(is_readable ? header.sh_size : 0);
+  };
+  const std::string_view names = bytes_of(header_of(head.e_shstrndx));
+  for (std::uint64_t i = 0; i < head.e_shnum; ++i) {
+    const Elf64_Shdr header = header_of(i);
+    sections_.push_back({ByteReader(names, header.sh_name).text(), bytes_of(header)});
+  }
+}
+
+std::string_view ElfFile::section(std::string_view name) const {
+  const auto found = std::ranges::find(sections_, name, &Section::name);
+  return found != sections_.end() ? found->bytes : std::string_view();
+}
+
+std::vector<std::string_view> ElfFile::symbols_at(std::span<const std::uint64_t> addresses) const {
+  std::vector<std::string_view> found(addresses.size());
+  const bool is_stripped = section(".symtab").empty();
+  const std::string_view names = section(is_stripped ? ".dynstr" : ".strtab");
+  for (ByteReader in(section(is_stripped ? ".dynsym" : ".symtab")); !in.empty();) {
+    const auto symbol = in.read<Elf64_Sym>();
+    if (ELF64_ST_TYPE(symbol.st_info) != STT_FUNC || symbol.st_shndx == SHN_UNDEF) continue;
+    auto i = static_cast<std::size_t>(std::ranges::lower_bound(addresses, symbol.st_value) - addresses.begin());
+    for (; i < addresses.size() && addresses[i] - symbol.st_value < symbol.st_size; ++i) {
+      // Of aliases such as `free` and `__libc_free`, the shortest is the familiar one.
+      const std::string_view name = ByteReader(names, symbol.st_name).text();
+      if (found[i].empty() || name.size() < found[i].size()) found[i] = name;
+    }
+  }
+  return found;
+}
+
+}  // namespace skerry::profile

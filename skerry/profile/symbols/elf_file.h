@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// ElfFile finds the sections and function symbols in the bytes of a 64-bit ELF file. It accepts arbitrary bytes.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+#include <vector>
+
+namespace skerry::profile {
+
+class ElfFile {
+ public:
+  /// `bytes` must outlive this object and the views that it returns.
+  explicit ElfFile(std::string_view bytes);
+
+  /// Empty if the section is missing or compressed.
+  std::string_view section(std::string_view name) const;
+  /// Returns the mangled name of the function at each of the sorted addresses, or an empty one.
+  std::vector<std::string_view> symbols_at(std::span<const std::uint64_t> addresses) const;
+
+ private:
+  struct Section {
+    std::string_view name;
+    std::string_view bytes;
+  };
+  std::vector<Section> sections_;
+};
+
+}  // namespace skerry::profile
