@@ -3,6 +3,7 @@ add_subdirectory(logs)
 add_subdirectory(metrics)
 add_subdirectory(metrics/promql)
 add_subdirectory(metrics/scrape)
+add_subdirectory(profiles)
 add_subdirectory(storage)
 add_subdirectory(templates)
 add_subdirectory(traces/store)
@@ -42,6 +43,7 @@ skerry_library(platform_collector
     skerry::collector_series
     skerry::collector_settings
     skerry::collector_logs_api
+    skerry::collector_profiles
     skerry::collector_requests
   PRIVATE_DEPS skerry::auth skerry::config_store
   TESTS

@@ -16,6 +16,7 @@
 #include "platform/collector/otlp/otlp_decode.h"
 #include "platform/collector/otlp/otlp_receiver.h"
 #include "platform/collector/parts/background_tasks.h"
+#include "platform/collector/profiles/profiles_part.h"
 #include "platform/collector/traces/query_api.h"
 #include "platform/collector/traces/store/trace_store.h"
 #include "platform/collector/traces/store/trace_upkeep.h"
@@ -86,6 +87,7 @@ struct Collector::Parts {
   std::unique_ptr<Scraper> scraper;
   std::unique_ptr<promql::PrometheusApi> prometheus_api;
   std::unique_ptr<Analysis> analysis;
+  std::unique_ptr<ProfilesPart> profiles;
   std::unique_ptr<alerts::Alerting> alerting;
 };
 
@@ -138,6 +140,11 @@ Task<> Collector::open_parts() {
   background_->add("span metrics", [this] { return parts_->analysis->keep_writing_span_metrics(); });
   background_->at_stop("span metrics", [this] { return parts_->analysis->write_span_metrics(); });
   background_->add("anomalies", [this] { return parts_->analysis->keep_recording_anomalies(); });
+
+  parts_->profiles = co_await ProfilesPart::open(options_.data / "profiles", &options_.settings,
+                                                 project_services(options_.settings), options_.directory);
+  parts_->profiles->add_routes(query_routes_);
+  background_->add("profiles", [this] { return parts_->profiles->run(); });
 
   parts_->rule_storage = std::make_unique<RuleStorage>(parts_->metrics->store());
   parts_->alerting = co_await alerts::open_alerting(

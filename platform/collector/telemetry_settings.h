@@ -12,6 +12,7 @@
 #include "platform/collector/alert_settings.h"
 #include "platform/collector/logs_settings.h"
 #include "platform/collector/metrics_settings.h"
+#include "platform/collector/profiles_settings.h"
 #include "platform/collector/query_settings.h"
 #include "platform/collector/trace_settings.h"
 #include "skerry/base/result.h"
@@ -23,6 +24,7 @@ struct TelemetrySettings {
   QuerySettings queries = {};
   LogsSettings logs = {};
   TraceSettings traces = {};
+  ProfilesSettings profiles = {};
   AnalysisSettings analysis = {};
   AlertSettings alerts = {};
   /// While the disk has less free space, no store grows. If it is unset, only the trace store has such a floor.

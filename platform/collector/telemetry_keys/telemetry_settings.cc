@@ -10,6 +10,7 @@ void TelemetrySettings::declare(Fields& fields) {
   fields.add("queries", queries, "The limits of queries.");
   fields.add("logs", logs, "What the log store keeps, and where else the lines go.");
   fields.add("traces", traces, "What the trace store keeps.");
+  fields.add("profiles", profiles, "Continuous profiles of processor time and memory.");
   fields.add("analysis", analysis, "What the collector derives from spans.");
   fields.add("alerts", alerts, "Rules, routes and receivers of alerts.");
   fields.add("min_free_space", min_free_space, "While the disk has less free space, no store grows.");
