@@ -17,6 +17,7 @@
 #include "cmd/skerry/ctl/console_commands.h"
 #include "cmd/skerry/ctl/control_commands.h"
 #include "cmd/skerry/ctl/ctl_command.h"
+#include "cmd/skerry/ctl/profile_command.h"
 #include "cmd/skerry/ctl/release_commands.h"
 #include "cmd/skerry/dashboard/dashboard_command.h"
 #include "cmd/skerry/deploy/deploy_command.h"
@@ -435,6 +436,7 @@ int main(int argc, char** argv) {
   ConsoleCommands console(app);
   ControlCommands control(app);
   ReleaseCommands releases(app);
+  ProfileCommand profile(app);
   BackupCommands backups(app);
   MigrateCommand migrate;
   CLI::App* migrate_command = add_migrate_command(app, migrate);
@@ -449,7 +451,6 @@ int main(int argc, char** argv) {
   if (add_command->parsed()) return run_add(added);
   if (app.got_subcommand(kCheck)) return run_check(checked_file);
   if (app.got_subcommand(kSchema)) return print_schema();
-  if (const std::optional<int> exit_code = cluster.run()) return *exit_code;
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
   if (app.got_subcommand("run")) return run_dev_command(*app.get_subcommand("run"), production);
   if (etcd_command->got_subcommand(kRestore)) return restore_etcd(etcd, snapshot);
@@ -461,6 +462,6 @@ int main(int argc, char** argv) {
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
   if (migrate_command->parsed()) return run_migrate(migrate);
   if (mcp_command->parsed()) return serve_mcp(mcp);
-  if (const std::optional<int> code = run_parsed(console, control, releases, alerting, backups)) return *code;
+  if (const auto code = run_parsed(cluster, console, control, releases, profile, alerting, backups)) return *code;
   return run_ctl(ctl);
 }

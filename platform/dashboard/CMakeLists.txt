@@ -36,6 +36,8 @@ skerry_library(dashboard_incidents
 set(group_libraries "")
 add_subdirectory(explore)
 list(APPEND group_libraries skerry::dashboard_explore)
+add_subdirectory(profiles)
+list(APPEND group_libraries skerry::dashboard_profiles)
 
 skerry_library(platform_dashboard
   SRCS built_in_groups.cc dashboard.cc find_page.cc page/page.cc page/page_files.cc ${built_in_page}

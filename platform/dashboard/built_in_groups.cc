@@ -4,6 +4,7 @@
 #include "platform/dashboard/explore/catalog_routes.h"
 #include "platform/dashboard/explore/log_routes.h"
 #include "platform/dashboard/explore/request_routes.h"
+#include "platform/dashboard/profiles/profile_routes.h"
 
 namespace skerry::platform::dashboard {
 
@@ -13,6 +14,7 @@ ApiGroups built_in_groups(const GroupContext& context) {
   groups.push_back(std::make_shared<RequestRoutes>(context));
   groups.push_back(std::make_shared<LogRoutes>(context));
   groups.push_back(std::make_shared<CatalogRoutes>(context));
+  groups.push_back(std::make_shared<ProfileRoutes>(context));
   return groups;
 }
 

@@ -37,6 +37,36 @@ constexpr ToolParameter kToParameter{"to", "The end of the period in RFC 3339; b
 constexpr ToolParameter kServiceParameter{"service", "A service's name"};
 constexpr ToolParameter kLimitParameter{"limit", "The maximum number of results", "integer"};
 constexpr ToolParameter kCursorParameter{"cursor", "The next_cursor of the previous result, for older results"};
+constexpr ToolParameter kProfileKindParameter{"kind", "cpu (the default), heap for memory in use, or allocs"};
+constexpr ToolParameter kProfileRouteParameter{"route", "Only this route, such as GET /orders/{id}"};
+
+Tool live_profile_tool() {
+  return {"profile_service",
+          "Samples a running instance now. Returns the functions that use the most processor time or memory, each with "
+          "its file, line, callers and route.",
+          "/api/profiles/live?format=top",
+          {{"service", "The service's name", "string", true},
+           kProfileKindParameter,
+           {"instance", "An instance's id; the first by default"},
+           {"seconds", "How long to sample, 10 by default", "integer"},
+           kProfileRouteParameter,
+           kLimitParameter}};
+}
+
+Tool stored_profile_tool() {
+  return {"get_stored_profile",
+          "Like profile_service for the past, if continuous profiles are on. Also compares two versions or periods.",
+          "/api/profiles?format=top",
+          {{"service", "The service's name", "string", true},
+           kProfileKindParameter,
+           {"since", "The length of the period, 1h by default"},
+           {"to", "The end of the period in RFC 3339; now by default"},
+           {"version", "Only instances of this version"},
+           {"base_version", "The version to compare with"},
+           {"base", "previous, to compare with the period before"},
+           kProfileRouteParameter,
+           kLimitParameter}};
+}
 
 std::vector<Tool> incident_tools() {
   std::vector<Tool> tools{
@@ -136,6 +166,7 @@ const std::vector<Tool>& all_tools() {
   static const std::vector<Tool> tools = [] {
     std::vector<Tool> all = general_tools();
     std::ranges::move(incident_tools(), std::back_inserter(all));
+    all.insert(all.end(), {live_profile_tool(), stored_profile_tool()});
     return all;
   }();
   return tools;
@@ -176,7 +207,7 @@ Result<std::string> target_of(const Tool& tool, boost::json::object arguments) {
     return fail(
         Error::invalid_argument("{} has no argument {}", tool.name, std::string_view(arguments.begin()->key())));
   }
-  return query.parameters().empty() ? path : path + "?" + query.to_string();
+  return query.parameters().empty() ? path : path + (path.contains('?') ? "&" : "?") + query.to_string();
 }
 
 }  // namespace

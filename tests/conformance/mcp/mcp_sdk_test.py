@@ -39,6 +39,8 @@ class McpSdk(unittest.TestCase):
             "get_trace": ({"trace_id": trace}, "the vault is locked"),
             "search": ({"q": trace}, f"#/trace/{trace}"),
             "get_service_map": ({"minutes": 1}, '"edges"'),
+            "profile_service": ({"service": "hello", "seconds": 1}, '"unit":"nanoseconds"'),
+            "get_stored_profile": ({"service": "hello", "kind": "heap"}, "telemetry.profiles.enabled"),
             "read_api": ({"path": "/api/changes"}, '"changes"'),
             "get_timeline": ({"since": "1h"}, '"entries"'),
             "list_alerts": ({}, '"alerts"'),
