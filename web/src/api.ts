@@ -65,6 +65,11 @@ export function getAs<T>(path: string, signal: AbortSignal): Promise<T> {
   return getJson(path, parse, signal);
 }
 
+/** Like `getAs`, for a route that works for up to a minute. */
+export function getSlowly<T>(path: string, signal: AbortSignal): Promise<T> {
+  return call(path, { headers: { accept: "application/json" } }, (body) => body as T, signal, kChangeTimeoutMs);
+}
+
 /** POST, with `body` as JSON. The result is undefined if the response has no body. */
 export function postJson<T = unknown>(path: string, body: unknown = {}): Promise<T> {
   const headers = { accept: "application/json", "content-type": "application/json" };

@@ -19,6 +19,7 @@ import { ConfigPage } from "./config_page";
 import { EventsPage } from "./events_page";
 import { GatewayPage } from "./gateway_page";
 import { JobsPage } from "./jobs_page";
+import { ProfilesPage } from "./profiles_page";
 import { QueuesPage } from "./queues_page";
 import { SagasPage } from "./sagas_page";
 import { ServicesPage } from "./services_page";
@@ -45,6 +46,7 @@ export const kPages: PageEntry[] = [
   { name: "traces", label: "Traces", component: Traces },
   { name: "compare", under: "traces", component: ComparePage },
   { name: "trace", under: "traces", component: Traces },
+  { name: "profiles", label: "Profiles", component: ProfilesPage },
   { name: "events", label: "Events", component: EventsPage },
   { name: "queues", label: "Queues", component: QueuesPage },
   { name: "sagas", label: "Sagas", component: SagasPage },
