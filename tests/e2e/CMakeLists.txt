@@ -10,6 +10,18 @@ add_executable(e2e-lazy lazy/main.cc)
 target_link_libraries(e2e-lazy PRIVATE skerry::service skerry::grpc_testing)
 skerry_use_pch(e2e-lazy)
 
+# A service with a slow handler and a leak, for profiles_test.py; and the same with an allocator of its own.
+add_executable(e2e-hungry hungry/main.cc)
+target_link_libraries(e2e-hungry PRIVATE skerry::service)
+skerry_use_pch(e2e-hungry)
+skerry_keep_lines_for_tests(e2e-hungry)
+if(NOT SKERRY_SANITIZE)
+  add_executable(e2e-hungry-allocator hungry/main.cc hungry/own_allocator.cc)
+  target_link_libraries(e2e-hungry-allocator PRIVATE skerry::service)
+  skerry_share_headers(e2e-hungry-allocator)
+  add_dependencies(e2e-hungry e2e-hungry-allocator)
+endif()
+
 # A service with routes in other frameworks' syntax, for project_file_test.py.
 add_executable(e2e-patterns patterns_main.cc)
 target_include_directories(e2e-patterns PRIVATE ${PROJECT_SOURCE_DIR})
@@ -45,7 +57,7 @@ skerry_use_pch(e2e-reviews)
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy e2e-moody e2e-patterns e2e-relay
-  e2e-reviews)
+  e2e-reviews e2e-hungry)
 
 # Real processes on free ports, seen from the outside.
 set(tests
@@ -61,7 +73,7 @@ set(tests
   release_test.py run_test.py scrape_test.py upgrade_test.py
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
-  waiting_test.py
+  waiting_test.py profiles_test.py
   watch_test.py jobs_test.py limits_test.py incidents_test.py on_call_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)
