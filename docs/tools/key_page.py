@@ -40,6 +40,7 @@ GUIDES = {
     "telemetry.analysis": "operate/observability/analysis.md",
     "telemetry.logs": "operate/observability/logs.md",
     "telemetry.metrics": "operate/observability/metrics.md",
+    "telemetry.profiles": "operate/observability/profiles.md",
     "telemetry.queries": "operate/observability/queries.md",
     "telemetry.traces": "operate/observability/traces.md",
     "triggers[]": "build/serverless.md",
