@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
+#include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
@@ -13,6 +15,7 @@
 #include "skerry/process/reports/call_report.h"
 #include "skerry/process/reports/task_report.h"
 #include "skerry/profile/internal/profile_routes.h"
+#include "skerry/telemetry/internal/prometheus_protobuf.h"
 
 namespace skerry {
 
@@ -51,10 +54,17 @@ double accept_weight(std::string_view accept, std::string_view media_type) {
   return highest;
 }
 
-bool wants_open_metrics(const http::Request& request) {
-  const std::string_view accept = request.headers.get("accept").value_or("");
-  const double weight = accept_weight(accept, "application/openmetrics-text");
-  return weight > 0 && weight >= accept_weight(accept, "text/plain");
+// The page, and its type.
+std::pair<std::string, std::string_view> metrics_page(const telemetry::Metrics& metrics, std::string_view accept) {
+  const double plain = accept_weight(accept, "text/plain");
+  const double open = accept_weight(accept, "application/openmetrics-text");
+  const double protobuf = accept_weight(accept, telemetry::internal::kProtobufMediaType);
+  if (protobuf > 0 && protobuf >= std::max(open, plain)) {
+    std::optional<std::string> page = telemetry::internal::prometheus_protobuf(metrics);
+    if (page) return {*std::move(page), telemetry::internal::kProtobufContentType};
+  }
+  if (open > 0 && open >= plain) return {metrics.open_metrics_text(), telemetry::kOpenMetricsContentType};
+  return {metrics.text(), telemetry::kMetricsContentType};
 }
 
 Task<http::Response> list_tasks(http::Request request) {
@@ -73,10 +83,9 @@ Task<http::Response> list_tasks(http::Request request) {
 
 void add_health_routes(http::Routes& routes, telemetry::Telemetry& telemetry, const Readiness& readiness) {
   add_if_free(routes, "/metrics", [&telemetry](http::Request request) -> Task<http::Response> {
-    const bool open = wants_open_metrics(request);
-    http::Response response = http::text(open ? telemetry.metrics().open_metrics_text() : telemetry.metrics().text());
-    const std::string_view type = open ? telemetry::kOpenMetricsContentType : telemetry::kMetricsContentType;
-    co_await response.headers.set("content-type", std::string(type));
+    auto page = metrics_page(telemetry.metrics(), request.headers.get("accept").value_or(""));
+    http::Response response = http::text(std::move(page.first));
+    co_await response.headers.set("content-type", std::string(page.second));
     co_await response.headers.set("vary", "accept");
     co_return std::move(response);
   });

@@ -1,6 +1,6 @@
 skerry_library(telemetry
   SRCS ambient.cc attribute.cc baggage.cc log.cc metrics.cc runtime_metrics.cc sampler.cc span.cc
-       span_context.cc span_data.cc telemetry.cc trace_id.cc internal/ecs_log.cc
+       span_context.cc span_data.cc telemetry.cc trace_id.cc internal/ecs_log.cc internal/prometheus_protobuf.cc
        metrics/process_metrics.cc metrics/prometheus_text.cc metrics/registry.cc
   DEPS skerry::async
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core

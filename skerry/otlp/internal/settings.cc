@@ -104,6 +104,8 @@ class SettingsReader {
     read_limit("SKERRY_MAX_LOG_MESSAGE_BYTES", limits.max_log_message_bytes, 1, 1 << 20);
     read_limit("OTEL_LOGRECORD_ATTRIBUTE_VALUE_LENGTH_LIMIT", limits.max_log_field_bytes, 0, 1 << 20);
     read_limit("SKERRY_MAX_SERIES_PER_METRIC", limits.max_series_per_metric, 1, 1'000'000);
+    // The registry of metrics reads this one itself, but cannot warn.
+    choice("SKERRY_NATIVE_HISTOGRAMS", {"true", "false"});
   }
 
   Result<> read_export(std::string_view url) {

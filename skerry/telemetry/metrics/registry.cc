@@ -4,12 +4,17 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <bit>
+#include <cmath>
+#include <cstdlib>
 #include <numeric>
 
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/telemetry/attribute.h"
+#include "skerry/telemetry/internal/prometheus_protobuf.h"
 #include "skerry/telemetry/metrics/process_metrics.h"
 #include "skerry/telemetry/span_context.h"
 
@@ -63,7 +68,28 @@ class OwnShard {
   const unsigned index_;
 };
 
+bool wants_native_histograms() {
+  // NOLINTNEXTLINE(concurrency-mt-unsafe): the library never sets a variable
+  const char* const value = std::getenv(kNativeHistogramsVariable);
+  return value != nullptr && equals_ignoring_case(trim(value), "true");
+}
+
+// The registries with native histograms, which the public interface of Metrics has no way to. A linked list needs no
+// destructor, so it outlives a static registry.
+constinit std::mutex native_registries_mutex;
+constinit MetricsRegistry* first_native_registry = nullptr;
+
 }  // namespace
+
+std::span<const double> native_bounds() {
+  static const auto bounds = [] {
+    std::array<double, kNativeBuckets - 1> all{};
+    int index = kNativeZeroIndex;
+    for (double& bound : all) bound = std::exp2(std::ldexp(index++, -kNativeSchema));
+    return all;
+  }();
+  return bounds;
+}
 
 unsigned shard_count() {
   static const unsigned count =
@@ -95,16 +121,23 @@ double CounterCell::value() const {
   return sum;
 }
 
-HistogramCell::HistogramCell(const Buckets& bounds)
+HistogramCell::HistogramCell(const Buckets& bounds, bool is_native)
     : bounds_(bounds),
-      lines_per_shard_((bounds.size() + 1 + 7) / 8),
-      lines_(std::make_unique<Line[]>(lines_per_shard_ * shard_count())) {}
+      lines_per_shard_(is_native ? 0 : (bounds.size() + 1 + 7) / 8),
+      lines_(std::make_unique<Line[]>(lines_per_shard_ * shard_count())),
+      stretches_(is_native ? bounds.size() + kNativeBuckets : 0) {}
 
 std::size_t HistogramCell::observe(double value) {
   const auto bucket =
       static_cast<std::size_t>(std::lower_bound(bounds_.begin(), bounds_.end(), value) - bounds_.begin());
-  const ThreadShard shard = thread_shard();
-  shard.add(count(shard.index, bucket), std::uint64_t{1});
+  if (stretches_.empty()) [[likely]] {
+    const ThreadShard shard = thread_shard();
+    shard.add(count(shard.index, bucket), std::uint64_t{1});
+  } else {
+    const std::span<const double> native = native_bounds();
+    const auto native_bucket = static_cast<std::size_t>(std::ranges::lower_bound(native, value) - native.begin());
+    stretches_[bucket + native_bucket].fetch_add(1, std::memory_order_relaxed);
+  }
   sum_.add(value);
   return bucket;
 }
@@ -116,9 +149,18 @@ void HistogramCell::set_exemplar(std::size_t bucket, double value, const SpanCon
   exemplars_[bucket] = {span.trace_id, span.span_id, value, system_now()};
 }
 
-void HistogramCell::read(MetricSnapshot::Sample& sample) const {
+std::vector<std::uint64_t> HistogramCell::read_with_native(MetricSnapshot::Sample& sample) const {
   sample.bucket_counts.assign(bounds_.size() + 1, 0);
-  for (unsigned shard = 0; shard < shard_count(); ++shard) {
+  std::vector<std::uint64_t> native(stretches_.empty() ? 0 : kNativeBuckets);
+  for (std::size_t own = 0, other = 0; own + other < stretches_.size();) {
+    const std::uint64_t observations = stretches_[own + other].load(std::memory_order_relaxed);
+    sample.bucket_counts[own] += observations;
+    native[other] += observations;
+    const bool own_ends =
+        own < bounds_.size() && (other + 1 == kNativeBuckets || bounds_[own] < native_bounds()[other]);
+    ++(own_ends ? own : other);
+  }
+  for (unsigned shard = 0; stretches_.empty() && shard < shard_count(); ++shard) {
     for (std::size_t bucket = 0; bucket <= bounds_.size(); ++bucket) {
       sample.bucket_counts[bucket] += count(shard, bucket).load(std::memory_order_relaxed);
     }
@@ -129,16 +171,18 @@ void HistogramCell::read(MetricSnapshot::Sample& sample) const {
     const auto& [trace_id, span_id, value, time] = exemplars_[bucket];
     if (trace_id.valid()) sample.exemplars.push_back({bucket, value, time, trace_id.to_hex(), span_id.to_hex()});
   }
+  return native;
 }
 
 MetricFamily::MetricFamily(MetricType type, std::string_view name, std::string_view help, Texts names, Buckets bounds,
-                           std::size_t max_series)
+                           std::size_t max_series, bool is_native)
     : type_(type),
       name_(name),
       help_(help),
       label_names_(names.begin(), names.end()),
       bounds_(std::move(bounds)),
-      max_series_(max_series) {
+      max_series_(max_series),
+      is_native_(is_native) {
   SKERRY_CHECK(is_metric_name(name), "invalid metric name; use letters, digits, '_' and ':'");
   SKERRY_CHECK(names.size() <= kMaxLabelsPerMetric, "a metric has too many labels");
   SKERRY_CHECK(std::all_of(names.begin(), names.end(), is_label_name), "invalid or reserved metric label name");
@@ -159,7 +203,7 @@ std::unique_ptr<MetricCell> MetricFamily::make_cell() const {
     case MetricType::kHistogram:
       break;
   }
-  return std::make_unique<HistogramCell>(bounds_);
+  return std::make_unique<HistogramCell>(bounds_, is_native_);
 }
 
 MetricCell& MetricFamily::cell(Texts values) {
@@ -215,7 +259,7 @@ bool MetricFamily::has_ended(const MetricCell* cell, const MetricSnapshot::Sampl
   return now.seen - last.seen >= kRetiredSeriesLinger;
 }
 
-MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired) {
+MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired, NativeCounts* natives) {
   MetricSnapshot snapshot{name_, help_, type_, label_names_, bounds_, {}};
   {
     const std::lock_guard noting(last_changes_mutex_);
@@ -224,7 +268,11 @@ MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired) {
     for (const auto& [values, cell] : cells_) {
       MetricSnapshot::Sample& sample = snapshot.samples.emplace_back();
       sample.label_values = values;
-      cell->read(sample);
+      if (is_native_ && natives != nullptr) {
+        (*natives)[{name_, values}] = static_cast<const HistogramCell&>(*cell).read_with_native(sample);
+      } else {
+        cell->read(sample);
+      }
       if (has_ended(cell.get(), sample, retired)) snapshot.samples.pop_back();
     }
     ended_ = cells_.size() - snapshot.samples.size();
@@ -242,6 +290,28 @@ MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired) {
   return snapshot;
 }
 
+MetricsRegistry::MetricsRegistry(const Metrics& owner, MetricsOptions options)
+    : owner_(owner), options_(options), has_native_histograms_(options.enabled && wants_native_histograms()) {
+  if (!has_native_histograms_) return;
+  const std::lock_guard lock(native_registries_mutex);
+  next_native_ = std::exchange(first_native_registry, this);
+}
+
+MetricsRegistry::~MetricsRegistry() {
+  if (!has_native_histograms_) return;
+  const std::lock_guard lock(native_registries_mutex);
+  MetricsRegistry** link = &first_native_registry;
+  while (*link != this) link = &(*link)->next_native_;
+  *link = next_native_;
+}
+
+const MetricsRegistry* MetricsRegistry::with_native_histograms(const Metrics& owner) {
+  const std::lock_guard lock(native_registries_mutex);
+  const MetricsRegistry* registry = first_native_registry;
+  while (registry != nullptr && &registry->owner_ != &owner) registry = registry->next_native_;
+  return registry;
+}
+
 MetricFamily& MetricsRegistry::family(MetricType type, std::string_view name, std::string_view help, Texts names,
                                       const Buckets& bounds) {
   {
@@ -253,7 +323,9 @@ MetricFamily& MetricsRegistry::family(MetricType type, std::string_view name, st
       return *found->second;
     }
   }
-  auto made = std::make_unique<MetricFamily>(type, name, help, names, bounds, options_.max_series_per_metric);
+  const bool is_native = has_native_histograms_ && type == MetricType::kHistogram && name.ends_with("_seconds");
+  auto made =
+      std::make_unique<MetricFamily>(type, name, help, names, bounds, options_.max_series_per_metric, is_native);
   const std::unique_lock lock(mutex_);
   const auto [place, inserted] = families_.try_emplace(std::string(name), std::move(made));
   SKERRY_CHECK(inserted || place->second->same_as(type, names, bounds),
@@ -282,7 +354,7 @@ void MetricsRegistry::restore(std::string_view label, std::string_view value) {
   if (values != retired_.end()) values->second.erase(bounded_text(value, kMaxLabelValueBytes));
 }
 
-std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
+std::vector<MetricSnapshot> MetricsRegistry::snapshot(NativeCounts* natives) const {
   const RetiredValues retired = [&] {
     const std::lock_guard lock(retired_mutex_);
     return retired_;
@@ -298,7 +370,7 @@ std::vector<MetricSnapshot> MetricsRegistry::snapshot() const {
   {
     const std::shared_lock lock(mutex_);
     for (const auto& [name, family] : families_) {
-      snapshots.push_back(family->snapshot(retired));
+      snapshots.push_back(family->snapshot(retired, natives));
       if (family->overflowed() == 0) continue;
       refused.samples.push_back({{name}, static_cast<double>(family->overflowed()), {}, 0});
     }

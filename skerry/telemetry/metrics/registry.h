@@ -18,6 +18,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "skerry/telemetry/metrics.h"
@@ -32,6 +33,17 @@ using Texts = std::span<const std::string_view>;
 
 /// The values that are no longer in use, by label name.
 using RetiredValues = std::map<std::string, std::set<std::string, std::less<>>, std::less<>>;
+
+/// A native histogram has eight buckets per power of two. The first is the zero bucket, which ends at 2^-20, about a
+/// microsecond, and has the index kNativeZeroIndex. The last ends at 2^16, about 18 hours, and also counts what is
+/// longer.
+inline constexpr int kNativeSchema = 3;
+inline constexpr int kNativeZeroIndex = -20 * 8;
+inline constexpr std::size_t kNativeBuckets = (20 + 16) * 8 + 1;
+/// The upper bounds of all but the last.
+std::span<const double> native_bounds();
+/// The kNativeBuckets counts of each series, by its metric's name and its label values.
+using NativeCounts = std::map<std::pair<std::string, std::vector<std::string>>, std::vector<std::uint64_t>>;
 
 /// The number of shards per cell: two per CPU, up to kMaxShards.
 unsigned shard_count();
@@ -89,12 +101,14 @@ class GaugeCell final : public MetricCell {
 class HistogramCell final : public MetricCell {
  public:
   /// `bounds` must outlive the cell.
-  explicit HistogramCell(const Buckets& bounds);
+  HistogramCell(const Buckets& bounds, bool is_native);
   /// Returns the bucket.
   std::size_t observe(double value);
   /// Never waits: it does nothing while another thread uses the exemplars.
   void set_exemplar(std::size_t bucket, double value, const SpanContext& span);
-  void read(MetricSnapshot::Sample& sample) const override;
+  void read(MetricSnapshot::Sample& sample) const override { read_with_native(sample); }
+  /// Returns the native counts, if it has them.
+  std::vector<std::uint64_t> read_with_native(MetricSnapshot::Sample& sample) const;
 
  private:
   // The counts of one shard are contiguous and start at a cache line.
@@ -115,6 +129,10 @@ class HistogramCell final : public MetricCell {
   const Buckets& bounds_;
   const std::size_t lines_per_shard_;
   std::unique_ptr<Line[]> lines_;
+  /// Takes the place of lines_ in a native histogram, without shards. It has a count for each stretch between two
+  /// bounds of either kind, at the sum of the two buckets' numbers, so that both kinds always have the same
+  /// observations.
+  std::vector<std::atomic<std::uint64_t>> stretches_;
   CounterCell sum_;
   // On its own cache line, because unsampled observations read the members above.
   alignas(64) mutable std::mutex exemplar_mutex_;
@@ -125,7 +143,7 @@ class HistogramCell final : public MetricCell {
 class MetricFamily {
  public:
   MetricFamily(MetricType type, std::string_view name, std::string_view help, Texts names, Buckets bounds,
-               std::size_t max_series);
+               std::size_t max_series, bool is_native);
 
   MetricType type() const { return type_; }
   /// Same type, label names and bounds.
@@ -133,7 +151,7 @@ class MetricFamily {
   MetricCell& cell(Texts values);
   void add_callback(std::uint64_t id, std::vector<std::string> label_values, std::function<double()> read);
   bool remove_callback(std::uint64_t id);
-  MetricSnapshot snapshot(const RetiredValues& retired);
+  MetricSnapshot snapshot(const RetiredValues& retired, NativeCounts* natives);
   /// The number of lookups that were redirected to the overflow series.
   std::uint64_t overflowed() const { return overflowed_.load(std::memory_order_relaxed); }
   const std::string& name() const { return name_; }
@@ -175,6 +193,7 @@ class MetricFamily {
   const std::vector<std::string> label_names_;
   const Buckets bounds_;
   const std::size_t max_series_;
+  const bool is_native_;
   std::atomic<std::uint64_t> overflowed_{0};
   mutable std::shared_mutex mutex_;
   std::unordered_map<std::vector<std::string>, std::unique_ptr<MetricCell>, HashValues, EqualValues> cells_;
@@ -189,7 +208,13 @@ class MetricFamily {
 
 class MetricsRegistry {
  public:
-  explicit MetricsRegistry(MetricsOptions options) : options_(options) {}
+  MetricsRegistry(const Metrics& owner, MetricsOptions options);
+  ~MetricsRegistry();
+  MetricsRegistry(const MetricsRegistry&) = delete;
+  MetricsRegistry& operator=(const MetricsRegistry&) = delete;
+
+  /// The registry of `owner` if it has native histograms, or null.
+  static const MetricsRegistry* with_native_histograms(const Metrics& owner);
 
   const MetricsOptions& options() const { return options_; }
   MetricFamily& family(MetricType type, std::string_view name, std::string_view help, Texts names,
@@ -198,10 +223,13 @@ class MetricsRegistry {
   void remove_callback(std::uint64_t id);
   void retire(std::string_view label, std::string_view value);
   void restore(std::string_view label, std::string_view value);
-  std::vector<MetricSnapshot> snapshot() const;
+  std::vector<MetricSnapshot> snapshot(NativeCounts* natives = nullptr) const;
 
  private:
+  const Metrics& owner_;
   const MetricsOptions options_;
+  const bool has_native_histograms_;
+  MetricsRegistry* next_native_ = nullptr;
   std::atomic<std::uint64_t> next_callback_id_{1};
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::unique_ptr<MetricFamily>, std::less<>> families_;
