@@ -124,7 +124,11 @@ Task<> Collector::open_parts() {
   parts_->scraper->add_routes(query_routes_);
   background_->add("scraper", [this] { return parts_->scraper->run(); });
 
-  parts_->prometheus_api = std::make_unique<promql::PrometheusApi>(parts_->metrics->store(), options_.settings.queries);
+  promql::PrometheusApi::Deleter deleter;
+  if (options_.settings.metrics.allow_deletion)
+    deleter = std::bind_front(&MetricsService::delete_series, parts_->metrics.get());
+  parts_->prometheus_api =
+      std::make_unique<promql::PrometheusApi>(parts_->metrics->store(), options_.settings.queries, std::move(deleter));
   parts_->prometheus_api->add_routes(query_routes_);
 
   parts_->analysis = std::make_unique<Analysis>(

@@ -4,8 +4,11 @@
 // docs/operate/observability/metrics.md is the reference.
 #pragma once
 
+#include <boost/describe/enum.hpp>
+
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <string>
@@ -62,11 +65,17 @@ struct ScrapeSettings {
   std::size_t max_targets = 5000;
   /// For all targets except the collector, after a target's own.
   std::vector<RelabelRule> metric_relabel_configs = {};
+  /// Asks targets for protobuf, which has their native histograms beside the classic ones.
+  bool native_histograms = false;
 
   void declare(Fields& fields);
 };
 
-/// Which of an OTLP sender's attributes become labels of its series.
+/// Whether a histogram becomes a series for each bucket, one series of native histograms, or both.
+enum class HistogramForm : std::uint8_t { kClassic, kNative, kBoth };
+BOOST_DESCRIBE_ENUM(HistogramForm, kClassic, kNative, kBoth)
+
+/// How an OTLP sender's metrics become series.
 struct OtlpMetricsSettings {
   /// A sender without service.instance.id gets its pod, container or host and its process as `instance`. If false, it
   /// does so only while another sender of its job has the series without an instance.
@@ -79,6 +88,7 @@ struct OtlpMetricsSettings {
   bool zero_at_start = false;
   /// A point's attributes `job` and `instance` get the prefix exported_ instead of being overwritten.
   bool keep_clashing_attributes = false;
+  HistogramForm exponential_histograms = HistogramForm::kClassic;
 
   void declare(Fields& fields);
 };
@@ -99,6 +109,10 @@ struct MetricsSettings {
   /// How much of the collector's own samples, compressed, waits in memory while the disk cannot be written.
   ByteSize max_unsaved_size{128 * 1024 * 1024};
   OtlpMetricsSettings otlp = {};
+  /// How much older than the newest sample of its series a sample from OTLP or remote write may be.
+  std::chrono::milliseconds out_of_order_window{0};
+  /// Whether those who may use the query port may also delete series.
+  bool allow_deletion = false;
 
   ByteSize quota_of(const std::string& service) const;
   std::size_t max_series_of(const std::string& service) const;

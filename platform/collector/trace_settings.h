@@ -53,6 +53,8 @@ struct SpanMetricsSettings {
   std::size_t max_edges = 1'000;
   /// A client's further virtual nodes and databases are counted as "other".
   std::size_t max_peers = 50;
+  /// Each duration also gets a series of native histograms.
+  bool native_histograms = false;
   /// From the `services` section.
   std::set<std::string, std::less<>> kept_services = {};
 

@@ -122,6 +122,7 @@ void CtlArguments::add_to(CLI::App& app) {
   services_command_ = ctl->get_subcommand("services");
   instances_command_ = ctl->get_subcommand("instances");
   add_query(*ctl);
+  add_delete_series(*ctl);
   add_logs(*ctl);
 }
 
@@ -304,6 +305,18 @@ void CtlArguments::add_query(CLI::App& ctl) {
   command.add_option("--step", query_.step, "Time between the values of a range; default: 1/20 of it")->needs(since);
 }
 
+void CtlArguments::add_delete_series(CLI::App& ctl) {
+  delete_series_command_ = ctl.add_subcommand("delete-series", "Delete collected metrics for good");
+  CLI::App& command = *delete_series_command_;
+  DeleteSeriesArguments& options = delete_series_;
+  add_common_options(command, options);
+  command.add_option("--collector", options.collector, "URL of the collector's query port; default: endpoints.json");
+  command.add_option("SELECTOR", options.selectors, "Such as '{job=\"old\"}'")->required();
+  command.add_option("--from", options.from, "Only samples from this time on, in RFC 3339 or Unix seconds");
+  command.add_option("--to", options.to, "Only samples up to this time, in RFC 3339 or Unix seconds");
+  command.add_flag("--dry-run", options.dry_run, "List the series, and delete nothing");
+}
+
 void CtlArguments::add_logs(CLI::App& ctl) {
   logs_command_ = ctl.add_subcommand("logs", "Search and follow the collected logs");
   CLI::App& command = *logs_command_;
@@ -334,6 +347,11 @@ std::optional<LogsArguments> CtlArguments::logs() const {
 std::optional<QueryArguments> CtlArguments::query() const {
   if (query_command_ == nullptr || !query_command_->parsed()) return std::nullopt;
   return query_;
+}
+
+std::optional<DeleteSeriesArguments> CtlArguments::delete_series() const {
+  if (delete_series_command_ == nullptr || !delete_series_command_->parsed()) return std::nullopt;
+  return delete_series_;
 }
 
 std::optional<AnalyzeArguments> CtlArguments::analyze() const {

@@ -20,6 +20,7 @@
 //   skerry ctl keys issue SUBJECT | list [SUBJECT] | revoke ID...
 //   skerry ctl logs [SERVICE...] [--level LEVEL] [--text TEXT] [--since DURATION] [--follow]
 //   skerry ctl query EXPRESSION [--time TIME] [--since DURATION [--step DURATION]]
+//   skerry ctl delete-series SELECTOR... [--from TIME] [--to TIME] [--dry-run]
 //   skerry ctl analyze operations | graph | critical-path TRACE | releases SERVICE | compare A [B] | anomalies
 //
 // Commands that make changes require either ids or --all.
@@ -110,6 +111,7 @@ class CtlArguments {
   std::optional<GatewayArguments> gateway() const;
   std::optional<AnalyzeArguments> analyze() const;
   std::optional<QueryArguments> query() const;
+  std::optional<DeleteSeriesArguments> delete_series() const;
   std::optional<LogsArguments> logs() const;
 
  private:
@@ -120,6 +122,7 @@ class CtlArguments {
   void add_jobs(CLI::App& ctl);
   void add_gateway(CLI::App& ctl);
   void add_query(CLI::App& ctl);
+  void add_delete_series(CLI::App& ctl);
   void add_logs(CLI::App& ctl);
 
   DeadLetterArguments dead_letters_;
@@ -136,6 +139,7 @@ class CtlArguments {
   GatewayArguments gateway_;
   AnalyzeArguments analyze_;
   QueryArguments query_;
+  DeleteSeriesArguments delete_series_;
   LogsArguments logs_;
   CLI::App* dead_letter_command_ = nullptr;
   CLI::App* config_command_ = nullptr;
@@ -151,6 +155,7 @@ class CtlArguments {
   CLI::App* gateway_command_ = nullptr;
   CLI::App* analyze_command_ = nullptr;
   CLI::App* query_command_ = nullptr;
+  CLI::App* delete_series_command_ = nullptr;
   CLI::App* logs_command_ = nullptr;
 };
 

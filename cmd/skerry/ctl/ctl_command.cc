@@ -35,6 +35,10 @@ int run_ctl(const CtlArguments& arguments) {
     const Result<> outcome = runtime.run([&] { return run_query_command(*query, output); });
     return finish_ctl("query", outcome, output);
   }
+  if (const auto deletion = arguments.delete_series()) {
+    const Result<> outcome = runtime.run([&] { return run_delete_series_command(*deletion, output); });
+    return finish_ctl("delete-series", outcome, output);
+  }
   if (const auto dead_letters = arguments.dead_letters()) {
     const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
     return finish_ctl("dlq", outcome, output);

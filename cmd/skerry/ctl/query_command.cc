@@ -11,6 +11,7 @@
 
 #include "platform/operations/printable_text.h"
 #include "platform/settings/setting_types.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
@@ -23,17 +24,29 @@ namespace {
 /// Longer than the collector's default timeout, so that its error arrives first.
 constexpr std::chrono::minutes kPromqlTimeout{3};
 constexpr std::size_t kMaxPromqlResponseBytes = 256 * 1024 * 1024;
+/// A deletion may rewrite every file of the store.
+constexpr std::chrono::minutes kDeletionTimeout{30};
 constexpr int kDefaultPromqlSteps = 20;
 
-/// [seconds, "value"].
+/// [seconds, "value"], or [seconds, histogram].
 using PromqlPoint = std::vector<boost::json::value>;
 
 struct PromqlSeries {
   std::map<std::string, std::string> metric;
   PromqlPoint value;
   std::vector<PromqlPoint> values;
+  PromqlPoint histogram;
+  std::vector<PromqlPoint> histograms;
 };
-BOOST_DESCRIBE_STRUCT(PromqlSeries, (), (metric, value, values))
+BOOST_DESCRIBE_STRUCT(PromqlSeries, (), (metric, value, values, histogram, histograms))
+
+struct PromqlHistogram {
+  std::string count;
+  std::string sum;
+  /// Which ends are closed, the lower and the upper bound, and the count.
+  std::vector<std::vector<boost::json::value>> buckets;
+};
+BOOST_DESCRIBE_STRUCT(PromqlHistogram, (), (count, sum, buckets))
 
 struct PromqlData {
   std::string resultType;
@@ -47,10 +60,32 @@ struct PromqlResponse {
   std::string error;
   PromqlData data;
   std::vector<std::string> warnings;
+  std::vector<std::string> infos;
 };
-BOOST_DESCRIBE_STRUCT(PromqlResponse, (), (status, errorType, error, data, warnings))
+BOOST_DESCRIBE_STRUCT(PromqlResponse, (), (status, errorType, error, data, warnings, infos))
+
+struct SeriesListing {
+  std::string status;
+  std::string error;
+  std::vector<std::map<std::string, std::string>> data;
+};
+BOOST_DESCRIBE_STRUCT(SeriesListing, (), (status, error, data))
+
+std::string promql_histogram_text(const boost::json::value& json) {
+  const Result<PromqlHistogram> histogram = from_json<PromqlHistogram>(json);
+  if (!histogram) return "?";
+  std::string text = fmt::format("{{count:{}, sum:{}", histogram->count, histogram->sum);
+  for (const auto& bucket : histogram->buckets) {
+    if (bucket.size() != 4 || !bucket[1].is_string() || !bucket[2].is_string() || !bucket[3].is_string()) return "?";
+    const auto part = [&](std::size_t index) { return std::string_view(bucket[index].get_string()); };
+    text += fmt::format(", {}{},{}{}:{}", bucket[0] == 1 || bucket[0] == 3 ? '[' : '(', part(1), part(2),
+                        bucket[0] == 0 || bucket[0] == 3 ? ']' : ')', part(3));
+  }
+  return platform::is_plain_text(text) ? text + "}" : "?";
+}
 
 std::string point_value(const PromqlPoint& point) {
+  if (point.size() == 2 && point[1].is_object()) return promql_histogram_text(point[1]);
   return point.size() == 2 && point[1].is_string() ? platform::one_line(point[1].get_string()) : "?";
 }
 
@@ -90,9 +125,13 @@ Result<std::string> promql_text(const PromqlData& data) {
   std::size_t width = 0;
   for (const PromqlSeries& series : *all_series) width = std::max(width, point_value(series.value).size());
   std::string text;
-  for (const PromqlSeries& series : *all_series) {
-    if (data.resultType == "vector") text += fmt::format("{:>{}}  ", point_value(series.value), width);
+  for (PromqlSeries& series : *all_series) {
+    if (!series.value.empty()) text += fmt::format("{:>{}}  ", point_value(series.value), width);
     text += promql_series_text(series.metric) + "\n";
+    // A histogram is too long to stand before its series.
+    if (!series.histogram.empty()) text += "  " + point_value(series.histogram) + "\n";
+    series.values.insert(series.values.end(), series.histograms.begin(), series.histograms.end());
+    std::ranges::sort(series.values, {}, point_seconds);
     for (const PromqlPoint& point : series.values) text += "  " + point_time(point) + "  " + point_value(point) + "\n";
   }
   return text.empty() ? "no series matches\n" : text;
@@ -156,7 +195,46 @@ Task<> run_query_command(QueryArguments arguments, std::string& output) {
   const PromqlResponse response = co_await std::move(outcome);
   if (arguments.json) co_return;
   for (const std::string& warning : response.warnings) print_to(stderr, "{}\n", warning);
+  for (const std::string& info : response.infos) print_to(stderr, "{}\n", info);
   output += co_await promql_text(response.data);
+}
+
+Task<> run_delete_series_command(DeleteSeriesArguments arguments, std::string& output) {
+  const std::string collector = co_await collector_of(arguments, arguments.collector);
+  http::Query form;
+  for (const std::string& selector : arguments.selectors) form.add("match[]", selector);
+  if (!arguments.from.empty()) form.add("start", arguments.from);
+  if (!arguments.to.empty()) form.add("end", arguments.to);
+  const std::string url = collector + (arguments.dry_run ? "/api/v1/series" : "/api/v1/admin/tsdb/delete_series");
+  http::Client client(
+      {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kDeletionTimeout});
+  Result<http::Response> sent =
+      co_await client.post(url, form.to_string(), "application/x-www-form-urlencoded").result();
+  if (!sent) co_await Error(sent.error()).annotate("the collector's query port");
+  http::Response& answer = *sent;
+  const std::string body = co_await answer.body.read_all(kMaxPromqlResponseBytes);
+  if (answer.status == 204) {
+    // Prometheus does not say how many.
+    const auto samples = parse_number<std::uint64_t>(answer.headers.get("skerry-deleted-samples").value_or(""));
+    if (arguments.json) output += samples ? fmt::format(R"({{"deleted_samples":{}}})", *samples) : "{}";
+    if (!arguments.json) output += samples ? fmt::format("deleted {} samples", *samples) : "deleted";
+    output += "\n";
+    co_return;
+  }
+  const Result<SeriesListing> listing = parse_json<SeriesListing>(body, {.bytes_max = kMaxPromqlResponseBytes});
+  if (!listing || listing->status.empty()) {
+    co_await Error::failed_precondition("{} answered {}; pass the collector's query port, and its token", url,
+                                        answer.status);
+  }
+  if (listing->status != "success") {
+    co_await Error(answer.status == 400 ? Code::kInvalidArgument : Code::kFailedPrecondition, listing->error);
+  }
+  if (arguments.json) {
+    output += body + "\n";
+    co_return;
+  }
+  for (const auto& series : listing->data) output += promql_series_text(series) + "\n";
+  output += fmt::format("{} series match; nothing was deleted\n", listing->data.size());
 }
 
 }  // namespace skerry::cmd

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry ctl query`. Evaluates PromQL on the collector's query port, or on any server with Prometheus's API.
+// `skerry ctl query` evaluates PromQL, and `skerry ctl delete-series` deletes what selectors match, on the collector's
+// query port or on any server with Prometheus's API.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "cmd/skerry/ctl/targets.h"
 
@@ -23,7 +25,18 @@ struct QueryArguments : CtlOptions {
   std::string step;
 };
 
-/// Runs the command and appends to `output`, which must outlive the task.
+struct DeleteSeriesArguments : CtlOptions {
+  std::string collector;
+  std::vector<std::string> selectors;
+  /// Empty: unbounded.
+  std::string from;
+  std::string to;
+  /// Only lists the series.
+  bool dry_run = false;
+};
+
+/// These run the command and append to `output`, which must outlive the task.
 Task<> run_query_command(QueryArguments arguments, std::string& output);
+Task<> run_delete_series_command(DeleteSeriesArguments arguments, std::string& output);
 
 }  // namespace skerry::cmd

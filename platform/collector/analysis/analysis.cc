@@ -35,7 +35,7 @@ Result<> store_span_metrics(SpanMetrics& metrics, SeriesStore& store, Timestamp 
     std::vector<LabelledExemplar> exemplars;
     samples.reserve(points.size());
     for (MetricPoint& point : points) {
-      samples.push_back({&point.labels, point.sample});
+      samples.push_back({&point.labels, point.sample, point.histogram.get()});
       if (point.exemplar) exemplars.push_back({&point.labels, *std::move(point.exemplar)});
     }
     Result<WriteReport> written = store.write(service, {samples, exemplars, metadata, WriteOrigin::kSpans});

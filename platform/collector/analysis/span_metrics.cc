@@ -21,6 +21,10 @@ using OtlpStatus = opentelemetry::proto::trace::v1::Status;
 
 constexpr std::string_view kOverflowName = "other";
 constexpr std::size_t kMaxSpanNameLabelBytes = 200;
+/// Each bucket is 9% wider than the one before it. The limit covers a ratio of a million between durations at that
+/// resolution.
+constexpr int kSpanSchema = 3;
+constexpr std::size_t kMaxSpanBuckets = 160;
 constexpr std::string_view kCallsMetric = "traces_spanmetrics_calls_total";
 constexpr std::string_view kLatencyMetric = "traces_spanmetrics_latency";
 constexpr std::string_view kUnsampledErrorsMetric = "traces_spanmetrics_unsampled_errors_total";
@@ -84,11 +88,12 @@ std::vector<MetricMetadata> span_metrics_metadata() {
 // Turns one row into points.
 class SpanMetrics::Writer {
  public:
-  Writer(Labels labels, Row& row, Timestamp previous, Timestamp now, std::chrono::milliseconds idle_timeout,
+  Writer(Labels labels, Row& row, Timestamp previous, Timestamp now, const SpanMetricsSettings& settings,
          std::vector<MetricPoint>& out)
       : labels_(std::move(labels)),
         is_new_(std::exchange(row.is_new, false)),
-        has_ended_(!is_new_ && now - row.last_used > idle_timeout.count()),
+        has_ended_(!is_new_ && now - row.last_used > settings.idle_timeout.count()),
+        with_native_(settings.native_histograms),
         previous_(previous),
         now_(now),
         out_(out) {}
@@ -107,6 +112,7 @@ class SpanMetrics::Writer {
     counter(fmt::format("{}_count", name), values.count);
     const std::string bucket_name = fmt::format("{}_bucket", name);
     double below = 0;
+    std::optional<Exemplar> slowest;
     for (std::size_t i = 0; i < values.buckets.size(); ++i) {
       Histogram::Bucket& bucket = values.buckets[i];
       below += bucket.count;
@@ -114,24 +120,36 @@ class SpanMetrics::Writer {
       counter(bucket_name, below);
       const telemetry::TraceId trace_id = std::exchange(bucket.trace_id, {});
       if (trace_id.valid()) out_.back().exemplar = Exemplar{{{"trace_id", trace_id.to_hex()}}, {now_, bucket.seconds}};
+      if (trace_id.valid() && with_native_) slowest = out_.back().exemplar;
     }
     labels_.set("le", "");
+    if (!with_native_) return;
+    const NativeHistogram current = values.native != nullptr ? *values.native : NativeHistogram{.schema = kSpanSchema};
+    counter(name, values.count);
+    if (is_new_) out_.end()[-2].histogram = std::make_shared<const NativeHistogram>(emptied(current));
+    if (!has_ended_) out_.back().histogram = std::make_shared<const NativeHistogram>(current);
+    out_.back().exemplar = std::move(slowest);
   }
 
  private:
   Labels labels_;
   const bool is_new_;
   const bool has_ended_;
+  const bool with_native_;
   const Timestamp previous_;
   const Timestamp now_;
   std::vector<MetricPoint>& out_;
 };
 
-void SpanMetrics::Histogram::observe(const MeasuredSpan& span) {
+void SpanMetrics::Histogram::observe(const MeasuredSpan& span, bool with_native) {
   Bucket& bucket = buckets[static_cast<std::size_t>(std::ranges::lower_bound(kBounds, span.seconds) - kBounds.begin())];
   bucket = {bucket.count + span.weight, span.trace_id, span.seconds};
   sum += span.seconds * span.weight;
   count += span.weight;
+  if (!with_native) return;
+  if (native == nullptr) native = std::make_unique<NativeHistogram>(NativeHistogram{.schema = kSpanSchema});
+  collector::observe(*native, span.seconds, span.weight);
+  shrink(*native, kMaxSpanBuckets);
 }
 
 SpanMetrics::SpanMetrics(SpanMetricsSettings settings, Timestamp now)
@@ -158,7 +176,7 @@ void SpanMetrics::add(const OtlpTraceRequest& request, Timestamp now) {
         }
         const MeasuredSpan measured{key->trace_id, static_cast<double>(key->duration) / 1e9,
                                     sampling_weight(span.trace_state()), has_failed(span)};
-        if (row != nullptr) row->server.observe(measured);
+        if (row != nullptr) row->server.observe(measured, settings_.native_histograms);
         pairs_.add(service, span, measured, now);
       }
     }
@@ -221,8 +239,8 @@ void SpanMetrics::add_call(const GraphCall& call) {
   const MeasuredSpan& client = call.client_span != nullptr ? *call.client_span : *call.server_span;
   const MeasuredSpan& server = call.server_span != nullptr ? *call.server_span : client;
   row->last_used = now_;
-  row->client.observe(client);
-  row->server.observe(server);
+  row->client.observe(client, settings_.native_histograms);
+  row->server.observe(server, settings_.native_histograms);
   if (client.failed || server.failed) row->failures += server.weight;
 }
 
@@ -244,7 +262,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
                      {"span_name", span_name},
                      {"span_kind", OtlpSpan::SpanKind_Name(kind)},
                      {"status_code", OtlpStatus::StatusCode_Name(status)}},
-                    it->second, previous, now, settings_.idle_timeout, out);
+                    it->second, previous, now, settings_, out);
       writer.counter(kCallsMetric, it->second.server.count);
       writer.histogram(kLatencyMetric, it->second.server);
       if (status == OtlpStatus::STATUS_CODE_ERROR) writer.counter(kUnsampledErrorsMetric, it->second.failures);
@@ -253,7 +271,7 @@ std::map<std::string, std::vector<MetricPoint>> SpanMetrics::collect(Timestamp n
     }
     for (auto it = service.edges.begin(); it != service.edges.end();) {
       const auto& [server, type] = it->first;
-      Writer writer(edge_labels(name, server, type), it->second, previous, now, settings_.idle_timeout, out);
+      Writer writer(edge_labels(name, server, type), it->second, previous, now, settings_, out);
       writer.counter(kEdgeCallsMetric, it->second.server.count);
       writer.counter(kEdgeFailuresMetric, it->second.failures);
       writer.histogram(kEdgeServerMetric, it->second.server);

@@ -12,6 +12,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -30,6 +31,8 @@ struct MetricPoint {
   Labels labels;
   Sample sample;
   std::optional<Exemplar> exemplar = {};
+  /// If not null, it takes the place of the sample's value.
+  HistogramPtr histogram = nullptr;
 };
 
 struct SpanMetricsStatistics {
@@ -43,7 +46,7 @@ std::vector<MetricMetadata> span_metrics_metadata();
 
 class SpanMetrics {
  public:
-  /// Each operation has 19 series, and each edge 36.
+  /// Each operation has 19 series, and each edge 36. Native histograms add one and two.
   SpanMetrics(SpanMetricsSettings settings, Timestamp now);
 
   void add(const OtlpTraceRequest& request, Timestamp now);
@@ -64,8 +67,10 @@ class SpanMetrics {
     std::array<Bucket, kBounds.size() + 1> buckets;
     double sum = 0;
     double count = 0;
+    /// Null unless the settings ask for it.
+    std::unique_ptr<NativeHistogram> native;
 
-    void observe(const MeasuredSpan& span);
+    void observe(const MeasuredSpan& span, bool with_native);
   };
   /// An operation or an edge.
   struct Row {

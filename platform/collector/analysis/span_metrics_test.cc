@@ -21,7 +21,7 @@ class SpanMetricsTest : public ::testing::Test {
   void collect(Timestamp after = 15'000) {
     for (const auto& [service, points] : metrics_.collect(now_ += after)) {
       for (const MetricPoint& point : points) {
-        ASSERT_TRUE(storage_.add(point.labels, point.sample));
+        ASSERT_TRUE(storage_.add(point.labels, point.sample, point.histogram.get()));
         if (point.exemplar)
           exemplars_.push_back(fmt::format("{} {}", point.labels.get("le"), point.exemplar->labels.get("trace_id")));
       }
@@ -59,6 +59,25 @@ TEST_F(SpanMetricsTest, counts_calls_errors_and_durations_from_zero) {
   EXPECT_EQ(query("sum(traces_spanmetrics_latency_sum)"), Rows{"0.05"});
   EXPECT_EQ(query("sum by (le) (traces_spanmetrics_latency_bucket{le=~'0.005|0.01|0.05|.Inf'})"),
             (Rows{"+Inf 3", "0.005 0", "0.01 2", "0.05 3"}));
+}
+
+TEST_F(SpanMetricsTest, native_histograms_come_by_a_setting_from_zero_and_end_with_their_operation) {
+  add("order", {{.duration = 130}});
+  collect();
+  EXPECT_EQ(query("traces_spanmetrics_latency"), Rows{});
+  SpanMetrics native({.native_histograms = true}, now_);
+  native.add(fixtures::make_request("cart", {{.duration = 130}, {.duration = 130}}, "1.0"), now_);
+  const auto store = [&](Timestamp after) {
+    auto points = native.collect(now_ += after);
+    for (const MetricPoint& point : points["cart"]) storage_.add(point.labels, point.sample, point.histogram.get());
+  };
+  store(15'000);
+  EXPECT_EQ(query("histogram_count(sum(increase(traces_spanmetrics_latency[1m])))"), Rows{"2"});
+  EXPECT_EQ(query("histogram_quantile(0.5, sum(traces_spanmetrics_latency))"), Rows{"0.1305"});
+  EXPECT_EQ(query("sum(traces_spanmetrics_latency_count{service='cart'})"), Rows{"2"});
+  store(14 * 60'000);
+  store(60'000);
+  EXPECT_EQ(query("traces_spanmetrics_latency"), Rows{});
 }
 
 TEST_F(SpanMetricsTest, each_bucket_gets_its_latest_trace_as_an_exemplar_once) {

@@ -22,6 +22,11 @@ constexpr std::uint64_t kMaxGapBytes = 4096;
 
 }  // namespace
 
+BlockContents contents_of(const Head& head) {
+  const auto copy_chunks = [&head](SeriesId series, std::string& out) { head.chunks(series).copy_to(out); };
+  return {head.index(), copy_chunks, head.exemplars(), head.range(), head.samples()};
+}
+
 Error Block::damaged() const { return Error::data_loss("{} is damaged", path_); }
 
 Result<> Block::add_section(std::string_view plain, Section& section, std::string& out) const {
@@ -34,15 +39,15 @@ Result<> Block::add_section(std::string_view plain, Section& section, std::strin
   return {};
 }
 
-Result<> Block::write_contents(disk::File& file, const Head& head) {
+Result<> Block::write_contents(disk::File& file, const BlockContents& contents) {
   std::string labels;
-  head.index().encode({}, labels);
+  contents.index.encode({}, labels);
   std::string index;
   put_text(index, labels);
   std::string out;
-  for (SeriesId series = 0; series < head.index().size(); ++series) {
+  for (SeriesId series = 0; series < contents.index.size(); ++series) {
     const std::size_t start = out.size();
-    head.chunks(series).copy_to(out);
+    contents.copy_chunks(series, out);
     put_varint(index, out.size() - start);
     append_integer(index, crc32c(std::string_view(out).substr(start)));
     if (out.size() < kTransferBytes) continue;
@@ -51,7 +56,7 @@ Result<> Block::write_contents(disk::File& file, const Head& head) {
     out.clear();
   }
   if (Result<> added = add_section(index, index_, out); !added) return added;
-  if (Result<> added = add_section(head.exemplars(), exemplars_, out); !added) return added;
+  if (Result<> added = add_section(contents.exemplars, exemplars_, out); !added) return added;
   std::string summary;
   put_text(summary, service_);
   for (const std::uint64_t number : {zigzag(range_.from), zigzag(range_.to), samples_}) put_varint(summary, number);
@@ -70,14 +75,14 @@ Result<> Block::write_contents(disk::File& file, const Head& head) {
 }
 
 Result<std::shared_ptr<Block>> Block::write(disk::Disk& disk, const std::string& path, const std::string& service,
-                                            const Head& head) {
+                                            const BlockContents& contents) {
   auto block = std::make_shared<Block>(disk, path);
   block->service_ = service;
-  block->range_ = head.range();
-  block->samples_ = head.samples();
+  block->range_ = contents.range;
+  block->samples_ = contents.samples;
   const std::string unfinished = path + std::string(kUnfinishedSuffix);
   Result<std::unique_ptr<disk::File>> file = disk.create(unfinished);
-  Result<> done = file ? block->write_contents(**file, head) : Result<>(fail(std::move(file)));
+  Result<> done = file ? block->write_contents(**file, contents) : Result<>(fail(std::move(file)));
   if (done) done = disk.rename(unfinished, path);
   if (done) done = disk.sync_directory(path.substr(0, path.rfind('/')));
   if (done) return block;

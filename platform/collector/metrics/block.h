@@ -30,6 +30,19 @@ struct BlockIndex {
   std::size_t memory_bytes() const { return labels.memory_bytes() + 16 * offsets.size(); }
 };
 
+/// What a block is made of.
+struct BlockContents {
+  const LabelIndex& index;
+  /// Appends the chunks of a series.
+  std::function<void(SeriesId, std::string& out)> copy_chunks;
+  std::string_view exemplars;
+  TimeRange range;
+  std::uint64_t samples = 0;
+};
+
+/// Valid while the head does not change.
+BlockContents contents_of(const Head& head);
+
 /// Thread-safe. Reads fail with DATA_LOSS if the file is damaged, and with NOT_FOUND if it has been removed.
 class Block {
  public:
@@ -37,7 +50,7 @@ class Block {
 
   /// The file is durable on success, and absent on failure.
   static Result<std::shared_ptr<Block>> write(disk::Disk& disk, const std::string& path, const std::string& service,
-                                              const Head& head);
+                                              const BlockContents& contents);
   static Result<std::shared_ptr<Block>> open(disk::Disk& disk, const std::string& path);
   Block(disk::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
 
@@ -61,7 +74,7 @@ class Block {
     std::uint64_t checksum = 0;
   };
 
-  Result<> write_contents(disk::File& file, const Head& head);
+  Result<> write_contents(disk::File& file, const BlockContents& contents);
   Result<> add_section(std::string_view plain, Section& section, std::string& out) const;
   Result<std::string> read_section(const Section& section) const;
   Error damaged() const;

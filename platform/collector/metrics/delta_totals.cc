@@ -35,7 +35,33 @@ DeltaTotals::Total total_after(Sample previous, const DeltaTotals::Delta& delta)
   return total;
 }
 
+// `previous` is null for a new series.
+void add_histogram_to(DeltaTotals::Total& total, const HistogramPtr& previous, const NativeHistogram& delta) {
+  NativeHistogram sum = delta;
+  if (!std::isfinite(sum.sum)) sum.sum = 0;
+  if (previous != nullptr) {
+    // An SDK may give an empty point any scale.
+    if (sum.buckets() == 0) sum.schema = previous->schema;
+    NativeHistogram earlier = *previous;
+    if (earlier.buckets() == 0) earlier.schema = sum.schema;
+    add(sum, earlier);
+  }
+  shrink(sum, kMaxDeltaTotalBuckets);
+  // A copy has no spare capacity.
+  total.histogram = std::make_shared<const NativeHistogram>(sum);
+  if (!total.before) return;
+  total.histogram_before = previous != nullptr ? previous : std::make_shared<const NativeHistogram>(emptied(sum));
+}
+
 }  // namespace
+
+std::size_t DeltaTotals::Entry::histogram_bytes() const {
+  std::size_t bytes = 0;
+  for (const HistogramPtr* held : {&last.histogram, &last.histogram_before, &first.histogram}) {
+    bytes += *held != nullptr ? (*held)->memory_bytes() : 0;
+  }
+  return bytes;
+}
 
 DeltaTotals::Entry* DeltaTotals::entry_for(const std::string& service, std::uint64_t series) {
   const bool has_place =
@@ -65,12 +91,13 @@ void DeltaTotals::remember(Entry& entry, const Stream& stream) {
   entry.streams.push_back(stream);
 }
 
-std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, const Labels& series, Delta delta) {
+std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, const Labels& series,
+                                                   const Delta& delta) {
   const Timestamp now = sample_time_now();
   // The store drops such a sample. Its time must not make the following ones look like retries.
   if (const Timestamp end = delta_time(delta.end);
       end > now + kMaxSampleSkew || end < now - settings_.retention.count()) {
-    return Total{.sample = {end, delta.value}};
+    return Total{.sample = {end, delta.value}, .histogram = delta.histogram};
   }
   const std::uint64_t hash = tsdb::series_hash(series);
   const std::scoped_lock lock(mutex_);
@@ -88,22 +115,50 @@ std::optional<DeltaTotals::Total> DeltaTotals::add(const std::string& service, c
   if (std::ranges::any_of(entry->streams, [&](const Stream& known) { return known.follows(stream); })) {
     return stream == entry->first_stream ? entry->first : Total{.sample = {}, .is_outdated = true};
   }
+  Total total = total_after(entry->last.sample, delta);
+  if (delta.histogram != nullptr) {
+    const HistogramPtr& previous = entry->last.histogram;
+    add_histogram_to(total, previous, *delta.histogram);
+    const bool grows = previous == nullptr || total.histogram->memory_bytes() > previous->memory_bytes();
+    if (grows && histogram_bytes_ >= kMaxDeltaHistogramBytes) return std::nullopt;
+  }
   remember(*entry, stream);
-  const Total total = total_after(entry->last.sample, delta);
-  if (delta_time(delta.end) > entry->last.sample.time) entry->last.before = total.before;
+  histogram_bytes_ -= entry->histogram_bytes();
+  if (delta_time(delta.end) > entry->last.sample.time) {
+    entry->last.before = total.before;
+    entry->last.histogram_before = total.histogram_before;
+  }
   entry->last.sample = total.sample;
+  entry->last.histogram = total.histogram;
   if (is_first) {
     entry->first_stream = stream;
     entry->first = total;
   }
+  histogram_bytes_ += entry->histogram_bytes();
   return total;
+}
+
+void DeltaTotals::forget(std::span<const std::uint64_t> series) {
+  const std::scoped_lock lock(mutex_);
+  for (auto& [service, totals] : services_) {
+    for (const std::uint64_t hash : series) {
+      const auto forgotten = totals.extract(hash);
+      if (forgotten.empty()) continue;
+      histogram_bytes_ -= forgotten.mapped().histogram_bytes();
+      --size_;
+    }
+  }
 }
 
 void DeltaTotals::expire() {
   const auto oldest = steady_now() - kDeltaIdleTimeout;
   const std::scoped_lock lock(mutex_);
   for (auto& [service, totals] : services_) {
-    size_ -= std::erase_if(totals, [&](const auto& entry) { return entry.second.received < oldest; });
+    size_ -= std::erase_if(totals, [&](const auto& entry) {
+      if (entry.second.received >= oldest) return false;
+      histogram_bytes_ -= entry.second.histogram_bytes();
+      return true;
+    });
   }
   std::erase_if(services_, [](const auto& entry) { return entry.second.empty(); });
 }

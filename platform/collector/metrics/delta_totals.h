@@ -10,6 +10,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -21,6 +22,10 @@
 namespace skerry::platform::collector {
 
 inline constexpr std::chrono::hours kDeltaIdleTimeout{1};
+/// A total with more buckets gets a lower resolution. OpenTelemetry's SDKs use 160 of each sign.
+inline constexpr std::size_t kMaxDeltaTotalBuckets = 320;
+/// For all totals that are histograms.
+inline constexpr std::size_t kMaxDeltaHistogramBytes = 512 * 1024 * 1024;
 
 /// Thread-safe.
 class DeltaTotals {
@@ -32,6 +37,8 @@ class DeltaTotals {
     std::uint64_t start = 0;
     std::uint64_t end = 0;
     double value = 0;
+    /// If not null, it takes the place of the value. Must be valid and exponential.
+    HistogramPtr histogram = nullptr;
   };
   struct Total {
     Sample sample;
@@ -39,6 +46,9 @@ class DeltaTotals {
     std::optional<Sample> before = {};
     /// A newer delta has been added, so the total at this time is unknown and nothing must be stored.
     bool is_outdated = false;
+    /// For deltas that are histograms, these take the place of the values.
+    HistogramPtr histogram = nullptr;
+    HistogramPtr histogram_before = nullptr;
   };
 
   /// Applies the same series limits as the store.
@@ -46,9 +56,11 @@ class DeltaTotals {
 
   /// A delta that repeats or precedes one of its stream is taken for a retry, and is not added. One that only overlaps
   /// it is from another process with the same resource. Returns nullopt at a limit.
-  std::optional<Total> add(const std::string& service, const Labels& series, Delta delta);
+  std::optional<Total> add(const std::string& service, const Labels& series, const Delta& delta);
   /// Forgets the series that have had no delta for kDeltaIdleTimeout.
   void expire();
+  /// `series` has the results of tsdb::series_hash().
+  void forget(std::span<const std::uint64_t> series);
 
  private:
   /// The newest delta that one process has sent in a stream.
@@ -68,6 +80,8 @@ class DeltaTotals {
     Total first;
     std::vector<Stream> streams;
     std::chrono::steady_clock::time_point received;
+
+    std::size_t histogram_bytes() const;
   };
 
   Entry* entry_for(const std::string& service, std::uint64_t series);
@@ -78,6 +92,7 @@ class DeltaTotals {
   /// By service, then by the hash of the labels.
   std::map<std::string, std::unordered_map<std::uint64_t, Entry>> services_;
   std::size_t size_ = 0;
+  std::size_t histogram_bytes_ = 0;
 };
 
 }  // namespace skerry::platform::collector

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A record is three strings: the new part of the index, the samples and the exemplars. A sample is the difference to
-// the previous sample's series, with two flags for whether a time difference and a value follow.
+// A record is three or four strings: the new part of the index, the floats, the exemplars, and the histograms if there
+// are any. A float is the difference to the previous one's series, with two flags for whether a time difference and a
+// value follow. A histogram is its series, the difference to the previous one's time, and its packed form.
 #include "platform/collector/metrics/head.h"
 
 #include <algorithm>
 #include <bit>
+#include <functional>
 
 #include "platform/collector/metrics/bytes.h"
 #include "platform/collector/metrics/exemplar_log.h"
@@ -27,11 +29,16 @@ bool labels_fit(const Labels& labels, std::size_t max_bytes) {
   return labels.size() <= kMaxLabelsPerSeries;
 }
 
-std::optional<SampleDrop> check_order(const Head::Newest& newest, Sample sample) {
-  if (sample.time > newest.time) return std::nullopt;
-  if (sample.time < newest.time) return SampleDrop::kOutOfOrder;
-  return std::bit_cast<std::uint64_t>(sample.value) == newest.bits ? SampleDrop::kDuplicate : SampleDrop::kConflict;
+// Precondition: the histogram is valid.
+std::string pack_shrunk(const NativeHistogram& histogram) {
+  if (histogram.schema <= kMaxSchema && histogram.buckets() <= kMaxHistogramBuckets) return pack_histogram(histogram);
+  NativeHistogram coarser = histogram;
+  shrink(coarser);
+  return pack_histogram(coarser);
 }
+
+std::uint64_t hash_of_packed(std::string_view packed) { return std::hash<std::string_view>()(packed); }
+bool is_loggable(Timestamp time) { return time >= -kMaxLoggedTime && time <= kMaxLoggedTime; }
 
 const Head::Room& room_for(const Labels& labels, const Head::Limits& limits) {
   const std::string_view name = labels.get(kMetricNameLabel);
@@ -87,50 +94,73 @@ std::optional<SampleDrop> Head::find_or_add(const Labels& labels, const Limits& 
   return std::nullopt;
 }
 
-std::string Head::encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared,
-                                 WriteReport& report) {
-  const std::span<const LabelledSample> samples = write.samples;
-  std::string out;
+// A late sample is not compared with the stored ones. Queries see only one sample for each time.
+std::optional<SampleDrop> Head::admit(SeriesId series, const LabelledSample& sample, std::uint64_t bits,
+                                      const Limits& limits, Timestamp late_window) {
+  Newest& newest = series_[series].newest;
+  const Timestamp time = sample.sample.time;
+  if (time == newest.time) return bits == newest.bits ? SampleDrop::kDuplicate : SampleDrop::kConflict;
+  if (time < newest.time) {
+    if (newest.time - time > late_window) return SampleDrop::kOutOfOrder;
+    newest.here = false;
+    return std::nullopt;
+  }
+  const bool is_float = sample.histogram == nullptr;
+  const bool is_active = !is_float || !is_stale_marker(sample.sample.value);
+  if (is_active && !newest.is_active && active_series_ >= room_for(*sample.labels, limits).max_series) {
+    return limits.at_limit;
+  }
+  set_newest(series, {time, bits, is_float, is_active, true});
+  return std::nullopt;
+}
+
+void Head::encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared, WriteReport& report,
+                          std::string& floats, std::string& histograms) {
   const Labels* resolved = nullptr;
   SeriesId series = 0;
   SeriesId previous_series = 0;
   Timestamp previous_time = 0;
-  for (std::size_t i = 0; i < samples.size(); ++i) {
-    const auto& [labels, sample] = samples[i];
+  Timestamp previous_histogram_time = 0;
+  for (std::size_t i = 0; i < write.samples.size(); ++i) {
+    const auto& [labels, sample, histogram] = write.samples[i];
+    const bool is_optional = std::ranges::binary_search(write.optional, static_cast<std::uint32_t>(i));
     std::optional<SampleDrop> drop;
     if (sample.time < limits.times.from) drop = SampleDrop::kTooOld;
     if (sample.time > limits.times.to) drop = SampleDrop::kTooNew;
+    if (histogram != nullptr && !histogram_problem(*histogram).empty()) drop = SampleDrop::kInvalidHistogram;
     if (!drop && labels != resolved) {
       drop = find_or_add(*labels, limits, series);
       if (!drop) prepared.undo.emplace_back(series, series_[series].newest);
       if (!drop) resolved = labels;
     }
-    if (!drop) drop = check_order(series_[series].newest, sample);
-    const bool is_active = !is_stale_marker(sample.value);
-    const bool needs_room = !drop && is_active && !series_[series].newest.is_active;
-    if (needs_room && active_series_ >= room_for(*labels, limits).max_series) drop = limits.at_limit;
+    const std::string packed = !drop && histogram != nullptr ? pack_shrunk(*histogram) : std::string();
+    const auto bits = histogram != nullptr ? hash_of_packed(packed) : std::bit_cast<std::uint64_t>(sample.value);
+    const bool has_value = drop || !series_[series].newest.here || bits != series_[series].newest.bits;
+    if (!drop) drop = admit(series, write.samples[i], bits, limits, is_optional ? 0 : limits.late_window);
     if (drop) {
-      if (!std::ranges::binary_search(write.optional, static_cast<std::uint32_t>(i))) report.drop(*drop, i, samples[i]);
+      if (!is_optional) report.drop(*drop, i, write.samples[i]);
       continue;
     }
-    const Newest& newest = series_[series].newest;
-    const auto bits = std::bit_cast<std::uint64_t>(sample.value);
+    ++report.stored;
+    if (histogram != nullptr) {
+      put_varint(histograms, series);
+      put_varint(histograms, zigzag(sample.time - std::exchange(previous_histogram_time, sample.time)));
+      put_text(histograms, packed);
+      continue;
+    }
     const bool has_time = sample.time != previous_time;
-    const bool has_value = !newest.here || bits != newest.bits;
-    put_varint(out, zigzag(std::int64_t{series} - previous_series) << 2 | (has_time ? kHasTime : 0) |
-                        (has_value ? kHasValue : 0));
-    if (has_time) put_varint(out, zigzag(sample.time - previous_time));
+    put_varint(floats, zigzag(std::int64_t{series} - previous_series) << 2 | (has_time ? kHasTime : 0) |
+                           (has_value ? kHasValue : 0));
+    if (has_time) put_varint(floats, zigzag(sample.time - previous_time));
     // The low bytes of an integer's double are zero.
-    if (has_value) put_varint(out, std::byteswap(bits));
-    set_newest(series, {sample.time, bits, true, is_active, true});
+    if (has_value) put_varint(floats, std::byteswap(bits));
     previous_series = series;
     previous_time = sample.time;
-    ++report.stored;
   }
-  return out;
 }
 
-std::string Head::encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits) {
+std::string Head::encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits,
+                                   WriteReport& report) {
   std::string out;
   for (const auto& [labels, exemplar] : exemplars) {
     const std::optional<SeriesId> id = find(*labels);
@@ -140,7 +170,9 @@ std::string Head::encode_exemplars(std::span<const LabelledExemplar> exemplars, 
     const std::uint64_t hash = series_hash(exemplar.labels) + std::bit_cast<std::uint64_t>(exemplar.sample.value) +
                                static_cast<std::uint64_t>(exemplar.sample.time);
     const Timestamp time = exemplar.sample.time != 0 ? exemplar.sample.time : series.newest.time;
-    if (std::exchange(series.exemplar_hash, hash) == hash || !overlap({time, time}, limits.times)) continue;
+    if (!overlap({time, time}, limits.times)) continue;
+    ++report.exemplars;
+    if (std::exchange(series.exemplar_hash, hash) == hash) continue;
     append_exemplar(out, *id, exemplar.labels, {time, exemplar.sample.value});
   }
   return out;
@@ -149,15 +181,18 @@ std::string Head::encode_exemplars(std::span<const LabelledExemplar> exemplars, 
 Head::Prepared Head::prepare(const SeriesWrite& write, const Limits& limits, WriteReport& report) {
   Prepared prepared;
   const std::size_t series_before = index_.size();
-  const std::string samples = encode_samples(write, limits, prepared, report);
-  const std::string exemplars = encode_exemplars(write.exemplars, limits);
+  std::string floats;
+  std::string histograms;
+  encode_samples(write, limits, prepared, report, floats, histograms);
+  const std::string exemplars = encode_exemplars(write.exemplars, limits, report);
   report.series_added = index_.size() - series_before;
-  if (samples.empty() && exemplars.empty()) return prepared;
+  if (floats.empty() && histograms.empty() && exemplars.empty()) return prepared;
   std::string additions;
   index_.encode(logged_, additions);
   put_text(prepared.record, additions);
-  put_text(prepared.record, samples);
+  put_text(prepared.record, floats);
   put_text(prepared.record, exemplars);
+  if (!histograms.empty()) put_text(prepared.record, histograms);
   return prepared;
 }
 
@@ -166,8 +201,7 @@ void Head::commit(const Prepared& prepared) {
   ByteReader reader(prepared.record);
   reader.text();
   logged_ = index_.mark();
-  const std::string_view samples = reader.text();
-  apply(samples, reader.text());
+  apply(reader);
 }
 
 void Head::abandon(const Prepared& prepared, Timestamp now) {
@@ -195,34 +229,61 @@ bool Head::replay(std::string_view record) {
   const bool decoded = index_.decode(reader.text());
   adopt_indexed_series();
   logged_ = index_.mark();
-  const std::string_view samples = reader.text();
-  return decoded && apply(samples, reader.text()) && !reader.failed();
+  return decoded && apply(reader) && !reader.failed();
 }
 
-bool Head::apply(std::string_view samples, std::string_view exemplars) {
+void Head::note_stored(Series& series, Timestamp time, std::uint64_t bits, bool is_float) {
+  Newest& newest = series.newest;
+  newest.here = is_float && time >= newest.time;
+  if (time >= newest.time) {
+    newest.time = time;
+    newest.bits = bits;
+  }
+  series.refused_at = kNever;
+  extend(series.range, time);
+  extend(range_, time);
+  ++samples_;
+}
+
+bool Head::apply_floats(std::string_view floats) {
   std::int64_t id = 0;
   Timestamp time = 0;
-  for (ByteReader reader(samples); !reader.empty();) {
+  for (ByteReader reader(floats); !reader.empty();) {
     const std::uint64_t tag = reader.varint();
     id += unzigzag(tag >> 2);
     if ((tag & kHasTime) != 0) time = wrapping_add(time, unzigzag(reader.varint()));
     if (id < 0 || std::cmp_greater_equal(id, series_.size())) return false;
     Series& series = series_[static_cast<std::size_t>(id)];
     if ((tag & kHasValue) != 0) series.stored_bits = std::byteswap(reader.varint());
-    if (reader.failed() || time <= series.range.to || time < -kMaxLoggedTime || time > kMaxLoggedTime) return false;
+    if (reader.failed() || !is_loggable(time)) return false;
     series.chunks.append({time, std::bit_cast<double>(series.stored_bits)});
-    series.newest = {time, series.stored_bits, true, series.newest.is_active, series.newest.is_recent};
-    series.refused_at = kNever;
-    extend(series.range, time);
-    extend(range_, time);
-    ++samples_;
+    note_stored(series, time, series.stored_bits, true);
   }
-  exemplars_.append(exemplars);
-  while (exemplars_.size() > kMaxHeadExemplarBytes) thinned_exemplars_ += thin_exemplars(exemplars_);
   return true;
 }
 
-std::unique_ptr<Head> Head::successor(Timestamp since, Timestamp until) const {
+bool Head::apply_histograms(std::string_view histograms) {
+  Timestamp time = 0;
+  for (ByteReader reader(histograms); !reader.empty();) {
+    const std::uint64_t id = reader.varint();
+    time = wrapping_add(time, unzigzag(reader.varint()));
+    const std::string_view packed = reader.text();
+    const std::optional<NativeHistogram> histogram = unpack_histogram(packed);
+    if (!histogram || id >= series_.size() || !is_loggable(time)) return false;
+    series_[id].chunks.append(time, *histogram);
+    note_stored(series_[id], time, hash_of_packed(packed), false);
+  }
+  return true;
+}
+
+bool Head::apply(ByteReader& record) {
+  if (!apply_floats(record.text())) return false;
+  exemplars_.append(record.text());
+  while (exemplars_.size() > kMaxHeadExemplarBytes) thinned_exemplars_ += thin_exemplars(exemplars_);
+  return record.empty() || apply_histograms(record.text());
+}
+
+std::unique_ptr<Head> Head::successor(Timestamp since, Timestamp until, std::span<const SeriesId> ended) const {
   auto next = std::make_unique<Head>();
   next->refused_at_ = refused_at_;
   for (SeriesId id = 0; id < series_.size(); ++id) {
@@ -230,6 +291,7 @@ std::unique_ptr<Head> Head::successor(Timestamp since, Timestamp until) const {
     // A series with a single sample is typical of a label with unbounded values.
     const bool continues = series.range.to >= since && series.range.from != series.range.to;
     if (!series.newest.is_active || !(continues || series.refused_at >= since)) continue;
+    if (std::ranges::binary_search(ended, id)) continue;
     const SeriesId carried = next->add(index_.labels(id));
     Newest newest = series.newest;
     newest.here = false;

@@ -9,6 +9,7 @@
 #include <limits>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -42,12 +43,15 @@ class Head {
     Room request_room;
     /// The reason for which a series without room is dropped.
     SampleDrop at_limit = SampleDrop::kSeriesLimit;
+    /// How much older than the newest one of its series a sample may be.
+    Timestamp late_window = 0;
   };
   /// The newest sample that prepare() has accepted for a series.
   struct Newest {
     Timestamp time = std::numeric_limits<Timestamp>::min();
+    /// Of a histogram, a hash.
     std::uint64_t bits = 0;
-    /// False if an earlier head stored it.
+    /// Whether it is the last float in this head's log, which a following one may repeat.
     bool here = false;
     /// Whether the series counts against the limit. It stops with a stale marker, and when it is idle.
     bool is_active = false;
@@ -71,12 +75,14 @@ class Head {
   void retire_idle_series();
 
   /// Returns a head without samples that knows the series which were still active at `since`. They keep their place
-  /// under the series limit, and their order of samples unless their newest one is after `until`.
-  std::unique_ptr<Head> successor(Timestamp since, Timestamp until) const;
+  /// under the series limit, and their order of samples unless their newest one is after `until`. It forgets
+  /// the series in `ended`, which is in ascending order.
+  std::unique_ptr<Head> successor(Timestamp since, Timestamp until, std::span<const SeriesId> ended = {}) const;
 
   const LabelIndex& index() const { return index_; }
   const ChunkEncoder& chunks(SeriesId series) const { return series_[series].chunks; }
   TimeRange range(SeriesId series) const { return series_[series].range; }
+  Timestamp newest_time(SeriesId series) const { return series_[series].newest.time; }
   const std::string& exemplars() const { return exemplars_; }
   TimeRange range() const { return range_; }
   std::uint64_t samples() const { return samples_; }
@@ -104,9 +110,16 @@ class Head {
   void adopt_indexed_series();
   void set_newest(SeriesId series, Newest newest);
   std::optional<SampleDrop> find_or_add(const Labels& labels, const Limits& limits, SeriesId& series);
-  std::string encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared, WriteReport& report);
-  std::string encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits);
-  bool apply(std::string_view samples, std::string_view exemplars);
+  std::optional<SampleDrop> admit(SeriesId series, const LabelledSample& sample, std::uint64_t bits,
+                                  const Limits& limits, Timestamp late_window);
+  void encode_samples(const SeriesWrite& write, const Limits& limits, Prepared& prepared, WriteReport& report,
+                      std::string& floats, std::string& histograms);
+  std::string encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits, WriteReport& report);
+  /// `record` is at its second string.
+  bool apply(ByteReader& record);
+  bool apply_floats(std::string_view floats);
+  bool apply_histograms(std::string_view histograms);
+  void note_stored(Series& series, Timestamp time, std::uint64_t bits, bool is_float);
 
   LabelIndex index_;
   /// The part of the index that the log has.

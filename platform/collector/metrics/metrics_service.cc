@@ -27,16 +27,19 @@ constexpr std::chrono::minutes kSeriesProblemLogInterval{1};
 constexpr std::size_t kDefaultTopListSize = 10;
 constexpr std::size_t kMaxTopListSize = 10'000;
 
-Result<> check_remote_write_headers(const http::Headers& headers) {
+Result<RemoteWriteVersion> remote_write_version(const http::Headers& headers) {
   if (headers.get("content-encoding").value_or("snappy") != "snappy") {
     return fail(http::http_error(415, "content-encoding must be snappy"));
   }
-  // 415 makes a sender of version 2 fall back to version 1. Browsers cannot send this type to another origin unasked.
-  if (http::media_type_of(headers) != "application/x-protobuf" ||
-      headers.get("content-type").value_or("").contains("write.v2")) {
-    return fail(http::http_error(415, "only remote write 1.0 is supported, with content-type application/x-protobuf"));
+  // Browsers cannot send this type to another origin unasked.
+  const auto type = http::ParameterizedValue::parse(headers.get("content-type").value_or(""));
+  if (http::media_type_of(headers) == "application/x-protobuf") {
+    const std::string_view message = type ? type->get("proto").value_or("") : "";
+    if (message.empty() || message == "prometheus.WriteRequest") return RemoteWriteVersion::k1;
+    if (message == "io.prometheus.write.v2.Request") return RemoteWriteVersion::k2;
   }
-  return {};
+  return fail(http::http_error(
+      415, "content-type must be application/x-protobuf, with proto=io.prometheus.write.v2.Request for version 2.0"));
 }
 
 }  // namespace
@@ -85,7 +88,7 @@ void MetricsService::add_routes(http::Routes& routes) {
 }
 
 Task<http::Response> MetricsService::remote_write(http::Request request) {
-  co_await check_remote_write_headers(request.headers);
+  const RemoteWriteVersion version = co_await remote_write_version(request.headers);
   // Before taking a slot, or slow senders would keep the others out.
   const std::string body = co_await request.body.read_all(kMaxRemoteWriteBytes);
   if (!write_slots_.try_acquire()) {
@@ -94,8 +97,24 @@ Task<http::Response> MetricsService::remote_write(http::Request request) {
     co_return std::move(busy);
   }
   const Defer release([this] { write_slots_.release(); });
-  co_await blocking([&] { return store_remote_write(*store_, body); });
-  co_return http::Response(204);
+  RemoteWriteCounts written;
+  const Result<> stored =
+      co_await blocking([&] { return store_remote_write(*store_, body, version, &written); }).result();
+  if (version == RemoteWriteVersion::k1) co_await Result<>(stored);
+  http::Response response = stored ? http::Response(204) : http::error_response(stored.error());
+  if (version == RemoteWriteVersion::k2) {
+    co_await response.headers.add("x-prometheus-remote-write-samples-written", std::to_string(written.samples));
+    co_await response.headers.add("x-prometheus-remote-write-histograms-written", std::to_string(written.histograms));
+    co_await response.headers.add("x-prometheus-remote-write-exemplars-written", std::to_string(written.exemplars));
+  }
+  co_return std::move(response);
+}
+
+Result<std::uint64_t> MetricsService::delete_series(std::span<const std::vector<Matcher>> selectors, TimeRange range) {
+  const Result<SeriesDeletion> deletion = store_->delete_series(selectors, range);
+  if (!deletion) return fail(deletion.error());
+  deltas_->forget(deletion->ended);
+  return deletion->samples;
 }
 
 Task<http::Response> MetricsService::cardinality(http::Request request) {

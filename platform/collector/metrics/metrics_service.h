@@ -2,12 +2,14 @@
 //
 // MetricsService connects the series store to the collector: its HTTP routes, its upkeep, its own metrics and its logs.
 //
-//   POST /api/v1/write          Prometheus remote write 1.0
+//   POST /api/v1/write          Prometheus remote write 1.0 and 2.0
 //   GET  /api/v1/status/tsdb    the metrics, labels and services with the most series
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "platform/collector/metrics/delta_totals.h"
@@ -33,6 +35,9 @@ class MetricsService {
   SeriesStore& store() { return *store_; }
   DeltaTotals& deltas() { return *deltas_; }
   SenderInstances& instances() { return instances_; }
+  /// Blocks. Like SeriesStore::delete_series(), and returns the number of samples. Series of deltas start at zero
+  /// again.
+  Result<std::uint64_t> delete_series(std::span<const std::vector<Matcher>> selectors, TimeRange range);
   /// This object must outlive the routes.
   void add_routes(http::Routes& routes);
   /// Maintains the store until cancelled.

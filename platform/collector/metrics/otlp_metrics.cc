@@ -7,6 +7,7 @@
 #include <cmath>
 #include <deque>
 #include <limits>
+#include <memory>
 #include <numbers>
 #include <optional>
 #include <type_traits>
@@ -28,8 +29,6 @@ constexpr std::size_t kMaxPendingLabelBytes = 1024 * 1024;
 constexpr std::size_t kMaxOtlpNameBytes = 1024;
 /// Leaves job and instance whole.
 constexpr std::size_t kMaxCutValueBytes = 2 * kMaxOtlpNameBytes + 1;
-/// An older start is not written: the collector may only have missed the series so far, and it would seem to jump.
-constexpr Timestamp kMaxStartAge = 5 * 60 * 1000;
 constexpr double kInfiniteBound = std::numeric_limits<double>::infinity();
 
 Timestamp milliseconds_of(std::uint64_t nanoseconds) { return static_cast<Timestamp>(nanoseconds / 1'000'000); }
@@ -99,6 +98,28 @@ std::optional<ClassicBuckets> classic_buckets(const otlp_metrics::ExponentialHis
     if (place <= kSteps) buckets.counts[static_cast<std::size_t>(place) + 1] += static_cast<double>(count);
   }
   return buckets;
+}
+
+// OTLP names a bucket by its lower bound, and Prometheus by its upper bound.
+NativeHistogram::Buckets native_buckets(const otlp_metrics::ExponentialHistogramDataPoint::Buckets& sent) {
+  NativeHistogram::Buckets buckets;
+  std::int64_t index = sent.offset();
+  for (const std::uint64_t count : sent.bucket_counts()) {
+    // An index that is cut off here is out of range for histogram_problem() too.
+    index = std::min<std::int64_t>(index + 1, INT32_MAX);
+    if (count > 0) buckets.push_back({static_cast<std::int32_t>(index), static_cast<double>(count)});
+  }
+  return buckets;
+}
+
+NativeHistogram native_histogram(const otlp_metrics::ExponentialHistogramDataPoint& point) {
+  return {.schema = point.scale(),
+          .count = static_cast<double>(point.count()),
+          .sum = point.sum(),
+          .zero_threshold = point.zero_threshold(),
+          .zero_count = static_cast<double>(point.zero_count()),
+          .positive = native_buckets(point.positive()),
+          .negative = native_buckets(point.negative())};
 }
 
 // From the earliest start of the resource's points, or 0, to their latest end. Deltas add up in a shared series, so
@@ -269,10 +290,12 @@ class OtlpTranslator {
       for (const auto& point : metric.sum().data_points()) add_number(point);
     } else if (metric.has_histogram()) {
       begin_metric(metric, "histogram", metric.histogram().aggregation_temporality());
-      for (const auto& point : metric.histogram().data_points()) add_histogram(point, metric.unit());
+      for (const auto& point : metric.histogram().data_points()) {
+        if (begin_point(point)) add_classic(point, metric.unit());
+      }
     } else if (metric.has_exponential_histogram()) {
       begin_metric(metric, "histogram", metric.exponential_histogram().aggregation_temporality());
-      for (const auto& point : metric.exponential_histogram().data_points()) add_histogram(point, metric.unit());
+      for (const auto& point : metric.exponential_histogram().data_points()) add_exponential(point, metric.unit());
     } else if (metric.has_summary()) {
       begin_metric(metric, "summary", 0);
       for (const auto& point : metric.summary().data_points()) add_summary(point);
@@ -309,9 +332,29 @@ class OtlpTranslator {
     for (const auto& exemplar : point.exemplars()) add_exemplar(exemplar);
   }
 
-  template <class Point>
-  void add_histogram(const Point& point, std::string_view unit) {
+  void add_exponential(const otlp_metrics::ExponentialHistogramDataPoint& point, std::string_view unit) {
     if (!begin_point(point)) return;
+    if (settings_.exponential_histograms != HistogramForm::kClassic) add_native(point);
+    if (settings_.exponential_histograms != HistogramForm::kNative) add_classic(point, unit);
+  }
+
+  void add_native(const otlp_metrics::ExponentialHistogramDataPoint& point) {
+    if (point_.is_stale) return add_sample("", 0);
+    NativeHistogram histogram = native_histogram(point);
+    const std::string_view problem =
+        point.scale() < kMinSchema ? "its scale is below -4" : histogram_problem(histogram);
+    if (!problem.empty()) {
+      return refuse_point(invalid_histogram_message({{std::string(kMetricNameLabel), name_}}, point_.time, problem),
+                          SampleDrop::kInvalidHistogram);
+    }
+    shrink(histogram);
+    // A copy has no spare capacity.
+    add_sample("", histogram.count, std::make_shared<const NativeHistogram>(histogram));
+    for (const auto& exemplar : point.exemplars()) add_exemplar(exemplar);
+  }
+
+  template <class Point>
+  void add_classic(const Point& point, std::string_view unit) {
     std::optional<ClassicBuckets> buckets = classic_buckets(point, unit);
     if (!buckets) {
       return refuse_point(
@@ -349,7 +392,7 @@ class OtlpTranslator {
     }
   }
 
-  void add_sample(std::string_view suffix, double value) {
+  void add_sample(std::string_view suffix, double value, HistogramPtr histogram = nullptr) {
     if (pending_bytes_ >= kMaxPendingLabelBytes) flush();
     point_.labels.set(kMetricNameLabel, name_ + std::string(suffix));
     const Labels& series = series_.emplace_back(point_.labels);
@@ -357,29 +400,38 @@ class OtlpTranslator {
     Sample sample{point_.time, point_.is_stale ? stale_marker() : value};
     if (is_delta_ && !point_.is_stale) {
       const std::optional<DeltaTotals::Total> total =
-          deltas_.add(service_, series, {point_.stream, point_.start, point_.end, value});
+          deltas_.add(service_, series, {point_.stream, point_.start, point_.end, value, histogram});
       if (!total || total->is_outdated) {
         const SampleDrop reason = total ? SampleDrop::kOutOfOrder : SampleDrop::kSeriesLimit;
         return refuse_point(drop_advice(reason), reason);
       }
       sample = total->sample;
+      histogram = total->histogram;
       if (total->before) {
-        samples_.push_back({&series, *total->before});
+        samples_.push_back({&series, *total->before, hold(total->histogram_before)});
         points_.emplace_back();
       }
     } else if (settings_.zero_at_start && is_counted_ && !point_.is_stale && !point_.is_quantile) {
-      add_start(series);
+      add_start(series, histogram.get());
     }
-    samples_.push_back({&series, sample});
+    samples_.push_back({&series, sample, hold(std::move(histogram))});
     points_.push_back(point_.number);
   }
 
+  /// Keeps it until the next write.
+  const NativeHistogram* hold(HistogramPtr histogram) {
+    if (histogram == nullptr) return nullptr;
+    pending_bytes_ += histogram->memory_bytes();
+    return histograms_.emplace_back(std::move(histogram)).get();
+  }
+
   // The store takes it only if the series has no newer sample, so once after each start.
-  void add_start(const Labels& series) {
+  void add_start(const Labels& series, const NativeHistogram* histogram) {
     const Timestamp start = std::min(milliseconds_of(point_.start), point_.time - 1);
     if (point_.start == 0 || point_.start >= point_.end || point_.time - start > kMaxStartAge) return;
     optional_.push_back(static_cast<std::uint32_t>(samples_.size()));
     samples_.push_back({&series, {start, 0}});
+    if (histogram != nullptr) samples_.back().histogram = hold(std::make_shared<NativeHistogram>(emptied(*histogram)));
     points_.emplace_back();
   }
 
@@ -406,6 +458,7 @@ class OtlpTranslator {
       }
     }
     series_.clear();
+    histograms_.clear();
     samples_.clear();
     points_.clear();
     optional_.clear();
@@ -440,6 +493,7 @@ class OtlpTranslator {
 
   // The next write. points_ has the point of each sample.
   std::deque<Labels> series_;
+  std::vector<HistogramPtr> histograms_;
   std::vector<LabelledSample> samples_;
   std::vector<std::optional<std::size_t>> points_;
   std::vector<std::uint32_t> optional_;

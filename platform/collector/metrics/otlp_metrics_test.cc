@@ -316,5 +316,52 @@ TEST_F(OtlpMetricsTest, a_very_short_delta_comes_with_the_total_before_it_too) {
   EXPECT_EQ(values_of(R"({__name__="a_total"})"), (std::vector{0.0, 5.0}));
 }
 
+std::string exponential_point(int temporality, const std::string& fields) {
+  return fmt::format(
+      "metrics {{ name: 'e' exponential_histogram {{ aggregation_temporality: {} data_points {{ NOW {} }} }} }}",
+      temporality, fields);
+}
+
+TEST_F(OtlpMetricsTest, an_exponential_histogram_is_native_only_by_the_setting) {
+  const std::string fields =
+      "scale: 9 count: 7 sum: 2 zero_count: 1 zero_threshold: 0.5 positive { offset: -1 "
+      "bucket_counts: [1, 0, 2] } negative { offset: 4 bucket_counts: 3 } exemplars { as_double: 1 trace_id: 'a' }";
+  send(exponential_point(kCumulative, fields)).value();
+  EXPECT_TRUE(histograms("e").empty());
+  for (const HistogramForm form : {HistogramForm::kBoth, HistogramForm::kNative}) {
+    settings_.otlp.exponential_histograms = form;
+    reopen();
+    pass(std::chrono::seconds(1));
+    EXPECT_EQ(send(exponential_point(kCumulative, fields))->accepted, 1U);
+    EXPECT_TRUE(has_same_values(histograms("e").at(sample_time_now()), {.schema = 8,
+                                                                        .count = 7,
+                                                                        .sum = 2,
+                                                                        .zero_threshold = 0.5,
+                                                                        .zero_count = 1,
+                                                                        .positive = {{0, 1}, {1, 2}},
+                                                                        .negative = {{3, 3}}}));
+    EXPECT_EQ(values_of(R"({__name__="e_count"})").size(), 2U);
+  }
+  EXPECT_EQ(store_->exemplars(std::vector{Matcher::equal("__name__", "e")}, {0, INT64_MAX}).size(), 1U);
+  pass(std::chrono::seconds(1));
+  EXPECT_TRUE(send(exponential_point(kCumulative, "scale: -5"))->message.contains("scale is below -4"));
+  send(exponential_point(kCumulative, "flags: 1")).value();
+  EXPECT_TRUE(is_stale_marker(newest("e").at("{}")));
+}
+
+TEST_F(OtlpMetricsTest, exponential_deltas_add_up_over_scales_from_zero_and_a_retry_counts_once) {
+  settings_.otlp.exponential_histograms = HistogramForm::kNative;
+  reopen();
+  for (const char* fields : {"scale: 20 count: 1 positive { offset: 5 bucket_counts: 1 }", "scale: -2",
+                             "scale: 1 count: 5 positive { bucket_counts: [2, 3] }"}) {
+    pass(std::chrono::seconds(1));
+    for (int attempt = 0; attempt < 2; ++attempt) EXPECT_EQ(send(exponential_point(kDelta, fields))->accepted, 1U);
+  }
+  const std::map<Timestamp, NativeHistogram> stored = histograms("e");
+  ASSERT_EQ(stored.size(), 4U);
+  EXPECT_EQ(stored.begin()->second.count, 0);
+  EXPECT_TRUE(has_same_values(stored.rbegin()->second, {.schema = 1, .count = 6, .positive = {{1, 3}, {2, 3}}}));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector

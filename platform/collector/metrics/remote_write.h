@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Prometheus remote write 1.0 (https://prometheus.io/docs/specs/prw/remote_write_spec/): a WriteRequest in protobuf,
-// compressed in snappy's block format.
+// Prometheus remote write 1.0 and 2.0 (https://prometheus.io/docs/specs/prw/remote_write_spec_2_0/): a request in
+// protobuf, compressed in snappy's block format.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
-#include <map>
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "platform/collector/metrics/series_store.h"
 
@@ -19,25 +15,22 @@ namespace skerry::platform::collector {
 inline constexpr std::size_t kMaxRemoteWriteBytes = 32 * 1024 * 1024;
 /// Labels, samples, exemplars and metadata of one request together. They are much larger in memory than on the wire.
 inline constexpr std::size_t kMaxRemoteWriteItems = 2'000'000;
+/// The histograms of one request, and the texts that its references to symbols stand for.
+inline constexpr std::size_t kMaxRemoteWriteExpandedBytes = 128 * 1024 * 1024;
 
-struct RemoteWrite {
-  struct Part {
-    std::vector<LabelledSample> samples;
-    std::vector<LabelledExemplar> exemplars;
-    std::vector<MetricMetadata> metadata;
-  };
-  /// What the samples and exemplars point to.
-  std::deque<Labels> series;
-  /// By owner: the label `job`, unless the label `service` names a service with limits of its own.
-  std::map<std::string, Part, std::less<>> parts;
-  std::size_t native_histograms = 0;
+enum class RemoteWriteVersion : std::uint8_t { k1, k2 };
+
+/// What a request has stored, including what an earlier attempt had stored.
+struct RemoteWriteCounts {
+  std::size_t samples = 0;
+  std::size_t histograms = 0;
+  std::size_t exemplars = 0;
 };
 
-/// Fails with INVALID_ARGUMENT for a malformed or oversized body.
-Result<RemoteWrite> decode_remote_write(std::string_view compressed, const MetricsSettings& settings);
-
-/// Stores what it can. Fails with INVALID_ARGUMENT if a sample was rejected, which the sender must not retry, and with
-/// UNAVAILABLE if the sender should retry.
-Result<> store_remote_write(SeriesStore& store, std::string_view compressed);
+/// Stores what it can. Fails with INVALID_ARGUMENT if the body is malformed or oversized or a sample was rejected,
+/// which the sender must not retry, and with UNAVAILABLE if the sender should retry. Adds to `written` even if it
+/// fails.
+Result<> store_remote_write(SeriesStore& store, std::string_view compressed,
+                            RemoteWriteVersion version = RemoteWriteVersion::k1, RemoteWriteCounts* written = nullptr);
 
 }  // namespace skerry::platform::collector

@@ -9,7 +9,7 @@ Result<> RuleStorage::select(std::span<const Matcher> matchers, TimeRange range,
 }
 
 Result<> RuleStorage::select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
-                                    const Visitor& visit) const {
+                                    const HistogramVisitor& visit) const {
   if (Result<> complete = store_.check_complete(matchers, range.from); !complete) return complete;
   return store_.select_within(budget, matchers, range, visit);
 }
@@ -17,7 +17,8 @@ Result<> RuleStorage::select_within(MemoryBudget& budget, std::span<const Matche
 Result<std::size_t> RuleStorage::append(const std::string& service, std::span<const LabelledSample> samples) {
   const Result<WriteReport> report = store_.write(service, {.samples = samples, .origin = WriteOrigin::kRule});
   if (!report) return fail(report.error());
-  if (!report->has_reached_a_limit() && report->count(SampleDrop::kInvalidLabels) == 0) return report->stored;
+  const auto invalid = report->count(SampleDrop::kInvalidLabels) + report->count(SampleDrop::kInvalidHistogram);
+  if (!report->has_reached_a_limit() && invalid == 0) return report->stored;
   return fail(Error::resource_exhausted("{} of the rule's {} samples were dropped: {}", report->rejected.size(),
                                         samples.size(), report->message));
 }

@@ -21,7 +21,7 @@ class RuleStorage final : public SeriesStorage {
 
   Result<> select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const override;
   Result<> select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
-                         const Visitor& visit) const override;
+                         const HistogramVisitor& visit) const override;
   std::size_t max_query_bytes() const override { return store_.max_query_bytes(); }
   void select_labels(std::span<const Matcher> matchers, TimeRange range,
                      const std::function<void(const Labels&)>& visit) const override {

@@ -24,7 +24,7 @@ class RuleStorageTest : public fixtures::SeriesStoreFixture {
     const Matcher matcher = Matcher::equal("__name__", name);
     MemoryBudget budget(kDefaultQueryBytes);
     return RuleStorage(*store_).select_within(budget, {&matcher, 1}, {sample_time_now() - 300'000, sample_time_now()},
-                                              [](const Labels&, auto) { return Result<>(); });
+                                              [](const Labels&, auto, auto) { return Result<>(); });
   }
   Result<std::size_t> record(const std::string& name, int count) {
     std::vector<Labels> labels;

@@ -2,6 +2,7 @@
 #include "platform/collector/metrics/selection.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "platform/collector/metrics/chunk.h"
@@ -14,6 +15,39 @@ namespace {
 constexpr std::size_t kSelectedSeriesBytes = 128;
 /// A sample in a vector that has just grown, and in the visitor's working copies.
 constexpr std::size_t kDecodedSampleBytes = 4 * sizeof(Sample);
+
+// Of several samples with the same time, the first stays.
+template <class T>
+void put_in_order(std::vector<T>& samples) {
+  std::vector<std::pair<Timestamp, std::size_t>> order(samples.size());
+  for (std::size_t i = 0; i < samples.size(); ++i) order[i] = {samples[i].time, i};
+  std::ranges::sort(order);
+  std::vector<T> sorted;
+  sorted.reserve(samples.size());
+  for (const auto& [time, position] : order) {
+    if (sorted.empty() || sorted.back().time != time) sorted.push_back(std::move(samples[position]));
+  }
+  samples = std::move(sorted);
+}
+
+// Gives each histogram a place among the floats. Returns the third argument of a HistogramVisitor.
+std::vector<HistogramPtr> interleave(std::vector<Sample>& samples, std::vector<HistogramSample> decoded) {
+  std::vector<HistogramPtr> histograms;
+  if (decoded.empty()) return histograms;
+  const std::vector<Sample> floats = std::exchange(samples, {});
+  auto next = floats.begin();
+  for (auto& [time, histogram] : decoded) {
+    for (; next != floats.end() && next->time <= time; ++next) {
+      if (next->time < time) samples.push_back(*next);
+    }
+    histograms.resize(samples.size());
+    samples.push_back({time, histogram->count});
+    histograms.push_back(std::move(histogram));
+  }
+  samples.insert(samples.end(), next, floats.end());
+  histograms.resize(samples.size());
+  return histograms;
+}
 
 }  // namespace
 
@@ -57,21 +91,28 @@ Result<> Selection::add(const LabelIndex& index, SeriesId series, std::string_vi
   return {};
 }
 
-Result<> Selection::visit(TimeRange range, const SeriesStorage::Visitor& visitor) && {
+Result<> Selection::visit(TimeRange range, const SeriesStorage::HistogramVisitor& visitor) && {
   std::vector<Sample> samples;
   for (; !entries_.empty(); entries_.pop_front()) {
     Entry& entry = entries_.front();
     samples.clear();
-    if (!decode_chunks(entry.chunks, range, samples, budget_.left() / kDecodedSampleBytes)) {
+    std::vector<HistogramSample> decoded;
+    std::size_t bytes = 0;
+    ChunkFindings findings;
+    if (!decode_chunks(entry.chunks, range, samples, budget_.left() / kDecodedSampleBytes, &findings) ||
+        (findings.has_histograms && !decode_histogram_chunks(entry.chunks, range, decoded, bytes, budget_.left()))) {
       return fail(Error::data_loss("the samples of {} are damaged", entry.labels.to_string()));
     }
     // This fails if the decoding has stopped early.
-    if (Result<> charged = charge(entry, samples.size() * kDecodedSampleBytes); !charged) return charged;
-    if (std::ranges::adjacent_find(samples, std::ranges::greater_equal(), &Sample::time) != samples.end()) {
-      std::ranges::sort(samples, {}, &Sample::time);
-      samples.erase(std::ranges::unique(samples, {}, &Sample::time).begin(), samples.end());
+    if (Result<> charged = charge(entry, bytes + samples.size() * kDecodedSampleBytes); !charged) return charged;
+    if (!findings.is_in_order) {
+      put_in_order(samples);
+      put_in_order(decoded);
     }
-    if (Result<> visited = samples.empty() ? Result<>() : visitor(entry.labels, samples); !visited) return visited;
+    const std::vector<HistogramPtr> histograms = interleave(samples, std::move(decoded));
+    if (!samples.empty()) {
+      if (Result<> visited = visitor(entry.labels, samples, histograms); !visited) return visited;
+    }
     budget_.give_back(entry.bytes);
   }
   return {};

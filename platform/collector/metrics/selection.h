@@ -25,8 +25,9 @@ class Selection {
   Selection& operator=(const Selection&) = delete;
 
   Result<> add(const LabelIndex& index, SeriesId series, std::string_view chunks);
-  /// Frees each series after its visit. If several sources have a sample at the same time, only one is visited.
-  Result<> visit(TimeRange range, const SeriesStorage::Visitor& visitor) &&;
+  /// Frees each series after its visit. If several sources have a sample at the same time, only one is
+  /// visited.
+  Result<> visit(TimeRange range, const SeriesStorage::HistogramVisitor& visitor) &&;
 
  private:
   struct Entry {

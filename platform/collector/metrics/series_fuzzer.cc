@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fuzzes the parsers around the series store. The first byte selects remote write (without snappy), OTLP in protobuf's
-// text or binary format, a log record, or chunks. Whatever the store accepts must come back after a restart.
+// Fuzzes the parsers around the series store. The first byte selects remote write 1.0 or 2.0 (without snappy), OTLP in
+// protobuf's text or binary format, a log record, or chunks. Whatever the store accepts must come back after a restart.
 #include <google/protobuf/text_format.h>
 #include <opentelemetry/proto/collector/metrics/v1/metrics_service.pb.h>
 #include <snappy.h>
@@ -24,21 +24,25 @@ constexpr TimeRange kAlways{INT64_MIN, INT64_MAX};
 
 std::size_t count_samples(const SeriesStore& store) {
   std::size_t count = 0;
-  const Result<> selected = store.select({}, kAlways, [&](const Labels&, std::span<const Sample> samples) -> Result<> {
-    count += samples.size();
-    return {};
-  });
+  MemoryBudget budget(SIZE_MAX);
+  const Result<> selected =
+      store.select_within(budget, {}, kAlways, [&](const Labels&, auto samples, auto) -> Result<> {
+        count += samples.size();
+        return {};
+      });
   SKERRY_CHECK(selected.has_value(), "stored samples can be read");
   return count;
 }
 
 void write_request(char kind, const std::string& body) {
   disk::MemoryDisk disk;
-  std::unique_ptr<SeriesStore> store = SeriesStore::open(disk, "metrics", {}).value();
-  if (kind == 'R') {
+  const MetricsSettings settings{.otlp = {.exponential_histograms = HistogramForm::kBoth},
+                                 .out_of_order_window = std::chrono::seconds(1)};
+  std::unique_ptr<SeriesStore> store = SeriesStore::open(disk, "metrics", settings).value();
+  if (kind == 'R' || kind == '2') {
     std::string compressed;
     snappy::Compress(body.data(), body.size(), &compressed);
-    (void)store_remote_write(*store, compressed);
+    (void)store_remote_write(*store, compressed, kind == 'R' ? RemoteWriteVersion::k1 : RemoteWriteVersion::k2);
   } else {
     const skerry::grpc::internal::ProtobufLogSilencer silencer;
     opentelemetry::proto::collector::metrics::v1::ExportMetricsServiceRequest request;
@@ -58,16 +62,22 @@ void write_request(char kind, const std::string& body) {
 
 void read_stored(char kind, const std::string& bytes) {
   std::vector<Sample> samples;
-  if (kind == 'C') return void(tsdb::decode_chunks(bytes, kAlways, samples));
+  std::vector<tsdb::HistogramSample> histograms;
+  std::size_t memory = 0;
+  const auto decode = [&](std::string_view chunks) {
+    return tsdb::decode_histogram_chunks(chunks, kAlways, histograms, memory) &&
+           tsdb::decode_chunks(chunks, kAlways, samples);
+  };
+  if (kind == 'C') return void(decode(bytes));
   tsdb::Head head;
   head.replay(bytes);
   tsdb::select_exemplars(head.exemplars(), head.index(), {}, kAlways, [](const Labels&, const Exemplar&) {});
   for (const tsdb::SeriesId series : head.index().select({})) {
     std::string chunks;
     head.chunks(series).copy_to(chunks);
-    SKERRY_CHECK(tsdb::decode_chunks(chunks, kAlways, samples), "a head's chunks are valid");
+    SKERRY_CHECK(decode(chunks), "a head's chunks are valid");
   }
-  SKERRY_CHECK(samples.size() == head.samples(), "a head's chunks have all its samples");
+  SKERRY_CHECK(samples.size() + histograms.size() == head.samples(), "a head's chunks have all its samples");
 }
 
 }  // namespace skerry::platform::collector::series_fuzzer

@@ -11,6 +11,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "platform/collector/metrics/block_remainder.h"
 #include "platform/collector/metrics/exemplar_log.h"
 #include "platform/collector/metrics/index_cache.h"
 #include "platform/collector/metrics/selection.h"
@@ -222,7 +223,7 @@ Result<> SeriesStore::scan(TimeRange range, const HeadVisitor& visit_head, const
 
 Result<> SeriesStore::select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const {
   MemoryBudget budget(max_query_bytes_);
-  return select_within(budget, matchers, range, visit);
+  return select_within(budget, matchers, range, floats_to(visit));
 }
 
 Result<> SeriesStore::check_complete(std::span<const Matcher> matchers, Timestamp since) const {
@@ -238,7 +239,7 @@ Result<> SeriesStore::check_complete(std::span<const Matcher> matchers, Timestam
 }
 
 Result<> SeriesStore::select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
-                                    const Visitor& visit) const {
+                                    const HistogramVisitor& visit) const {
   tsdb::Selection selection(budget);
   const auto from_head = [&](const tsdb::Head& head) -> Result<> {
     if (!tsdb::overlap(head.range(), range)) return {};
@@ -315,6 +316,56 @@ std::vector<MetricMetadata> SeriesStore::metadata() const {
   std::vector<MetricMetadata> all;
   for (auto& [name, metric] : by_name) all.push_back(std::move(metric));
   return all;
+}
+
+Result<std::uint64_t> SeriesStore::delete_from_block(tsdb::ServiceSeries& service,
+                                                     const std::shared_ptr<const tsdb::Block>& block,
+                                                     std::span<const std::vector<Matcher>> selectors, TimeRange range) {
+  const Result<std::shared_ptr<const tsdb::BlockIndex>> index = cache_->get(*block);
+  if (!index) return fail(index.error());
+  const std::vector<tsdb::SeriesId> deleted = tsdb::select_any((*index)->labels, selectors);
+  if (deleted.empty()) return 0;
+  tsdb::BlockRemainder remainder;
+  if (Result<> read = remainder.read(*block, **index, deleted, range); !read) return fail(std::move(read));
+  const tsdb::BlockContents contents = remainder.contents();
+  if (contents.samples == block->samples() && contents.index.size() == (*index)->labels.size()) return 0;
+  Result<std::shared_ptr<tsdb::Block>> next = nullptr;
+  if (contents.samples > 0) {
+    next = tsdb::Block::write(context_->disk, context_->next_path(tsdb::kBlockSuffix), service.name(), contents);
+  }
+  if (!next) return fail(std::move(next));
+  const std::scoped_lock ruling(rule_mutex_);
+  if (Result<> replaced = service.replace_block(block, *next); !replaced) return fail(std::move(replaced));
+  return block->samples() - contents.samples;
+}
+
+Result<> SeriesStore::delete_from(tsdb::ServiceSeries& service, std::span<const std::vector<Matcher>> selectors,
+                                  TimeRange range, SeriesDeletion& deletion) {
+  if (Result<> ended = service.end_series(selectors, range, sample_time_now(), deletion.ended); !ended) return ended;
+  tsdb::ServiceSeries::Blocks blocks;
+  service.read([&](const tsdb::Head&, const tsdb::ServiceSeries::Blocks& all) { blocks = all; });
+  Result<> outcome;
+  for (const auto& block : blocks) {
+    if (!tsdb::overlap(block->range(), range)) continue;
+    const Result<std::uint64_t> deleted = delete_from_block(service, block, selectors, range);
+    deletion.samples += deleted.value_or(0);
+    // The block has been evicted if it is not found.
+    if (!deleted && deleted.error().code() != Code::kNotFound) outcome = fail(deleted.error());
+  }
+  return outcome;
+}
+
+Result<SeriesDeletion> SeriesStore::delete_series(std::span<const std::vector<Matcher>> selectors, TimeRange range) {
+  const std::scoped_lock deleting(deletion_mutex_);
+  SeriesDeletion deletion;
+  Result<> outcome;
+  for (const Service& service : services()) {
+    if (Result<> deleted = delete_from(*service, selectors, range, deletion); !deleted) outcome = std::move(deleted);
+  }
+  if (Result<> synced = context_->disk.sync_directory(context_->directory); !synced) outcome = std::move(synced);
+  if (outcome) return deletion;
+  return fail(Error::unavailable("deleted {} samples, but not all: {}; repeat the request once that is resolved",
+                                 deletion.samples, outcome.error().message()));
 }
 
 void SeriesStore::check_free_space() {
@@ -411,9 +462,9 @@ void SeriesStore::count(const std::string& service, const WriteReport& report) {
   }
 }
 
-void SeriesStore::count_drop(const std::string& service, SampleDrop reason) {
+void SeriesStore::count_drop(const std::string& service, SampleDrop reason, std::size_t samples) {
   WriteReport report;
-  report.dropped[static_cast<std::size_t>(reason)] = 1;
+  report.dropped[static_cast<std::size_t>(reason)] = samples;
   count(owner_name(service), report);
 }
 

@@ -66,6 +66,12 @@ struct SeriesProblems {
   std::set<std::string> errors;
 };
 
+struct SeriesDeletion {
+  std::uint64_t samples = 0;
+  /// The series_hash() of each series that has lost its newest sample, and so its place under the limits.
+  std::vector<std::uint64_t> ended = {};
+};
+
 /// Thread-safe. The member functions block on file I/O, except statistics() and take_problems().
 class SeriesStore final : public SeriesStorage {
  public:
@@ -80,7 +86,7 @@ class SeriesStore final : public SeriesStorage {
   /// Queries skip what is damaged in a block, and report it through take_problems().
   Result<> select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const override;
   Result<> select_within(MemoryBudget& budget, std::span<const Matcher> matchers, TimeRange range,
-                         const Visitor& visit) const override;
+                         const HistogramVisitor& visit) const override;
   std::size_t max_query_bytes() const override { return max_query_bytes_; }
   /// Fails with UNAVAILABLE if a matching series lacks its latest samples because the disk could not be written, at or
   /// after `since`.
@@ -96,8 +102,12 @@ class SeriesStore final : public SeriesStorage {
   /// origin, held in memory; nothing is stored then.
   Result<WriteReport> write(const std::string& service, const SeriesWrite& write);
 
-  /// Counts a sample that was dropped on its way to the store.
-  void count_drop(const std::string& service, SampleDrop reason);
+  /// Deletes, for good, the samples and exemplars within `range` of the series that satisfy any of the selectors. After
+  /// a failure, some of them may be left, and the call can be repeated.
+  Result<SeriesDeletion> delete_series(std::span<const std::vector<Matcher>> selectors, TimeRange range);
+
+  /// Counts samples that were dropped on their way to the store.
+  void count_drop(const std::string& service, SampleDrop reason, std::size_t samples = 1);
 
   /// Syncs, and applies the retention and the quotas. Call it every few seconds, from one thread at a time.
   void maintain();
@@ -124,6 +134,10 @@ class SeriesStore final : public SeriesStorage {
   Service owner_for(const std::string& name, WriteOrigin origin);
   std::vector<Service> services() const;
   Result<> scan(TimeRange range, const HeadVisitor& visit_head, const BlockVisitor& visit_block) const;
+  Result<> delete_from(tsdb::ServiceSeries& service, std::span<const std::vector<Matcher>> selectors, TimeRange range,
+                       SeriesDeletion& deletion);
+  Result<std::uint64_t> delete_from_block(tsdb::ServiceSeries& service, const std::shared_ptr<const tsdb::Block>& block,
+                                          std::span<const std::vector<Matcher>> selectors, TimeRange range);
   void resume_clock();
   void check_free_space();
   void trim(tsdb::ServiceSeries& service);
@@ -137,7 +151,9 @@ class SeriesStore final : public SeriesStorage {
   const std::unique_ptr<tsdb::IndexCache> cache_;
   const std::size_t max_query_bytes_;
   const FreeSpace free_space_;
-  /// Held while the rule changes anything. Taken before any other lock.
+  /// Held during a deletion. Taken before any other lock.
+  std::mutex deletion_mutex_;
+  /// Held while blocks are removed, and while the rule changes anything. Taken before the locks below and of services.
   std::mutex rule_mutex_;
   StorageRule rule_;
 

@@ -241,8 +241,8 @@ TEST_F(SeriesStoreTest, a_selection_stays_within_the_budget_of_its_query_and_ret
     const Matcher matcher = Matcher::equal("job", job);
     for (const std::size_t bytes : {100'000, 1'000'000}) {
       MemoryBudget budget(bytes);
-      const Result<> selected =
-          store_->select_within(budget, {&matcher, 1}, {0, INT64_MAX}, [](const Labels&, auto) { return Result<>(); });
+      const Result<> selected = store_->select_within(budget, {&matcher, 1}, {0, INT64_MAX},
+                                                      [](const Labels&, auto, auto) { return Result<>(); });
       EXPECT_EQ(selected.has_value(), bytes > 100'000) << job;
       EXPECT_EQ(budget.left(), bytes);
     }

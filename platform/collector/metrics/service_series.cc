@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "platform/collector/metrics/block_remainder.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector::tsdb {
@@ -46,6 +47,10 @@ std::string metadata_text(std::string_view text) {
 
 }  // namespace
 
+std::string StoreContext::next_path(std::string_view suffix) {
+  return fmt::format("{}/{:010}{}", directory, next_number++, suffix);
+}
+
 ServiceSeries::ServiceSeries(StoreContext& context, std::string service, std::uint64_t quota_bytes)
     : StoredService(std::move(service)),
       context_(context),
@@ -55,8 +60,7 @@ ServiceSeries::ServiceSeries(StoreContext& context, std::string service, std::ui
       head_(std::make_unique<Head>()) {}
 
 std::unique_ptr<HeadLog> ServiceSeries::make_log() const {
-  return std::make_unique<HeadLog>(
-      context_.disk, fmt::format("{}/{:010}{}", context_.directory, context_.next_number++, kLogSuffix), name());
+  return std::make_unique<HeadLog>(context_.disk, context_.next_path(kLogSuffix), name());
 }
 
 void ServiceSeries::start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened) {
@@ -79,6 +83,12 @@ void ServiceSeries::insert(std::shared_ptr<const Block> block) {
   const auto end_of = [](const std::shared_ptr<const Block>& each) { return each->range().to; };
   const auto place = std::ranges::upper_bound(blocks_, block->range().to, {}, end_of);
   blocks_.insert(place, std::move(block));
+}
+
+void ServiceSeries::erase(const std::shared_ptr<const Block>& block) {
+  const std::unique_lock lock(read_mutex_);
+  block_bytes_ -= block->bytes();
+  std::erase(blocks_, block);
 }
 
 void ServiceSeries::adopt(std::shared_ptr<const Block> block) {
@@ -117,25 +127,26 @@ bool ServiceSeries::is_cut_due(Timestamp now) const {
          head_->range().to - head_->range().from >= kBlockSpan;
 }
 
-Result<> ServiceSeries::cut(Timestamp now) {
+Result<> ServiceSeries::cut(Timestamp now, std::span<const SeriesId> ended) {
   std::shared_ptr<const Block> block;
   Timestamp active_at = now;
   if (head_->samples() > 0) {
     const std::string& log_path = log_->path();
     const std::string path = log_path.substr(0, log_path.size() - kLogSuffix.size()).append(kBlockSuffix);
-    Result<std::shared_ptr<Block>> written = Block::write(context_.disk, path, name(), *head_);
+    Result<std::shared_ptr<Block>> written = Block::write(context_.disk, path, name(), contents_of(*head_));
     next_cut_attempt_ = written ? 0 : now + kCutRetryDelay;
     if (!written) return fail(std::move(written));
     block = *std::move(written);
     // A sender of history is active at the time of its samples.
     if (now - opened_ < block_span(context_.settings)) active_at = std::min(now, head_->range().to);
   }
-  return replace_head(std::move(block), active_at, now);
+  return replace_head(std::move(block), active_at, now, ended);
 }
 
-Result<> ServiceSeries::replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now) {
+Result<> ServiceSeries::replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now,
+                                     std::span<const SeriesId> ended) {
   std::unique_ptr<Head> next =
-      head_->successor(active_at - kActiveSeriesWindow, has_clock_gone_back(now) ? now - 1 : INT64_MAX);
+      head_->successor(active_at - kActiveSeriesWindow, has_clock_gone_back(now) ? now - 1 : INT64_MAX, ended);
   written_at_ = now;
   // The next start removes a log that is left beside its block.
   Result<> removed = log_->exists() ? context_.remover.remove(log_->path()) : Result<>();
@@ -157,10 +168,41 @@ Result<std::uint64_t> ServiceSeries::remove_oldest(IfStuck if_stuck) {
   if (blocks_.empty()) return give_up_log(if_stuck);
   const std::shared_ptr<const Block> block = blocks_.front();
   if (Result<> removed = context_.remover.remove(block->path(), if_stuck); !removed) return fail(std::move(removed));
-  const std::unique_lock lock(read_mutex_);
-  blocks_.erase(blocks_.begin());
-  block_bytes_ -= block->bytes();
+  erase(block);
   return block->samples();
+}
+
+Result<> ServiceSeries::end_series(std::span<const std::vector<Matcher>> selectors, TimeRange range, Timestamp now,
+                                   std::vector<std::uint64_t>& ended) {
+  const std::scoped_lock writing(write_mutex_);
+  std::vector<SeriesId> ending;
+  bool has_samples = false;
+  for (const SeriesId series : select_any(head_->index(), selectors)) {
+    has_samples = has_samples || overlap(head_->range(series), range);
+    if (const Timestamp newest = head_->newest_time(series); !overlap({newest, newest}, range)) continue;
+    ending.push_back(series);
+    ended.push_back(head_->index().hash(series));
+  }
+  return has_samples || !ending.empty() ? cut(now, ending) : Result<>();
+}
+
+// A query that misses the file of the old block finds the new one in its next round.
+Result<> ServiceSeries::replace_block(const std::shared_ptr<const Block>& old,
+                                      const std::shared_ptr<const Block>& next) {
+  const std::scoped_lock writing(write_mutex_);
+  if (std::ranges::count(blocks_, old) == 0)
+    return next != nullptr ? context_.remover.remove(next->path()) : Result<>();
+  // A log that was left beside the block would bring its samples back at the next start.
+  const std::string log = old->path().substr(0, old->path().size() - kBlockSuffix.size()).append(kLogSuffix);
+  Result<> removed = is_missing(context_.disk, log) ? Result<>() : context_.disk.remove(log);
+  if (next != nullptr) {
+    const std::unique_lock lock(read_mutex_);
+    insert(next);
+  }
+  if (removed) removed = context_.remover.remove(old->path(), IfStuck::kKeep);
+  if (removed) erase(old);
+  if (!removed && next != nullptr && context_.remover.remove(next->path(), IfStuck::kKeep)) erase(next);
+  return removed;
 }
 
 // The block is usually smaller than the log, so it fits into the log's space and nothing is lost.
@@ -222,7 +264,8 @@ Head::Limits ServiceSeries::limits_for(const SeriesWrite& write, Timestamp now) 
   return {.times = {now - context_.settings.retention.count(), now + kMaxSampleSkew},
           .room = general,
           .request_room = write.origin == WriteOrigin::kScrape ? room(1) : general,
-          .at_limit = name() == kOtherServices ? SampleDrop::kServiceLimit : SampleDrop::kSeriesLimit};
+          .at_limit = name() == kOtherServices ? SampleDrop::kServiceLimit : SampleDrop::kSeriesLimit,
+          .late_window = write.origin == WriteOrigin::kSender ? context_.settings.out_of_order_window.count() : 0};
 }
 
 Result<> ServiceSeries::append_to_log(std::string_view record) {

@@ -48,6 +48,9 @@ struct StoreContext {
   /// How much the logs have grown since the total quota was checked.
   std::atomic<std::uint64_t> unchecked_bytes{0};
   FileRemover remover{disk};
+
+  /// The path of a file that does not exist yet.
+  std::string next_path(std::string_view suffix);
 };
 
 /// Thread-safe.
@@ -70,6 +73,14 @@ class ServiceSeries final : public StoredService {
   Result<> close(Timestamp now);
   /// Turns the head into a block, which is smaller and can be evicted, if its log is larger than this.
   Result<> compact(std::uint64_t max_log_bytes, Timestamp now);
+
+  /// For a deletion. If the head has such series, it becomes a block, and the next head forgets those whose newest
+  /// sample is in the range. Adds their hashes to `ended`.
+  Result<> end_series(std::span<const std::vector<Matcher>> selectors, TimeRange range, Timestamp now,
+                      std::vector<std::uint64_t>& ended);
+  /// Removes the file of `old`, and puts `next` in its place unless that is null. If this fails, or if `old` has been
+  /// evicted, it removes the file of `next` instead.
+  Result<> replace_block(const std::shared_ptr<const Block>& old, const std::shared_ptr<const Block>& next);
 
   std::uint64_t bytes() const override { return block_bytes_ + log_bytes_; }
   /// A service that only has old blocks needs no memory and no open file.
@@ -103,12 +114,14 @@ class ServiceSeries final : public StoredService {
   void count_active_series();
   bool has_clock_gone_back(Timestamp now) const;
   bool is_cut_due(Timestamp now) const;
-  Result<> cut(Timestamp now);
+  Result<> cut(Timestamp now, std::span<const SeriesId> ended = {});
   Result<std::uint64_t> give_up_log(IfStuck if_stuck);
-  Result<> replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now);
+  Result<> replace_head(std::shared_ptr<const Block> block, Timestamp active_at, Timestamp now,
+                        std::span<const SeriesId> ended = {});
   void start_head(std::unique_ptr<Head> head, std::unique_ptr<HeadLog> log, Timestamp opened);
   std::unique_ptr<HeadLog> make_log() const;
   void insert(std::shared_ptr<const Block> block);
+  void erase(const std::shared_ptr<const Block>& block);
   void remember(std::span<const MetricMetadata> metadata, Timestamp now);
 
   StoreContext& context_;

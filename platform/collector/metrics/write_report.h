@@ -21,6 +21,9 @@ inline constexpr std::size_t kMaxSeriesLabelBytes = 16 * 1024;
 inline constexpr std::size_t kMaxExemplarLabelBytes = 512;
 /// How far a sample may be ahead of the collector's clock.
 inline constexpr Timestamp kMaxSampleSkew = 10 * 60 * 1000;
+/// An older start is not written as a zero: the collector may only have missed the series so far, and it would seem to
+/// jump.
+inline constexpr Timestamp kMaxStartAge = 5 * 60 * 1000;
 /// The owner of the samples of all services beyond MetricsSettings::max_services.
 inline constexpr std::string_view kOtherServices = "(other)";
 
@@ -50,7 +53,8 @@ struct SeriesWrite {
   std::span<const LabelledExemplar> exemplars = {};
   std::span<const MetricMetadata> metadata = {};
   WriteOrigin origin = WriteOrigin::kSender;
-  /// The ascending positions of the samples that are left out without a report if they cannot be stored.
+  /// The ascending positions of the samples that are left out without a report if they cannot be stored, or would be
+  /// late.
   std::span<const std::uint32_t> optional = {};
 };
 
@@ -63,6 +67,7 @@ enum class SampleDrop : std::uint8_t {
   kTooNew,
   kInvalidLabels,
   kInvalidPoint,
+  kInvalidHistogram,
   kSeriesLimit,
   kServiceLimit,
   kDisk,
@@ -79,6 +84,8 @@ std::string_view drop_advice(SampleDrop reason);
 struct WriteReport {
   std::size_t stored = 0;
   std::size_t series_added = 0;
+  /// Those that were stored, now or before.
+  std::size_t exemplars = 0;
   DropCounts dropped = {};
   /// The positions of the dropped samples in the write, except duplicates.
   std::vector<std::uint32_t> rejected = {};
@@ -91,6 +98,8 @@ struct WriteReport {
   bool has_reached_a_limit() const { return count(SampleDrop::kSeriesLimit) + count(SampleDrop::kServiceLimit) > 0; }
   void drop(SampleDrop reason, std::size_t position, const LabelledSample& sample);
 };
+
+std::string invalid_histogram_message(const Labels& labels, Timestamp time, std::string_view problem);
 
 /// system_now() in milliseconds.
 Timestamp sample_time_now();

@@ -72,6 +72,7 @@ void ScrapeSettings::declare(Fields& fields) {
   fields.add("keep_down_for", keep_down_for, "How long `up` is 0 for a service that has lost all its instances.");
   fields.add("targets", targets, "Targets that are not in the registry.");
   fields.add("max_targets", max_targets, "The most targets that are scraped.");
+  fields.add("native_histograms", native_histograms, "Asks targets for native histograms, beside their classic ones.");
   fields.add("metric_relabel_configs", metric_relabel_configs,
              "Rules that change or drop the series of all targets except the collector.");
   if (interval < kMinScrapeInterval) fields.refuse("interval", "expected at least 100ms");
@@ -103,6 +104,8 @@ void OtlpMetricsSettings::declare(Fields& fields) {
   fields.add("zero_at_start", zero_at_start, "Gives a new cumulative series a 0 at its start time.");
   fields.add("keep_clashing_attributes", keep_clashing_attributes,
              "Keeps attributes named `job` and `instance`, with the prefix `exported_`.");
+  fields.add("exponential_histograms", exponential_histograms,
+             "Whether they become `_bucket` series, native histograms, or both.");
 }
 
 void MetricsSettings::declare(Fields& fields) {
@@ -117,6 +120,9 @@ void MetricsSettings::declare(Fields& fields) {
   fields.add("max_services", max_services, "The services with limits of their own. Further ones share those of one.");
   fields.add("max_unsaved_size", max_unsaved_size, "The memory for samples while the disk cannot be written.");
   fields.add("otlp", otlp, "How metrics from OTLP become series.");
+  fields.add("out_of_order_window", out_of_order_window,
+             "How much older than the newest one of its series a pushed sample may be.");
+  fields.add("allow_deletion", allow_deletion, "Whether the query port deletes series on request.");
   if (retention < std::chrono::minutes(1)) fields.refuse("retention", "expected at least 1m");
   if (max_series == 0) fields.refuse("max_series", "expected at least 1");
   if (max_total_series == 0) fields.refuse("max_total_series", "expected at least 1");

@@ -75,6 +75,7 @@ void SpanMetricsSettings::declare(Fields& fields) {
   fields.add("max_total_operations", max_total_operations, "The most operations of all services.");
   fields.add("max_edges", max_edges, "The most edges in the service graph.");
   fields.add("max_peers", max_peers, "The most peers of one service. Further external ones count as `other`.");
+  fields.add("native_histograms", native_histograms, "Whether the durations are also stored as native histograms.");
 }
 
 Result<> SpanMetricsSettings::validate() const {

@@ -46,6 +46,19 @@ class SeriesStoreFixture : public ::testing::Test {
     EXPECT_TRUE(selected);
     return found;
   }
+  /// The native histograms of a metric, by time.
+  std::map<Timestamp, NativeHistogram> histograms(const std::string& metric) const {
+    std::map<Timestamp, NativeHistogram> found;
+    const Matcher name = Matcher::equal("__name__", metric);
+    MemoryBudget budget(kDefaultQueryBytes);
+    EXPECT_TRUE(store_->select_within(budget, {&name, 1}, {0, INT64_MAX}, [&](const Labels&, auto samples, auto all) {
+      for (std::size_t i = 0; i < all.size(); ++i) {
+        if (all[i] != nullptr) found[samples[i].time] = *all[i];
+      }
+      return Result<>();
+    }));
+    return found;
+  }
   /// The newest value of each series of a metric, by its other labels.
   std::map<std::string, double> newest(const std::string& metric) const {
     std::map<std::string, double> values;

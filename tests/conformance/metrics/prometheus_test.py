@@ -5,6 +5,7 @@
 """
 
 import json
+import re
 import shutil
 import sys
 import time
@@ -85,6 +86,40 @@ class PrometheusTest(Standalone):
                 return values(receiver, 'count({job="prometheus", __name__!~"up|scrape_.*"})') == [exposed]
 
             wait_until("every series", is_complete)
+
+    def test_prometheus_scrapes_native_histograms_and_writes_them_to_the_collector(self) -> None:
+        service = self.service(SKERRY_NATIVE_HISTOGRAMS="true")
+        for _ in range(50):
+            service.get("/name")
+        address = f"127.0.0.1:{running.free_ports(1)[0]}"
+        scrape = {"native_histograms": True, "interval": "1s",
+                  "targets": [{"job": "direct", "url": service.admin}, {"job": "prometheus", "url": address}]}
+        (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": {"scrape": scrape}}}))
+        collector = start_collector(self, "skerry.yaml").query
+        (self.folder / "prometheus.yml").write_text(json.dumps({
+            "global": {"scrape_interval": "1s"},
+            "scrape_configs": [{"job_name": "sent", "static_configs": [{"targets": [service.admin.split("/")[-1]]}]}],
+            "remote_write": [{"url": f"{collector}/api/v1/write", "send_native_histograms": True,
+                              "queue_config": {"batch_send_deadline": "200ms"}}]}))
+        self.start("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=prometheus",
+                   f"--web.listen-address={address}", "--enable-feature=native-histograms").wait_for("Server is ready")
+
+        found = []
+        for base, job in ((f"http://{address}", "sent"), (collector, "sent"), (collector, "direct")):
+            selector = f'http_server_request_duration_seconds{{job="{job}",http_route="/name"}}'
+            wait_for_values(base, f"histogram_count({selector})", [50])
+            histogram = api(base, "query", query=selector)["result"][0]["histogram"][1]
+            found.append([histogram["sum"], *((ends, f"{float(lower):.12g}", f"{float(upper):.12g}", count)
+                                              for ends, lower, upper, count in histogram["buckets"])])
+        self.assertEqual(found[1:], [found[0], found[0]])
+
+        with self.subTest("protobuf from Go's client gives the series of its text format"):
+            wait_for_values(collector, 'up{job="prometheus"}', [1])
+            text = running.request(f"http://{address}", "GET", "/metrics").body.decode()
+            for name in ("prometheus_tsdb_compaction_chunk_range_seconds_bucket", "go_gc_duration_seconds"):
+                stored = api(collector, "query", query=f'{name}{{job="prometheus"}}')["result"]
+                self.assertEqual({one["metric"].get("le") or one["metric"]["quantile"] for one in stored},
+                                 set(re.findall(rf'^{name}{{\w+="(.*?)"', text, re.MULTILINE)))
 
 
 if __name__ == "__main__":

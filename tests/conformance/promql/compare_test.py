@@ -21,6 +21,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "e2e"))
 
+import histograms  # noqa: E402
 import own_series  # noqa: E402
 import public_series  # noqa: E402
 import running  # noqa: E402
@@ -33,7 +34,8 @@ ABSOLUTE_TOLERANCE = 1e-14
 OWN_SECONDS = 3600
 PUBLIC_SECONDS = 3 * 3600
 # Functions that Prometheus 2.42 does not have.
-NEWER_FUNCTIONS = {"double_exponential_smoothing", "first_over_time", "histogram_avg", "histogram_stddev",
+NEWER_FUNCTIONS = {"histogram_quantiles", "sort_by_label", "sort_by_label_desc",
+                   "double_exponential_smoothing", "first_over_time", "histogram_avg", "histogram_stddev",
                    "histogram_stdvar"}
 
 Points = dict[tuple[float, str], float]
@@ -41,13 +43,19 @@ Request = tuple[str, dict[str, str]]
 
 
 def points_of(answer: running.Answer) -> Points:
-    """The values by time and labels."""
+    """The values by time and labels. A histogram has several."""
     if answer.status != 200:
         return {}
     data = answer.json["data"]
     result = [{"metric": {}, "value": data["result"]}] if data["resultType"] == "scalar" else data["result"]
-    return {(at, labels): float(value) for series in result for labels in [str(sorted(series["metric"].items()))]
-            for at, value in series.get("values") or [series["value"]]}
+    points: Points = {}
+    for series in result:
+        labels = str(sorted(series["metric"].items()))
+        for at, value in series.get("values", [series["value"]] if "value" in series else []):
+            points[at, labels] = float(value)
+        for at, histogram in series.get("histograms", [series["histogram"]] if "histogram" in series else []):
+            points |= {(at, f"{labels} {name}"): number for name, number in histograms.numbers_of(histogram).items()}
+    return points
 
 
 def same(a: float, b: float) -> bool:

@@ -4,8 +4,9 @@
 
     replay_scripts.py BINARIES FOLDER
 
-FOLDER is promql/promqltest/testdata in Prometheus's sources. Cases that need native histograms or experimental features
-are counted as left out. Values, labels, order and failure are checked; the texts of errors and warnings are not.
+FOLDER is promql/promqltest/testdata in Prometheus's sources. Cases that need an experimental feature which the
+collector lacks are counted as left out. Values, buckets, labels, order, failure and whether there are warnings and
+infos are checked; the texts of errors and remarks are not.
 
 The scripts start in 1970, which is beyond any retention time, so all times are moved by SHIFT.
 """
@@ -17,21 +18,26 @@ import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "e2e"))
 
+import histograms  # noqa: E402
 import servers  # noqa: E402
 from compare_test import Points, points_of  # noqa: E402
+from histograms import Histogram  # noqa: E402
 from loading import STALE, Series, load  # noqa: E402
 
-# Each of these scripts is about a feature that Prometheus offers only behind a flag, or about native histograms.
-LEFT_OUT_SCRIPTS = {"extended_vectors", "fill-modifier", "info", "limit", "name_label_dropping", "native_histograms",
-                    "start_timestamps", "type_and_unit"}
-EXPERIMENTAL = re.compile(r"\b(limitk|limit_ratio|mad_over_time|ts_of_\w+|sort_by_label\w*|histogram_quantiles|min_of|"
-                          r"max_of|step|range)\(|(?<!@ )\b(start|end)\(\)", re.IGNORECASE)
+# Each of these scripts is about a feature that Prometheus offers only behind a flag.
+LEFT_OUT_SCRIPTS = {"extended_vectors", "fill-modifier", "info", "name_label_dropping", "start_timestamps",
+                    "type_and_unit"}
+EXPERIMENTAL = re.compile(r"\b(limit_ratio|mad_over_time|ts_of_\w+|min_of|max_of|step|range)\(|"
+                          r"(?<!@ )\b(start|end)\(\)", re.IGNORECASE)
+# Remarks that the collector does not make. The first is about hints in Prometheus's chunks, which it does not keep.
+OTHER_REMARKS = re.compile(r"conflicting counter resets|might not be a counter|sort is ineffective")
 # The tolerance of Prometheus's own runner.
 TOLERANCE = 1e-6
-SERIES = re.compile(r'([\w:]*)\s*(?:\{((?:"(?:\\.|[^"\\])*"|[^"}])*)\})?\s*(.*)')
+SERIES = re.compile(r'([\w:]*)\s*(?:\{(?!\{)((?:"(?:\\.|[^"\\])*"|[^"}])*)\})?\s*(.*)')
 LABEL = re.compile(r'''(?:(\w+)|"([^"]*)")(?:\s*=\s*["']((?:\\.|[^"'\\])*)["'])?''')
 NUMBER = r"[-+]?(?:[\d.]+(?:e[-+]?\d+)?|inf|nan)"
 UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800, "y": 31536000, "": 1}
@@ -59,10 +65,16 @@ def shifted(query: str) -> str:
     return query
 
 
-def expand(text: str) -> Iterator[float | None]:
-    """Reads values such as "1+2x10 _x3 stale"."""
-    for word in text.split():
-        if word.startswith("_"):
+def expand(text: str) -> Iterator[float | Histogram | None]:
+    """Reads values such as "1+2x10 _x3 stale {{count:1}}+{{count:2}}x3"."""
+    for word in re.findall(r"(?:\{\{.*?\}\}|\S)+", text):
+        if run := re.fullmatch(r"\{\{(.*?)\}\}(?:([-+])\{\{(.*?)\}\})?(?:x(\d+))?", word):
+            yield (histogram := histograms.parse(run[1]))
+            for _ in range(int(run[4] or 0)):
+                if run[2]:
+                    histogram = histogram.plus(histograms.parse(run[3]), -1 if run[2] == "-" else 1)
+                yield histogram
+        elif word.startswith("_"):
             yield from [None] * int(word[2:] or 1)
         elif run := re.fullmatch(rf"({NUMBER})({NUMBER})?x(\d+)", word, re.IGNORECASE):
             value = float(run[1])
@@ -79,9 +91,27 @@ def read_series(line: str, start: float, step: float) -> Series:
     labels = {"__name__": name}
     for label in LABEL.finditer(inside):
         labels |= {"__name__": label[2]} if label[3] is None else {label[1] or label[2]: label[3].replace("\\n", "\n")}
+    timed = [(round((SHIFT + start + i * step) * 1000), value) for i, value in enumerate(expand(values))]
     return Series({key: value for key, value in labels.items() if value},
-                  [(round((SHIFT + start + i * step) * 1000), value) for i, value in enumerate(expand(values))
-                   if value is not None])
+                  [(at, value) for at, value in timed if isinstance(value, float)],
+                  [(at, value) for at, value in timed if isinstance(value, Histogram)])
+
+
+def as_native(classic: list[Series]) -> Iterator[Series]:
+    """The classic histograms among the series, as native ones with custom buckets."""
+    counts: dict[frozenset[tuple[str, str]], dict[int, dict[float, float]]] = collections.defaultdict(dict)
+    sums: dict[tuple[frozenset[tuple[str, str]], int], float] = {}
+    for series in classic:
+        name, _, suffix = series.labels.get("__name__", "").rpartition("_")
+        key = frozenset((series.labels | {"__name__": name}).items() - {("le", series.labels.get("le"))})
+        for at, value in series.samples:
+            if suffix == "sum":
+                sums[key, at] = value
+            elif suffix == "bucket" and re.fullmatch(NUMBER, series.labels.get("le", ""), re.IGNORECASE):
+                counts[key].setdefault(at, {}).setdefault(float(series.labels["le"]), value)
+    for key, by_time in counts.items():
+        yield Series(dict(key), [], [(at, histograms.from_classic(buckets, sums.get((key, at), 0)))
+                                     for at, buckets in sorted(by_time.items())])
 
 
 def sections(script: str) -> Iterator[list[Command]]:
@@ -95,6 +125,16 @@ def sections(script: str) -> Iterator[list[Command]]:
             commands.append((line, []))
         elif line and not line.startswith("#"):
             commands[-1][1].append(line)
+
+
+def check_remarks(lines: list[str], answer: dict[str, Any]) -> str | None:
+    for line in lines:
+        wanted = re.match(r"expect (no_)?(warn|info)", line)
+        if wanted and not OTHER_REMARKS.search(line):
+            remarks = answer.get("warnings" if wanted[2] == "warn" else "infos")
+            if bool(remarks) == bool(wanted[1]):
+                return f"got {remarks}: {line}"
+    return None
 
 
 def check(command: str, lines: list[str], server: servers.Program) -> str | None:
@@ -116,35 +156,31 @@ def check(command: str, lines: list[str], server: servers.Program) -> str | None
         return None if answer.json["data"]["result"][1] == text[1] else answer.body.decode()
     if matrix := re.search(r"range vector from (\S+) to \S+ step (\S+)", notes):
         start, step = seconds(matrix[1]), seconds(matrix[2])
-    expected: Points = {(at / 1000, str(sorted(series.labels.items()))): value
-                        for line in lines if not line.startswith("expect ")
-                        for series in [read_series(line, start, step)] for at, value in series.samples}
+    expected: Points = {}
+    for series in (read_series(line, start, step) for line in lines if not line.startswith("expect ")):
+        labels = str(sorted(series.labels.items()))
+        expected |= {(at / 1000, labels): value for at, value in series.samples}
+        expected |= {(at / 1000, f"{labels} {name}"): number for at, histogram in series.histograms
+                     for name, number in histograms.numbers_of(histogram.as_json()).items()}
     points = points_of(answer)
     same_keys = list(points) == list(expected) if "ordered" in notes else points.keys() == expected.keys()
     if same_keys and all(math.isclose(value, expected[key], rel_tol=TOLERANCE) or
                          math.isnan(value) and math.isnan(expected[key]) for key, value in points.items()):
-        return None
+        return check_remarks(lines, answer.json)
     return f"got {points}, expected {expected}"
-
-
-def selects_any(query: str, names: set[str]) -> bool:
-    patterns = re.findall(r"[\w:]+", query) + re.findall(r'__name__=~"(.*?)"', query)
-    return any(re.fullmatch(pattern, name) for pattern in patterns for name in names)
 
 
 def replay(commands: list[Command], server: servers.Program) -> Iterator[str]:
     """Yields the outcome of each case."""
-    native: set[str] = set()
     for command, lines in commands:
         if command.startswith("load"):
-            native |= {re.split(r"[{\s]", line)[0] for line in lines if "{{" in line}
+            loaded = [read_series(line, 0, seconds(command.split()[1])) for line in lines]
             if command.startswith("load_with_nhcb"):
-                native |= {line.rpartition("_bucket")[0] for line in lines if "_bucket" in line}
-            floats = [read_series(line, 0, seconds(command.split()[1])) for line in lines if "{{" not in line]
-            if any(series.samples for series in floats):
+                loaded += list(as_native(loaded))
+            if any(series.samples or series.histograms for series in loaded):
                 # The last line for a series replaces the earlier ones.
-                load({frozenset(series.labels.items()): series for series in floats}.values(), server.url)
-        elif selects_any(command, native) or "{{" in "".join(lines) or EXPERIMENTAL.search(command):
+                load({frozenset(series.labels.items()): series for series in loaded}.values(), server.url)
+        elif EXPERIMENTAL.search(command):
             yield "left out"
         elif problem := check(command, lines, server):
             print(f"FAILED: {command}\n    {problem[:500]}")

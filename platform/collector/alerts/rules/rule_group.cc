@@ -102,7 +102,7 @@ struct RuleGroup::Evaluation {
   /// Writes the output, and a stale marker for each series of `written` that it lacks.
   Result<> write(const Output& output, std::set<Labels>& written) const {
     std::vector<LabelledSample> samples;
-    for (const auto& [labels, value] : output) samples.push_back({&labels, {query_time, value}});
+    for (const auto& [labels, one] : output) samples.push_back({&labels, {query_time, one.value}, one.histogram.get()});
     for (const Labels& labels : written) {
       if (!output.contains(labels)) samples.push_back({&labels, {query_time, stale_marker()}});
     }
@@ -214,7 +214,8 @@ Result<RuleGroup::Output> RuleGroup::record(const Rule& rule, std::vector<promql
   for (promql::Series& series : result) {
     series.labels.set(kMetricNameLabel, rule.name);
     for (const auto& [name, value] : rule.labels) series.labels.set(name, value.text());
-    if (!output.emplace(series.labels, series.samples.front().value).second) {
+    const OutputValue value{series.samples.front().value, series.histograms.empty() ? nullptr : series.histograms[0]};
+    if (!output.emplace(series.labels, value).second) {
       return fail(duplicate_labels(series.labels));
     }
   }
@@ -275,10 +276,10 @@ Result<RuleGroup::Output> RuleGroup::update_alerts(RuleState& state, std::vector
     Labels series = labels;
     series.set(kMetricNameLabel, kForStateMetric);
     const Timestamp active_seconds = alert.active_at / 1000;
-    output.emplace(series, static_cast<double>(active_seconds));
+    output.emplace(series, OutputValue{static_cast<double>(active_seconds)});
     series.set(kMetricNameLabel, kAlertsMetric);
     series.set("alertstate", alert.fired_at ? "firing" : "pending");
-    output.emplace(std::move(series), 1);
+    output.emplace(std::move(series), OutputValue{1});
   }
   return output;
 }

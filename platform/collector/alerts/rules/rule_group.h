@@ -76,7 +76,11 @@ class RuleGroup {
 
  private:
   struct Evaluation;
-  using Output = std::map<Labels, double>;
+  struct OutputValue {
+    double value = 0;
+    HistogramPtr histogram = nullptr;
+  };
+  using Output = std::map<Labels, OutputValue>;
   struct Interrupted {
     Timestamp active_at = 0;
     Timestamp last_seen = 0;

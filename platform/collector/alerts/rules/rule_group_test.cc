@@ -67,6 +67,14 @@ TEST(RuleFile, reads_files_as_editors_save_them) {
   EXPECT_EQ(refusal_of("# nothing yet\n"), "accepted");
 }
 
+TEST_F(RuleGroupTest, a_recording_rule_stores_native_histograms) {
+  const NativeHistogram histogram{.count = 2, .positive = {{1, 2}}};
+  storage_.add({{"__name__", "wait"}}, {kRuleMinute, 0}, &histogram);
+  RuleGroup group(group_of("rules: [{record: twice, expr: wait * 2}]"));
+  step(group, 1, 0);
+  EXPECT_TRUE(has_same_values(*query("twice", 1).at(0).histograms.at(0), {.count = 4, .positive = {{1, 4}}}));
+}
+
 TEST_F(RuleGroupTest, one_evaluation_without_the_condition_resets_for) {
   RuleGroup group(group_of("rules: [{alert: A, expr: load > 1, for: 2m}]"));
   EXPECT_EQ(step(group, 1, 2) + step(group, 2, 2) + step(group, 3, 0) + step(group, 4, 2) + step(group, 5, 2), "");

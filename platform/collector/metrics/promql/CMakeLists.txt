@@ -6,7 +6,9 @@ skerry_library(collector_promql
     engine.cc
     evaluate.cc
     functions.cc
+    histogram_estimates.cc
     histogram_functions.cc
+    histogram_operators.cc
     lexer.cc
     literals.cc
     math_functions.cc
@@ -16,9 +18,10 @@ skerry_library(collector_promql
     range_functions.cc
     selection.cc
     statistics.cc
+    window.cc
   DEPS skerry::collector_series
   PRIVATE_DEPS skerry_re2
-  TESTS engine_test.cc literals_test.cc parser_test.cc)
+  TESTS engine_test.cc histogram_queries_test.cc literals_test.cc parser_test.cc)
 
 skerry_fuzzer(promql SRC promql_fuzzer.cc DEPS skerry::collector_promql
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/promql)

@@ -2,10 +2,13 @@
 #include "platform/collector/metrics/promql/aggregations.h"
 
 #include <algorithm>
+#include <concepts>
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "platform/collector/metrics/promql/evaluate.h"
+#include "platform/collector/metrics/promql/histogram_operators.h"
 #include "platform/collector/metrics/promql/literals.h"
 #include "platform/collector/metrics/promql/statistics.h"
 #include "platform/collector/storage/allocation.h"
@@ -14,12 +17,54 @@
 namespace skerry::platform::collector::promql {
 namespace {
 
+void inform_of_ignored_histograms(QueryContext& context) {
+  context.inform("ignored histograms in an aggregation that applies only to floats");
+}
+
+// The totals of a group's histograms at each step.
+class GroupHistograms {
+ public:
+  void add(QueryContext& context, HistogramTotal::Kind kind, std::span<const double> values, Values& account) {
+    if (totals_.empty()) context.extend(account, allocated_bytes(values.size() * sizeof(Total)));
+    totals_.resize(values.size());
+    for (std::size_t i = 0; i < values.size() && context.ok(); ++i) {
+      if (!is_histogram(values[i])) continue;
+      auto& [total, bytes] = totals_[i];
+      if (total == nullptr) total = std::make_unique<HistogramTotal>(kind);
+      total->add(context, context.histogram(values[i]));
+      const std::size_t needed = std::max(bytes, total->memory_bytes());
+      context.extend(account, needed - std::exchange(bytes, needed));
+    }
+  }
+
+  // `values` has the results for the floats.
+  void put_into(QueryContext& context, std::span<double> values) {
+    for (std::size_t i = 0; i < totals_.size(); ++i) {
+      if (totals_[i].total == nullptr) continue;
+      if (is_present(values[i])) context.warn("ignored a mix of floats and histograms in an aggregation");
+      values[i] = is_present(values[i]) ? kAbsent : std::move(*totals_[i].total).result(context);
+    }
+  }
+
+ private:
+  struct Total {
+    std::unique_ptr<HistogramTotal> total;
+    /// What it has taken from the budget.
+    std::size_t bytes = 0;
+  };
+  std::vector<Total> totals_;
+};
+
 template <class Statistic>
 void accumulate(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
+  constexpr bool kOnlyCounts = std::same_as<Statistic, Count> || std::same_as<Statistic, Presence>;
+  constexpr bool kAdds = std::same_as<Statistic, Sum> || std::same_as<Statistic, Mean>;
+  constexpr auto kKind = std::same_as<Statistic, Sum> ? HistogramTotal::Kind::kSum : HistogramTotal::Kind::kMean;
   struct Group {
     Values values;
     Reservation reservation;
     std::vector<Statistic> statistics;
+    GroupHistograms histograms;
   };
   std::unordered_map<Labels, Group, HashLabels> groups;
   evaluate(context, node.children.back(), grid, [&](const Labels& labels, std::span<double> values) {
@@ -30,6 +75,10 @@ void accumulate(QueryContext& context, const Node& node, const Grid& grid, const
       group.reservation = context.reserve(bytes / sizeof(Sample), allocated_bytes(bytes));
       if (!context.ok()) return;
       group.statistics.resize(grid.count);
+    }
+    if (!kOnlyCounts && has_histograms(context, values)) {
+      kAdds ? group.histograms.add(context, kKind, values, group.values) : inform_of_ignored_histograms(context);
+      drop_histograms(context, values);
     }
     for (std::size_t i = 0; i < values.size(); ++i) {
       if (!is_present(values[i])) continue;
@@ -43,6 +92,8 @@ void accumulate(QueryContext& context, const Node& node, const Grid& grid, const
     for (std::size_t i = 0; i < grid.count; ++i) {
       if (is_present(group.values.at[i])) group.values.at[i] = group.statistics[i].result();
     }
+    const HistogramScope scope(context);
+    group.histograms.put_into(context, group.values.at);
     sink(std::move(entry.key()), group.values.at);
   }
 }
@@ -50,6 +101,9 @@ void accumulate(QueryContext& context, const Node& node, const Grid& grid, const
 std::map<Labels, std::vector<Column>> collect_groups(QueryContext& context, const Node& node, const Grid& grid) {
   std::map<Labels, std::vector<Column>> groups;
   for (Column& column : collect(context, node.children.back(), grid)) {
+    if (node.aggregator != Aggregator::kLimitk && drop_histograms(context, column.values.at)) {
+      inform_of_ignored_histograms(context);
+    }
     auto& [key, members] = *groups.try_emplace(group_of(column.labels, node.grouping)).first;
     if (members.empty()) context.extend(column.values, kHeldSeriesBytes + key.memory_bytes());
     if (!context.ok()) return {};
@@ -76,11 +130,11 @@ void aggregate_quantile(QueryContext& context, const Node& node, const Grid& gri
   }
 }
 
-// Among equal values, the series whose labels sort first wins.
+// Among equal values, the series whose labels sort first wins. To limitk, all values are equal.
 void aggregate_top(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
   const Values limits = evaluate_scalar(context, node.children.front(), grid);
   if (std::ranges::any_of(limits.at, [](double limit) { return std::isnan(limit); })) {
-    return context.fail_with(Error::failed_precondition("the first argument of topk or bottomk is NaN"));
+    return context.fail_with(Error::failed_precondition("the first argument of topk, bottomk or limitk is NaN"));
   }
   using Candidate = std::pair<double, Column*>;
   const auto better = [descending = node.aggregator == Aggregator::kTopk](const Candidate& a, const Candidate& b) {
@@ -93,7 +147,8 @@ void aggregate_top(QueryContext& context, const Node& node, const Grid& grid, co
       if (!context.proceed(members.size())) return;
       candidates.clear();
       for (Column& member : members) {
-        if (is_present(member.values.at[i])) candidates.emplace_back(member.values.at[i], &member);
+        const double value = member.values.at[i];
+        if (is_present(value)) candidates.emplace_back(node.aggregator == Aggregator::kLimitk ? 0 : value, &member);
       }
       const double kept = std::clamp(limits.at[i], 0.0, static_cast<double>(candidates.size()));
       const auto cut = candidates.begin() + static_cast<std::ptrdiff_t>(kept);
@@ -125,7 +180,7 @@ void count_values(QueryContext& context, const Node& node, const Grid& grid, con
     for (std::size_t i = 0; i < values.size(); ++i) {
       if (!is_present(values[i])) continue;
       if (const auto bits = std::bit_cast<std::uint64_t>(values[i]); std::exchange(counted_bits, bits) != bits) {
-        labels.set(name, format_float(values[i]));
+        labels.set(name, is_float(values[i]) ? format_float(values[i]) : histogram_text(context.histogram(values[i])));
         auto& [key, group] = *groups.try_emplace(group_of(labels, grouping)).first;
         if (group.at.empty()) group = context.allocate(grid.count, kAbsent, key.memory_bytes());
         counts = &group;
@@ -163,6 +218,7 @@ void evaluate_aggregation(QueryContext& context, const Node& node, const Grid& g
       return aggregate_quantile(context, node, grid, sink);
     case Aggregator::kTopk:
     case Aggregator::kBottomk:
+    case Aggregator::kLimitk:
       return aggregate_top(context, node, grid, sink);
     case Aggregator::kCountValues:
       return count_values(context, node, grid, sink);

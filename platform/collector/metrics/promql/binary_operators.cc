@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/collector/metrics/promql/evaluate.h"
+#include "platform/collector/metrics/promql/histogram_operators.h"
 #include "platform/collector/metrics/promql/literals.h"
 
 namespace skerry::platform::collector::promql {
@@ -13,6 +14,18 @@ namespace {
 
 // A comparison without `bool` keeps or removes samples, and leaves their values and metric names alone.
 bool is_filter(const Node& node) { return is_comparison(node.op) && !node.returns_bool; }
+bool keeps_names(const Node& node) { return is_filter(node) || is_trim(node.op); }
+
+// Asked once for a column, so that a query on floats does not test each value.
+bool has_only_floats(const QueryContext& context, Operator op) {
+  return !context.has_seen_histograms() && !is_trim(op);
+}
+
+// Precondition: both values are present. A comparison that applies returns 1 or 0.
+double apply_to_values(QueryContext& context, Operator op, double left, double right) {
+  const bool are_floats = is_float(left) && is_float(right) && !is_trim(op);
+  return are_floats ? apply_operator(op, left, right) : apply_to_histograms(context, op, left, right);
+}
 
 void evaluate_with_scalar(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink) {
   const bool scalar_first = node.children.back().type == ValueType::kVector;
@@ -20,14 +33,17 @@ void evaluate_with_scalar(QueryContext& context, const Node& node, const Grid& g
   const Values scalar = evaluate_scalar(context, node.children[scalar_first ? 0 : 1], grid);
   const bool filters = is_filter(node);
   const auto change = [&](std::span<double> values) {
+    const bool are_floats = has_only_floats(context, node.op);
     for (std::size_t i = 0; i < values.size(); ++i) {
       if (!is_present(values[i])) continue;
-      const double result = scalar_first ? apply_operator(node.op, scalar.at[i], values[i])
-                                         : apply_operator(node.op, values[i], scalar.at[i]);
-      values[i] = !filters ? result : (result != 0 ? values[i] : kAbsent);
+      const double left = scalar_first ? scalar.at[i] : values[i];
+      const double right = scalar_first ? values[i] : scalar.at[i];
+      const double result =
+          are_floats ? apply_operator(node.op, left, right) : apply_to_values(context, node.op, left, right);
+      values[i] = !filters ? result : (result == 1 ? values[i] : kAbsent);
     }
   };
-  if (!filters) return evaluate_changed(context, source, grid, sink, change);
+  if (!keeps_names(node)) return evaluate_changed(context, source, grid, sink, change);
   evaluate(context, source, grid, [&](Labels labels, std::span<double> values) {
     change(values);
     sink(std::move(labels), values);
@@ -177,11 +193,13 @@ void VectorJoin::combine(std::span<const double> values, Partner& partner) {
   const std::span<const double> left = swapped_ ? others : values;
   const std::span<const double> right = swapped_ ? values : others;
   const bool filters = is_filter(node_);
+  const bool are_floats = has_only_floats(context_, node_.op);
   for (std::size_t i = 0; i < values.size(); ++i) {
     result_.at[i] = kAbsent;
     if (!is_present(left[i]) || !is_present(right[i])) continue;
-    const double result = apply_operator(node_.op, left[i], right[i]);
-    result_.at[i] = !filters ? result : (result != 0 ? left[i] : kAbsent);
+    const double result = are_floats ? apply_operator(node_.op, left[i], right[i])
+                                     : apply_to_values(context_, node_.op, left[i], right[i]);
+    result_.at[i] = !filters ? result : (result == 1 ? left[i] : kAbsent);
     if (node_.cardinality != Cardinality::kOneToOne) continue;
     if (partner.taken[i]) {
       return context_.fail_with(Error::failed_precondition(
@@ -198,7 +216,7 @@ Labels VectorJoin::result_labels(const Labels& many, const Labels& one) const {
   if (one_to_one && !node_.grouping.keep) {
     for (const std::string& name : node_.grouping.names) labels.set(name, "");
   }
-  if (!is_filter(node_)) labels.set(kMetricNameLabel, "");
+  if (!keeps_names(node_)) labels.set(kMetricNameLabel, "");
   for (const std::string& name : node_.included) labels.set(name, one.get(name));
   return labels;
 }

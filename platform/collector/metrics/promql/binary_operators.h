@@ -7,7 +7,7 @@
 
 namespace skerry::platform::collector::promql {
 
-/// A comparison returns 1 or 0. Precondition: `op` is not a set operator.
+/// A comparison returns 1 or 0. Precondition: `op` is arithmetic or a comparison, and the operands are floats.
 double apply_operator(Operator op, double left, double right);
 
 void evaluate_binary(QueryContext& context, const Node& node, const Grid& grid, const Sink& sink);

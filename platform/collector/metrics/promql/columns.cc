@@ -10,6 +10,20 @@ bool any_present(std::span<const double> values) {
   return std::ranges::any_of(values, [](double value) { return is_present(value); });
 }
 
+bool has_histograms(const QueryContext& context, std::span<const Sample> samples) {
+  return context.has_seen_histograms() && std::ranges::any_of(samples, is_histogram, &Sample::value);
+}
+
+bool has_histograms(const QueryContext& context, std::span<const double> values) {
+  return context.has_seen_histograms() && std::ranges::any_of(values, is_histogram);
+}
+
+bool drop_histograms(const QueryContext& context, std::span<double> values) {
+  if (!has_histograms(context, values)) return false;
+  std::ranges::replace_if(values, is_histogram, kAbsent);
+  return true;
+}
+
 Labels group_of(const Labels& labels, const Grouping& grouping) {
   std::vector<Label> kept;
   kept.reserve(grouping.keep ? grouping.names.size() : labels.size());
@@ -28,6 +42,7 @@ void ColumnMerger::add(Labels labels, std::span<const double> values) {
     order_.push_back(&*column);
     return;
   }
+  context_.keep(values);
   std::vector<double>& merged = column->second.at;
   for (std::size_t i = 0; i < values.size(); ++i) {
     if (!is_present(values[i])) continue;

@@ -5,7 +5,6 @@
 // of input and one for each group, however many series it reads. A scalar is a single column without labels.
 #pragma once
 
-#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -24,10 +23,11 @@ namespace skerry::platform::collector::promql {
 inline constexpr double kNaN = std::numeric_limits<double>::quiet_NaN();
 inline constexpr double kInfinity = std::numeric_limits<double>::infinity();
 
-/// The value of a step at which a series has no sample. Arithmetic never produces it.
-inline constexpr double kAbsent = std::bit_cast<double>(kStaleMarkerBits);
-inline bool is_present(double value) { return std::bit_cast<std::uint64_t>(value) != kStaleMarkerBits; }
 bool any_present(std::span<const double> values);
+bool has_histograms(const QueryContext& context, std::span<const Sample> samples);
+bool has_histograms(const QueryContext& context, std::span<const double> values);
+/// Replaces the histograms by kAbsent. Returns whether there were any.
+bool drop_histograms(const QueryContext& context, std::span<double> values);
 
 /// The times at which an expression is evaluated.
 struct Grid {
@@ -39,7 +39,8 @@ struct Grid {
 };
 
 /// Receives a column, and may overwrite its values. The columns of one expression have distinct labels. A sink may run
-/// inside the storage's visitor, so it must not evaluate expressions.
+/// inside the storage's visitor, so it must not evaluate expressions. The histograms among the values are valid only
+/// during the call, unless the sink copies or keeps them through the context.
 using Sink = std::function<void(Labels labels, std::span<double> values)>;
 
 struct Column {

@@ -28,7 +28,7 @@ std::size_t count_regexes(const Node& node) {
   return count;
 }
 
-// Whether the order of the node's series comes from sort, sort_desc, topk or bottomk.
+// Whether the order of the node's series comes from one of the sort functions, topk or bottomk.
 bool is_ordered(const Node& node) {
   if (node.type != ValueType::kVector) return false;
   if (node.kind == Node::Kind::kAggregation) {
@@ -41,6 +41,17 @@ bool is_ordered(const Node& node) {
   return source != node.children.end() && is_ordered(*source);
 }
 
+void resolve_histograms(QueryContext& context, Series& series) {
+  series.histograms.resize(series.samples.size());
+  for (std::size_t i = 0; i < series.samples.size(); ++i) {
+    double& value = series.samples[i].value;
+    if (!is_histogram(value)) continue;
+    context.keep({&value, 1});
+    series.histograms[i] = context.shared_histogram(value);
+    value = series.histograms[i]->count;
+  }
+}
+
 Result<QueryResult> run_query(QueryContext& context, const Node& root, const Grid& grid, ValueType type) {
   QueryResult result{.type = type};
   std::vector<Reservation> reservations;
@@ -49,7 +60,11 @@ Result<QueryResult> run_query(QueryContext& context, const Node& root, const Gri
     if (samples.empty()) return;
     reservations.push_back(context.reserve(
         samples.size(), allocated_bytes(samples.size_bytes()) + kHeldSeriesBytes + labels.memory_bytes()));
-    if (context.ok()) result.series.push_back({std::move(labels), {samples.begin(), samples.end()}});
+    if (!context.ok()) return;
+    result.series.push_back({std::move(labels), {samples.begin(), samples.end()}});
+    if (!has_histograms(context, samples)) return;
+    reservations.push_back(context.reserve(0, allocated_bytes(samples.size() * sizeof(HistogramPtr))));
+    resolve_histograms(context, result.series.back());
   };
   if (root.type == ValueType::kString) {
     result.text = root.text;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The PromQL engine. It follows Prometheus 3 for float samples and classic histograms. Parse an expression once and
+// The PromQL engine. It follows Prometheus 3, with classic and native histograms. Parse an expression once and
 // evaluate it as often as needed. Queries read from disk and use the processor, so tasks call them through blocking().
 //
 //   Result<Expression> expression = Expression::parse("sum by (job) (rate(requests_total[5m]))");
@@ -54,6 +54,9 @@ Result<std::vector<Matcher>> parse_selector(std::string_view text);
 struct Series {
   Labels labels;
   std::vector<Sample> samples;
+  /// Empty if all samples are floats. Otherwise it has an element for each sample, which is null for a float. The value
+  /// of a histogram's sample is its count.
+  std::vector<HistogramPtr> histograms = {};
 };
 
 struct QueryResult {

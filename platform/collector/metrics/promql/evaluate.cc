@@ -7,6 +7,7 @@
 #include "platform/collector/metrics/promql/aggregations.h"
 #include "platform/collector/metrics/promql/binary_operators.h"
 #include "platform/collector/metrics/promql/functions.h"
+#include "platform/collector/metrics/promql/histogram_operators.h"
 #include "platform/collector/metrics/promql/selection.h"
 
 namespace skerry::platform::collector::promql {
@@ -22,7 +23,7 @@ bool has_one_name(const Node& node) {
     case Node::Kind::kCall:
       return !node.function->keeps_name;
     case Node::Kind::kAggregation:
-      if (node.aggregator == Aggregator::kTopk || node.aggregator == Aggregator::kBottomk) break;
+      if (picks_series(node.aggregator)) break;
       return node.aggregator != Aggregator::kCountValues &&
              std::ranges::count(node.grouping.names, kMetricNameLabel) == 0;
     case Node::Kind::kBinary:
@@ -45,8 +46,11 @@ void evaluate(QueryContext& context, const Node& node, const Grid& grid, const S
     case Node::Kind::kSelector:
       return select_latest(context, node, grid, Selected::kValue, sink);
     case Node::Kind::kNegation:
-      return evaluate_changed(context, node.children.front(), grid, sink, [](std::span<double> values) {
-        for (double& value : values) value = is_present(value) ? -value : kAbsent;
+      return evaluate_changed(context, node.children.front(), grid, sink, [&](std::span<double> values) {
+        for (double& value : values) {
+          if (is_present(value))
+            value = is_float(value) ? -value : apply_to_histograms(context, Operator::kMultiply, value, -1);
+        }
       });
     case Node::Kind::kBinary:
       return evaluate_binary(context, node, grid, sink);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <compare>
 #include <set>
 #include <utility>
 
@@ -34,7 +35,7 @@ void call_scalar(QueryContext& context, const Node& call, const Grid& grid, cons
   Values only = context.allocate(grid.count, kAbsent);
   evaluate(context, call.children.front(), grid, [&](const Labels&, std::span<double> values) {
     for (std::size_t i = 0; i < values.size(); ++i) {
-      if (is_present(values[i])) only.at[i] = is_present(only.at[i]) ? kNaN : values[i];
+      if (is_float(values[i])) only.at[i] = is_present(only.at[i]) ? kNaN : values[i];
     }
   });
   for (double& value : only.at) value = is_present(value) ? value : kNaN;
@@ -58,12 +59,56 @@ void call_timestamp(QueryContext& context, const Node& call, const Grid& grid, c
 
 template <bool Descending>
 void call_sort(QueryContext& context, const Node& call, const Grid& grid, const Sink& sink) {
-  if (grid.count > 1) return evaluate(context, call.children.front(), grid, sink);
+  if (grid.count > 1) {
+    return evaluate(context, call.children.front(), grid, [&](Labels labels, std::span<double> values) {
+      drop_histograms(context, values);
+      sink(std::move(labels), values);
+    });
+  }
   std::vector<Column> columns = collect(context, call.children.front(), grid);
+  std::erase_if(columns, [](const Column& column) { return is_histogram(column.values.at[0]); });
   std::ranges::sort(columns, [](const Column& a, const Column& b) {
     if (ranks_before(a.values.at[0], b.values.at[0], Descending)) return true;
     return !ranks_before(b.values.at[0], a.values.at[0], Descending) && a.labels < b.labels;
   });
+  for (Column& column : columns) {
+    if (context.ok()) sink(std::move(column.labels), column.values.at);
+  }
+}
+
+// Compares runs of digits as numbers, so that "pod-9" comes before "pod-10".
+std::strong_ordering natural_order(std::string_view a, std::string_view b) {
+  constexpr std::string_view kDigits = "0123456789";
+  const auto take_number = [&](std::string_view& text) {
+    const std::string_view digits = text.substr(0, text.find_first_not_of(kDigits));
+    text.remove_prefix(digits.size());
+    const std::string_view significant = digits.substr(std::min(digits.find_first_not_of('0'), digits.size()));
+    return std::pair(significant.size(), significant);
+  };
+  while (!a.empty() && !b.empty()) {
+    if (kDigits.contains(a.front()) && kDigits.contains(b.front())) {
+      if (const auto order = take_number(a) <=> take_number(b); order != 0) return order;
+      continue;
+    }
+    if (a.front() != b.front()) break;
+    a.remove_prefix(1);
+    b.remove_prefix(1);
+  }
+  return a <=> b;
+}
+
+template <bool Descending>
+void call_sort_by_label(QueryContext& context, const Node& call, const Grid& grid, const Sink& sink) {
+  if (grid.count > 1) return evaluate(context, call.children.front(), grid, sink);
+  std::vector<Column> columns = collect(context, call.children.front(), grid);
+  std::ranges::sort(columns, [&](const Column& a, const Column& b) {
+    for (const Node& name : std::span(call.children).subspan(1)) {
+      if (const auto order = natural_order(a.labels.get(name.text), b.labels.get(name.text)); order != 0)
+        return order < 0;
+    }
+    return a.labels < b.labels;
+  });
+  if (Descending) std::ranges::reverse(columns);
   for (Column& column : columns) {
     if (context.ok()) sink(std::move(column.labels), column.values.at);
   }
@@ -126,6 +171,8 @@ constexpr auto kVectorFunctions = std::to_array<Function>({
     {"label_replace", "vtttt", call_label_replace, ValueType::kVector, true},
     {"scalar", "v", call_scalar, ValueType::kScalar},
     {"sort", "v", call_sort<false>, ValueType::kVector, true},
+    {"sort_by_label", "vt*", call_sort_by_label<false>, ValueType::kVector, true},
+    {"sort_by_label_desc", "vt*", call_sort_by_label<true>, ValueType::kVector, true},
     {"sort_desc", "v", call_sort<true>, ValueType::kVector, true},
     {"timestamp", "v", call_timestamp},
     {"vector", "s", call_vector},

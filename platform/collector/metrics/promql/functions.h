@@ -29,7 +29,7 @@ const Function* find_function(std::string_view name);
 std::span<const Function> math_functions();
 /// The functions of range vectors, in range_functions.cc.
 std::span<const Function> range_functions();
-/// The functions of classic histograms, in histogram_functions.cc.
+/// The functions of classic and native histograms, in histogram_functions.cc.
 std::span<const Function> histogram_functions();
 
 /// Calls `produce`, and passes on a series of ones for the steps at which `produce` has no value.

@@ -14,9 +14,9 @@
 namespace skerry::platform::collector::promql {
 namespace {
 
-constexpr std::array<std::string_view, 24> kSymbols = {"=~", "!~", "==", "!=", "<=", ">=", "+", "-",
-                                                       "*",  "/",  "%",  "^",  "<",  ">",  "=", "(",
-                                                       ")",  "{",  "}",  "[",  "]",  ",",  ":", "@"};
+constexpr std::array<std::string_view, 26> kSymbols = {"=~", "!~", "==", "!=", "<=", ">=", "</", ">/", "+",
+                                                       "-",  "*",  "/",  "%",  "^",  "<",  ">",  "=",  "(",
+                                                       ")",  "{",  "}",  "[",  "]",  ",",  ":",  "@"};
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_word_character(char c) { return is_digit(c) || c == '_' || (to_lower(c) >= 'a' && to_lower(c) <= 'z'); }

@@ -140,4 +140,22 @@ std::string series_text(const Labels& labels) {
   return others.empty() ? name : name + others.to_string();
 }
 
+ClosedEnds closed_ends(const NativeHistogram& histogram, double lower, double upper) {
+  if (histogram.is_custom()) return std::isinf(lower) ? ClosedEnds::kBoth : ClosedEnds::kUpper;
+  if (lower > 0) return ClosedEnds::kUpper;
+  return upper < 0 ? ClosedEnds::kLower : ClosedEnds::kBoth;
+}
+
+std::string histogram_text(const NativeHistogram& histogram) {
+  std::string text =
+      fmt::format("{{count:{}, sum:{}", format_float_general(histogram.count), format_float_general(histogram.sum));
+  for_each_bucket(histogram, [&](double lower, double upper, double count) {
+    const ClosedEnds ends = closed_ends(histogram, lower, upper);
+    text +=
+        fmt::format(", {}{},{}{}:{}", ends == ClosedEnds::kUpper ? '(' : '[', format_float_general(lower),
+                    format_float_general(upper), ends == ClosedEnds::kLower ? ')' : ']', format_float_general(count));
+  });
+  return text + "}";
+}
+
 }  // namespace skerry::platform::collector::promql

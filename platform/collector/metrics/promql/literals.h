@@ -44,4 +44,10 @@ void append_code_point(std::string& out, std::uint64_t code);
 /// Returns `name{a="1", b="2"}`.
 std::string series_text(const Labels& labels);
 
+/// Which bounds of a bucket belong to it, numbered as in Prometheus's API.
+enum class ClosedEnds : std::uint8_t { kUpper, kLower, kNeither, kBoth };
+ClosedEnds closed_ends(const NativeHistogram& histogram, double lower, double upper);
+/// Returns `{count:3, sum:4, (0.5,1]:1, (1,2]:2}`.
+std::string histogram_text(const NativeHistogram& histogram);
+
 }  // namespace skerry::platform::collector::promql

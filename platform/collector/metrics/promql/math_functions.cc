@@ -25,7 +25,7 @@ void call_pi(QueryContext& context, const Node&, const Grid& grid, const Sink& s
 void map_values(double (*function)(double), QueryContext& context, const Node& call, const Grid& grid,
                 const Sink& sink) {
   const auto change = [function](std::span<double> values) {
-    for (double& value : values) value = is_present(value) ? function(value) : kAbsent;
+    for (double& value : values) value = is_float(value) ? function(value) : kAbsent;
   };
   if (!call.children.empty()) return evaluate_changed(context, call.children.front(), grid, sink, change);
   call_time(context, call, grid, [&](const Labels&, std::span<double> times) {
@@ -50,7 +50,7 @@ void mapped_with_scalars(QueryContext& context, const Node& call, const Grid& gr
   const Values second = scalar(2);
   evaluate_changed(context, call.children.front(), grid, sink, [&](std::span<double> values) {
     for (std::size_t i = 0; i < values.size(); ++i) {
-      if (is_present(values[i])) values[i] = Map(values[i], first.at[i], second.at[i]);
+      values[i] = is_float(values[i]) ? Map(values[i], first.at[i], second.at[i]) : kAbsent;
     }
   });
 }

@@ -15,11 +15,17 @@ std::span<const Sample> samples_within(const std::vector<Sample>& samples, TimeR
 
 }  // namespace
 
-bool MemoryStorage::add(const Labels& labels, Sample sample) {
+bool MemoryStorage::add(const Labels& labels, Sample sample, const NativeHistogram* histogram) {
   const std::unique_lock lock(mutex_);
-  std::vector<Sample>& samples = series_[labels];
+  auto& [samples, histograms] = series_[labels];
   const auto place = std::ranges::lower_bound(samples, sample.time, {}, &Sample::time);
   if (place != samples.end() && place->time == sample.time) return false;
+  if (histogram != nullptr) sample.value = histogram->count;
+  if (histogram != nullptr || !histograms.empty()) {
+    histograms.resize(samples.size());
+    histograms.insert(histograms.begin() + (place - samples.begin()),
+                      histogram != nullptr ? std::make_shared<const NativeHistogram>(*histogram) : nullptr);
+  }
   samples.insert(place, sample);
   return true;
 }
@@ -35,12 +41,23 @@ void MemoryStorage::add_metadata(MetricMetadata metadata) {
 }
 
 Result<> MemoryStorage::select(std::span<const Matcher> matchers, TimeRange range, const Visitor& visit) const {
+  MemoryBudget unused(0);
+  return select_within(unused, matchers, range, floats_to(visit));
+}
+
+Result<> MemoryStorage::select_within(MemoryBudget&, std::span<const Matcher> matchers, TimeRange range,
+                                      const HistogramVisitor& visit) const {
   const std::shared_lock lock(mutex_);
-  for (const auto& [labels, samples] : series_) {
+  for (const auto& [labels, series] : series_) {
     if (!matches_all(matchers, labels)) continue;
-    const std::span<const Sample> selected = samples_within(samples, range);
+    const std::span<const Sample> selected = samples_within(series.samples, range);
     if (selected.empty()) continue;
-    if (Result<> visited = visit(labels, selected); !visited) return visited;
+    std::span<const HistogramPtr> histograms = series.histograms;
+    if (!histograms.empty()) {
+      histograms =
+          histograms.subspan(static_cast<std::size_t>(selected.data() - series.samples.data()), selected.size());
+    }
+    if (Result<> visited = visit(labels, selected, histograms); !visited) return visited;
   }
   return {};
 }
@@ -48,8 +65,8 @@ Result<> MemoryStorage::select(std::span<const Matcher> matchers, TimeRange rang
 void MemoryStorage::select_labels(std::span<const Matcher> matchers, TimeRange range,
                                   const std::function<void(const Labels&)>& visit) const {
   const std::shared_lock lock(mutex_);
-  for (const auto& [labels, samples] : series_) {
-    if (matches_all(matchers, labels) && !samples_within(samples, range).empty()) visit(labels);
+  for (const auto& [labels, series] : series_) {
+    if (matches_all(matchers, labels) && !samples_within(series.samples, range).empty()) visit(labels);
   }
 }
 
@@ -73,7 +90,7 @@ std::vector<MetricMetadata> MemoryStorage::metadata() const {
 
 Result<std::size_t> MemoryStorage::append(const std::string&, std::span<const LabelledSample> samples) {
   std::size_t stored = 0;
-  for (const LabelledSample& one : samples) stored += add(*one.labels, one.sample) ? 1U : 0U;
+  for (const LabelledSample& one : samples) stored += add(*one.labels, one.sample, one.histogram) ? 1U : 0U;
   return stored;
 }
 

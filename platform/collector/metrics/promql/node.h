@@ -14,7 +14,7 @@ namespace skerry::platform::collector::promql {
 
 struct Function;
 
-/// In three groups: arithmetic, comparisons and set operators.
+/// In four groups: arithmetic, comparisons, the trimming of histograms, and set operators.
 enum class Operator : std::uint8_t {
   kAdd,
   kSubtract,
@@ -29,6 +29,8 @@ enum class Operator : std::uint8_t {
   kLessOrEqual,
   kGreater,
   kGreaterOrEqual,
+  kKeepBelow,
+  kKeepAbove,
   kAnd,
   kOr,
   kUnless,
@@ -36,7 +38,8 @@ enum class Operator : std::uint8_t {
 
 inline bool is_arithmetic(Operator op) { return op < Operator::kEqual; }
 inline bool is_set_operator(Operator op) { return op >= Operator::kAnd; }
-inline bool is_comparison(Operator op) { return !is_arithmetic(op) && !is_set_operator(op); }
+inline bool is_comparison(Operator op) { return op >= Operator::kEqual && op <= Operator::kGreaterOrEqual; }
+inline bool is_trim(Operator op) { return op == Operator::kKeepBelow || op == Operator::kKeepAbove; }
 
 enum class Aggregator : std::uint8_t {
   kSum,
@@ -48,10 +51,14 @@ enum class Aggregator : std::uint8_t {
   kStddev,
   kStdvar,
   kQuantile,
+  kCountValues,
   kTopk,
   kBottomk,
-  kCountValues,
+  kLimitk,
 };
+
+/// Whether the result is some of the series, with all their labels.
+inline bool picks_series(Aggregator aggregator) { return aggregator >= Aggregator::kTopk; }
 
 /// The labels by which series are grouped or matched.
 struct Grouping {

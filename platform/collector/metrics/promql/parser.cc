@@ -25,7 +25,7 @@ struct OperatorSyntax {
 constexpr std::size_t kMaxRegexMatchers = 500;
 
 constexpr int kPowerPrecedence = 6;
-constexpr std::array<OperatorSyntax, 16> kOperators = {{{"or", Operator::kOr, 1},
+constexpr std::array<OperatorSyntax, 18> kOperators = {{{"or", Operator::kOr, 1},
                                                         {"and", Operator::kAnd, 2},
                                                         {"unless", Operator::kUnless, 2},
                                                         {"==", Operator::kEqual, 3},
@@ -34,6 +34,8 @@ constexpr std::array<OperatorSyntax, 16> kOperators = {{{"or", Operator::kOr, 1}
                                                         {"<=", Operator::kLessOrEqual, 3},
                                                         {">", Operator::kGreater, 3},
                                                         {">=", Operator::kGreaterOrEqual, 3},
+                                                        {"</", Operator::kKeepBelow, 3},
+                                                        {">/", Operator::kKeepAbove, 3},
                                                         {"+", Operator::kAdd, 4},
                                                         {"-", Operator::kSubtract, 4},
                                                         {"*", Operator::kMultiply, 5},
@@ -49,7 +51,7 @@ struct AggregatorSyntax {
   std::string_view parameters;
 };
 
-constexpr std::array<AggregatorSyntax, 12> kAggregators = {{{"sum", Aggregator::kSum, "v"},
+constexpr std::array<AggregatorSyntax, 13> kAggregators = {{{"sum", Aggregator::kSum, "v"},
                                                             {"avg", Aggregator::kAvg, "v"},
                                                             {"min", Aggregator::kMin, "v"},
                                                             {"max", Aggregator::kMax, "v"},
@@ -60,6 +62,7 @@ constexpr std::array<AggregatorSyntax, 12> kAggregators = {{{"sum", Aggregator::
                                                             {"quantile", Aggregator::kQuantile, "sv"},
                                                             {"topk", Aggregator::kTopk, "sv"},
                                                             {"bottomk", Aggregator::kBottomk, "sv"},
+                                                            {"limitk", Aggregator::kLimitk, "sv"},
                                                             {"count_values", Aggregator::kCountValues, "tv"}}};
 
 constexpr std::array<std::string_view, 6> kReservedWords = {"on",          "ignoring", "group_left",
@@ -213,6 +216,8 @@ void Parser::check_operands(const Node& node, std::string_view symbol, bool has_
     reject(node.position, "'bool' can only follow a comparison operator");
   } else if (is_comparison(node.op) && node.type == ValueType::kScalar && !node.returns_bool) {
     reject(node.position, "a comparison between scalars needs the 'bool' modifier");
+  } else if (is_trim(node.op) && node.children.front().type == ValueType::kScalar) {
+    reject(node.position, fmt::format("'{}' needs an instant vector of native histograms on its left", symbol));
   } else if (is_set_operator(node.op) && !only_vectors) {
     reject(node.position, fmt::format("'{}' needs instant vectors on both sides", symbol));
   } else if (is_set_operator(node.op) && node.cardinality != Cardinality::kOneToOne) {

@@ -20,6 +20,13 @@ void check_expression(const Expression& expression) {
     storage.add({{"__name__", "a"}, {"le", "1"}}, {time, static_cast<double>(time % 90'000)});
     storage.add({{"__name__", "a"}, {"le", "+Inf"}}, {time, static_cast<double>(time)});
     storage.add({{"__name__", "b"}, {"le", "1"}}, {time, time == 60'000 ? stale_marker() : -1});
+    const auto count = static_cast<double>(time % 90'000);
+    const NativeHistogram exponential{
+        .schema = time == 0 ? 2 : 0, .count = 2 * count + 2, .zero_count = 1, .positive = {{1, count + 1}}};
+    const NativeHistogram custom{
+        .schema = kCustomSchema, .count = 3, .positive = {{0, 1}, {1, 2}}, .custom_bounds = {count}};
+    storage.add({{"__name__", "h"}}, {time, 0}, &exponential);
+    storage.add({{"__name__", "c"}}, {time, 0}, time == 30'000 ? nullptr : &custom);
   }
   const QueryOptions options{.max_samples = 2000};
   const Result<QueryResult> instant = instant_query(storage, expression, kNow, options);

@@ -73,6 +73,7 @@ Values QueryContext::allocate(std::size_t count, double value, std::size_t label
 Values QueryContext::copy(std::span<const double> values, std::size_t label_bytes) {
   Values copied{reserve(values.size(), allocated_bytes(values.size_bytes()) + kHeldSeriesBytes + label_bytes)};
   if (ok()) copied.at.assign(values.begin(), values.end());
+  keep(values);
   return copied;
 }
 
@@ -80,6 +81,37 @@ void QueryContext::extend(Values& values, std::size_t bytes) {
   if (!ok()) return;
   if (!budget_.take(bytes)) return fail_with(budget_.exceeded());
   values.reservation.get_deleter().bytes += bytes;
+}
+
+double QueryContext::hold(HistogramPtr histogram) {
+  // Its places in the vectors, which may have just grown.
+  constexpr std::size_t kPlaceBytes = 2 * (sizeof(HeldHistogram) + 2 * sizeof(std::size_t));
+  Reservation reservation = reserve(1 + histogram->buckets(), histogram->memory_bytes() + kPlaceBytes);
+  if (!ok()) return kAbsent;
+  if (free_places_.empty()) {
+    free_places_.push_back(histograms_.size());
+    histograms_.emplace_back();
+  }
+  const std::size_t place = scoped_places_.emplace_back(free_places_.back());
+  free_places_.pop_back();
+  histograms_[place] = {std::move(histogram), std::move(reservation)};
+  return std::bit_cast<double>(kStaleMarkerBits + 1 + place);
+}
+
+void QueryContext::keep(std::span<const double> values) {
+  if (!has_seen_histograms()) return;
+  for (const double value : values) {
+    if (is_histogram(value)) histograms_[place_of(value)].is_kept = true;
+  }
+}
+
+void QueryContext::release_histograms(std::size_t first) {
+  for (const std::size_t place : std::span(scoped_places_).subspan(first)) {
+    if (histograms_[place].is_kept) continue;
+    histograms_[place] = {};
+    free_places_.push_back(place);
+  }
+  scoped_places_.resize(first);
 }
 
 Result<QueryResult> QueryContext::finish(QueryResult result) {

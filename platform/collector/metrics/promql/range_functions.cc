@@ -8,35 +8,31 @@
 #include "platform/collector/metrics/promql/functions.h"
 #include "platform/collector/metrics/promql/selection.h"
 #include "platform/collector/metrics/promql/statistics.h"
+#include "platform/collector/metrics/promql/window.h"
 
 namespace skerry::platform::collector::promql {
 namespace {
 
-// What a function sees of one series at one step.
-struct Window {
-  /// Never empty.
-  std::span<const Sample> samples;
-  /// The range is (from, to]. Offset and @ move it away from the time of the step.
-  Timestamp from = 0;
-  Timestamp to = 0;
-  Timestamp step_time = 0;
-  /// The call's scalar arguments.
-  std::array<double, 2> scalars = {};
-  std::vector<double> scratch;
+struct WindowFunctions {
+  WindowFunction of_floats;
+  /// For a window with at least one histogram.
+  WindowFunction of_histograms;
 };
 
-/// Returns kAbsent if the window has too few samples.
-using WindowFunction = double (*)(Window&);
+/// Gives a function of window.h the function for floats that it falls back on.
+template <WindowFunction OfFloats, double (*OfHistograms)(Window&, WindowFunction) = without_histograms>
+double falling_back(Window& window) {
+  return OfHistograms(window, OfFloats);
+}
 
-double seconds_between(Timestamp from, Timestamp to) { return static_cast<double>(to - from) / 1000; }
-
-void slide_windows(WindowFunction function, QueryContext& context, const Node& source, std::span<const Values> scalars,
-                   const Grid& grid, const Sink& sink) {
+void slide_windows(WindowFunctions functions, QueryContext& context, const Node& source,
+                   std::span<const Values> scalars, const Grid& grid, const Sink& sink) {
   const Grid ends = shifted_grid(context, source, grid);
   const bool same_at_every_step = ends.step == 0 && scalars.empty();
   Values column = context.allocate(grid.count, kAbsent);
-  Window window;
+  Window window{context};
   select_ranges(context, source, grid, [&](const Labels& labels, std::span<const Sample> samples) {
+    const bool is_mixed = has_histograms(context, samples);
     std::size_t first = 0;
     std::size_t end = 0;
     for (std::size_t i = 0; i < grid.count; ++i) {
@@ -52,13 +48,14 @@ void slide_windows(WindowFunction function, QueryContext& context, const Node& s
       if (!context.proceed(end - first)) return;
       window.samples = samples.subspan(first, end - first);
       for (std::size_t k = 0; k < scalars.size(); ++k) window.scalars[k] = scalars[k].at[i];
-      column.at[i] = first == end ? kAbsent : function(window);
+      const bool of_histograms = is_mixed && has_histograms(context, window.samples);
+      column.at[i] = first == end ? kAbsent : (of_histograms ? functions.of_histograms : functions.of_floats)(window);
     }
     if (any_present(column.at)) sink(labels, column.at);
   });
 }
 
-void call_over_windows(WindowFunction function, QueryContext& context, const Node& call, const Grid& grid,
+void call_over_windows(WindowFunctions functions, QueryContext& context, const Node& call, const Grid& grid,
                        const Sink& sink) {
   const Node& source = *std::ranges::find(call.children, ValueType::kMatrix, &Node::type);
   std::vector<Values> scalars;
@@ -66,14 +63,14 @@ void call_over_windows(WindowFunction function, QueryContext& context, const Nod
     if (argument.type == ValueType::kScalar) scalars.push_back(evaluate_scalar(context, argument, grid));
   }
   if (call.function->name == "quantile_over_time") check_quantiles(context, scalars.front().at);
-  const auto produce = [&](const Sink& next) { slide_windows(function, context, source, scalars, grid, next); };
+  const auto produce = [&](const Sink& next) { slide_windows(functions, context, source, scalars, grid, next); };
   if (call.function->keeps_name) return produce(sink);
   drop_metric_names(context, source, sink, produce);
 }
 
-template <WindowFunction Compute>
+template <WindowFunction OfFloats, WindowFunction OfHistograms = falling_back<OfFloats>>
 void windowed(QueryContext& context, const Node& call, const Grid& grid, const Sink& sink) {
-  call_over_windows(Compute, context, call, grid, sink);
+  call_over_windows({OfFloats, OfHistograms}, context, call, grid, sink);
 }
 
 template <class Statistic>
@@ -95,11 +92,9 @@ double window_quantile(Window& window) {
 void call_absent_over_time(QueryContext& context, const Node& call, const Grid& grid, const Sink& sink) {
   const Node& source = call.children.front();
   evaluate_absence(context, source, grid, sink,
-                   [&](const Sink& seen) { slide_windows(last_value, context, source, {}, grid, seen); });
+                   [&](const Sink& seen) { slide_windows({last_value, last_value}, context, source, {}, grid, seen); });
 }
 
-// The change between the first and the last sample, extrapolated to the edges of the window. A series that starts or
-// ends well inside the window is extrapolated by half a sample interval only, and a counter never to below zero.
 template <bool IsCounter, bool PerSecond>
 double extrapolated_change(Window& window) {
   const std::span<const Sample> samples = window.samples;
@@ -111,13 +106,7 @@ double extrapolated_change(Window& window) {
     if (samples[i].value < samples[i - 1].value) [[unlikely]]
       change += samples[i - 1].value;
   }
-  const double covered = seconds_between(first.time, last.time);
-  const double interval = covered / static_cast<double>(samples.size() - 1);
-  const auto extension = [&](double gap) { return gap < interval * 1.1 ? gap : interval / 2; };
-  double before = extension(seconds_between(window.from, first.time));
-  if (IsCounter && change > 0 && first.value >= 0) before = std::min(before, covered * (first.value / change));
-  const double factor = (covered + before + extension(seconds_between(last.time, window.to))) / covered;
-  return change * (PerSecond ? factor / seconds_between(window.from, window.to) : factor);
+  return change * extrapolation(window, IsCounter, PerSecond, first.value, change);
 }
 
 double instant_delta(Window& window) {
@@ -209,33 +198,33 @@ void call_smoothing(QueryContext& context, const Node& call, const Grid& grid, c
     return context.fail_with(
         Error::failed_precondition("the factors of {} must be above 0 and below 1", call.function->name));
   }
-  call_over_windows(smoothed_value, context, call, grid, sink);
+  call_over_windows({smoothed_value, falling_back<smoothed_value>}, context, call, grid, sink);
 }
 
 constexpr auto kRangeFunctions = std::to_array<Function>({
     {"absent_over_time", "m", call_absent_over_time},
-    {"avg_over_time", "m", windowed<over_time<Mean>>},
-    {"changes", "m", windowed<count_changes>},
-    {"count_over_time", "m", windowed<over_time<Count>>},
-    {"delta", "m", windowed<extrapolated_change<false, false>>},
+    {"avg_over_time", "m", windowed<over_time<Mean>, histogram_window_mean>},
+    {"changes", "m", windowed<count_changes, histogram_changes>},
+    {"count_over_time", "m", windowed<over_time<Count>, over_time<Count>>},
+    {"delta", "m", windowed<extrapolated_change<false, false>, histogram_delta>},
     {"deriv", "m", windowed<derivative>},
     {"double_exponential_smoothing", "mss", call_smoothing},
-    {"first_over_time", "m", windowed<first_value>, ValueType::kVector, true},
+    {"first_over_time", "m", windowed<first_value, first_value>, ValueType::kVector, true},
     {"holt_winters", "mss", call_smoothing},
-    {"idelta", "m", windowed<instant_delta>},
-    {"increase", "m", windowed<extrapolated_change<true, false>>},
-    {"irate", "m", windowed<instant_rate>},
-    {"last_over_time", "m", windowed<last_value>, ValueType::kVector, true},
+    {"idelta", "m", windowed<instant_delta, falling_back<instant_delta, histogram_instant_delta>>},
+    {"increase", "m", windowed<extrapolated_change<true, false>, histogram_increase>},
+    {"irate", "m", windowed<instant_rate, falling_back<instant_rate, histogram_instant_rate>>},
+    {"last_over_time", "m", windowed<last_value, last_value>, ValueType::kVector, true},
     {"max_over_time", "m", windowed<over_time<Maximum>>},
     {"min_over_time", "m", windowed<over_time<Minimum>>},
     {"predict_linear", "ms", windowed<linear_prediction>},
-    {"present_over_time", "m", windowed<over_time<Presence>>},
+    {"present_over_time", "m", windowed<over_time<Presence>, over_time<Presence>>},
     {"quantile_over_time", "sm", windowed<window_quantile>},
-    {"rate", "m", windowed<extrapolated_change<true, true>>},
-    {"resets", "m", windowed<count_resets>},
+    {"rate", "m", windowed<extrapolated_change<true, true>, histogram_rate>},
+    {"resets", "m", windowed<count_resets, histogram_resets>},
     {"stddev_over_time", "m", windowed<over_time<StandardDeviation>>},
     {"stdvar_over_time", "m", windowed<over_time<Variance>>},
-    {"sum_over_time", "m", windowed<over_time<Sum>>},
+    {"sum_over_time", "m", windowed<over_time<Sum>, histogram_window_sum>},
 });
 
 }  // namespace

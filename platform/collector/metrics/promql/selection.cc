@@ -2,7 +2,7 @@
 #include "platform/collector/metrics/promql/selection.h"
 
 #include <algorithm>
-#include <iterator>
+#include <cmath>
 #include <utility>
 
 #include "platform/collector/metrics/promql/evaluate.h"
@@ -15,15 +15,45 @@ TimeRange range_before(const Grid& ends, std::int64_t length) {
   return {ends.start - length + 1, ends.time(ends.count - 1)};
 }
 
-void read_storage(QueryContext& context, const Node& selector, TimeRange range, const SampleSink& sink) {
+// A sender may have stored any NaN, also one that looks like a handle.
+double stored_value(double value) {
+  if (!std::isnan(value)) [[likely]]
+    return value;
+  return is_stale_marker(value) ? kAbsent : kNaN;
+}
+
+// Returns the value of a stored sample in the query, with kAbsent for a stale marker.
+double value_in_query(QueryContext& context, std::span<const Sample> samples, std::span<const HistogramPtr> histograms,
+                      std::size_t index) {
+  if (!histograms.empty() && histograms[index] != nullptr) [[unlikely]]
+    return context.hold(histograms[index]);
+  return stored_value(samples[index].value);
+}
+
+template <class Visit>
+void read_storage(QueryContext& context, const Node& selector, TimeRange range, const Visit& visit) {
   if (!context.ok()) return;
-  const auto visit = [&](const Labels& labels, std::span<const Sample> samples) -> Result<> {
+  const auto visit_in_scope = [&](const Labels& labels, std::span<const Sample> samples,
+                                  std::span<const HistogramPtr> histograms) -> Result<> {
     if (!context.proceed(samples.size())) return fail(Error::cancelled("the query has failed"));
-    sink(labels, samples);
+    const HistogramScope scope(context);
+    visit(labels, samples, histograms);
     return {};
   };
-  Result<> read = context.storage().select_within(context.budget(), selector.matchers, range, visit);
+  Result<> read = context.storage().select_within(context.budget(), selector.matchers, range, visit_in_scope);
   if (!read) context.fail_with(std::move(read).error());
+}
+
+// `value_of` gets the position of the latest sample.
+template <class ValueOf>
+void fill_with_latest(std::span<double> column, Grid ends, std::int64_t lookback, std::span<const Sample> samples,
+                      const ValueOf& value_of) {
+  std::size_t next = 0;
+  for (std::size_t i = 0; i < column.size(); ++i) {
+    const Timestamp end = ends.time(i);
+    while (next < samples.size() && samples[next].time <= end) ++next;
+    column[i] = next == 0 || samples[next - 1].time <= end - lookback ? kAbsent : value_of(next - 1);
+  }
 }
 
 // The steps of a subquery are multiples of its step, whatever the times of the outer query are.
@@ -60,16 +90,17 @@ void select_latest(QueryContext& context, const Node& selector, const Grid& grid
   const Grid ends = shifted_grid(context, selector, grid);
   const std::int64_t lookback = context.options().lookback_delta.count();
   Values column = context.allocate(grid.count, kAbsent);
-  const auto visit = [&](const Labels& labels, std::span<const Sample> samples) {
-    std::size_t next = 0;
-    for (std::size_t i = 0; i < ends.count; ++i) {
-      const Timestamp end = ends.time(i);
-      while (next < samples.size() && samples[next].time <= end) ++next;
-      column.at[i] = kAbsent;
-      if (next == 0) continue;
-      const Sample& latest = samples[next - 1];
-      if (latest.time <= end - lookback || is_stale_marker(latest.value)) continue;
-      column.at[i] = selected == Selected::kValue ? latest.value : static_cast<double>(latest.time) / 1000;
+  const auto visit = [&](const Labels& labels, std::span<const Sample> samples,
+                         std::span<const HistogramPtr> histograms) {
+    const auto fill = [&](const auto& value_of) { fill_with_latest(column.at, ends, lookback, samples, value_of); };
+    if (selected == Selected::kTimestamp) {
+      fill([samples](std::size_t at) {
+        return is_stale_marker(samples[at].value) ? kAbsent : static_cast<double>(samples[at].time) / 1000;
+      });
+    } else if (histograms.empty()) {
+      fill([samples](std::size_t at) { return stored_value(samples[at].value); });
+    } else {
+      fill([&](std::size_t at) { return value_in_query(context, samples, histograms, at); });
     }
     if (context.proceed(ends.count) && any_present(column.at)) sink(labels, column.at);
   };
@@ -79,16 +110,20 @@ void select_latest(QueryContext& context, const Node& selector, const Grid& grid
 void select_ranges(QueryContext& context, const Node& node, const Grid& grid, const SampleSink& sink) {
   const TimeRange range = range_before(shifted_grid(context, node, grid), node.range);
   if (node.kind == Node::Kind::kSubquery) return run_subquery(context, node, range, sink);
-  const auto is_stale = [](const Sample& sample) { return is_stale_marker(sample.value); };
+  const auto is_nan = [](const Sample& sample) { return std::isnan(sample.value); };
   std::vector<Sample> fresh;
-  read_storage(context, node, range, [&](const Labels& labels, std::span<const Sample> samples) {
-    if (std::ranges::any_of(samples, is_stale)) {
-      fresh.clear();
-      std::ranges::remove_copy_if(samples, std::back_inserter(fresh), is_stale);
-      samples = fresh;
-    }
-    if (!samples.empty()) sink(labels, samples);
-  });
+  read_storage(context, node, range,
+               [&](const Labels& labels, std::span<const Sample> samples, std::span<const HistogramPtr> histograms) {
+                 if (!histograms.empty() || std::ranges::any_of(samples, is_nan)) {
+                   fresh.clear();
+                   for (std::size_t i = 0; i < samples.size(); ++i) {
+                     const double value = value_in_query(context, samples, histograms, i);
+                     if (is_present(value)) fresh.push_back({samples[i].time, value});
+                   }
+                   samples = fresh;
+                 }
+                 if (!samples.empty()) sink(labels, samples);
+               });
 }
 
 void append_samples(std::vector<Sample>& samples, const Grid& grid, std::span<const double> values) {

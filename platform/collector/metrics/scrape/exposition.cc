@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "platform/collector/metrics/scrape/protobuf_exposition.h"
 #include "platform/collector/metrics/write_report.h"
 #include "skerry/base/internal/saved_text.h"
 #include "skerry/base/internal/text.h"
@@ -179,9 +180,19 @@ void read_exposed_metadata(ExpositionLine& line, std::vector<MetricMetadata>& al
 
 }  // namespace
 
+Error too_many_samples(std::size_t max_samples) {
+  return Error::resource_exhausted(
+      "the target has more than {} samples; drop some with metric_relabel_configs, or raise "
+      "telemetry.metrics.scrape.max_samples",
+      max_samples);
+}
+
 Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat format, std::size_t max_samples,
                                     const std::function<bool(Labels&)>& rewrite) {
   const bool is_open_metrics = format == ExpositionFormat::kOpenMetrics;
+  if (!is_open_metrics && format != ExpositionFormat::kText) {
+    return parse_protobuf_exposition(text, format, max_samples, rewrite);
+  }
   text = without_bom(text);
   Exposition exposition;
   bool ended = false;
@@ -205,12 +216,7 @@ Result<Exposition> parse_exposition(std::string_view text, ExpositionFormat form
       read_exposed_metadata(line, exposition.metadata);
     }
     if (!line.problem().empty()) return fail(Error::invalid_argument("line {}: {}", number, line.problem()));
-    if (exposition.samples.size() > max_samples) {
-      return fail(Error::resource_exhausted(
-          "the target has more than {} samples; drop some with metric_relabel_configs, or raise "
-          "telemetry.metrics.scrape.max_samples",
-          max_samples));
-    }
+    if (exposition.samples.size() > max_samples) return fail(too_many_samples(max_samples));
   }
   if (is_open_metrics && !ended) return fail(Error::invalid_argument("the response is truncated: # EOF is missing"));
   for (MetricMetadata& metric : exposition.metadata) {

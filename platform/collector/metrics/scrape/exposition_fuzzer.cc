@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fuzzes both exposition formats. The text of each series must parse to the same labels again, as stale markers need.
+// Fuzzes the exposition formats. The text of each series must parse to the same labels again, as stale markers need.
 #include <cstdint>
 #include <string_view>
 
@@ -9,7 +9,8 @@
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace skerry::platform::collector;
-  for (const ExpositionFormat format : {ExpositionFormat::kText, ExpositionFormat::kOpenMetrics}) {
+  for (const ExpositionFormat format :
+       {ExpositionFormat::kText, ExpositionFormat::kOpenMetrics, ExpositionFormat::kProtobuf}) {
     const auto exposition = parse_exposition({reinterpret_cast<const char*>(data), size}, format, 1000);
     if (!exposition) continue;
     for (const ExposedSample& sample : exposition->samples) {

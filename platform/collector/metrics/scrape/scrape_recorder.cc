@@ -80,7 +80,7 @@ Result<WriteReport> ScrapeRecorder::write_samples(Timestamp time, Exposition exp
   for (const Labels& labels : gone) samples.push_back({&labels, {time, stale_marker()}});
   std::vector<LabelledExemplar> exemplars;
   for (ExposedSample& sample : exposition.samples) {
-    samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}});
+    samples.push_back({&sample.labels, {sample.time.value_or(time), sample.value}, sample.histogram.get()});
     if (sample.exemplar) exemplars.push_back({&sample.labels, *std::move(sample.exemplar)});
   }
   Result<WriteReport> report = store_.write(owner_, {samples, exemplars, exposition.metadata, origin_});

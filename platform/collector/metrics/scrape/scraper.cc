@@ -21,6 +21,7 @@
 #include "skerry/discovery/directory.h"
 #include "skerry/http/client.h"
 #include "skerry/http/media_type.h"
+#include "skerry/telemetry/internal/prometheus_protobuf.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -34,6 +35,22 @@ constexpr Timestamp kMaxScheduleSlip = 100;
 constexpr int kFailuresBeforeLogging = 3;
 constexpr std::string_view kScrapeAccept =
     "application/openmetrics-text;version=1.0.0,text/plain;version=0.0.4;q=0.5,*/*;q=0.1";
+constexpr std::string_view kNativeScrapeAccept =
+    "application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited,"
+    "application/openmetrics-text;version=1.0.0;q=0.8,text/plain;version=0.0.4;q=0.5,*/*;q=0.1";
+
+ExpositionFormat format_of(const http::Headers& headers) {
+  const std::string type = http::media_type_of(headers);
+  if (type == "application/openmetrics-text") return ExpositionFormat::kOpenMetrics;
+  if (type != telemetry::internal::kProtobufMediaType) return ExpositionFormat::kText;
+  const bool is_skerry = headers.get("content-type") == telemetry::internal::kProtobufContentType;
+  return is_skerry ? ExpositionFormat::kProtobufOfSkerry : ExpositionFormat::kProtobuf;
+}
+
+ScrapedPage own_page(const telemetry::Metrics& metrics, bool with_native) {
+  std::optional<std::string> body = with_native ? telemetry::internal::prometheus_protobuf(metrics) : std::nullopt;
+  return body ? ScrapedPage{*std::move(body), ExpositionFormat::kProtobufOfSkerry} : ScrapedPage{metrics.text()};
+}
 
 }  // namespace
 
@@ -189,13 +206,13 @@ Task<> Scraper::scrape(Loop* loop, ScrapeRecorder* recorder, http::Client* clien
 
 Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, Room* room) {
   const ScrapeTarget* target = &loop->status.target;
-  if (target->kind == ScrapeTarget::Kind::kCollector) co_return ScrapedPage{own_metrics_.text()};
+  if (target->kind == ScrapeTarget::Kind::kCollector) co_return own_page(own_metrics_, settings_.native_histograms);
   if (target->kind == ScrapeTarget::Kind::kLostService)
     co_return Error::unavailable("the service has no registered instance");
   if (!target->problem.empty()) co_return Error::invalid_argument("{}", target->problem);
   const telemetry::AttachTelemetry unobserved(telemetry::Telemetry::none());
   http::Request request = co_await http::request_to("GET", target->url);
-  co_await request.headers.add("accept", kScrapeAccept);
+  co_await request.headers.add("accept", settings_.native_histograms ? kNativeScrapeAccept : kScrapeAccept);
   Secret& secret = loop->secret;
   if (!secret.file.empty()) co_await blocking([&secret] { secret.reread(); });
   const ScrapeJob& job = *target->job;
@@ -212,9 +229,8 @@ Task<ScrapedPage> Scraper::fetch(Loop* loop, http::Client* client, Room* room) {
     co_return Error::resource_exhausted("the response exceeds {} bytes; raise telemetry.metrics.scrape.max_body_size",
                                         settings_.max_body_size.value);
   }
-  const bool is_open_metrics = http::media_type_of(response.headers) == "application/openmetrics-text";
   std::string text = co_await std::move(body);
-  co_return ScrapedPage{std::move(text), is_open_metrics ? ExpositionFormat::kOpenMetrics : ExpositionFormat::kText};
+  co_return ScrapedPage{std::move(text), format_of(response.headers)};
 }
 
 Task<std::string> Scraper::read_page(http::Body body, Room* room) {

@@ -19,6 +19,7 @@ constexpr std::int64_t kMaxStepsPerQuery = 11'000;
 constexpr std::size_t kMaxListed = 1'000'000;
 /// A response up to this size is sent in one piece.
 constexpr std::size_t kFirstPartBytes = 1024 * 1024;
+constexpr std::size_t kMaxDeletionSelectors = 1000;
 constexpr std::size_t kUnlimited = std::numeric_limits<std::size_t>::max();
 constexpr TimeRange kAllTime = {-1'000'000'000'000'000'000, 1'000'000'000'000'000'000};
 /// Prometheus's Go client sends these times for an open range.
@@ -165,6 +166,22 @@ Result<std::chrono::milliseconds> duration_parameter(const ApiCall& call, std::s
                                                      : parse_duration(text).value_or(std::chrono::milliseconds(0));
   if (duration.count() > 0 && duration <= kMaxDuration) return duration;
   return invalid_parameter(name, fmt::format("expected a positive duration such as 15s, got '{}'", text));
+}
+
+Result<DeletionRequest> deletion_request(const ApiCall& call) {
+  Result<TimeRange> range = range_parameters(call, Bounds::kOptional);
+  if (!range) return fail(std::move(range));
+  DeletionRequest request{{}, *range};
+  for (const std::string_view selector : call.parameters.get_all("match[]")) {
+    if (request.selectors.size() == kMaxDeletionSelectors) {
+      return invalid_parameter("match[]", fmt::format("expected at most {} selectors", kMaxDeletionSelectors));
+    }
+    Result<std::vector<Matcher>> matchers = parse_selector(selector);
+    if (!matchers) return invalid_parameter("match[]", matchers.error().message());
+    request.selectors.push_back(*std::move(matchers));
+  }
+  if (request.selectors.empty()) return invalid_parameter("match[]", "at least one selector is required");
+  return request;
 }
 
 Result<ApiAnswer> answer_query(const ApiCall& call) {

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "platform/collector/metrics/promql/api/responses.h"
 #include "platform/collector/metrics/promql/engine.h"
@@ -25,6 +26,12 @@ struct ApiCall {
 /// Reads a positive duration or number of seconds. Returns `otherwise` if the parameter is missing or empty.
 Result<std::chrono::milliseconds> duration_parameter(const ApiCall& call, std::string_view name,
                                                      std::chrono::milliseconds otherwise);
+
+struct DeletionRequest {
+  std::vector<std::vector<Matcher>> selectors;
+  TimeRange range;
+};
+Result<DeletionRequest> deletion_request(const ApiCall& call);
 
 Result<ApiAnswer> answer_query(const ApiCall& call);
 Result<ApiAnswer> answer_query_range(const ApiCall& call);

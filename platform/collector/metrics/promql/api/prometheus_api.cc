@@ -16,6 +16,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector::promql {
 namespace {
@@ -26,7 +27,7 @@ constexpr std::size_t kMaxFormBytes = 4 * kMaxExpressionBytes;
 // Parameters in the body take precedence over those in the URL.
 Task<http::Query> read_parameters(http::Request& request) {
   std::string form;
-  if (request.method == "POST") form = co_await request.body.read_all(kMaxFormBytes);
+  if (request.method != "GET") form = co_await request.body.read_all(kMaxFormBytes);
   co_return co_await http::Query::parse(form.append("&").append(request.query()));
 }
 
@@ -75,8 +76,8 @@ http::Response error_envelope(const Error& error) {
 
 }  // namespace
 
-PrometheusApi::PrometheusApi(const SeriesStorage& storage, QuerySettings settings)
-    : storage_(storage), settings_(settings), turns_(settings.max_concurrent) {}
+PrometheusApi::PrometheusApi(const SeriesStorage& storage, QuerySettings settings, Deleter deleter)
+    : storage_(storage), settings_(settings), deleter_(std::move(deleter)), turns_(settings.max_concurrent) {}
 
 void PrometheusApi::add_routes(http::Routes& routes) {
   const auto add = [&](std::string_view pattern, Endpoint endpoint) {
@@ -92,6 +93,13 @@ void PrometheusApi::add_routes(http::Routes& routes) {
   add("/api/v1/labels", answer_label_names);
   add("/api/v1/label/{name}/values", answer_label_values);
   add("/api/v1/metadata", answer_metadata);
+  for (const std::string_view method : {"POST", "PUT"}) {
+    routes.route(method, "/api/v1/admin/tsdb/delete_series",
+                 [this](http::Request request) { return administer(true, std::move(request)); });
+    // A deletion leaves no tombstones, but scripts for Prometheus call this after it.
+    routes.route(method, "/api/v1/admin/tsdb/clean_tombstones",
+                 [this](http::Request request) { return administer(false, std::move(request)); });
+  }
   routes.get("/api/v1/status/buildinfo",
              [](http::Request) -> Task<http::Response> { co_return http::json(build_info_json()); });
   // Grafana probes for Mimir's API for editing rules, and recognizes its absence by this text.
@@ -132,6 +140,34 @@ Task<ApiAnswer> PrometheusApi::answer(Endpoint endpoint, http::Request request) 
                                       format_duration(timeout));
   }
   co_return co_await std::move(body);
+}
+
+Task<http::Response> PrometheusApi::administer(bool deletes, http::Request request) {
+  if (deleter_ == nullptr) {
+    co_return http::json(error_json("unavailable", "deleting series is off; set telemetry.metrics.allow_deletion"),
+                         403);
+  }
+  http::Response response(204);
+  if (!deletes) co_return std::move(response);
+  const Result<std::uint64_t> samples = co_await delete_series(std::move(request)).result();
+  if (!samples) co_return error_envelope(samples.error());
+  co_await response.headers.add("skerry-deleted-samples", std::to_string(*samples));
+  co_return std::move(response);
+}
+
+// It has no timeout, and goes on without its client.
+Task<std::uint64_t> PrometheusApi::delete_series(http::Request request) {
+  const Defer leave([this] { --admitted_; });
+  if (++admitted_ > settings_.max_concurrent + settings_.max_queued) {
+    co_await Error::unavailable("too many requests are waiting; try again later");
+  }
+  http::Query parameters = co_await read_parameters(request);
+  const ApiCall call{.storage = storage_, .parameters = std::move(parameters), .label_name = {}, .options = {}};
+  const DeletionRequest deletion = co_await deletion_request(call);
+  co_await deletion_turn_.acquire();
+  const Defer release([this] { deletion_turn_.release(); });
+  log::info("deleting series", {{"request", call.parameters.to_string()}});
+  co_return co_await blocking([&] { return deleter_(deletion.selectors, deletion.range); });
 }
 
 Task<ApiAnswer> PrometheusApi::run_in_turn(Endpoint endpoint, ApiCall& call) {

@@ -61,6 +61,22 @@ TEST_F(Api, returns_each_type_of_result) {
   EXPECT_EQ(get("query?query=up&time=5&lookback_delta=2s"), success(R"({"resultType":"vector","result":[]})"));
 }
 
+TEST_F(Api, lists_the_histograms_of_a_series_after_its_floats) {
+  const NativeHistogram histogram{
+      .count = 6, .sum = 1.5, .zero_threshold = 0.25, .zero_count = 1, .positive = {{1, 2}}, .negative = {{0, 3}}};
+  const NativeHistogram empty;
+  storage_.add({{"__name__", "h"}}, {1000, 0}, &histogram);
+  storage_.add({{"__name__", "h"}}, {2000, 5});
+  storage_.add({{"__name__", "h"}}, {3000, 0}, &empty);
+  const std::string first =
+      R"([1,{"count":"6","sum":"1.5","buckets":[[1,"-1","-0.5","3"],[3,"-0.25","0.25","1"],[0,"1","2","2"]]}])";
+  EXPECT_EQ(get("query?query=h&time=1"),
+            success(R"({"resultType":"vector","result":[{"metric":{"__name__":"h"},"histogram":)" + first + "}]}"));
+  EXPECT_EQ(get("query_range?query=h&start=1&end=3&step=1"),
+            success(R"({"resultType":"matrix","result":[{"metric":{"__name__":"h"},"values":[[2,"5"]],"histograms":[)" +
+                    first + R"(,[3,{"count":"0","sum":"0"}]]}]})"));
+}
+
 TEST_F(Api, a_form_takes_precedence_over_the_url) {
   const auto post = [&] {
     return send(testing::make_request("POST", "/api/v1/query?query=1&time=4", {}, http::Body("query=2+*+3")));

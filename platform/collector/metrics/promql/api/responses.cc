@@ -42,13 +42,40 @@ void write_labels(JsonWriter& json, const Labels& labels) {
 
 std::string seconds_text(Timestamp time) { return format_float(static_cast<double>(time) / 1000); }
 
+std::string value_text(double value) {
+  const double magnitude = std::abs(value);
+  return magnitude != 0 && (magnitude < 1e-6 || magnitude >= 1e21) ? format_float_general(value) : format_float(value);
+}
+
+void append_histogram(std::string& out, Timestamp time, const NativeHistogram& histogram) {
+  out += fmt::format(R"([{},{{"count":"{}","sum":"{}")", seconds_text(time), value_text(histogram.count),
+                     value_text(histogram.sum));
+  bool has_buckets = false;
+  for_each_bucket(histogram, [&](double lower, double upper, double count) {
+    out += std::exchange(has_buckets, true) ? "," : R"(,"buckets":[)";
+    out += fmt::format(R"([{},"{}","{}","{}"])", static_cast<int>(closed_ends(histogram, lower, upper)),
+                       value_text(lower), value_text(upper), value_text(count));
+  });
+  out += has_buckets ? "]}]" : "}]";
+}
+
+// The answer lists the floats and the histograms of a series separately.
+void put_floats_first(Series& series) {
+  std::vector<Sample> of_histograms;
+  std::size_t floats = 0;
+  for (std::size_t i = 0; i < series.histograms.size(); ++i) {
+    if (series.histograms[i] == nullptr) series.samples[floats++] = series.samples[i];
+    if (series.histograms[i] != nullptr) of_histograms.push_back(series.samples[i]);
+  }
+  std::ranges::copy(of_histograms, series.samples.begin() + static_cast<std::ptrdiff_t>(floats));
+  std::erase(series.histograms, nullptr);
+}
+
 // Writes [seconds,"value"]. Large responses consist of little else, so the common case does not allocate.
 void append_point(std::string& out, Sample sample) {
   const double magnitude = std::abs(sample.value);
   if (sample.time < 0 || !(magnitude == 0 || (magnitude >= 1e-6 && magnitude < 1e15))) {
-    const bool exponent = magnitude != 0 && (magnitude < 1e-6 || magnitude >= 1e21);
-    out += fmt::format(R"([{},"{}"])", seconds_text(sample.time),
-                       exponent ? format_float_general(sample.value) : format_float(sample.value));
+    out += fmt::format(R"([{},"{}"])", seconds_text(sample.time), value_text(sample.value));
     return;
   }
   constexpr std::size_t kNumberBytes = 32;
@@ -93,11 +120,22 @@ void QueryJson::append_series(std::string& out, std::size_t min_bytes) {
     JsonWriter labels;
     write_labels(labels, series.labels);
     out.append(series_ > 0 ? "," : "").append(R"({"metric":)").append(std::move(labels).text());
-    out += is_matrix ? R"(,"values":[)" : R"(,"value":)";
+    put_floats_first(series);
   }
+  const std::size_t floats = series.samples.size() - series.histograms.size();
   do {
-    if (sample_ > 0) out += ',';
-    append_point(out, series.samples[sample_]);
+    if (sample_ == floats) {
+      out.append(floats > 0 ? "]" : "").append(is_matrix ? R"(,"histograms":[)" : R"(,"histogram":)");
+    } else if (sample_ == 0) {
+      out += is_matrix ? R"(,"values":[)" : R"(,"value":)";
+    } else {
+      out += ',';
+    }
+    if (sample_ < floats) {
+      append_point(out, series.samples[sample_]);
+    } else {
+      append_histogram(out, series.samples[sample_].time, *series.histograms[sample_ - floats]);
+    }
   } while (++sample_ < series.samples.size() && out.size() < min_bytes);
   if (sample_ < series.samples.size()) return;
   out += is_matrix ? "]}" : "}";
