@@ -102,7 +102,7 @@ Result<std::string> loki_metrics_json(const std::vector<promql::Series>& series,
   JsonWriter json;
   begin_loki_data(json).begin_object().key("resultType").value(instant ? "vector" : "matrix");
   json.key("result").begin_array();
-  for (const auto& [labels, samples] : series) {
+  for (const auto& [labels, samples, histograms] : series) {
     write_loki_labels(json.begin_object().key("metric"), labels);
     json.key(instant ? "value" : "values");
     if (!instant) json.begin_array();
