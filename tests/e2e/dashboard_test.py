@@ -180,6 +180,7 @@ class ManyFaults(InChromium):
                                   ("objectives", "alerts?view=objectives", "No service has objectives"),
                                   ("metrics", "metrics?metric=traces_spanmetrics_calls_total&by=service", MARKUP),
                                   ("promql", "metrics?query=up", "clinic"),
+                                  ("profiles", "profiles?service=clinic", "No profile yet"),
                                   ("boards", "boards", "No boards yet"),
                                   ("compare", f"compare/{self.trace}/{self.trace}", MARKUP),
                                   ("search", f"search?q={quoted(MARKUP + '?')}", "Nothing found")]:

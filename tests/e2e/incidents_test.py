@@ -21,7 +21,8 @@ PROJECT = {
                            for path, service in [("orders", "order"), ("reviews", "reviews")]]},
     "services": [{"name": name, "program": f"shop-{name}"} | (WATCHED if name in ("payment", "logistics") else {})
                  for name in SHOP] + [{"name": "reviews", "program": "e2e-reviews"}],
-    "telemetry": {"alerts": {"evaluation_interval": "500ms", "generated_rules": WINDOWS}}}
+    "telemetry": {"alerts": {"evaluation_interval": "500ms", "generated_rules": WINDOWS},
+                  "profiles": {"enabled": True, "interval": "2s", "cpu_rate": 100}}}
 # Each payment now counts to a few millions.
 SLOW_TRIGGER = """
     create view numbers as
@@ -81,9 +82,16 @@ class Incidents(InChromium):
 
     @classmethod
     def burn_and_leak(cls) -> None:
-        for _ in range(60):
-            for path in "similar", "thumbnail":
-                assert cls.dev.request("GET", f"/api/reviews/{path}").status == 200
+        [cls.leaking_instance] = cls.dev.instances("reviews")
+        for _ in range(30):
+            assert cls.dev.request("GET", "/api/reviews/thumbnail").status == 200
+        wait_until("a stored heap profile", lambda: "remember_thumbnail" in cls.profile("heap"), interval=0.2)
+        wait_until("a stored CPU profile", lambda: cls.dev.request("GET", "/api/reviews/similar")
+                   and "rank_by_similarity" in cls.profile("cpu"))
+
+    @classmethod
+    def profile(cls, kind: str) -> str:
+        return str(cls.api(f"profiles?service=reviews&format=top&kind={kind}"))
 
     def follow(self, *links: tuple[str, str]) -> chromium.Page:
         """From the first page, clicks the link with each text, in the part of the page with that title."""
@@ -107,6 +115,10 @@ class Incidents(InChromium):
     def test_the_first_page_lists_what_happened(self) -> None:
         self.assert_shows(self.follow(), "public/shop/logistics has changed", "incidents-overview")
 
+    def test_the_instances_from_before_the_restart_no_longer_count(self) -> None:
+        wait_until("only the running instance", lambda: list(self.dev.instances("payment")) == [
+            one["instance"] for one in self.api("performance/resources?service=payment")["instances"]])
+
     def test_a_slow_query(self) -> None:
         self.assert_shows(self.follow(("Alerts", "ServiceSlow payment")), "insert into payments", "incidents-alert")
 
@@ -127,7 +139,7 @@ class Incidents(InChromium):
         self.assert_shows(page, "reviews::rank_by_similarity", "incidents-processor")
 
     def test_a_leak(self) -> None:
-        page = self.follow(("Memory", "reviews"), ("Memory", "Heap profile"))
+        page = self.follow(("Memory", "reviews"), ("Memory", self.leaking_instance))
         self.assert_shows(page, "reviews::remember_thumbnail", "incidents-heap")
 
     def test_two_traces_side_by_side_name_the_span_that_differs(self) -> None:

@@ -54,7 +54,7 @@ interface Subject {
   range: TimeRange;
 }
 
-const kBusiestServices = 5;
+const kBusiestServices = 8;
 
 export function cpuText(cores: number): string {
   return `${(100 * cores).toFixed(cores < 0.1 ? 1 : 0)} %`;
@@ -83,7 +83,7 @@ export function ResourceCharts({ service, range }: { service?: string; range: Ti
     const look =
       service === undefined
         ? { limit: kBusiestServices, linkOf: (labels: Record<string, string>) => hashOf(["services", labels["job"] ?? ""]) }
-        : { actions: profile };
+        : { actions: profile, linkOf: ({ instance }: Record<string, string>) => withRange(hashOf(["profiles"], { service, kind, instance }), range) };
     return <MetricChart panel={{ ...panel, ...shared }} range={range} {...look} />;
   };
   return (

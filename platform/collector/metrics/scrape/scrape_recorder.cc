@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <deque>
 #include <unordered_set>
 #include <utility>
 
@@ -140,6 +142,37 @@ Result<> ScrapeRecorder::end(Timestamp time) {
   if (!has_reported_) return {};
   if (Result<WriteReport> written = write_samples(time, {}); !written) return fail(std::move(written));
   return write_report(time, {stale_marker(), stale_marker(), stale_marker(), stale_marker(), stale_marker()});
+}
+
+Result<> end_departed_instances(SeriesStore& store, const std::set<std::string>& present, Timestamp now) {
+  const TimeRange recent{now - std::chrono::milliseconds(std::chrono::minutes(5)).count(), now};
+  std::vector<Labels> departed;
+  const std::array up{Matcher::equal(std::string(kMetricNameLabel), "up")};
+  Result<> done = store.select(up, recent, [&](const Labels& labels, std::span<const Sample> samples) -> Result<> {
+    const std::string instance(labels.get("instance"));
+    const bool was_registered =
+        !instance.empty() && !labels.get("job").empty() && labels.get("service") == labels.get("job");
+    if (was_registered && !present.contains(instance) && !is_stale_marker(samples.back().value))
+      departed.push_back(labels);
+    return {};
+  });
+  for (auto target = departed.begin(); done && target != departed.end(); ++target) {
+    const std::string job(target->get("job"));
+    const std::array own{Matcher::equal("job", job), Matcher::equal("instance", std::string(target->get("instance")))};
+    std::deque<Labels> series;
+    std::vector<LabelledSample> markers;
+    MemoryBudget budget(store.max_query_bytes());
+    // Right after the last sample, so that nothing is refused if a sender continues the series after all.
+    done = store.select_within(
+        budget, own, recent, [&](const Labels& labels, std::span<const Sample> samples, auto) -> Result<> {
+          if (!is_stale_marker(samples.back().value))
+            markers.push_back({&series.emplace_back(labels), {samples.back().time + 1, stale_marker()}});
+          return {};
+        });
+    if (!done) break;
+    if (Result<std::size_t> stored = store.append(job, markers); !stored) done = fail(std::move(stored));
+  }
+  return done;
 }
 
 }  // namespace skerry::platform::collector

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_set>
@@ -61,5 +62,9 @@ class ScrapeRecorder {
   std::string previous_;
   bool has_reported_ = false;
 };
+
+/// Marks the series of the registered instances as stale that have gone while the collector was not running. They would
+/// otherwise be added to those of their successors for five minutes. `present` has the IDs of the others. Blocks.
+Result<> end_departed_instances(SeriesStore& store, const std::set<std::string>& present, Timestamp now);
 
 }  // namespace skerry::platform::collector

@@ -28,6 +28,18 @@ class ScrapeTest : public fixtures::SeriesStoreFixture {
       {.id = "o1", .service = "order", .address = "127.0.0.1:1", .admin_address = "127.0.0.1:2", .version = "v2"}};
 };
 
+TEST_F(ScrapeTest, an_instance_that_left_while_the_collector_was_down_goes_stale) {
+  for (const char* instance : {"gone", "stays"}) {
+    ScrapeRecorder recorder(*store_, {{"job", "order"}, {"service", "order"}, {"instance", instance}}, 100);
+    ASSERT_TRUE(record(recorder, "memory 1\n"));
+  }
+  reopen();
+  ASSERT_TRUE(end_departed_instances(*store_, {"stays"}, sample_time_now()));
+  pass(std::chrono::seconds(1));
+  EXPECT_TRUE(is_stale_marker(newest("memory").at(R"({instance="gone", job="order", service="order"})")));
+  EXPECT_EQ(newest("memory").at(R"({instance="stays", job="order", service="order"})"), 1);
+}
+
 TEST_F(ScrapeTest, series_go_stale_when_they_vanish_the_scrape_fails_or_the_target_ends) {
   ScrapeRecorder recorder(*store_, {{"job", "order"}}, 100);
   const std::string timed = "timed 7 " + std::to_string(sample_time_now());

@@ -95,11 +95,23 @@ Task<> Scraper::run() {
   });
   co_await with_scope([&](Scope& scope) -> Task<> {
     for (const net::HostPort& name : finder_.dns_names()) scope.go([this, name] { return follow_name(name); });
-    for (;;) {
+    for (bool has_looked_back = false;;) {
       update_targets(scope, client);
+      if (directory_ != nullptr && directory_->is_ready() && !std::exchange(has_looked_back, true))
+        co_await end_departed();
       co_await sleep(std::min(settings_.interval, kTargetRefreshInterval));
     }
   });
+}
+
+Task<> Scraper::end_departed() {
+  std::set<std::string> present;
+  for (const ScrapeTarget& target : finder_.targets(registered(), sample_time_now()))
+    present.emplace(target.labels.get("instance"));
+  const Result<> ended =
+      co_await blocking([&] { return end_departed_instances(store_, present, sample_time_now()); }).result();
+  if (!ended)
+    log::warning("cannot end the series of the instances that have gone", {{"error", ended.error().message()}});
 }
 
 Task<> Scraper::follow_name(net::HostPort name) {

@@ -69,6 +69,7 @@ class Scraper {
   Scraper(SeriesStore& store, ScrapeSettings settings, std::shared_ptr<discovery::Directory> directory,
           TargetFinder finder);
   std::vector<discovery::Instance> registered() const;
+  Task<> end_departed();
   Task<> follow_name(net::HostPort name);
   void update_targets(Scope& scope, http::Client& client);
   http::ClientOptions client_options(std::shared_ptr<net::TlsClient> tls) const;
