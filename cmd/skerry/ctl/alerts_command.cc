@@ -34,8 +34,9 @@ struct ListedStatus {
   std::string state;
   std::vector<std::string> silencedBy;
   std::vector<std::string> inhibitedBy;
+  std::vector<std::string> mutedBy;
 };
-BOOST_DESCRIBE_STRUCT(ListedStatus, (), (state, silencedBy, inhibitedBy))
+BOOST_DESCRIBE_STRUCT(ListedStatus, (), (state, silencedBy, inhibitedBy, mutedBy))
 
 struct ListedAlert {
   std::map<std::string, std::string> labels;
@@ -84,7 +85,8 @@ std::string filter_query(const std::vector<std::string>& matchers) {
 
 std::string_view alert_state(const ListedStatus& status) {
   if (!status.silencedBy.empty()) return "silenced";
-  return status.inhibitedBy.empty() ? "firing" : "inhibited";
+  if (!status.inhibitedBy.empty()) return "inhibited";
+  return status.mutedBy.empty() ? "firing" : "muted";
 }
 
 // Unlike a table, this cuts nothing off.
