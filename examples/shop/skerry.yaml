@@ -21,8 +21,6 @@ gateway:
 
 # A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
 service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
-# The collector keeps profiles of processor time and memory, for the dashboard's page Profiles.
-telemetry: {profiles: {enabled: true}}
 # `skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.
 kubernetes: true
 services:
