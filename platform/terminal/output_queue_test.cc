@@ -41,8 +41,8 @@ TEST(OutputQueue, keeps_tracebacks_and_panics_with_their_errors) {
                                          traceback,
                                          traceback,
                                          "after",
-                                         "panic: nil map\ngoroutine 1 [running]:\nmain.(*T).run(0x1, {0x2, "
-                                         "0x3})\n\t/a.go:5 +0x1d\ncreated by main.main\n\t/a.go:9",
+                                         ("panic: nil map\ngoroutine 1 [running]:\nmain.(*T).run(0x1, {0x2, "
+                                          "0x3})\n\t/a.go:5 +0x1d\ncreated by main.main\n\t/a.go:9"),
                                          "listening (again)"};
   OutputQueue queue;
   for (std::string_view rest : entries) {

@@ -12,6 +12,7 @@ namespace {
 using Counts = NativeHistogram::Buckets;
 
 TEST(NativeHistogram, adding_gives_what_observing_everything_at_the_lower_resolution_gives) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(1);
   NativeHistogram fine{.schema = 5};
   NativeHistogram coarse{.schema = -1};

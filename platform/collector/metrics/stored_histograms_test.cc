@@ -66,6 +66,7 @@ NativeHistogram next_random_histogram(NativeHistogram histogram, std::mt19937& r
 }
 
 TEST_F(StoredHistograms, come_back_exactly_among_floats_and_stale_markers) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(7);
   std::map<Timestamp, NativeHistogram> expected;
   std::size_t float_count = 0;
@@ -87,6 +88,7 @@ TEST_F(StoredHistograms, come_back_exactly_among_floats_and_stale_markers) {
 }
 
 TEST_F(StoredHistograms, a_busy_latency_takes_under_a_byte_per_bucket_and_an_idle_one_two_bits) {
+  // NOLINTNEXTLINE(bugprone-random-generator-seed): the test must be reproducible.
   std::mt19937 random(1);
   std::lognormal_distribution<double> latency(-4, 0.7);
   NativeHistogram histogram{.schema = 3};

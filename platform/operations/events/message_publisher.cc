@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/operations/events/message_publisher.h"
 
+#include <boost/json/value.hpp>
+
 #include <utility>
 
 #include "platform/dashboard/api_group.h"

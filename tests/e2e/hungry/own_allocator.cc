@@ -6,7 +6,10 @@
 
 // Freeing such a block with the default operator would crash.
 constexpr std::size_t kHeaderBytes = 32;
-void* operator new(std::size_t size) { return static_cast<char*>(std::malloc(size + kHeaderBytes)) + kHeaderBytes; }
+void* operator new(std::size_t size) {
+  auto* block = static_cast<char*>(std::malloc(size + kHeaderBytes));
+  return block + kHeaderBytes;
+}
 void operator delete(void* memory) noexcept {
   if (memory != nullptr) std::free(static_cast<char*>(memory) - kHeaderBytes);
 }
