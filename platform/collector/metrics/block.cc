@@ -142,7 +142,14 @@ Result<std::shared_ptr<const BlockIndex>> Block::read_index() const {
     index->checksums.push_back(reader.fixed<std::uint32_t>());
   }
   if (reader.failed()) return fail(damaged());
+  const std::scoped_lock lock(filter_mutex_);
+  if (!filter_) filter_.emplace(index->labels);
   return std::shared_ptr<const BlockIndex>(std::move(index));
+}
+
+bool Block::may_match(std::span<const Matcher> matchers) const {
+  const std::scoped_lock lock(filter_mutex_);
+  return !filter_ || filter_->may_match(matchers);
 }
 
 Result<> Block::read_chunks(const BlockIndex& index, std::span<const SeriesId> series,

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A block is an immutable file with what one head held. Only its summary stays in memory. The file consists of the
-// chunks of each series, the index and the exemplars (both compressed with zstd), the summary, and a trailer with the
-// summary's length, its CRC-32C and the format's name. Every part has a checksum.
+// A block is an immutable file with what one head held. Only its summary and a filter of its labels stay in memory. The
+// file consists of the chunks of each series, the index and the exemplars (both compressed with zstd), the summary, and
+// a trailer with the summary's length, its CRC-32C and the format's name. Every part has a checksum.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "platform/collector/metrics/head.h"
+#include "platform/collector/metrics/label_filter.h"
 #include "skerry/base/result.h"
 #include "skerry/disk/disk.h"
 
@@ -55,6 +58,8 @@ class Block {
   Block(disk::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
 
   Result<std::shared_ptr<const BlockIndex>> read_index() const;
+  /// False only if no series matches. Always true until the index has been read once.
+  bool may_match(std::span<const Matcher> matchers) const;
   Result<std::string> read_exemplars() const { return read_section(exemplars_); }
   /// `series` is in ascending order. Neighbours are read together.
   Result<> read_chunks(const BlockIndex& index, std::span<const SeriesId> series, const ChunkVisitor& visit) const;
@@ -87,6 +92,8 @@ class Block {
   std::uint64_t bytes_ = 0;
   Section index_;
   Section exemplars_;
+  mutable std::mutex filter_mutex_;
+  mutable std::optional<LabelFilter> filter_;
 };
 
 }  // namespace skerry::platform::collector::tsdb

@@ -13,14 +13,14 @@ namespace {
 /// A Term, its node in the map and its list of series.
 constexpr std::size_t kTermOverheadBytes = 160;
 
+}  // namespace
+
 std::uint64_t label_hash(std::string_view name, std::string_view value) {
   const std::hash<std::string_view> hash;
   // Not linear, so that the sum for a series changes when two labels swap their values.
   const std::uint64_t mixed = (hash(name) * 31 ^ hash(value)) * 0x9E3779B97F4A7C15U;
   return mixed ^ mixed >> 29;
 }
-
-}  // namespace
 
 std::uint64_t series_hash(const Labels& labels) {
   std::uint64_t sum = 0;

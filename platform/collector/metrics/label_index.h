@@ -18,6 +18,7 @@ namespace skerry::platform::collector::tsdb {
 
 using SeriesId = std::uint32_t;
 
+std::uint64_t label_hash(std::string_view name, std::string_view value);
 /// Equals LabelIndex::hash() of a series with these labels.
 std::uint64_t series_hash(const Labels& labels);
 

@@ -192,12 +192,13 @@ Result<std::size_t> SeriesStore::append(const std::string& service, std::span<co
   return report->stored;
 }
 
-Result<> SeriesStore::scan(TimeRange range, const HeadVisitor& visit_head, const BlockVisitor& visit_block) const {
+Result<> SeriesStore::scan(std::span<const Matcher> matchers, TimeRange range, const HeadVisitor& visit_head,
+                           const BlockVisitor& visit_block) const {
   for (const Service& service : services()) {
     // The head comes last, so that samples arrive in order. A block that was cut meanwhile needs another round.
     std::unordered_set<std::shared_ptr<const tsdb::Block>> visited;
     const auto is_pending = [&](const auto& block) {
-      return tsdb::overlap(block->range(), range) && !visited.contains(block);
+      return tsdb::overlap(block->range(), range) && !visited.contains(block) && block->may_match(matchers);
     };
     for (;;) {
       Result<> outcome;
@@ -257,7 +258,7 @@ Result<> SeriesStore::select_within(MemoryBudget& budget, std::span<const Matche
       return selection.add(index.labels, series, chunks);
     });
   };
-  if (Result<> scanned = scan(range, from_head, from_block); !scanned) return scanned;
+  if (Result<> scanned = scan(matchers, range, from_head, from_block); !scanned) return scanned;
   return std::move(selection).visit(range, visit);
 }
 
@@ -277,7 +278,7 @@ void SeriesStore::select_labels(std::span<const Matcher> matchers, TimeRange ran
   const auto from_block = [&](const tsdb::Block&, const tsdb::BlockIndex& index) {
     return from_index(index.labels, [&](tsdb::SeriesId id) { return index.offsets[id] < index.offsets[id + 1]; });
   };
-  if (const Result<> scanned = scan(range, from_head, from_block); !scanned) note(scanned.error());
+  if (const Result<> scanned = scan(matchers, range, from_head, from_block); !scanned) note(scanned.error());
 }
 
 std::vector<SeriesExemplars> SeriesStore::exemplars(std::span<const Matcher> matchers, TimeRange range) const {
@@ -299,7 +300,7 @@ std::vector<SeriesExemplars> SeriesStore::exemplars(std::span<const Matcher> mat
   };
   // An exemplar is somewhat older than the sample that brought it, so it may be in a later block.
   const TimeRange searched{range.from, std::min(range.to, INT64_MAX - kMaxSampleSkew) + kMaxSampleSkew};
-  if (const Result<> scanned = scan(searched, from_head, from_block); !scanned) note(scanned.error());
+  if (const Result<> scanned = scan(matchers, searched, from_head, from_block); !scanned) note(scanned.error());
   std::vector<SeriesExemplars> all;
   for (auto& [series, list] : found) {
     const auto order = [](const Exemplar& exemplar) { return std::tie(exemplar.sample.time, exemplar.labels); };

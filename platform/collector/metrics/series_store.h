@@ -133,7 +133,8 @@ class SeriesStore final : public SeriesStorage {
   Service service_named(const std::string& name, std::size_t extra_places);
   Service owner_for(const std::string& name, WriteOrigin origin);
   std::vector<Service> services() const;
-  Result<> scan(TimeRange range, const HeadVisitor& visit_head, const BlockVisitor& visit_block) const;
+  Result<> scan(std::span<const Matcher> matchers, TimeRange range, const HeadVisitor& visit_head,
+                const BlockVisitor& visit_block) const;
   Result<> delete_from(tsdb::ServiceSeries& service, std::span<const std::vector<Matcher>> selectors, TimeRange range,
                        SeriesDeletion& deletion);
   Result<std::uint64_t> delete_from_block(tsdb::ServiceSeries& service, const std::shared_ptr<const tsdb::Block>& block,
