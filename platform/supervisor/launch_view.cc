@@ -46,6 +46,13 @@ std::string until_secret(std::string_view text, bool& follows_secret_name) {
     const std::size_t scheme = word.find("://");
     if (scheme != std::string_view::npos && word.find_first_of("@?", scheme) != std::string_view::npos)
       return cut(scheme + 3);
+    // An address without a scheme, as user:password@tcp(host)/name or user/password@host.
+    const std::size_t user_end = word.find_first_of(":/");
+    const std::size_t at = word.rfind('@');
+    if (at != std::string_view::npos && user_end < at && !is_bare_reference(word)) {
+      const std::size_t equals = word.find('=');
+      return cut(std::min(user_end, equals) + 1);
+    }
     for (std::size_t sign = word.find_first_of("=:");
          sign + 1 < word.size() && sign != std::string_view::npos && !is_bare_reference(word);
          sign = word.find_first_of("=:", sign + 1)) {
@@ -74,9 +81,18 @@ struct WrittenService {
     for (const auto& member : entry) {
       const boost::json::value& value = member.value();
       if (member.key() == "env" && value.is_object()) add_env(value.get_object());
+      if (member.key() == "env" && value.is_array()) add_env(value.get_array());
       if (member.key() != "command" && member.key() != "program") continue;
       if (value.is_string()) command = {std::string(value.get_string())};
       if (value.is_array()) command = from_json<std::vector<std::string>>(value).value_or(std::vector<std::string>());
+    }
+  }
+
+  void add_env(const boost::json::array& assignments) {
+    for (const boost::json::value& assignment : assignments) {
+      const std::string_view text = assignment.is_string() ? std::string_view(assignment.get_string()) : "";
+      const std::size_t sign = text.find('=');
+      if (sign != std::string_view::npos) env[std::string(text.substr(0, sign))] = text.substr(sign + 1);
     }
   }
 

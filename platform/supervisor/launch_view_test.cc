@@ -49,6 +49,11 @@ HOME=(hidden) inherited
 )");
 }
 
+TEST(LaunchView, reads_variables_that_are_written_as_a_list) {
+  const LaunchView view = view_of_web(R"(program: web, env: ["A=${ELSEWHERE}"])", {{"A", "hunter2"}});
+  EXPECT_EQ(view.environment.front().value + " " + view.environment.front().source, "${ELSEWHERE} project");
+}
+
 TEST(LaunchView, ends_a_command_where_a_secret_may_begin) {
   for (const auto& [written, shown] : std::map<std::string, std::vector<std::string>>{
            {R"([web, --port, "80", --password, "hunter 2", "--token=${T}", --api-key=hunter2, -v])",
@@ -56,6 +61,8 @@ TEST(LaunchView, ends_a_command_where_a_secret_may_begin) {
            {R"("curl -H 'Authorization: Basic hunter2' x")", {"curl -H 'Authorization: (hidden)"}},
            {R"("A=1  DB_PASS='hunter 2' run")", {"A=1  DB_PASS=(hidden)"}},
            {R"("run --db mysql://a:hunter2@b")", {"run --db mysql://(hidden)"}},
+           {R"("run root:hunter2@tcp(db:3306)/x")", {"run root:(hidden)"}},
+           {R"("run --db=scott/hunter2@db")", {"run --db=(hidden)"}},
            {R"("run --set=a=1,secret=hunter2")", {"run --set=a=1,secret=(hidden)"}},
            {R"("python3 auth.py http://localhost:80/x")", {"python3 auth.py http://localhost:80/x"}}}) {
     EXPECT_EQ(view_of_web("command: " + written, {}).command, shown);
