@@ -11,6 +11,7 @@ import urllib.parse
 from console import Json, ctl
 from dashboard_test import MARKUP, InChromium
 from running import etcdctl, main, wait_until
+from series_store_test import VERSION_2, write_request
 
 RULES = """groups:
   - name: test
@@ -70,6 +71,17 @@ class OnCall(InChromium):
         self.assertIn("expected one of rate, total",
                       self.api("chart", status=400, metric="hello_greetings_total", view="p99")["error"]["message"])
         self.assertIn("parse error", self.api("chart", status=400, query="sum(")["error"]["message"])
+
+    def test_a_native_histogram_without_metadata_is_plotted_as_one(self) -> None:
+        body = write_request("pauses", [int(time.time()) * 1000 - 1000], histograms=True)
+        headers = {"content-type": VERSION_2, "content-encoding": "snappy"}
+        self.assertEqual(self.dev.request("POST", "/api/v1/write", body, headers, to="query").status, 204)
+        self.assertEqual(self.api("chart", metric="pauses")["view"], "quantiles")
+
+    def test_a_week_shows_the_instances_that_started_a_moment_ago(self) -> None:
+        week = {"metric": "process_resident_memory_bytes", "where": "job=hello", "since": "7d"}
+        for split in ("instance", "job"):
+            wait_until("a series", lambda by=split: self.api("chart", by=by, **week)["series"])
 
     def test_a_metric_goes_from_the_list_to_a_board_without_promql(self) -> None:
         self.greet_until("the metric", lambda: "hello_greetings_total" in str(self.api("metrics")))

@@ -18,11 +18,13 @@ def field(number, content):
     return bytes([number << 3 | 2, len(content)]) + content
 
 
-def write_request(name, milliseconds):
-    """In version 2.0, with the value 1 at each time. Its snappy block is one literal."""
+def write_request(name, milliseconds, histograms=False):
+    """In version 2.0, with the value 1, or else an empty histogram, at each time. Its snappy block is one literal."""
     def varint(number):
         return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + varint(number >> 7)
     samples = b"".join(field(2, b"\x09" + struct.pack("<d", 1) + b"\x10" + varint(at)) for at in milliseconds)
+    if histograms:
+        samples = b"".join(field(3, b"\x78" + varint(at)) for at in milliseconds)
     message = field(4, b"") + field(4, b"__name__") + field(4, name.encode()) + field(5, field(1, b"\1\2") + samples)
     return varint(len(message)) + bytes([0xf0, len(message) - 1]) + message
 

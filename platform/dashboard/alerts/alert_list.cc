@@ -132,16 +132,26 @@ std::vector<ListedAlert> alerts_of(const AlertFacts& facts) {
   alerts.reserve(facts.notified.size());
   for (const NotifiedAlert& given : facts.notified)
     alerts.push_back(listed_notified(given, rule_of(rules, given.labels)));
-  // A notified alert may have external labels as well.
-  std::multimap<std::string, const AlertLabels*> notified;
-  for (const NotifiedAlert& given : facts.notified)
-    notified.emplace(label_or_empty(given.labels, "alertname"), &given.labels);
+  // A notified alert may have external labels as well. It takes the id that it will have once it has ended.
+  std::multimap<std::string, std::size_t> by_name;
   std::set<std::string> notified_ids;
-  for (const NotifiedAlert& given : facts.notified) notified_ids.insert(given.fingerprint);
+  for (const ListedAlert& alert : alerts) {
+    by_name.emplace(alert.name, by_name.size());
+    notified_ids.insert(alert.id);
+  }
+  std::map<std::string, std::string> new_ids;
   const auto is_notified = [&](const AlertLabels& labels) {
-    const auto [begin, end] = notified.equal_range(label_or_empty(labels, "alertname"));
-    return notified_ids.contains(fingerprint(labels)) ||
-           std::any_of(begin, end, [&](const auto& one) { return std::ranges::includes(*one.second, labels); });
+    if (notified_ids.contains(fingerprint(labels))) return true;
+    const auto [begin, end] = by_name.equal_range(label_or_empty(labels, "alertname"));
+    // The one with the fewest further labels, because another alert of the rule may have more.
+    const ListedAlert* found = nullptr;
+    for (auto next = begin; next != end; ++next) {
+      const ListedAlert& other = alerts[next->second];
+      const bool is_closer = found == nullptr || other.labels.size() < found->labels.size();
+      if (is_closer && std::ranges::includes(other.labels, labels)) found = &other;
+    }
+    if (found != nullptr) new_ids[found->id] = fingerprint(labels);
+    return found != nullptr;
   };
   std::set<AlertLabels> firing;
   for (const AlertingRule& rule : facts.rules) {
@@ -152,6 +162,13 @@ std::vector<ListedAlert> alerts_of(const AlertFacts& facts) {
       alert.since = active.activeAt;
       alert.annotations = active.annotations;
     }
+  }
+  const auto rename = [&](std::string& id) {
+    if (const auto found = new_ids.find(id); found != new_ids.end()) id = found->second;
+  };
+  for (ListedAlert& alert : alerts) {
+    rename(alert.id);
+    std::ranges::for_each(alert.inhibited_by, rename);
   }
   for (const MetricSeries& series : facts.history) {
     add_episodes(alerts, series, facts.steps, rule_of(rules, series.labels), firing.contains(series.labels));

@@ -51,6 +51,7 @@ TEST(AlertList, has_each_alert_once_and_its_earlier_episodes) {
   ASSERT_EQ(text, "firing Posted ; inhibited Slow web; pending Full disk; resolved Slow web; ");
   EXPECT_EQ(alerts[0].annotations.size(), 1U);
   EXPECT_TRUE(alerts[1].annotations.empty());
+  EXPECT_EQ(alerts[1].id, alerts[3].id) << "an external label changes the id";
   EXPECT_EQ(alerts[1].chart->query, "latency");
   EXPECT_EQ(alerts[3].since + " " + *alerts[3].until, "1970-01-01T00:00:10.000Z 1970-01-01T00:00:30.000Z");
   EXPECT_EQ(alerts[3].annotations, (AlertLabels{{"summary", "web is slow"}}));

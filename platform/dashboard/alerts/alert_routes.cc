@@ -102,6 +102,11 @@ Task<AlertList> read_alerts(QueryProxy* query, http::Request request) {
     if (!rule.lastError.empty())
       list.warnings.push_back(fmt::format("the rule {} fails: {}", rule.name, rule.lastError));
   }
+  // The last step may lie in the future.
+  const std::string now = format_time(system_now());
+  for (ListedAlert& alert : list.alerts) {
+    if (alert.until) alert.until = std::min(*alert.until, now);
+  }
   if (const std::string service = asked.text("service"); !service.empty()) {
     std::erase_if(list.alerts, [&](const ListedAlert& alert) { return alert.service != service; });
   }

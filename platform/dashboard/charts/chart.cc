@@ -91,8 +91,10 @@ MetricRange chart_steps(Period period, std::size_t max_points) {
   constexpr std::array<std::int64_t, 12> kRound{1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800};
   const auto round = std::ranges::lower_bound(kRound, needed);
   const std::chrono::seconds step(round != kRound.end() ? *round : (needed + kHour - 1) / kHour * kHour);
-  const auto floored = [step](std::chrono::sys_seconds time) { return time - time.time_since_epoch() % step; };
-  return {floored(period.from), floored(period.to), step};
+  // A long step that ended at a round time would leave out the latest minutes.
+  const bool is_short = step <= std::chrono::seconds(30);
+  const auto to = is_short ? period.to - period.to.time_since_epoch() % step : period.to;
+  return {to - (to - period.from + step - std::chrono::seconds(1)) / step * step, to, step};
 }
 
 void add_series(Chart& chart, const MetricRange& steps, const std::string& name,

@@ -70,7 +70,7 @@ struct QueriedSeries {
 };
 BOOST_DESCRIBE_STRUCT(QueriedSeries, (), (metric, values, histograms))
 
-/// Steps of a round length at round times, so that a chart keeps its shape as time passes.
+/// Steps of a round length. Short ones are at round times, so that a chart keeps its shape as time passes.
 MetricRange chart_steps(Period period, std::size_t max_points);
 
 /// Adds the series with a finite value, named `name`. Native histograms are added up into the buckets.

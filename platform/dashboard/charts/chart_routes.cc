@@ -80,6 +80,14 @@ Task<std::vector<MetricInfo>> read_metrics(QueryProxy* query, Period period, std
   co_return metrics_of(found, metadata.data);
 }
 
+// Remote write often brings no metadata, and the name of a native histogram does not tell its type.
+Task<bool> holds_histograms(QueryProxy* query, std::string name, Period period) {
+  const std::string expression = fmt::format("count(histogram_count(last_over_time({}[{}s])))", selector_of(name, {}),
+                                             (period.last(std::chrono::hours(1)).length() + kSlowRateWindow).count());
+  const Result<std::vector<MetricSeries>> found = co_await query_at(query, expression, period.to).result();
+  co_return found && !found->empty();
+}
+
 Task<MetricList> list_metrics(QueryProxy* query, http::Request request) {
   const PeriodQuery asked = co_await PeriodQuery::of(request, kChartPeriod);
   std::vector<std::string> selectors;
@@ -162,9 +170,13 @@ Task<Chart> read_chart(QueryProxy* query, http::Request request) {
     const std::vector<MetricInfo> found =
         co_await read_metrics(query, asked.period, std::move(selectors), *panel.metric);
     metric = found.front();
+    const bool is_guess = metric.type == "gauge" && metric.help.empty();
+    if (is_guess && co_await holds_histograms(query, metric.name, asked.period)) {
+      metric = metrics_of({metric.name}, {{metric.name, {{"histogram"}}}}).front();
+    }
   }
-  const PanelQueries queries = co_await queries_of(panel, metric);
   const MetricRange steps = chart_steps(asked.period, points);
+  const PanelQueries queries = co_await queries_of(panel, metric, steps.step);
   Chart chart{.from = format_time(asked.period.from),
               .to = format_time(asked.period.to),
               .start = steps.from.time_since_epoch().count(),

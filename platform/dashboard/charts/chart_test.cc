@@ -23,6 +23,13 @@ TEST(Chart, has_round_steps_that_do_not_move_with_the_clock) {
   EXPECT_EQ(chart_steps(seconds_between(0, 7 * 86'400), 240).step, std::chrono::hours(1));
 }
 
+TEST(Chart, reaches_the_present_with_long_steps) {
+  const Period week = seconds_between(86'400 + 3505, 8 * 86'400 + 3505);
+  const MetricRange steps = chart_steps(week, 240);
+  EXPECT_EQ(steps.from, week.from);
+  EXPECT_EQ(steps.to, week.to);
+}
+
 TEST(Chart, keeps_the_largest_series_and_names_them_by_what_differs) {
   Chart chart = chart_from(R"([{"metric": {"job": "web", "instance": "a"}, "values": [[10, "1"], [30, "NaN"]]},
                                {"metric": {"job": "web", "instance": "b"}, "values": [[20, "-7"], [99, "100"]]},

@@ -61,8 +61,8 @@ std::string unit_in_name(std::string_view metric) {
 
 class PanelWriter {
  public:
-  PanelWriter(const Panel& panel, const MetricInfo& metric)
-      : metric_(metric), where_(panel.where.value_or(std::vector<std::string>())) {
+  PanelWriter(const Panel& panel, const MetricInfo& metric, std::chrono::seconds step)
+      : metric_(metric), step_(step), where_(panel.where.value_or(std::vector<std::string>())) {
     for (const std::string& label : panel.by.value_or(std::vector<std::string>())) by_.push_back(label_in_query(label));
   }
 
@@ -75,7 +75,7 @@ class PanelWriter {
       queries.unit = queries.unit == "seconds" ? "s/s" : queries.unit == "bytes" ? "bytes/s" : "/s";
     } else {
       const std::string operation = view == "total" ? "sum" : view == "average" ? "avg" : view;
-      queries.lines.push_back({"", aggregated(operation, by_, selector_of(metric_.name, where_))});
+      queries.lines.push_back({"", level(operation)});
     }
     return queries;
   }
@@ -84,6 +84,24 @@ class PanelWriter {
   static std::string aggregated(std::string_view operation, const std::vector<std::string>& by, std::string_view of) {
     if (by.empty()) return fmt::format("{}({})", operation, of);
     return fmt::format("{} by ({}) ({})", operation, fmt::join(by, ", "), of);
+  }
+
+  std::string level(std::string_view operation) const {
+    constexpr std::chrono::seconds kScrapeInterval{15};
+    constexpr int kLooksPerStep = 10;
+    const std::string selector = selector_of(metric_.name, where_);
+    std::string momentary = aggregated(operation, by_, selector);
+    if (step_ <= kScrapeInterval) return momentary;
+    // The peaks of an instance and of its successor must not be added up.
+    const bool is_exact = operation == "max" || operation == "min" || std::ranges::count(by_, "instance") > 0;
+    const std::string extreme =
+        is_exact ? aggregated(operation, by_,
+                              fmt::format("{}_over_time({}[{}s])", operation == "min" ? "min" : "max", selector,
+                                          step_.count()))
+                 : fmt::format("max_over_time({}[{}s:{}s])", momentary, step_.count(),
+                               std::max(step_ / kLooksPerStep, kScrapeInterval).count());
+    // A step may lie between two samples, and a series may be newer than the last look.
+    return fmt::format("{} or {}", extreme, momentary);
   }
 
   std::string sum_of_rates(std::string_view suffix, bool is_split = true) const {
@@ -128,6 +146,7 @@ class PanelWriter {
   }
 
   const MetricInfo& metric_;
+  const std::chrono::seconds step_;
   const std::vector<std::string> where_;
   std::vector<std::string> by_;
 };
@@ -189,7 +208,7 @@ std::vector<MetricInfo> metrics_of(const std::set<std::string>& names, const Met
   return all;
 }
 
-Result<PanelQueries> queries_of(const Panel& panel, const MetricInfo& metric) {
+Result<PanelQueries> queries_of(const Panel& panel, const MetricInfo& metric, std::chrono::seconds step) {
   PanelQueries queries;
   if (panel.query) {
     queries.lines.push_back({"", *panel.query});
@@ -200,7 +219,7 @@ Result<PanelQueries> queries_of(const Panel& panel, const MetricInfo& metric) {
       return fail(invalid_field("view", fmt::format("{} is a {}, so expected one of {}", metric.name, metric.type,
                                                     fmt::join(metric.views, ", "))));
     }
-    queries = PanelWriter(panel, metric).write(view);
+    queries = PanelWriter(panel, metric, step).write(view);
   }
   if (panel.unit) queries.unit = *panel.unit;
   return queries;

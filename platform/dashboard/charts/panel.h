@@ -3,6 +3,7 @@
 // A Panel says what a chart shows: a metric and how to look at it, or PromQL. This file turns it into queries. Pure.
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -72,7 +73,8 @@ struct PanelQueries {
 };
 
 /// Precondition: the panel is valid, and `metric` describes its metric. INVALID_ARGUMENT for an unknown view.
-Result<PanelQueries> queries_of(const Panel& panel, const MetricInfo& metric);
+/// With a `step` that spans several scrapes, a gauge shows the extreme of each step.
+Result<PanelQueries> queries_of(const Panel& panel, const MetricInfo& metric, std::chrono::seconds step = {});
 
 /// PromQL for the series of this name that meet the conditions, which must be valid.
 std::string selector_of(std::string_view name, const std::vector<std::string>& where);

@@ -43,6 +43,17 @@ TEST(Panel, shows_each_type_in_the_way_that_suits_it) {
   EXPECT_EQ(sample_queries({.metric = "wait_seconds", .view = "rate"})->unit, "/s");
 }
 
+TEST(Panel, keeps_the_peaks_of_a_gauge_within_long_steps) {
+  const auto hourly = [](const Panel& panel) {
+    return queries_of(panel, metrics_of({"used"}, {}).front(), std::chrono::hours(1))->lines.back().expression;
+  };
+  EXPECT_EQ(hourly({.metric = "used", .by = {{"instance"}}}),
+            "sum by (instance) (max_over_time(used[3600s])) or sum by (instance) (used)");
+  EXPECT_EQ(hourly({.metric = "used", .view = "min"}), "min(min_over_time(used[3600s])) or min(used)");
+  EXPECT_EQ(hourly({.metric = "used", .by = {{"job"}}}),
+            "max_over_time(sum by (job) (used)[3600s:360s]) or sum by (job) (used)");
+}
+
 TEST(Panel, quotes_names_and_values) {
   const std::vector<std::string> where{R"(a=x"} or y{)", "k8s.pod!~b=.*"};
   EXPECT_EQ(last_query({.metric = "http.calls_total", .view = "total", .by = {{"k8s.pod"}}, .where = where}),
