@@ -29,6 +29,13 @@ test("a word comes with what must follow it, once", () => {
   expect(complete("sum by (^) (up)", "count")).toBe("sum by (count^) (up)");
 });
 
+test("unusual names are quoted, and a value in a regular expression matches itself", () => {
+  expect(complete("sum(dot^)", "dotted.metric")).toBe('sum({"dotted.metric"}^)');
+  expect(complete("up{k8^}", "k8s.pod")).toBe('up{"k8s.pod"="^}');
+  expect(complete('up{path=~"a|^"}', "C:\\x.y")).toBe(String.raw`up{path=~"a|C:\\\\x\\.y"^}`);
+  expect(complete('up{a=~"b", path="^"}', "x.y")).toBe('up{a=~"b", path="x.y"^}');
+});
+
 test("words that start with the prefix come first", () => {
   expect(ranked(["irate", "rate", "sum"], "RA", 5)).toEqual(["rate", "irate"]);
   expect(ranked(["sum"], "sum", 5)).toEqual([]);

@@ -50,11 +50,19 @@ export function ranked(words: string[], prefix: string, limit: number): string[]
   return [...found.filter(starts), ...found.filter((word) => !starts(word))].slice(0, limit);
 }
 
+/** A name with other characters than PromQL's own is quoted, and a value is escaped. */
+function spelled(word: string, kind: Place["kind"], isInRegex: boolean): string {
+  if (kind === "value") return JSON.stringify(isInRegex ? word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : word).slice(1, -1);
+  if (kind === "label") return /^[a-z_]\w*$/i.test(word) ? word : JSON.stringify(word);
+  return kind !== "expression" || /^[a-z_:][\w:]*$/i.test(word) ? word : `{${JSON.stringify(word)}}`;
+}
+
 /** The text with the word in place of the prefix and with what must follow it, and the cursor after that. */
 export function completed(text: string, cursor: number, { kind, prefix }: Place, word: string): [string, number] {
   const rest = text.slice(cursor);
   const isInSelector = kind === "label" && /\{[^}]*$/.test(text.slice(0, cursor));
   const ending = kind === "value" ? '"' : kind === "window" ? "]" : isInSelector ? '="' : kind === "expression" && kFunctions.includes(word) ? "(" : "";
-  const start = text.slice(0, cursor - prefix.length) + (kind === "value" ? JSON.stringify(word).slice(1, -1) : word) + ending;
+  const before = text.slice(0, cursor - prefix.length);
+  const start = before + spelled(word, kind, /[=!]~\s*"(?:[^"\\]|\\.)*$/.test(before)) + ending;
   return [start + (rest.startsWith(ending) ? rest.slice(ending.length) : rest), start.length];
 }

@@ -89,6 +89,6 @@ const kColumns: Column<TimelineEntry>[] = [
   { title: "Time", cell: ({ time }) => <Time at={time} /> },
   { title: "Kind", minor: true, cell: ({ kind }) => <span class="whole">{kKindNames[kind]}</span> },
   { title: "Services", minor: true, cell: ({ services }) => services.join(", ") || null },
-  { title: "Who", minor: true, cell: ({ actor }) => actor || null },
+  { title: "Who", minor: true, cell: ({ actor }) => actor && <span class="whole">{actor}</span> },
   { title: "Result", minor: true, cell: (entry) => <Remarks entry={entry} /> },
 ];

@@ -2,7 +2,6 @@
 import { useState } from "preact/hooks";
 import { useApi, useRangeApi, useTitle } from "../hooks";
 import { internalLink } from "../model/address";
-import { alertHash } from "../model/alerts";
 import { formatNumber } from "../model/format";
 import type { Overview, Problem, ServiceMap } from "../model/overview";
 import { describeRange, periodOf, type TimeRange } from "../model/time_range";
@@ -10,14 +9,14 @@ import { Card, Live } from "../parts/live";
 import { ResourceCharts } from "../parts/performance";
 import { RangePicker, useRange } from "../parts/range_picker";
 import { ServiceMapView } from "../parts/service_map";
-import { Age, Status, Time } from "../parts/small";
+import { Age, Status } from "../parts/small";
 import { RecentChanges, WithChanges } from "../parts/timeline";
 import { TrafficCharts } from "../parts/traffic_charts";
 import "../style/overview.css";
-import { kAlertsRange, useAlerts } from "./alerts_page";
+import { kAlertsRange } from "./alerts_page";
+import { RecentAlerts } from "./recent_alerts";
 
 const kFirstProblems = 8;
-const kRecentAlerts = 6;
 // Until a range is chosen, the map shows the present, and the lists reach back to last night.
 const kChartsRange = "15m";
 const kMapRange = "5m";
@@ -74,7 +73,7 @@ function Content({ overview }: { overview: Overview }) {
           <ResourceCharts range={range} />
         </div>
         <div class="stack">
-          <Alerts />
+          <RecentAlerts />
           <RecentChanges />
         </div>
       </div>
@@ -109,30 +108,5 @@ function Problems({ problems }: { problems: Problem[] }) {
         </button>
       )}
     </section>
-  );
-}
-
-/** Those that fire, and then those that have ended. */
-function Alerts() {
-  const range = useRange(kAlertsRange);
-  const { data, error } = useAlerts(range);
-  const alerts = data?.alerts.filter(({ state }) => state !== "pending") ?? [];
-  return (
-    <Card title="Alerts" actions={<a href="#/alerts">All alerts</a>}>
-      <p class="chart-note">{describeRange(range)}</p>
-      {error !== null && <p class="stale">{error.message}</p>}
-      {data !== null && alerts.length === 0 && <p class="muted">None.</p>}
-      <ul class="recent">
-        {alerts.slice(0, kRecentAlerts).map((alert) => (
-          <li key={`${alert.id} ${alert.since}`}>
-            <Time at={alert.since} />
-            <div>
-              <a href={alertHash(alert)}>{alert.name || "Alert"}</a>
-              <p class="muted">{[alert.service, alert.labels["severity"], alert.state].filter(Boolean).join(" · ")}</p>
-            </div>
-          </li>
-        ))}
-      </ul>
-    </Card>
   );
 }

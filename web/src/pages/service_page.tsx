@@ -22,6 +22,7 @@ import { Age, Time } from "../parts/small";
 import { TaskList } from "../parts/task_list";
 import { RecentChanges, WithChanges } from "../parts/timeline";
 import { TrafficCharts } from "../parts/traffic_charts";
+import { RecentAlerts } from "./recent_alerts";
 import { RegistryView } from "./registry_view";
 
 const kRefreshMs = 1000;
@@ -46,6 +47,7 @@ export function ServicePage({ name }: { name: string }) {
           <div class="stack unsupervised">
             <div class="page-actions">{actions}</div>
             <Performance service={name} />
+            <RecentAlerts service={name} />
             <RecentChanges service={name} />
           </div>
         </>
@@ -107,6 +109,7 @@ function Details({ service }: { service: ProjectService }) {
         {!isRunning && <Performance service={name} />}
       </div>
       <div class="stack">
+        <RecentAlerts service={name} />
         <RecentChanges service={name} />
       </div>
     </div>
