@@ -75,7 +75,7 @@ class OnCall(InChromium):
     def test_a_native_histogram_without_metadata_is_plotted_as_one(self) -> None:
         body = write_request("pauses", [int(time.time()) * 1000 - 1000], histograms=True)
         headers = {"content-type": VERSION_2, "content-encoding": "snappy"}
-        self.assertEqual(self.dev.request("POST", "/api/v1/write", body, headers, to="query").status, 204)
+        self.assertEqual(self.dev.request("POST", "/api/v1/write", body, headers, to="trace_query").status, 204)
         self.assertEqual(self.api("chart", metric="pauses")["view"], "quantiles")
 
     def test_a_week_shows_the_instances_that_started_a_moment_ago(self) -> None:
