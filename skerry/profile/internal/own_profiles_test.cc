@@ -6,9 +6,11 @@
 #include <poll.h>
 #include <re2/re2.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <ctime>
+#include <numeric>
 #include <thread>
 
 #include "skerry/async/blocking.h"
@@ -174,11 +176,18 @@ TEST(CpuProfile, several_run_at_once_up_to_the_limit) {
   for (std::size_t i = 0; i < kMaxCpuSamplers; ++i) samplers.push_back(*start_cpu_profile(100));
   EXPECT_EQ(start_cpu_profile(100).error().code(), Code::kResourceExhausted);
   burn(200ms);
+  std::vector<double> sums;
   for (const std::shared_ptr<CpuSampler>& sampler : samplers) {
-    double sum = 0;
+    double& sum = sums.emplace_back();
     for (const RawSample& sample : sampler->finish()) sum += sample.values[1];
-    EXPECT_NEAR(sum, 200e6, 50e6);
   }
+#if defined(SKERRY_SANITIZED)
+  // ThreadSanitizer keeps one pending SIGPROF, so of the timers that expire at one tick, only one gets its sample.
+  EXPECT_LT(std::ranges::max(sums), 250e6);
+  EXPECT_GT(std::accumulate(sums.begin(), sums.end(), 0.0), 150e6);
+#else
+  for (const double sum : sums) EXPECT_NEAR(sum, 200e6, 50e6);
+#endif
   EXPECT_TRUE(start_cpu_profile(100));
 }
 
