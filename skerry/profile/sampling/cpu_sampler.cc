@@ -13,6 +13,7 @@
 #include <filesystem>
 #include <set>
 #include <system_error>
+#include <utility>
 
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/number.h"
@@ -28,23 +29,52 @@ struct SamplerSlot {
 };
 constinit std::array<SamplerSlot, kMaxCpuSamplers> sampler_slots;
 
+#if defined(__SANITIZE_THREAD__)
+constexpr bool kSignalsComeLate = true;
+#elif defined(__has_feature)
+constexpr bool kSignalsComeLate = __has_feature(thread_sanitizer);
+#else
+constexpr bool kSignalsComeLate = false;
+#endif
+
+// Without optimisation, a deep stack can take longer than a period, and the thread would do nothing but sample itself.
+// So it rests for this many times as long as a sample took, and its next sample stands for the periods in between.
+constexpr int kRestPerSample = 9;
+struct SamplingPace {
+  std::chrono::nanoseconds rests_until{0};
+  int missed_periods = 0;
+};
+constinit thread_local std::array<SamplingPace, kMaxCpuSamplers> sampling_paces;
+
+std::chrono::nanoseconds time_of(clockid_t clock) {
+  timespec time{};
+  ::clock_gettime(clock, &time);
+  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
+}
+
 void on_profiling_signal(int, siginfo_t* info, void* context) {
   const auto index = static_cast<std::size_t>(info->si_value.sival_int);
   if (info->si_code != SI_TIMER || index >= kMaxCpuSamplers) return;
+  SamplingPace& pace = sampling_paces[index];
+  // One signal stands for all periods that ended during a long system call.
+  pace.missed_periods += 1 + info->si_overrun;
+  const std::chrono::nanoseconds start = time_of(CLOCK_THREAD_CPUTIME_ID);
+  if (start < pace.rests_until) return;
+  const int periods = std::exchange(pace.missed_periods, 0);
   const int error = errno;
-#if defined(SKERRY_SANITIZED)
   // ThreadSanitizer calls a handler later, when the interrupted frames may be gone.
-  ucontext_t here{};
-  ::getcontext(&here);
-  context = &here;
-#endif
+  ucontext_t here;
+  if (kSignalsComeLate) {
+    ::getcontext(&here);
+    context = &here;
+  }
   SamplerSlot& slot = sampler_slots[index];
   ++slot.running_handlers;
-  if (StackTable* table = slot.table.load()) {
-    // One signal stands for all periods that ended during a long system call.
-    table->find_or_add(StackSample(*static_cast<const ucontext_t*>(context))).counters[0] += 1 + info->si_overrun;
-  }
+  if (StackTable* table = slot.table.load())
+    table->find_or_add(StackSample(*static_cast<const ucontext_t*>(context))).counters[0] += periods;
   --slot.running_handlers;
+  const std::chrono::nanoseconds end = time_of(CLOCK_THREAD_CPUTIME_ID);
+  pace.rests_until = end + (end - start) * kRestPerSample;
   errno = error;
 }
 
@@ -67,12 +97,6 @@ timespec timespec_of(std::chrono::nanoseconds time) {
   return {time.count() / std::nano::den, time.count() % std::nano::den};
 }
 
-std::chrono::nanoseconds time_of_process() {
-  timespec time{};
-  ::clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
-  return std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
-}
-
 // Returns -1 and sets errno on failure. Uses system calls, because an older glibc has the functions in librt.
 int start_thread_timer(pid_t thread, std::size_t slot, std::chrono::nanoseconds period) {
   // The kernel's name for a thread's processor time, as pthread_getcpuclockid(3) computes it.
@@ -93,7 +117,8 @@ int start_thread_timer(pid_t thread, std::size_t slot, std::chrono::nanoseconds 
 
 }  // namespace
 
-CpuSampler::CpuSampler(std::chrono::nanoseconds period) : period_(period), process_time_(time_of_process()) {}
+CpuSampler::CpuSampler(std::chrono::nanoseconds period)
+    : period_(period), process_time_(time_of(CLOCK_PROCESS_CPUTIME_ID)) {}
 
 CpuSampler::~CpuSampler() { stop(); }
 
@@ -142,7 +167,7 @@ void CpuSampler::stop() {
   SamplerSlot& slot = sampler_slots[std::exchange(slot_, kMaxCpuSamplers)];
   slot.table = nullptr;
   while (slot.running_handlers != 0) ::sched_yield();
-  process_time_ = time_of_process() - process_time_;
+  process_time_ = time_of(CLOCK_PROCESS_CPUTIME_ID) - process_time_;
 }
 
 std::vector<RawSample> CpuSampler::finish() {
