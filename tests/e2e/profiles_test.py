@@ -87,6 +87,9 @@ class System(unittest.TestCase):
         self.assertEqual(answer.status, 200, answer.body)
         return answer.json
 
+    def is_sanitized(self):
+        return any(SANITIZED_NOTE in note for note in self.stored("kind=heap")["notes"])
+
     def skerry(self, *words, text=None):
         return subprocess.run([binary("skerry"), *words, "--data", self.folder / "data"], input=text, text=True,
                               capture_output=True, timeout=LIMIT_SECONDS, env=running.clean_environment(), check=False)
@@ -106,7 +109,7 @@ class Platform(System):
             self.assertRegex(slowest["file"], "hungry/main.cc$")
             self.assertEqual(slowest["line"], source_line("apply_discounts") + 1)
             self.assertEqual(slowest["callers"][:2], ["hungry::price_cart", "hungry::get_price"])
-            if not any(SANITIZED_NOTE in note for note in self.stored("kind=heap")["notes"]):
+            if not self.is_sanitized():
                 for _ in range(4):
                     system.request("POST", "/visits")
                 for kind in ("heap", "allocs"):
@@ -166,7 +169,7 @@ class Page(System):
         with self.start("<b>2") as system, chromium.Browser(program) as browser:
             self.record_pricing("<b>2")
             page = browser.open(system.endpoints["dashboard"] + "/#/profiles?service=hungry&kind=cpu")
-            page.wait_for_text("GET /prices/{cart}", "tbody tr")
+            page.wait_for_text("GET /prices/{cart}", "tbody")
             self.assertIn("<b>2", page.texts("option"))
             self.keep_picture(page, "profiles")
 
@@ -193,8 +196,13 @@ class Page(System):
             page.click(".profile-now button")
             page.wait_for_text("taken from", ".totals")
             self.keep_picture(page, "profiles-taken")
+            sample_type = b"inuse_space"
+            if self.is_sanitized():  # the gateway's heap is then empty, which leaves nothing to download
+                sample_type = b"nanoseconds"
+                page.go_to(system.endpoints["dashboard"] + "/#/profiles?service=hungry&kind=cpu")
+                page.wait_for_text("Download as pprof")
             link = page.evaluate("document.querySelector('a[download]').getAttribute('href')")
-            self.assertIn(b"inuse_space", gzip.decompress(system.request("GET", link, to="dashboard").body))
+            self.assertIn(sample_type, gzip.decompress(system.request("GET", link, to="dashboard").body))
             self.assertEqual(page.problems, [])
 
     def keep_picture(self, page, name):

@@ -2,6 +2,8 @@
 //
 // A service with three faults that only certain requests bring out, for incidents_test.py.
 #include <cstdlib>
+#include <cstring>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -20,9 +22,11 @@ namespace reviews {
 
 [[gnu::noinline]] std::size_t remember_thumbnail(char colour) {
   static std::mutex mutex;
-  static std::vector<std::string> thumbnails;
+  // As a C library would allocate. Unlike operator new, malloc is also sampled under a sanitizer.
+  static std::vector<std::unique_ptr<void, decltype(&std::free)>> thumbnails;
+  constexpr std::size_t kBytes = std::size_t{1} << 20;
   const std::lock_guard lock(mutex);
-  thumbnails.emplace_back(std::size_t{1} << 20, colour);
+  std::memset(thumbnails.emplace_back(std::malloc(kBytes), &std::free).get(), colour, kBytes);
   return thumbnails.size();
 }
 
