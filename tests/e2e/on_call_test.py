@@ -3,6 +3,7 @@
 silences and objectives, and the messages of a topic."""
 
 import contextlib
+import datetime
 import json
 import sqlite3
 import time
@@ -10,6 +11,7 @@ import urllib.parse
 
 from console import Json, ctl
 from dashboard_test import MARKUP, InChromium
+from log_collector import attributes
 from running import etcdctl, main, wait_until
 from series_store_test import VERSION_2, write_request
 
@@ -45,6 +47,13 @@ class OnCall(InChromium):
     def ctl(self, *words: str) -> str:
         return ctl(*words, "--data", str(self.dev.data))
 
+    def export_gauge(self, name: str, value: int, service: str = "meter", age: int = 0, **labels: str) -> None:
+        point = {"asInt": value, "timeUnixNano": time.time_ns() - age * 10**9, "attributes": attributes(labels)}
+        resource = {"attributes": attributes({"service.name": service, "service.instance.id": f"{service}-1"})}
+        metrics = [{"name": name, "gauge": {"dataPoints": [point]}}]
+        export = {"resourceMetrics": [{"resource": resource, "scopeMetrics": [{"metrics": metrics}]}]}
+        self.assertEqual(self.dev.request("POST", "/v1/metrics", export, to="otlp_http").status, 200)
+
     def greet_until(self, what: str, condition):
         return wait_until(what, lambda: self.dev.request("GET", "/hello/you") and condition())
 
@@ -77,6 +86,35 @@ class OnCall(InChromium):
         headers = {"content-type": VERSION_2, "content-encoding": "snappy"}
         self.assertEqual(self.dev.request("POST", "/api/v1/write", body, headers, to="trace_query").status, 204)
         self.assertEqual(self.api("chart", metric="pauses")["view"], "quantiles")
+
+    def test_only_where_takes_a_value_with_a_tilde_as_it_is(self) -> None:
+        for path, value in ("~a.b", 1), ("a.b", 20), ("~axb", 300):
+            self.export_gauge("homes", value, path=path)
+        page = self.open("#/metrics?metric=homes")
+        page.choose(".metric-controls label:nth-of-type(3) select", "path")
+        page.choose(".metric-controls label:nth-of-type(4) select", "~a.b")
+        page.wait_for("only that series", lambda: page.texts(".chart-series strong") == ["1"])
+
+    def test_a_service_has_one_colour_in_all_charts(self) -> None:
+        def colours(where: str) -> dict[str, str]:
+            page = self.open(f"#/metrics?metric=process_threads&by=job&where={urllib.parse.quote(where)}")
+            page.wait_for_text("moody", ".chart-legend")
+            return page.evaluate("""Object.fromEntries([...document.querySelectorAll(".chart-series")]
+                .map(line => [line.firstChild.textContent, line.style.getPropertyValue("--tone")]))""")
+
+        wait_until("scrapes", lambda: len(self.api("chart", metric="process_threads", by="job",
+                                                   where="job=~hello|listener|moody")["series"]) == 3)
+        three = colours("job=~hello|listener|moody")
+        self.assertEqual(len(set(three.values())), 3)
+        self.assertEqual(colours("job=moody"), {"moody": three["moody"]})
+        self.assertEqual(colours("job=~listener|moody")["moody"], three["moody"])
+
+    def test_the_first_page_leads_to_a_service_that_used_much_memory_two_hours_ago(self) -> None:
+        self.export_gauge("process_resident_memory_bytes", 1 << 40, service="glutton", age=7200)
+        page = self.open()
+        page.click('.chart-series a[href^="#/services/glutton"]')
+        page.wait_for("its memory at that time", lambda: "glutton-1" in "".join(page.texts(".chart-series a")))
+        self.assertEqual(page.evaluate("location.hash"), "#/services/glutton?since=3h")
 
     def test_a_week_shows_the_instances_that_started_a_moment_ago(self) -> None:
         week = {"metric": "process_resident_memory_bytes", "where": "job=hello", "since": "7d"}
@@ -186,12 +224,7 @@ class OnCall(InChromium):
         def states(name: str) -> list[str]:
             return [one["state"] for one in self.api("alerts", since="10m")["alerts"] if one["name"] == name]
 
-        def set_noise(value: int) -> None:
-            metric = {"name": "noise", "gauge": {"dataPoints": [{"asInt": value, "timeUnixNano": time.time_ns()}]}}
-            export = {"resourceMetrics": [{"scopeMetrics": [{"metrics": [metric]}]}]}
-            self.assertEqual(self.dev.request("POST", "/v1/metrics", export, to="otlp_http").status, 200)
-
-        set_noise(1)
+        self.export_gauge("noise", 1)
         wait_until("it fires", lambda: states("Noisy")[:1] == ["firing"])
         self.assertEqual(states("Patient"), ["pending"])
         page = self.open("#/alerts")
@@ -208,8 +241,11 @@ class OnCall(InChromium):
         page.click("table.data button")
         page.click('dialog button[type="submit"]')
         page.wait_for_text("expired", "main")
-        set_noise(0)
+        self.export_gauge("noise", 0)
         wait_until("it has ended", lambda: set(states("Noisy")) == {"resolved"})
+        # Over a week, the last step of the history lies up to five minutes in the future.
+        [ended] = [one for one in self.api("alerts", since="7d")["alerts"] if one["name"] == "Noisy"]
+        self.assertLessEqual(datetime.datetime.fromisoformat(ended["until"]).timestamp(), time.time())
         page.click('.tabs a[href="#/alerts"]')
         page.click('table[aria-label="Ended"] a')
         page.wait_for_text("resolved", ".page-head")
@@ -217,6 +253,16 @@ class OnCall(InChromium):
         refusal = self.api("silences", {"matchers": [{"name": "a", "value": "(", "isRegex": True}], "duration": "1h",
                                         "comment": "c"}, status=400)
         self.assertIn("matchers", refusal["error"]["message"])
+
+    def test_the_page_of_a_service_lists_its_own_alerts(self) -> None:
+        posted = [{"labels": {"alertname": name, "service": service}}
+                  for name, service in [("Sulking", "moody"), ("Deaf", "listener")]]
+        self.assertEqual(self.dev.request("POST", "/api/v2/alerts", posted, to="trace_query").status, 200)
+        page = self.open("#/services/moody")
+        link = '.recent a[href^="#/alerts/"]'
+        page.wait_for("its alert alone", lambda: page.texts(link) == ["Sulking"])
+        page.click(link)
+        page.wait_for_text("alertname=Sulking", "main")
 
     def test_an_inhibited_alert_names_the_alert_that_inhibits_it(self) -> None:
         posted = [{"labels": {"alertname": name}} for name in ("Cause", "Effect")]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { expect, test } from "vitest";
-import { clustered, formatEstimate, formatValue, ticksOf, usedBuckets } from "./chart";
+import { clustered, formatEstimate, formatValue, isServiceLine, labelIs, ticksOf, usedBuckets } from "./chart";
 
 test("values are written with their unit", () => {
   const cases: [number, string, string][] = [
@@ -39,4 +39,16 @@ test("marks that would overlap become one, and those outside the period go", () 
     [0.1, 2],
     [0.5, 1],
   ]);
+});
+
+test("a value that begins with a tilde is matched as it is", () => {
+  expect(labelIs("path", "/a.b")).toBe("path=/a.b");
+  expect(labelIs("path", "~x")).toBe("path=~~x");
+  expect(labelIs("path", "~/a.b(c)|[d]\\")).toBe("path=~~/a\\.b\\(c\\)\\|\\[d\\]\\\\");
+});
+
+test("only a line that is named after a service is a service's line", () => {
+  const line = (name: string, labels: Record<string, string>) => isServiceLine({ name, labels, values: [] });
+  expect([line("order", { job: "order" }), line("order", { service: "order" })]).toEqual([true, true]);
+  expect([line("order-1", { job: "order", instance: "order-1" }), line("", {})]).toEqual([false, false]);
 });

@@ -75,6 +75,16 @@ export function panelOf(params: URLSearchParams): Panel {
   return { metric: text("metric"), view: text("view"), by: list("by"), where: list("where"), unit: text("unit") };
 }
 
+/** An entry of `where`. After `=`, a `~` would begin a regular expression, so such a value is written as one. */
+export function labelIs(label: string, value: string): string {
+  return value.startsWith("~") ? `${label}=~${value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}` : `${label}=${value}`;
+}
+
+/** Whether the line is named after a service, and so has that service's colour. */
+export function isServiceLine({ name, labels }: Chart["series"][number]): boolean {
+  return name !== "" && (name === labels["job"] || name === labels["service"]);
+}
+
 export function titleOf({ title, metric, by, query }: Panel): string {
   return title || (metric === undefined ? (query ?? "") : `${metric}${by?.length ? ` by ${by.join(", ")}` : ""}`);
 }

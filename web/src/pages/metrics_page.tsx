@@ -4,7 +4,7 @@
 import { useState } from "preact/hooks";
 import { useApi } from "../hooks";
 import { withParams, type Address } from "../model/address";
-import { panelOf, panelParams, seriesSelector, type Metric, type Panel } from "../model/chart";
+import { labelIs, panelOf, panelParams, seriesSelector, type Metric, type Panel } from "../model/chart";
 import { plural } from "../model/format";
 import { withRepeatedParams } from "../model/search_terms";
 import { rangeParams, type TimeRange } from "../model/time_range";
@@ -81,7 +81,7 @@ function MetricList({ metrics, chosen, service, range, hashOfPanel }: Linking & 
   const words = filter.toLowerCase().split(/\s+/);
   const found = metrics.filter(({ name, help }) => words.every((word) => `${name} ${help}`.toLowerCase().includes(word)));
   // What the collector derives from spans has no job.
-  const whereOf = (name: string) => (service === "" ? [] : [`${/^(traces_|service:|ALERTS)/.test(name) ? "service" : "job"}=${service}`]);
+  const whereOf = (name: string) => (service === "" ? [] : [labelIs(/^(traces_|service:|ALERTS)/.test(name) ? "service" : "job", service)]);
   return (
     <section class="card metric-list" aria-label="All metrics">
       <input type="search" aria-label="Filter metrics" placeholder="Filter by name or meaning" value={filter} onInput={(event) => setFilter(event.currentTarget.value)} />
@@ -112,7 +112,7 @@ function Controls({ panel, metric, range, hashOfPanel }: Linking & { panel: Pane
   const go = (change: Panel) => (location.hash = hashOfPanel({ ...panel, ...change }));
   const keepOnly = (value: string) => {
     setLabel("");
-    go({ where: [...where.filter((one) => !one.startsWith(`${label}=`)), `${label}=${value}`] });
+    go({ where: [...where.filter((one) => !one.startsWith(`${label}=`)), labelIs(label, value)] });
   };
   const chips = [
     ...by.map((name) => ({ text: `by ${name}`, without: { by: by.filter((other) => other !== name) } })),

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import { useState } from "preact/hooks";
+import { useContext, useState } from "preact/hooks";
 import { useApi, useRangeApi, useTitle } from "../hooks";
 import { internalLink } from "../model/address";
+import type { Chart } from "../model/chart";
 import { formatNumber } from "../model/format";
 import type { Overview, Problem, ServiceMap } from "../model/overview";
-import { describeRange, periodOf, type TimeRange } from "../model/time_range";
+import { describeRange, periodOf, presetSince, type TimeRange } from "../model/time_range";
 import { Card, Live } from "../parts/live";
+import { useChart } from "../parts/metric_chart";
 import { ResourceCharts } from "../parts/performance";
-import { RangePicker, useRange } from "../parts/range_picker";
+import { ChosenRange, RangePicker, useRange } from "../parts/range_picker";
 import { ServiceMapView } from "../parts/service_map";
 import { Age, Status } from "../parts/small";
 import { RecentChanges, WithChanges } from "../parts/timeline";
@@ -17,7 +19,8 @@ import { kAlertsRange } from "./alerts_page";
 import { RecentAlerts } from "./recent_alerts";
 
 const kFirstProblems = 8;
-// Until a range is chosen, the map shows the present, and the lists reach back to last night.
+// Until a range is chosen, the map and the traffic show the present. The lists and the use of processor and memory reach
+// back to last night, because they are the first step to the cause of an incident that is over.
 const kChartsRange = "15m";
 const kMapRange = "5m";
 const kMapLongestMs = 3_600_000;
@@ -40,6 +43,7 @@ function mapRangeOf(range: TimeRange): TimeRange {
 
 function Content({ overview }: { overview: Overview }) {
   const range = useRange(kChartsRange);
+  const isChosen = useContext(ChosenRange) !== null;
   const mapRange = mapRangeOf(useRange(kMapRange));
   const map = useRangeApi<ServiceMap>("/api/map", {}, mapRange);
   const mapTime = describeRange(mapRange).replace("Last", "last");
@@ -70,7 +74,7 @@ function Content({ overview }: { overview: Overview }) {
             </Live>
           </Card>
           <TrafficCharts range={range} />
-          <ResourceCharts range={range} />
+          {isChosen ? <ResourceCharts range={range} /> : <ResourcesOfTheDay />}
         </div>
         <div class="stack">
           <RecentAlerts />
@@ -79,6 +83,20 @@ function Content({ overview }: { overview: Overview }) {
       </div>
     </WithChanges>
   );
+}
+
+/** The time of the step before the first one with a value. */
+function startOf({ start, step_seconds, series }: Chart): number {
+  const first = series[0]?.values.findIndex((value) => value !== null);
+  return first === undefined ? Date.now() : 1000 * (start + (first - 1) * step_seconds);
+}
+
+/** Over a day, or as far back as there are metrics, so that a young system fills its charts. */
+function ResourcesOfTheDay() {
+  const { data, error } = useChart({ query: "count(count_over_time(process_resident_memory_bytes[$__rate_interval]))" }, { since: kAlertsRange });
+  if (data === null && error === null) return null;
+  const since = data === null ? kChartsRange : presetSince(startOf(data), kChartsRange, kAlertsRange);
+  return <ResourceCharts range={{ since }} hasOwnRange={since !== kChartsRange} />;
 }
 
 function Problems({ problems }: { problems: Problem[] }) {

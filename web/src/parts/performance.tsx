@@ -3,10 +3,10 @@
 // Where a service spends its time and memory, from /api/performance.
 import { useRangeApi } from "../hooks";
 import { hashOf } from "../model/address";
-import { formatBytes, formatEstimate, formatValue, type Panel } from "../model/chart";
+import { formatBytes, formatEstimate, formatValue, labelIs, type Panel } from "../model/chart";
 import { formatDuration, formatNumber } from "../model/format";
 import { traceHash } from "../model/route";
-import { withRange, type TimeRange } from "../model/time_range";
+import { describeRange, withRange, type TimeRange } from "../model/time_range";
 import "../style/incidents.css";
 import { DataTable, type Column } from "./data_table";
 import { Card, Live } from "./live";
@@ -54,6 +54,13 @@ interface Subject {
   range: TimeRange;
 }
 
+interface ResourceChartsProps {
+  service?: string;
+  range: TimeRange;
+  /** Whether `range` differs from that of the page. The charts then name it, and their links keep it. */
+  hasOwnRange?: boolean;
+}
+
 const kBusiestServices = 8;
 
 export function cpuText(cores: number): string {
@@ -69,8 +76,9 @@ function secondsText(seconds: number): string {
 }
 
 /** Processor and memory: of each instance of a service, or without one of the services that use the most. */
-export function ResourceCharts({ service, range }: { service?: string; range: TimeRange }) {
-  const shared = service === undefined ? { by: ["job"], where: ["job!=collector"] } : { by: ["instance"], where: [`job=${service}`] };
+export function ResourceCharts({ service, range, hasOwnRange = false }: ResourceChartsProps) {
+  const pageOf = (name: string) => withRange(hashOf(["services", name]), hasOwnRange ? range : null);
+  const shared = service === undefined ? { by: ["job"], where: ["job!=collector"] } : { by: ["instance"], where: [labelIs("job", service)] };
   const chart = (kind: string, panel: Panel) => {
     const profile = (
       <span class="links">
@@ -82,9 +90,9 @@ export function ResourceCharts({ service, range }: { service?: string; range: Ti
     );
     const look =
       service === undefined
-        ? { limit: kBusiestServices, linkOf: (labels: Record<string, string>) => hashOf(["services", labels["job"] ?? ""]) }
+        ? { limit: kBusiestServices, linkOf: (labels: Record<string, string>) => pageOf(labels["job"] ?? "") }
         : { actions: profile, linkOf: ({ instance }: Record<string, string>) => withRange(hashOf(["profiles"], { service, kind, instance }), range) };
-    return <MetricChart panel={{ ...panel, ...shared }} range={range} {...look} />;
+    return <MetricChart panel={{ ...panel, ...shared }} range={range} note={hasOwnRange ? describeRange(range) : undefined} {...look} />;
   };
   return (
     <div class="charts">
@@ -114,7 +122,7 @@ export function ResourceTable({ service, range }: Subject) {
   const loaded = useRangeApi<{ time: string; instances: Resources[] }>("/api/performance/resources", { service }, range);
   const hasPool = loaded.data?.instances.some((one) => one.sql_connections !== undefined) ?? false;
   const pool = (title: string, metric: string) => (
-    <MetricChart panel={{ title, metric, by: ["instance"], where: [`job=${service}`] }} range={range} />
+    <MetricChart panel={{ title, metric, by: ["instance"], where: [labelIs("job", service)] }} range={range} />
   );
   return (
     <>
