@@ -4,14 +4,13 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/collector/storage/bloom_filter.h"
 #include "skerry/base/encoding.h"
 
 namespace skerry::platform::collector {
 namespace {
 
-// One byte per entry and five probes give 2 % false positives. The constants and hashes are part of the file format.
-constexpr unsigned kFilterProbes = 5;
-constexpr std::size_t kMinFilterBytes = 64;
+// The constants and hashes are part of the file format.
 constexpr std::uint32_t kTrigramCount = 1U << 18;
 enum class EntryKind : std::uint8_t { kTrigram, kField, kInstance, kTrace };
 
@@ -53,11 +52,6 @@ bool is_decimal_fraction(std::string_view value) {
   return value.find_first_not_of("0123456789.-") == std::string_view::npos && std::ranges::count(value, '.') == 1;
 }
 
-std::size_t filter_bit(std::uint64_t hash, unsigned probe, std::size_t filter_bytes) {
-  const auto mixed = static_cast<std::uint32_t>(hash + probe * (hash >> 32));
-  return std::uint64_t{mixed} * (filter_bytes * 8) >> 32;
-}
-
 }  // namespace
 
 void LogFilterBuilder::add_text(std::string_view text) {
@@ -81,16 +75,7 @@ void LogFilterBuilder::add_trace(std::string_view trace_id) {
   hashes_.push_back(entry_hash(EntryKind::kTrace, crc32c(trace_id)));
 }
 
-std::string LogFilterBuilder::finish() && {
-  std::string filter(std::max(hashes_.size(), kMinFilterBytes), '\0');
-  for (const std::uint64_t hash : hashes_) {
-    for (unsigned probe = 0; probe < kFilterProbes; ++probe) {
-      const std::size_t bit = filter_bit(hash, probe, filter.size());
-      filter[bit / 8] = static_cast<char>(filter[bit / 8] | 1 << bit % 8);
-    }
-  }
-  return filter;
-}
+std::string LogFilterBuilder::finish() && { return make_bloom_filter(hashes_, 1); }
 
 LogFilterProbe::LogFilterProbe(const LogQuery& query) {
   const auto require = [this](std::uint32_t trigram) { hashes_.push_back(entry_hash(EntryKind::kTrigram, trigram)); };
@@ -104,14 +89,7 @@ LogFilterProbe::LogFilterProbe(const LogQuery& query) {
 }
 
 bool LogFilterProbe::admitted_by(std::string_view filter) const {
-  if (filter.empty()) return true;
-  for (const std::uint64_t hash : hashes_) {
-    for (unsigned probe = 0; probe < kFilterProbes; ++probe) {
-      const std::size_t bit = filter_bit(hash, probe, filter.size());
-      if ((filter[bit / 8] >> bit % 8 & 1) == 0) return false;
-    }
-  }
-  return true;
+  return std::ranges::all_of(hashes_, [filter](std::uint64_t hash) { return bloom_filter_admits(filter, hash); });
 }
 
 }  // namespace skerry::platform::collector

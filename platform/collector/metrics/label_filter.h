@@ -4,9 +4,8 @@
 // reading the block's index.
 #pragma once
 
-#include <cstdint>
 #include <span>
-#include <vector>
+#include <string>
 
 #include "platform/collector/metrics/label_index.h"
 
@@ -20,7 +19,7 @@ class LabelFilter {
   bool may_match(std::span<const Matcher> matchers) const;
 
  private:
-  std::vector<std::uint64_t> words_;
+  std::string bits_;
 };
 
 }  // namespace skerry::platform::collector::tsdb
