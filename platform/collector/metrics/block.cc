@@ -128,14 +128,17 @@ Result<std::string> Block::read_section(const Section& section) const {
   return plain;
 }
 
-Result<std::shared_ptr<const BlockIndex>> Block::read_index() const {
+Result<std::shared_ptr<const BlockIndex>> Block::read_index(const LabelDecoder& decode) const {
   const Result<std::string> plain = read_section(index_);
   if (!plain) return fail(plain.error());
   auto index = std::make_shared<BlockIndex>();
   ByteReader reader(*plain);
-  if (!index->labels.decode(reader.text())) return fail(damaged());
+  index->labels = decode(reader.text());
+  if (index->labels == nullptr) return fail(damaged());
+  index->offsets.reserve(index->labels->size() + 1);
+  index->checksums.reserve(index->labels->size());
   index->offsets.push_back(0);
-  for (std::size_t series = 0; series < index->labels.size(); ++series) {
+  for (std::size_t series = 0; series < index->labels->size(); ++series) {
     const std::uint64_t size = reader.varint();
     if (size > index_.offset - index->offsets.back()) return fail(damaged());
     index->offsets.push_back(index->offsets.back() + size);
@@ -143,7 +146,7 @@ Result<std::shared_ptr<const BlockIndex>> Block::read_index() const {
   }
   if (reader.failed()) return fail(damaged());
   const std::scoped_lock lock(filter_mutex_);
-  if (!filter_) filter_.emplace(index->labels);
+  if (!filter_) filter_.emplace(*index->labels);
   return std::shared_ptr<const BlockIndex>(std::move(index));
 }
 

@@ -25,12 +25,14 @@ namespace skerry::platform::collector::tsdb {
 inline constexpr std::string_view kUnfinishedSuffix = ".tmp";
 
 struct BlockIndex {
-  LabelIndex labels;
+  /// Blocks with the same series may share it.
+  std::shared_ptr<const LabelIndex> labels;
   /// The chunks of series n are the bytes from offsets[n] to offsets[n + 1].
   std::vector<std::uint64_t> offsets;
   std::vector<std::uint32_t> checksums;
 
-  std::size_t memory_bytes() const { return labels.memory_bytes() + 16 * offsets.size(); }
+  /// Without the labels.
+  std::size_t memory_bytes() const { return 12 * offsets.size(); }
 };
 
 /// What a block is made of.
@@ -50,6 +52,8 @@ BlockContents contents_of(const Head& head);
 class Block {
  public:
   using ChunkVisitor = std::function<Result<>(SeriesId, std::string_view chunks)>;
+  /// Turns what LabelIndex::encode() wrote into an index, or into null if it is malformed.
+  using LabelDecoder = std::function<std::shared_ptr<const LabelIndex>(std::string_view encoded)>;
 
   /// The file is durable on success, and absent on failure.
   static Result<std::shared_ptr<Block>> write(disk::Disk& disk, const std::string& path, const std::string& service,
@@ -57,7 +61,7 @@ class Block {
   static Result<std::shared_ptr<Block>> open(disk::Disk& disk, const std::string& path);
   Block(disk::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
 
-  Result<std::shared_ptr<const BlockIndex>> read_index() const;
+  Result<std::shared_ptr<const BlockIndex>> read_index(const LabelDecoder& decode) const;
   /// False only if no series matches. Always true until the index has been read once.
   bool may_match(std::span<const Matcher> matchers) const;
   Result<std::string> read_exemplars() const { return read_section(exemplars_); }

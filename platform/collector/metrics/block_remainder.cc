@@ -71,14 +71,14 @@ Result<> BlockRemainder::read(const Block& block, const BlockIndex& index, std::
   const Result<std::string> log = block.read_exemplars();
   if (!log) return fail(log.error());
   std::multimap<Labels, Exemplar> exemplars;
-  select_exemplars(*log, index.labels, {}, kWholeTime,
+  select_exemplars(*log, *index.labels, {}, kWholeTime,
                    [&](Labels series, Exemplar one) { exemplars.emplace(std::move(series), std::move(one)); });
-  return block.read_chunks(index, index.labels.select({}), [&](SeriesId series, std::string_view chunks) -> Result<> {
+  return block.read_chunks(index, index.labels->select({}), [&](SeriesId series, std::string_view chunks) -> Result<> {
     const TimeRange erased = std::ranges::binary_search(deleted, series) ? range : kEmptyRange;
     std::string kept;
     if (!keep_chunks(chunks, erased, kept)) return fail(Error::data_loss("{} is damaged", block.path()));
     if (kept.empty()) return {};
-    const Labels labels = index.labels.labels(series);
+    const Labels labels = index.labels->labels(series);
     const SeriesId id = index_.add(labels);
     chunks_.push_back(std::move(kept));
     for (auto [at, end] = exemplars.equal_range(labels); at != end; ++at) {

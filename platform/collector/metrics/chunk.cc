@@ -28,8 +28,8 @@ std::optional<std::int64_t> exact_mantissa(double value, unsigned places) {
   return mantissa;
 }
 
-/// Reads a value whose code starts with 11.
-void decode_irregular_value(BitReader& reader, ChunkState& state) {
+/// Reads a value whose code starts with 11. Inlined, so that the reader and the state stay in registers.
+[[gnu::always_inline]] inline void decode_irregular_value(BitReader& reader, ChunkState& state) {
   if (reader.take(3) == 0b110) {
     state.places = static_cast<std::uint8_t>(reader.take(4));
     if (state.places >= kPowersOfTen.size()) state.places = reader.refuse();
@@ -50,23 +50,23 @@ bool decode_chunk(std::string_view bytes, Timestamp first, std::span<Sample> out
   std::uint8_t time_order = 0;
   for (Sample& sample : out) {
     std::uint64_t next = reader.peek();
-    reader.skip(1);
-    if (next >> 63 == 0) {
-      next <<= 1;
-    } else {
-      interval = wrapping_add(interval, reader.number(time_order));
+    // The bits of the time that come before the value in `next`.
+    unsigned prefix = 1;
+    if (next >> 63 != 0) {
+      interval = wrapping_add(interval, reader.number_after(1, next, time_order));
       next = reader.peek();
+      prefix = 0;
     }
     time = wrapping_add(time, interval);
-    if (next >> 63 == 0) {
-      reader.skip(1);
+    if (const std::uint64_t code = next << prefix >> 62; code < 0b10) {
+      reader.skip(prefix + 1);
       state.step = 0;
-    } else if (next >> 62 == 0b10) {
-      reader.skip(2);
-      state.step = wrapping_add(state.step, reader.number(state.value_order));
+    } else if (code == 0b10) {
+      state.step = wrapping_add(state.step, reader.number_after(prefix + 2, next, state.value_order));
       state.mantissa = wrapping_add(state.mantissa, state.step);
       state.bits = decimal_bits(state.mantissa, state.places);
     } else {
+      reader.skip(prefix);
       decode_irregular_value(reader, state);
     }
     sample = {time, std::bit_cast<double>(state.bits)};

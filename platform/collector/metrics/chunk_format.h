@@ -79,6 +79,19 @@ class BitReader {
     order = next_order(order, code);
     return unzigzag(code);
   }
+  /// Skips `prefix` bits and reads a number. `ahead` is the result of peek(), which usually holds all of it.
+  [[gnu::always_inline]] std::int64_t number_after(unsigned prefix, std::uint64_t ahead, std::uint8_t& order) {
+    ahead <<= prefix;
+    const unsigned width = 2 * static_cast<unsigned>(std::countl_zero(ahead)) + order + 1;
+    if (prefix + width > kPeekBits) [[unlikely]] {
+      skip(prefix);
+      return number(order);
+    }
+    skip(prefix + width);
+    const std::uint64_t code = (ahead >> (64 - width)) - (std::uint64_t{1} << order);
+    order = next_order(order, code);
+    return unzigzag(code);
+  }
   /// Reads what ChunkWriter::put_difference() wrote.
   [[gnu::always_inline]] std::uint64_t difference() {
     const auto leading = static_cast<unsigned>(take(5));

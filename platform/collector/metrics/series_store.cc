@@ -49,6 +49,24 @@ StorageLimits storage_limits_of(const MetricsSettings& settings, const SeriesSto
   return limits;
 }
 
+/// Matches the labels only once for successive blocks that share them.
+class MatchingSeries {
+ public:
+  explicit MatchingSeries(std::span<const Matcher> matchers) : matchers_(matchers) {}
+
+  /// What the caller removes stays removed for the next block with the same labels.
+  std::vector<tsdb::SeriesId>& in(const tsdb::BlockIndex& index) {
+    if (labels_ != index.labels) series_ = index.labels->select(matchers_);
+    labels_ = index.labels;
+    return series_;
+  }
+
+ private:
+  const std::span<const Matcher> matchers_;
+  std::shared_ptr<const tsdb::LabelIndex> labels_;
+  std::vector<tsdb::SeriesId> series_;
+};
+
 }  // namespace
 
 SeriesStore::SeriesStore(std::unique_ptr<tsdb::StoreContext> context, SeriesStoreOptions options, FreeSpace free_space)
@@ -253,9 +271,10 @@ Result<> SeriesStore::select_within(MemoryBudget& budget, std::span<const Matche
     }
     return {};
   };
+  MatchingSeries matching(matchers);
   const auto from_block = [&](const tsdb::Block& block, const tsdb::BlockIndex& index) {
-    return block.read_chunks(index, index.labels.select(matchers), [&](tsdb::SeriesId series, std::string_view chunks) {
-      return selection.add(index.labels, series, chunks);
+    return block.read_chunks(index, matching.in(index), [&](tsdb::SeriesId series, std::string_view chunks) {
+      return selection.add(*index.labels, series, chunks);
     });
   };
   if (Result<> scanned = scan(matchers, range, from_head, from_block); !scanned) return scanned;
@@ -265,18 +284,24 @@ Result<> SeriesStore::select_within(MemoryBudget& budget, std::span<const Matche
 void SeriesStore::select_labels(std::span<const Matcher> matchers, TimeRange range,
                                 const std::function<void(const Labels&)>& visit) const {
   std::unordered_set<std::uint64_t> seen;
-  const auto from_index = [&](const tsdb::LabelIndex& index, const auto& has_samples) -> Result<> {
-    for (const tsdb::SeriesId series : index.select(matchers)) {
-      if (seen.size() >= kMaxRememberedSeries) seen.clear();
-      if (has_samples(series) && seen.insert(index.hash(series)).second) visit(index.labels(series));
+  const auto visit_once = [&](const tsdb::LabelIndex& index, tsdb::SeriesId series) {
+    if (seen.size() >= kMaxRememberedSeries) seen.clear();
+    if (seen.insert(index.hash(series)).second) visit(index.labels(series));
+  };
+  const auto from_head = [&](const tsdb::Head& head) -> Result<> {
+    for (const tsdb::SeriesId series : head.index().select(matchers)) {
+      if (tsdb::overlap(head.range(series), range)) visit_once(head.index(), series);
     }
     return {};
   };
-  const auto from_head = [&](const tsdb::Head& head) {
-    return from_index(head.index(), [&](tsdb::SeriesId id) { return tsdb::overlap(head.range(id), range); });
-  };
-  const auto from_block = [&](const tsdb::Block&, const tsdb::BlockIndex& index) {
-    return from_index(index.labels, [&](tsdb::SeriesId id) { return index.offsets[id] < index.offsets[id + 1]; });
+  MatchingSeries unvisited(matchers);
+  const auto from_block = [&](const tsdb::Block&, const tsdb::BlockIndex& index) -> Result<> {
+    std::erase_if(unvisited.in(index), [&](tsdb::SeriesId series) {
+      const bool has_samples = index.offsets[series] < index.offsets[series + 1];
+      if (has_samples) visit_once(*index.labels, series);
+      return has_samples;
+    });
+    return {};
   };
   if (const Result<> scanned = scan(matchers, range, from_head, from_block); !scanned) note(scanned.error());
 }
@@ -295,7 +320,7 @@ std::vector<SeriesExemplars> SeriesStore::exemplars(std::span<const Matcher> mat
     if (!block.has_exemplars() || total >= kMaxSelectedExemplars) return {};
     const Result<std::string> log = block.read_exemplars();
     if (!log) return fail(log.error());
-    tsdb::select_exemplars(*log, index.labels, matchers, range, add);
+    tsdb::select_exemplars(*log, *index.labels, matchers, range, add);
     return {};
   };
   // An exemplar is somewhat older than the sample that brought it, so it may be in a later block.
@@ -324,12 +349,12 @@ Result<std::uint64_t> SeriesStore::delete_from_block(tsdb::ServiceSeries& servic
                                                      std::span<const std::vector<Matcher>> selectors, TimeRange range) {
   const Result<std::shared_ptr<const tsdb::BlockIndex>> index = cache_->get(*block);
   if (!index) return fail(index.error());
-  const std::vector<tsdb::SeriesId> deleted = tsdb::select_any((*index)->labels, selectors);
+  const std::vector<tsdb::SeriesId> deleted = tsdb::select_any(*(*index)->labels, selectors);
   if (deleted.empty()) return 0;
   tsdb::BlockRemainder remainder;
   if (Result<> read = remainder.read(*block, **index, deleted, range); !read) return fail(std::move(read));
   const tsdb::BlockContents contents = remainder.contents();
-  if (contents.samples == block->samples() && contents.index.size() == (*index)->labels.size()) return 0;
+  if (contents.samples == block->samples() && contents.index.size() == (*index)->labels->size()) return 0;
   Result<std::shared_ptr<tsdb::Block>> next = nullptr;
   if (contents.samples > 0) {
     next = tsdb::Block::write(context_->disk, context_->next_path(tsdb::kBlockSuffix), service.name(), contents);

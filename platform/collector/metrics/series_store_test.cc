@@ -298,6 +298,27 @@ TEST_F(SeriesStoreTest, old_data_leaves_memory_and_then_the_disk) {
   EXPECT_EQ(disk_->used_bytes(), 0U);
 }
 
+TEST_F(SeriesStoreTest, blocks_with_the_same_series_share_their_labels_in_memory) {
+  const auto cached_after_a_block = [&](int first_id, double value) {
+    EXPECT_EQ(scrape("order", 100, value, first_id), 100U);
+    pass(2h);
+    store_->maintain();
+    EXPECT_FALSE(select().empty());
+    return store_->statistics().cached_index_bytes;
+  };
+  const std::uint64_t one = cached_after_a_block(0, 1);
+  const std::uint64_t same = cached_after_a_block(0, 2);
+  const std::uint64_t other = cached_after_a_block(100, 3);
+  EXPECT_LT(same - one, one / 10);
+  EXPECT_GT(other - same, one * 9 / 10);
+  ASSERT_EQ(samples_of("order", 7).size(), 2U);
+  EXPECT_EQ(samples_of("order", 7)[1].value, 2);
+  EXPECT_EQ(samples_of("order", 107).at(0).value, 3);
+  pass(5min);
+  store_->maintain();
+  EXPECT_EQ(store_->statistics().cached_index_bytes, 0U);
+}
+
 TEST_F(SeriesStoreTest, a_retention_of_minutes_takes_effect) {
   settings_.retention = 10min;
   reopen();
