@@ -16,6 +16,7 @@ skerry_library(collector_promql
     parser.cc
     query_context.cc
     range_functions.cc
+    repeated_aggregations.cc
     selection.cc
     statistics.cc
     window.cc

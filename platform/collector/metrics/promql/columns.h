@@ -36,6 +36,7 @@ struct Grid {
   std::size_t count = 1;
 
   Timestamp time(std::size_t index) const { return start + static_cast<std::int64_t>(index) * step; }
+  bool operator==(const Grid&) const = default;
 };
 
 /// Receives a column, and may overwrite its values. The columns of one expression have distinct labels. A sink may run

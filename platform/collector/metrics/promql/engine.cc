@@ -8,6 +8,7 @@
 #include "platform/collector/metrics/promql/functions.h"
 #include "platform/collector/metrics/promql/lexer.h"
 #include "platform/collector/metrics/promql/parser.h"
+#include "platform/collector/metrics/promql/repeated_aggregations.h"
 #include "platform/collector/metrics/promql/selection.h"
 #include "platform/collector/storage/allocation.h"
 
@@ -54,6 +55,7 @@ void resolve_histograms(QueryContext& context, Series& series) {
 
 Result<QueryResult> run_query(QueryContext& context, const Node& root, const Grid& grid, ValueType type) {
   QueryResult result{.type = type};
+  RepeatedAggregations repeated(context, root);
   std::vector<Reservation> reservations;
   reservations.push_back(context.reserve(0, count_regexes(root) * kRegexBytes));
   const auto keep = [&](Labels labels, std::span<const Sample> samples) {

@@ -166,5 +166,32 @@ TEST_F(Engine, labels_and_values_count_against_the_memory_limit) {
   EXPECT_EQ(until(100, "x"), "RESOURCE_EXHAUSTED");
 }
 
+TEST_F(Engine, a_repeated_aggregation_gives_each_use_its_own_values) {
+  load("x{k='a'}", {1, 2, 3});
+  load("x{k='b'}", {10, 20, 30});
+  EXPECT_EQ(until(2, "-sum(x) + sum(x) * 3 + sum(x)"), "{} 33 66 99");
+  EXPECT_EQ(at(2, "sum(x) by (k) - on () group_left sum(x)"), R"({k="a"} -30; {k="b"} -3)");
+  EXPECT_EQ(until(2, "sum(x) + sum_over_time(sum(x)[2m:1m]) + sum(x)"), "{} 33 77 121");
+  EXPECT_EQ(at(2, "max(sum(x)) + sum(x) + max(sum(x))"), "{} 99");
+  EXPECT_EQ(at(2, "topk(2, x) and topk(2, x)"), R"(x{k="b"} 30; x{k="a"} 3)");
+}
+
+TEST_F(Engine, a_repeated_aggregation_reads_its_series_once) {
+  struct Counting final : SeriesStorage {
+    Result<> select(std::span<const Matcher>, TimeRange, const Visitor& visit) const override {
+      ++selections;
+      return visit({{"le", "+Inf"}}, std::vector<Sample>{{0, 1}});
+    }
+    void select_labels(std::span<const Matcher>, TimeRange, const std::function<void(const Labels&)>&) const override {}
+    std::vector<SeriesExemplars> exemplars(std::span<const Matcher>, TimeRange) const override { return {}; }
+    std::vector<MetricMetadata> metadata() const override { return {}; }
+    Result<std::size_t> append(const std::string&, std::span<const LabelledSample>) override { return 0; }
+    mutable int selections = 0;
+  } storage;
+  const char* text = "histogram_quantile(0.5, sum by (le) (x)) or histogram_quantile(0.9, sum by (le) (x)) or sum(x)";
+  ASSERT_TRUE(instant_query(storage, *Expression::parse(text), 0));
+  EXPECT_EQ(storage.selections, 2);
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector::promql

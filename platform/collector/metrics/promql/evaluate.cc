@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/collector/metrics/promql/aggregations.h"
 #include "platform/collector/metrics/promql/binary_operators.h"
 #include "platform/collector/metrics/promql/functions.h"
 #include "platform/collector/metrics/promql/histogram_operators.h"
+#include "platform/collector/metrics/promql/repeated_aggregations.h"
 #include "platform/collector/metrics/promql/selection.h"
 
 namespace skerry::platform::collector::promql {
@@ -55,7 +55,7 @@ void evaluate(QueryContext& context, const Node& node, const Grid& grid, const S
     case Node::Kind::kBinary:
       return evaluate_binary(context, node, grid, sink);
     case Node::Kind::kAggregation:
-      return evaluate_aggregation(context, node, grid, sink);
+      return context.repeated().evaluate(node, grid, sink);
     case Node::Kind::kCall:
       return node.function->evaluate(context, node, grid, sink);
     case Node::Kind::kString:

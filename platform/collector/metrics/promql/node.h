@@ -104,6 +104,8 @@ struct Node {
   std::vector<std::string> included = {};
   Grouping grouping = {};
   Aggregator aggregator = Aggregator::kSum;
+  /// Aggregations with the same text have the same number. It is 0 for other nodes.
+  std::size_t spelling = 0;
 
   const Function* function = nullptr;
 };

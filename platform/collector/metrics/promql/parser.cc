@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -118,6 +119,7 @@ class Parser {
   std::size_t next_ = 0;
   std::size_t nesting_ = 0;
   std::size_t regexes_ = 0;
+  std::map<std::string_view, std::size_t> spellings_;
   std::optional<Error> error_;
 };
 
@@ -288,6 +290,9 @@ Node Parser::named(const Token& name) {
     const bool grouped = grouping(node);
     arguments(node, syntax->name, syntax->parameters);
     if (!grouped) grouping(node);
+    const Token& last = tokens_[next_ - 1];
+    const std::string_view text = expression_.substr(name.position, last.position + last.text.size() - name.position);
+    node.spelling = spellings_.try_emplace(text, spellings_.size() + 1).first->second;
   } else if (at("(")) {
     node.function = find_function(name.text);
     if (node.function == nullptr) {

@@ -19,6 +19,7 @@
 namespace skerry::platform::collector::promql {
 
 class QueryContext;
+class RepeatedAggregations;
 
 /// A value in a query is a float, kAbsent for a step at which a series has no sample, or the handle of a histogram in
 /// the query's context. The last two are signalling NaNs, which arithmetic never produces, so floats need no tag.
@@ -60,6 +61,8 @@ class QueryContext {
   const QueryOptions& options() const { return options_; }
   /// The first and the last time of the whole query.
   TimeRange range() const { return range_; }
+  /// Precondition: one exists for this context.
+  RepeatedAggregations& repeated() const { return *repeated_; }
 
   bool ok() const { return !error_; }
   void fail_with(Error error);
@@ -102,6 +105,7 @@ class QueryContext {
  private:
   friend struct ReleaseShare;
   friend class HistogramScope;
+  friend class RepeatedAggregations;
   struct HeldHistogram {
     HistogramPtr histogram = nullptr;
     Reservation reservation = nullptr;
@@ -117,6 +121,7 @@ class QueryContext {
   const TimeRange range_;
   const std::chrono::steady_clock::time_point started_;
   MemoryBudget budget_;
+  RepeatedAggregations* repeated_ = nullptr;
   std::size_t held_ = 0;
   std::size_t work_ = kWorkBetweenChecks;
   std::optional<Error> error_;
