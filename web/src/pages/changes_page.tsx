@@ -88,7 +88,7 @@ const kColumns: Column<TimelineEntry>[] = [
   { title: "What", cell: (entry) => <ChangeLink entry={entry} /> },
   { title: "Time", cell: ({ time }) => <Time at={time} /> },
   { title: "Kind", minor: true, cell: ({ kind }) => <span class="whole">{kKindNames[kind]}</span> },
-  { title: "Services", minor: true, cell: ({ services }) => services.join(", ") || null },
+  { title: "Services", minor: true, cell: ({ services }) => (services.length === 0 ? null : services.flatMap((name, index) => [index > 0 && ", ", <span key={name} class="whole">{name}</span>])) },
   { title: "Who", minor: true, cell: ({ actor }) => actor && <span class="whole">{actor}</span> },
   { title: "Result", minor: true, cell: (entry) => <Remarks entry={entry} /> },
 ];

@@ -18,9 +18,10 @@ export function ProfileView({ report }: { report: ProfileReport }) {
   const change = ({ self, base_self }: TopFunction) => (
     <span class={self > (base_self ?? 0) ? "profile-more" : ""}>{formatChange(self, base_self ?? 0, unit)}</span>
   );
-  const place = (one: TopFunction) => (
-    <span title={placeOf(one, true)}>{one.called_from ? `from ${shortName(one.called_from.name)} at ${placeOf(one.called_from)}` : placeOf(one)}</span>
-  );
+  const place = (one: TopFunction) => {
+    const text = one.called_from ? `from ${shortName(one.called_from.name)} at ${placeOf(one.called_from)}` : placeOf(one);
+    return text === "" ? null : <span title={placeOf(one, true)}>{text}</span>;
+  };
   const columns: Column<TopFunction>[] = [
     {
       title: "Function",
