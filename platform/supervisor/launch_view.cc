@@ -35,14 +35,21 @@ bool is_bare_reference(std::string_view text) {
   return text.starts_with("${") && text.find('}') == text.size() - 1 && !text.contains(":-");
 }
 
-/// Ends the text where a secret may begin. Quotes make it impossible to say where one ends.
+constexpr std::string_view kSpaces = " \t\r\n";
+
+bool precedes_a_secret(std::string_view word) {
+  const bool is_name = word.starts_with('-') ? !word.contains('=') : word.ends_with(':') || word.ends_with('=');
+  return is_name && (names_a_secret(word) || word == "-u" || word == "-p");
+}
+
+/// Ends an argument or a value where a secret may begin. Only the program knows where that one ends.
 std::string until_secret(std::string_view text, bool& follows_secret_name) {
-  constexpr std::string_view kSpaces = " \t\r\n";
   for (std::size_t start = 0; start < text.size();) {
     const std::size_t end = std::min(text.find_first_of(kSpaces, start), text.size());
     const std::string_view word = text.substr(start, end - start);
     const auto cut = [&](std::size_t kept) { return fmt::format("{}{}", text.substr(0, start + kept), kHiddenValue); };
-    if (!word.empty() && std::exchange(follows_secret_name, false) && !is_bare_reference(word)) return cut(0);
+    if (!word.empty() && std::exchange(follows_secret_name, precedes_a_secret(word)) && !is_bare_reference(word))
+      return cut(0);
     const std::size_t scheme = word.find("://");
     if (scheme != std::string_view::npos && word.find_first_of("@?", scheme) != std::string_view::npos)
       return cut(scheme + 3);
@@ -59,11 +66,64 @@ std::string until_secret(std::string_view text, bool& follows_secret_name) {
       if (is_bare_reference(word.substr(sign + 1))) break;
       if (names_a_secret(word.substr(0, sign))) return cut(sign + 1);
     }
-    const bool is_name = word.starts_with('-') ? !word.contains('=') : word.ends_with(':') || word.ends_with('=');
-    if (!word.empty()) follows_secret_name = is_name && (names_a_secret(word) || word == "-u" || word == "-p");
     start = end + 1;
   }
   return std::string(text);
+}
+
+/// Where the shell ends the word at the start of the text. After a substitution, a subshell or a here-document, and
+/// after a quote that is not closed, all the rest counts as part of it.
+std::size_t shell_word_size(std::string_view text) {
+  char quote = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    const std::string_view rest = text.substr(at);
+    if (quote != 0 && c == quote) {
+      quote = 0;
+    } else if (quote == '\'') {
+      continue;
+    } else if (c == '\\') {
+      ++at;
+    } else if (rest.starts_with("${")) {
+      at = text.find_first_of("{}'\"`(\\", at + 2);
+      if (at == std::string_view::npos || text[at] != '}') break;
+    } else if (c == '`' || rest.starts_with("$(") || rest.starts_with("$'") ||
+               (quote == 0 && (c == '(' || rest.starts_with("<<")))) {
+      break;
+    } else if (quote == 0 && (c == '\'' || c == '"')) {
+      quote = c;
+    } else if (quote == 0 && kSpaces.contains(c)) {
+      return at;
+    }
+  }
+  return text.size();
+}
+
+/// Hides the secrets of a line for the shell, and keeps the words between them.
+std::string shown_shell_line(std::string_view line) {
+  std::string shown;
+  bool follows_secret_name = false;
+  // The value of an option may have several words, as in `--auth Basic c2VjcmV0`.
+  bool is_in_value = false;
+  while (!line.empty()) {
+    const std::string_view word = line.substr(0, std::max<std::size_t>(shell_word_size(line), 1));
+    line.remove_prefix(word.size());
+    if (kSpaces.contains(word.front())) {
+      shown += word.front();
+      continue;
+    }
+    follows_secret_name = follows_secret_name || (is_in_value && !std::string_view("-&|;<>").contains(word.front()));
+    is_in_value = follows_secret_name && !is_bare_reference(word);
+    std::string part = until_secret(word, follows_secret_name);
+    // As in `mysql -u root -pSECRET`. Elsewhere it is more likely an option such as -port.
+    if (word.size() > 2 && word.starts_with("-p") && shown.contains(kHiddenValue))
+      part = fmt::format("-p{}", kHiddenValue);
+    shown += part;
+    // Closes the quote in which the secret began.
+    const bool ends_quoted = word.ends_with('\'') || word.ends_with('"');
+    if (part != word && ends_quoted && std::ranges::count(part, word.back()) % 2 == 1) shown += word.back();
+  }
+  return shown;
 }
 
 std::string shown_value(std::string_view name, std::string_view written) {
@@ -76,6 +136,7 @@ std::string shown_value(std::string_view name, std::string_view written) {
 struct WrittenService {
   std::map<std::string, std::string> env;
   std::vector<std::string> command;
+  bool is_shell_line = false;
 
   void add(const boost::json::object& entry) {
     for (const auto& member : entry) {
@@ -83,6 +144,7 @@ struct WrittenService {
       if (member.key() == "env" && value.is_object()) add_env(value.get_object());
       if (member.key() == "env" && value.is_array()) add_env(value.get_array());
       if (member.key() != "command" && member.key() != "program") continue;
+      is_shell_line = member.key() == "command" && value.is_string();
       if (value.is_string()) command = {std::string(value.get_string())};
       if (value.is_array()) command = from_json<std::vector<std::string>>(value).value_or(std::vector<std::string>());
     }
@@ -126,7 +188,9 @@ LaunchView launch_view(const LaunchPlan& plan, const ProjectSource& source, cons
   const WrittenService written = written_service(source, plan.entry.name);
   LaunchView view{.program = process.program, .working_directory = process.working_directory};
   bool follows_secret_name = false;
-  for (const std::string& word : written.command) view.command.push_back(until_secret(word, follows_secret_name));
+  for (const std::string& word : written.command) {
+    view.command.push_back(written.is_shell_line ? shown_shell_line(word) : until_secret(word, follows_secret_name));
+  }
   for (const auto& [name, value] : process.environment) {
     ShownVariable variable{name, std::string(kHiddenValue), plan.entry.env.contains(name) ? "env_file" : "platform"};
     if (const auto own = written.env.find(name); own != written.env.end()) {

@@ -54,18 +54,33 @@ TEST(LaunchView, reads_variables_that_are_written_as_a_list) {
   EXPECT_EQ(view.environment.front().value + " " + view.environment.front().source, "${ELSEWHERE} project");
 }
 
-TEST(LaunchView, ends_a_command_where_a_secret_may_begin) {
+TEST(LaunchView, hides_the_secrets_of_a_command_and_keeps_the_rest) {
   for (const auto& [written, shown] : std::map<std::string, std::vector<std::string>>{
            {R"([web, --port, "80", --password, "hunter 2", "--token=${T}", --api-key=hunter2, -v])",
             {"web", "--port", "80", "--password", "(hidden)", "--token=${T}", "--api-key=(hidden)", "-v"}},
-           {R"("curl -H 'Authorization: Basic hunter2' x")", {"curl -H 'Authorization: (hidden)"}},
-           {R"("A=1  DB_PASS='hunter 2' run")", {"A=1  DB_PASS=(hidden)"}},
+           {R"("curl -H 'Authorization: Basic hunter2' x")", {"curl -H 'Authorization: (hidden)' x"}},
+           {R"("A=1  DB_PASS='hunter 2' run")", {"A=1  DB_PASS=(hidden) run"}},
+           {R"('PGPASSWORD=hunter\ 2 run --token "hunter\" 2" -v --api-key=hunter2 -b ${HOST:-a} && echo ok')",
+            {"PGPASSWORD=(hidden) run --token (hidden) -v --api-key=(hidden) -b ${HOST:-a} && echo ok"}},
+           {R"("run --auth Basic hunter2 --port 80")", {"run --auth (hidden) (hidden) --port 80"}},
+           {R"("mysql -u root -phunter2 -v")", {"mysql -u (hidden) -p(hidden) -v"}},
+           {R"("run --token ${T} file")", {"run --token ${T} file"}},
+           {R"("PASS=${P:-hunter 2} run")", {"PASS=(hidden) run"}},
+           {"[run, --no-auth, --token, hunter2, file]", {"run", "--no-auth", "(hidden)", "(hidden)", "file"}},
            {R"("run --db mysql://a:hunter2@b")", {"run --db mysql://(hidden)"}},
            {R"("run root:hunter2@tcp(db:3306)/x")", {"run root:(hidden)"}},
            {R"("run --db=scott/hunter2@db")", {"run --db=(hidden)"}},
            {R"("run --set=a=1,secret=hunter2")", {"run --set=a=1,secret=(hidden)"}},
            {R"("python3 auth.py http://localhost:80/x")", {"python3 auth.py http://localhost:80/x"}}}) {
     EXPECT_EQ(view_of_web("command: " + written, {}).command, shown);
+  }
+}
+
+TEST(LaunchView, hides_all_the_rest_where_the_end_of_a_secret_is_uncertain) {
+  for (const char* secret : {"$(echo hunter 2)", "`echo hunter 2`", "(hunter 2)", "${A:-${B} hunter2}", "\"hunter 2",
+                             "\"$(echo \"hunter 2\")\"", "$'hunter\\' 2'"}) {
+    EXPECT_EQ(view_of_web("command: " + to_json(fmt::format("PASS={} run", secret)), {}).command.at(0), "PASS=(hidden)")
+        << secret;
   }
 }
 
