@@ -3,6 +3,7 @@
 
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <deque>
@@ -15,7 +16,6 @@
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/text.h"
 
 namespace skerry::platform {
 namespace {
@@ -90,16 +90,15 @@ Task<std::vector<PartitionTail>> plan_page(skerry::kafka::Admin& admin, std::str
 }
 
 // The whole value too, because the data that is shown may be cut.
-bool has_text(const skerry::kafka::Record& record, const boost::json::object& shown, const std::string& lower) {
-  const auto is_in = [&lower](std::string_view text) { return lower_case(text).contains(lower); };
-  return lower.empty() || is_in(record.key.value_or("")) || (record.value && is_in(*record.value)) ||
+bool has_text(const skerry::kafka::Record& record, const boost::json::object& shown, const re2::RE2& wanted) {
+  const auto is_in = [&](std::string_view text) { return re2::RE2::PartialMatch({text.data(), text.size()}, wanted); };
+  return wanted.pattern().empty() || is_in(record.key.value_or("")) || (record.value && is_in(*record.value)) ||
          is_in(std::string_view(shown.at("data").at("text").as_string())) ||
          std::ranges::any_of(record.headers, [&](const skerry::kafka::Header& header) { return is_in(header.value); });
 }
 
-Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, PartitionTail tail,
-                              MessageQuery query) {
-  const std::string wanted = lower_case(query.text);
+Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, PartitionTail tail, MessageQuery query,
+                              const re2::RE2* wanted) {
   const skerry::kafka::ReadLimits limits{.max_bytes = kMaxBytesPerRead};
   for (std::int64_t next = tail.from; next < tail.to;) {
     const std::vector<skerry::kafka::Record> records = co_await admin.read_range(tail.partition, next, tail.to, limits);
@@ -108,7 +107,8 @@ Task<PartitionTail> read_tail(skerry::kafka::Admin& admin, MessageTypes& types, 
     for (const skerry::kafka::Record& record : records) {
       const std::shared_ptr<const grpc::RemoteType> type = co_await types.of(&record);
       boost::json::object shown = message_json(record, type.get());
-      if (has_text(record, shown, wanted)) tail.messages.push_back({record.offset, record.timestamp, std::move(shown)});
+      if (has_text(record, shown, *wanted))
+        tail.messages.push_back({record.offset, record.timestamp, std::move(shown)});
       if (tail.messages.size() <= query.limit) continue;
       tail.from = tail.messages.front().offset + 1;
       tail.messages.pop_front();
@@ -156,7 +156,13 @@ Result<> MessageQuery::validate() const {
 Task<boost::json::object> browse_messages(skerry::kafka::Admin& admin, MessageTypes& types, std::string topic,
                                           MessageQuery query) {
   const auto deadline = steady_now() + kMessageSearchTime;
-  const auto read = [&](PartitionTail tail) { return read_tail(admin, types, std::move(tail), query); };
+  // RE2 knows the cases of all letters.
+  re2::RE2::Options options(re2::RE2::Quiet);
+  options.set_literal(true);
+  options.set_case_sensitive(false);
+  const re2::RE2 wanted(query.text, options);
+  if (!wanted.ok()) co_return invalid_field("text", "expected a short text in UTF-8");
+  const auto read = [&](PartitionTail tail) { return read_tail(admin, types, std::move(tail), query, &wanted); };
   for (std::size_t searched = 0;;) {
     std::vector<PartitionTail> planned = co_await plan_page(admin, topic, query);
     std::vector<PartitionTail> tails = co_await parallel_map(std::move(planned), kMaxConcurrentPartitionReads, read);
