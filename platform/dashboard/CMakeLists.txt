@@ -13,7 +13,7 @@ add_custom_command(OUTPUT ${built_in_page}
 # What every API group builds on.
 skerry_library(platform_dashboard_api
   SRCS api_group.cc directory_registry.cc etcd_registry.cc api/query_proxy.cc api/registry_view.cc api/response.cc
-       api/period.cc api/stored_lines.cc
+       api/period.cc api/stored_lines.cc registry_changes.cc
   DEPS skerry::async skerry::base skerry::discovery skerry::etcd skerry::http)
 
 skerry_library(dashboard_frame
@@ -29,6 +29,7 @@ skerry_library(dashboard_incidents
        charts/board_routes.cc charts/chart.cc charts/chart_routes.cc charts/panel.cc
        performance/performance_routes.cc
   DEPS skerry::dashboard_overview skerry::config_store
+  PRIVATE_DEPS skerry_re2
   TESTS alerts/alert_list_test.cc api/period_test.cc changes/timeline_test.cc charts/chart_test.cc
         charts/panel_test.cc)
 

@@ -2,6 +2,7 @@
 """What explains an incident, through the API, `skerry ctl` and Chromium: charts, boards, the timeline, alerts,
 silences and objectives, and the messages of a topic."""
 
+import base64
 import contextlib
 import datetime
 import json
@@ -9,10 +10,10 @@ import sqlite3
 import time
 import urllib.parse
 
-from console import Json, ctl
+from console import Json, ctl, export_calls
 from dashboard_test import MARKUP, InChromium
 from log_collector import attributes
-from running import etcdctl, main, wait_until
+from running import etcdctl, main, request, wait_until
 from series_store_test import VERSION_2, write_request
 
 RULES = """groups:
@@ -46,6 +47,9 @@ class OnCall(InChromium):
 
     def ctl(self, *words: str) -> str:
         return ctl(*words, "--data", str(self.dev.data))
+
+    def in_registry(self, *words: str) -> str:
+        return ctl(*words, "--etcd", self.dev.endpoints["etcd"])
 
     def export_gauge(self, name: str, value: int, service: str = "meter", age: int = 0, **labels: str) -> None:
         point = {"asInt": value, "timeUnixNano": time.time_ns() - age * 10**9, "attributes": attributes(labels)}
@@ -86,6 +90,9 @@ class OnCall(InChromium):
         headers = {"content-type": VERSION_2, "content-encoding": "snappy"}
         self.assertEqual(self.dev.request("POST", "/api/v1/write", body, headers, to="trace_query").status, 204)
         self.assertEqual(self.api("chart", metric="pauses")["view"], "quantiles")
+        self.export_gauge("pauses_now", 1)
+        types = {metric["name"]: metric["type"] for metric in self.api("metrics")["metrics"]}
+        self.assertEqual((types["pauses"], types["pauses_now"]), ("histogram", "gauge"))
 
     def test_only_where_takes_a_value_with_a_tilde_as_it_is(self) -> None:
         for path, value in ("~a.b", 1), ("a.b", 20), ("~axb", 300):
@@ -115,6 +122,14 @@ class OnCall(InChromium):
         page.click('.chart-series a[href^="#/services/glutton"]')
         page.wait_for("its memory at that time", lambda: "glutton-1" in "".join(page.texts(".chart-series a")))
         self.assertEqual(page.evaluate("location.hash"), "#/services/glutton?since=3h")
+
+    def test_the_operations_of_a_new_service_are_counted_exactly(self) -> None:
+        for _ in range(45):
+            export_calls(self.dev, ["novice"], "GET /first", error="too early")
+        [row] = wait_until("all calls", lambda: [one for one in self.api("performance/operations", service="novice")
+                                                 ["operations"] if one["calls"] >= 45])
+        self.assertEqual((row["calls"], row["failures"]), (45, 45))
+        self.assertAlmostEqual(row["total_seconds"], 45 * 0.05)
 
     def test_a_week_shows_the_instances_that_started_a_moment_ago(self) -> None:
         week = {"metric": "process_resident_memory_bytes", "where": "job=hello", "since": "7d"}
@@ -219,6 +234,41 @@ class OnCall(InChromium):
         self.assertRegex(self.ctl("timeline", "moody"), r"^\S+Z  scaling  scaled moody to 2 \(by .*\n.* routes ")
         self.assertNotIn("runtime/hello", self.ctl("timeline", "moody"))
         self.assertIn("nothing has changed", self.ctl("timeline", "--to", "2020-01-01T00:00:00Z"))
+        self.in_registry("instances", "register", "old", "a", "127.0.0.1:9", "--check", "ttl",
+                         "--check-interval-ms", "600000")
+        then("scaling", "old a: registered")
+        self.in_registry("instances", "heartbeat", "old", "a")
+        self.in_registry("services", "balance", "old")
+        ctl("instances", "drain", "old", "nobody", "--etcd", self.dev.endpoints["etcd"], code=1)
+        self.in_registry("instances", "drain", "old", "a", "--reason", "disk swap")
+        then("routes", "old a: drained: disk swap")
+        self.in_registry("services", "balance", "old", "round_robin")
+        then("routes", "old is balanced by round_robin")
+        key = json.loads(self.in_registry("keys", "issue", "ada", "--json"))
+        then("config", f"issued the API key {key['id']} for ada")
+        ctl("keys", "revoke", key["id"], "--etcd", self.dev.endpoints["etcd"], USER="bob")
+        then("config", f"revoked the API key {key['id']}")
+        self.assertEqual(self.api("timeline")["entries"][0]["actor"], "bob (skerry ctl)")
+        self.assertNotIn("drained", self.ctl("timeline", "moody"))
+        self.in_registry("instances", "deregister", "old", "a")
+        then("scaling", "old a: deregistered")
+
+    def test_the_timeline_keeps_the_latest_thousand_notes_of_commands(self) -> None:
+        def registry(call: str, body: Json) -> Json:
+            return request(self.dev.endpoints["etcd"], "POST", f"/v3/kv/{call}", body).json
+
+        def key(rest: str) -> str:
+            return base64.b64encode(f"/skerry/changes{rest}".encode()).decode()
+
+        for first in range(0, 1000, 100):
+            registry("txn", {"success": [{"requestPut": {"key": key(f"/{time:016}/x")}}
+                                         for time in range(first, first + 100)]})
+        self.in_registry("services", "balance", "old", "--reset")
+        kept = registry("range", {"key": key("/"), "range_end": key("0"), "keys_only": True})["kvs"]
+        self.assertEqual(len(kept), 1000)
+        self.assertNotEqual(kept[0]["key"], key(f"/{0:016}/x"))
+        self.assertEqual(self.api("timeline", **{"from": "1970-01-01T00:00:00Z", "to": "1970-01-02T00:00:00Z"}),
+                         {"entries": [], "more": False, "warnings": []})
 
     def test_an_alert_is_silenced_in_the_browser_and_stays_listed_after_its_end(self) -> None:
         def states(name: str) -> list[str]:
@@ -303,17 +353,19 @@ class OnCall(InChromium):
 
     def test_a_message_is_found_and_published_again(self) -> None:
         for number in range(60):
-            note = {"key": f"{'Odd' if number % 2 else 'even'}-{number}"}
+            note = {"key": f"{'Öddλ' if number % 2 else 'even'}-{number}"}
             self.assertEqual(self.dev.request("POST", "/moody", note).status, 204)
         wait_until("all are handled", lambda: len(self.seen_keys()) == 60)
         keys, before = [], ""
-        while found := self.api("events/topics/notes/messages", text="oDD-", limit=7, before=before):
+        while found := self.api("events/topics/notes/messages", text="öDDΛ-", limit=7, before=before):
             keys += [message["key"] for message in found["messages"]]
             if not (before := found["older"]):
                 break
-        self.assertEqual(sorted(keys), sorted(f"Odd-{number}" for number in range(1, 60, 2)))
+        self.assertEqual(sorted(keys), sorted(f"Öddλ-{number}" for number in range(1, 60, 2)))
         self.assertEqual(self.api("events/topics/notes/messages", text="nowhere"),
                          {"messages": [], "older": "", "searched": 60})
+        self.assertEqual(self.api("events/topics/notes/messages", text="even.4")["messages"], [])
+        self.api("events/topics/notes/messages", text=b"\xff", status=400)
         self.api("events/topics/notes/messages", {"data": "{"}, status=400)
         self.api("events/topics/notes/messages", {"data": "{}", "partition": 999}, status=404)
         self.api("events/topics/nonesuch/messages", {"data": "{}"}, status=404)

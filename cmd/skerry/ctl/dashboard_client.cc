@@ -3,9 +3,10 @@
 
 #include <utility>
 
+#include "cmd/skerry/ctl/change_note.h"
+
 #include "skerry/http/client.h"
 #include "skerry/http/response_error.h"
-#include "skerry/process/options.h"
 
 namespace skerry::cmd {
 namespace {
@@ -21,9 +22,7 @@ Task<std::string> call_dashboard(DashboardArguments arguments, std::string metho
   const DashboardTarget dashboard = co_await dashboard_of(arguments, arguments.dashboard);
   const bool has_body = !json.empty();
   http::Request request = co_await http::request_to(std::move(method), dashboard.url + target, std::move(json));
-  const std::string user = process_variable("USER").value_or("");
-  const std::string actor = user.empty() ? "skerry ctl" : user + " (skerry ctl)";
-  co_await request.headers.set("x-skerry-actor", http::percent_encode(actor));
+  co_await request.headers.set("x-skerry-actor", http::percent_encode(ctl_actor()));
   co_await request.headers.set("accept", "application/json");
   if (has_body) co_await request.headers.set("content-type", "application/json");
   if (!dashboard.token.empty()) co_await request.headers.set("authorization", "Bearer " + dashboard.token);

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/discovery_text.h"
 
 #include "platform/operations/printable_text.h"
@@ -53,12 +54,30 @@ class DiscoveryCommand {
         break;
     }
     const std::string result = co_await change();
+    note_instance(result);
     co_return arguments_.json
         ? to_json(ChangedInstance{name_.service, name_.id, result}) + "\n"
         : fmt::format("{} {}: {}\n", platform::one_line(name_.service), platform::one_line(name_.id), result);
   }
 
+  /// What run() has changed.
+  const std::optional<platform::dashboard::RegistryChange>& made() const { return made_; }
+
  private:
+  void note(const char* kind, std::string what) {
+    if (name_.namespace_ != discovery::kDefaultNamespace) what += fmt::format(" (namespace {})", name_.namespace_);
+    made_ = platform::dashboard::RegistryChange{kind, std::move(what), name_.service};
+  }
+
+  // Heartbeats would flood the timeline.
+  void note_instance(const std::string& result) {
+    const DiscoveryAction action = arguments_.action;
+    if (action == DiscoveryAction::kHeartbeat) return;
+    const bool scales = action == DiscoveryAction::kRegister || action == DiscoveryAction::kDeregister;
+    note(scales ? "scaling" : "routes", fmt::format("{} {}: {}{}{}", name_.service, name_.id, result,
+                                                    arguments_.reason.empty() ? "" : ": ", arguments_.reason));
+  }
+
   Task<discovery::RegistryListing> list() {
     discovery::RegistryListing listing = co_await registry_.list(name_.service, name_.namespace_);
     for (const std::string& warning : listing.warnings) print_to(stderr, "warning: {}\n", warning);
@@ -107,6 +126,9 @@ class DiscoveryCommand {
       co_await registry_.set_policy(name_.service, policy, name_.namespace_);
     } else if (arguments_.reset) {
       co_await registry_.set_policy(name_.service, std::nullopt, name_.namespace_);
+    }
+    if (!changes.get_object().empty() || arguments_.reset) {
+      note("routes", fmt::format("{} is balanced by {}", name_.service, policy_text(policy)));
     }
     if (listing.instances.empty())
       print_to(stderr, "warning: {} has no instances\n", platform::one_line(name_.service));
@@ -183,7 +205,15 @@ class DiscoveryCommand {
   discovery::Registry& registry_;
   const DiscoveryArguments arguments_;
   const discovery::InstanceName name_;
+  std::optional<platform::dashboard::RegistryChange> made_;
 };
+
+// Null if there is none. With --registry alone, a platform in this directory may have nothing to do with the change.
+std::shared_ptr<etcd::Client> etcd_beside(const discovery::Registry& registry, const CtlOptions& options) {
+  if (std::shared_ptr<etcd::Client> own = registry.health_store()) return own;
+  if (!options.registry.empty() && options.etcd.empty()) return nullptr;
+  return registry_of(options).value_or(nullptr);
+}
 
 Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArguments arguments) {
   if (registry->health_store() == nullptr) {
@@ -216,8 +246,9 @@ Task<> run_checker(std::shared_ptr<discovery::Registry> registry, DiscoveryArgum
 Task<> run_discovery_command(DiscoveryArguments arguments, std::string& output) {
   const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(arguments);
   if (arguments.action == DiscoveryAction::kCheck) co_return co_await run_checker(registry, std::move(arguments));
-  DiscoveryCommand command(*registry, std::move(arguments));
+  DiscoveryCommand command(*registry, arguments);
   output += co_await with_timeout(kDiscoveryTimeout, command.run());
+  if (command.made()) co_await note_change(etcd_beside(*registry, arguments), *command.made());
 }
 
 }  // namespace skerry::cmd

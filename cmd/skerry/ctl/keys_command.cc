@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/ctl/keys_command.h"
 
+#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "platform/operations/printable_text.h"
@@ -19,24 +20,25 @@ std::string key_time_text(std::int64_t seconds) {
   return platform::time_text(std::chrono::sys_seconds(std::chrono::seconds(seconds)));
 }
 
-Task<> issue_key(etcd::Client& registry, KeysArguments arguments, std::string& output) {
+Task<> issue_key(std::shared_ptr<etcd::Client> registry, KeysArguments arguments, std::string& output) {
   auth::ApiKeyRecord record{.subject = arguments.subject, .scopes = arguments.scopes, .roles = arguments.roles};
   if (record.subject.empty() || !platform::is_plain_text(to_json(record)))
     co_await Error::invalid_argument("SUBJECT must not be empty, and all values must be UTF-8 text");
   const std::string key = auth::issue_api_key(record);
   if (arguments.valid_days > 0)
     record.expires_at = record.created_at + std::chrono::seconds(std::chrono::days(arguments.valid_days)).count();
-  co_await registry.put(api_key_path(record.id), to_json(record));
+  co_await registry->put(api_key_path(record.id), to_json(record));
   if (arguments.json) {
     output += to_json(std::map<std::string, std::string>{{"id", record.id}, {"key", key}}) + '\n';
   } else {
     print_to(stderr, "issued key {}; store it now, because it cannot be shown again\n", record.id);
     output += key + '\n';
   }
+  co_await note_change(registry, {"config", fmt::format("issued the API key {} for {}", record.id, record.subject)});
 }
 
-Task<> list_keys(etcd::Client& registry, KeysArguments arguments, std::string& output) {
-  const etcd::RangeResult stored = co_await registry.list(etcd::KeyRange::prefix(api_key_path("")));
+Task<> list_keys(std::shared_ptr<etcd::Client> registry, KeysArguments arguments, std::string& output) {
+  const etcd::RangeResult stored = co_await registry->list(etcd::KeyRange::prefix(api_key_path("")));
   std::vector<auth::ApiKeyRecord> records;
   TextTable table({"ID", "SUBJECT", "SCOPES", "ROLES", "CREATED", "EXPIRES"});
   for (const etcd::KeyValue& entry : stored.key_values) {
@@ -50,13 +52,14 @@ Task<> list_keys(etcd::Client& registry, KeysArguments arguments, std::string& o
   output += arguments.json ? to_json(records) + '\n' : table.empty() ? "no API keys\n" : table.text();
 }
 
-Task<> revoke_keys(etcd::Client& registry, KeysArguments arguments, std::string& output) {
+Task<> revoke_keys(std::shared_ptr<etcd::Client> registry, KeysArguments arguments, std::string& output) {
   std::vector<std::string> revoked;
   for (const std::string& id : arguments.ids) {
-    const etcd::DeleteResult result = co_await registry.remove(api_key_path(id));
+    const etcd::DeleteResult result = co_await registry->remove(api_key_path(id));
     if (result.deleted == 0) continue;
     revoked.push_back(id);
     if (!arguments.json) output += "revoked " + id + '\n';
+    co_await note_change(registry, {"config", "revoked the API key " + id});
   }
   if (arguments.json) output += to_json(revoked) + '\n';
   // The argument is not quoted, because it may be a key instead of an ID.
@@ -73,7 +76,7 @@ Task<> run_keys_command(KeysArguments arguments, std::string& output) {
   const auto run = arguments.action == KeysAction::kIssue  ? issue_key
                    : arguments.action == KeysAction::kList ? list_keys
                                                            : revoke_keys;
-  co_await run(*registry, std::move(arguments), output);
+  co_await run(registry, std::move(arguments), output);
 }
 
 }  // namespace skerry::cmd

@@ -85,6 +85,13 @@ TimedEntry entry_of_document(const config::Change& change) {
   return {ChangeTime(std::chrono::milliseconds(change.time_ms)), std::move(entry), name};
 }
 
+TimedEntry entry_of_command(const RegistryChange& change) {
+  TimelineEntry entry{.time = {}, .kind = change.kind, .what = change.what, .actor = change.actor};
+  add_service(entry, change.service);
+  if (!change.service.empty()) entry.link = page_of_service(change.service);
+  return {ChangeTime(std::chrono::milliseconds(change.time_ms)), std::move(entry)};
+}
+
 TimedEntry entry_of_line(const StoredLine& line) {
   TimedEntry made{change_time_of(line.time), {.time = {}, .kind = line.field("change"), .what = line.message}};
   TimelineEntry& entry = made.entry;
@@ -242,6 +249,8 @@ std::vector<TimelineEntry> timeline_of(const TimelineFacts& facts) {
     }
   }
   for (TimedEntry& entry : unexplained) merger.add(std::move(entry));
+  // These come last, because they start and stop no process, and so explain nothing.
+  for (const RegistryChange& change : facts.commands) merger.add(entry_of_command(change));
   return std::move(merger).newest_first();
 }
 

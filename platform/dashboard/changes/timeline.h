@@ -2,8 +2,9 @@
 //
 // Merges what is known about changes into one timeline, in which each change appears once. Pure.
 //
-// There are three sources: the requests to the dashboard's API, the registry's history of the configuration, and the
-// log lines with the field `change`, by which the supervisor, the gateway and the services report what they did.
+// There are four sources: the requests to the dashboard's API, the registry's history of the configuration, the notes
+// that commands leave in the registry, and the log lines with the field `change`, by which the supervisor, the gateway
+// and the services report what they did.
 #pragma once
 
 #include <array>
@@ -14,6 +15,7 @@
 #include "platform/dashboard/api/stored_lines.h"
 #include "platform/dashboard/incident_report.h"
 #include "platform/dashboard/overview_report.h"
+#include "platform/dashboard/registry_changes.h"
 #include "skerry/config/history.h"
 
 namespace skerry::platform::dashboard {
@@ -28,6 +30,7 @@ struct TimelineFacts {
   std::vector<Change> requests = {};
   std::vector<config::Change> documents = {};
   std::vector<StoredLine> lines = {};
+  std::vector<RegistryChange> commands = {};
 };
 
 /// Newest first.

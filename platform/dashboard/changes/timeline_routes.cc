@@ -34,6 +34,10 @@ Task<> add_document_changes(std::shared_ptr<skerry::etcd::Client> etcd, Period p
   if (etcd != nullptr) facts->documents = co_await config::changes_between(etcd, period.from, period.to);
 }
 
+Task<> add_command_changes(std::shared_ptr<skerry::etcd::Client> etcd, Period period, TimelineFacts* facts) {
+  if (etcd != nullptr) facts->commands = co_await registry_changes_between(etcd, period.from, period.to);
+}
+
 Task<> ask_for_changes(std::string_view what, Task<> source, Timeline* timeline) {
   const Result<> asked = co_await with_timeout(kSourceTimeout, std::move(source)).result();
   if (!asked) timeline->warnings.push_back(fmt::format("{} are missing: {}", what, asked.error().message()));
@@ -78,6 +82,9 @@ Task<Timeline> TimelineRoutes::read(http::Request request) {
       const std::size_t lines = std::max(limit, kDefaultTimelineEntries);
       return ask_for_changes("the changes in the logs",
                              add_logged_changes(&query_, wider.query(), lines, &facts, &timeline), &timeline);
+    });
+    scope.go([&] {
+      return ask_for_changes("the changes of instances and keys", add_command_changes(etcd_, wider, &facts), &timeline);
     });
     co_await ask_for_changes("the changes of the configuration", add_document_changes(etcd_, wider, &facts), &timeline);
   });

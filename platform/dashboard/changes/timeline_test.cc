@@ -97,6 +97,15 @@ TEST(Timeline, leaves_out_the_starts_that_another_entry_explains) {
             (Texts{"crash [web] said skerry", "scaling [db] db: 1 instance started", "restart [web] restarted web"}));
 }
 
+TEST(Timeline, has_the_commands_that_wrote_to_the_registry_beside_the_starts_of_that_time) {
+  const TimelineFacts facts{.lines = {change_line(101, "web-2", "start")},
+                            .commands = {{"scaling", "web old-1: registered", "web", "ada", 100'000},
+                                         {"config", "revoked the API key k1", "", "ada", 102'000}}};
+  EXPECT_EQ(timeline_texts(facts), (Texts{"config [] revoked the API key k1", "scaling [web] web: 1 instance started",
+                                          "scaling [web] web old-1: registered"}));
+  EXPECT_EQ(timeline_of(facts)[2].link, "#/services/web");
+}
+
 }  // namespace
 
 }  // namespace skerry::platform::dashboard

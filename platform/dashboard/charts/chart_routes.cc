@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dashboard/charts/chart_routes.h"
 
+#include <fmt/ranges.h>
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "platform/dashboard/charts/chart.h"
@@ -19,6 +24,10 @@ constexpr std::chrono::hours kMaxExemplarPeriod{6};
 /// For targets that are scraped too seldom for the usual window.
 constexpr std::chrono::minutes kSlowRateWindow{5};
 constexpr std::chrono::seconds kUsualScrapeInterval{15};
+/// Keeps the URL of a query short.
+constexpr std::size_t kNamesPerQuery = 40;
+/// Tells the parts of one query's result apart.
+constexpr const char* kPartLabel = "skerry_part";
 
 struct NamesAnswer {
   std::vector<std::string> data;
@@ -67,25 +76,39 @@ std::string start_and_end(std::chrono::sys_seconds from, std::chrono::sys_second
   return fmt::format("start={}&end={}", from.time_since_epoch().count(), to.time_since_epoch().count());
 }
 
+// Remote write often brings no metadata, and the name of a native histogram does not tell its type.
+Task<> describe_native_histograms(QueryProxy* query, Period period, std::set<std::string> names,
+                                  MetadataByName* metadata) {
+  std::vector<std::string> guessed;
+  for (const MetricInfo& metric : metrics_of(names, *metadata)) {
+    if (metric.type == "gauge" && metric.help.empty()) guessed.push_back(re2::RE2::QuoteMeta(metric.name));
+  }
+  const std::chrono::seconds window = period.last(std::chrono::hours(1)).length() + kSlowRateWindow;
+  for (std::size_t first = 0; first < guessed.size(); first += kNamesPerQuery) {
+    const auto some = std::span(guessed).subspan(first, std::min(kNamesPerQuery, guessed.size() - first));
+    const std::string expression = fmt::format(
+        "group by ({0}) (histogram_count(label_replace(last_over_time({{__name__=~{1}}}[{2}s]), "
+        "'{0}', '$1', '__name__', '(.+)')))",
+        kPartLabel, promql_literal(fmt::format("{}", fmt::join(some, "|"))), window.count());
+    // A server without native histograms refuses the query.
+    const Result<std::vector<MetricSeries>> found = co_await query_at(query, expression, period.to).result();
+    if (!found) co_return;
+    for (const MetricSeries& series : *found) (*metadata)[series.label(kPartLabel)] = {MetricMetadata{"histogram"}};
+  }
+}
+
 Task<std::vector<MetricInfo>> read_metrics(QueryProxy* query, Period period, std::vector<std::string> selectors,
                                            std::string only) {
   std::string target = "/api/v1/label/__name__/values?" + start_and_end(period.from - kSlowRateWindow, period.to);
   for (const std::string& selector : selectors) target += "&match%5B%5D=" + http::percent_encode(selector);
   const NamesAnswer names = co_await query->get<NamesAnswer>(target);
-  const MetadataAnswer metadata =
+  MetadataAnswer metadata =
       co_await query->get<MetadataAnswer>("/api/v1/metadata?limit_per_metric=1&metric=" + http::percent_encode(only));
   std::set<std::string> found(names.data.begin(), names.data.end());
   // A metric without series in the period still has a type and an empty chart.
   if (found.empty() && !only.empty()) found.insert(only);
+  co_await describe_native_histograms(query, period, found, &metadata.data);
   co_return metrics_of(found, metadata.data);
-}
-
-// Remote write often brings no metadata, and the name of a native histogram does not tell its type.
-Task<bool> holds_histograms(QueryProxy* query, std::string name, Period period) {
-  const std::string expression = fmt::format("count(histogram_count(last_over_time({}[{}s])))", selector_of(name, {}),
-                                             (period.last(std::chrono::hours(1)).length() + kSlowRateWindow).count());
-  const Result<std::vector<MetricSeries>> found = co_await query_at(query, expression, period.to).result();
-  co_return found && !found->empty();
 }
 
 Task<MetricList> list_metrics(QueryProxy* query, http::Request request) {
@@ -119,17 +142,42 @@ std::string with_window(std::string expression, std::chrono::seconds window) {
   return expression;
 }
 
-Task<> add_line(QueryProxy* query, PanelQueries::Line line, MetricRange steps, Chart* chart) {
+// In one query, the collector reads the buckets once for all quantiles.
+std::string joined_expression(const std::vector<PanelQueries::Line>& lines) {
+  if (lines.size() == 1) return lines.front().expression;
+  std::vector<std::string> parts;
+  parts.reserve(lines.size());
+  for (const PanelQueries::Line& line : lines) {
+    parts.push_back(fmt::format("label_replace({}, '{}', '{}', '', '')", line.expression, kPartLabel, line.name));
+  }
+  return fmt::format("{}", fmt::join(parts, " or "));
+}
+
+std::vector<QueriedSeries> series_of_part(const std::vector<QueriedSeries>& all, const std::string& name) {
+  std::vector<QueriedSeries> part;
+  for (const QueriedSeries& series : all) {
+    const auto label = series.metric.find(kPartLabel);
+    if (label != series.metric.end() && label->second == name) part.emplace_back(series).metric.erase(kPartLabel);
+  }
+  return part;
+}
+
+Task<> add_lines(QueryProxy* query, std::vector<PanelQueries::Line> lines, MetricRange steps, Chart* chart) {
+  const std::string expression = joined_expression(lines);
   // The windows overlap by a scrape, so that no increase between two steps is lost.
   std::chrono::seconds window = std::max(steps.step + kUsualScrapeInterval, kMinRateWindow);
   for (;; window = kSlowRateWindow) {
-    const RangeAnswer answer = co_await query->get<RangeAnswer>(fmt::format(
-        "/api/v1/query_range?query={}&{}&step={}", http::percent_encode(with_window(line.expression, window)),
-        start_and_end(steps.from, steps.to), steps.step.count()));
-    if (answer.data.result.empty() && window < kSlowRateWindow && line.expression.contains(kRateInterval)) continue;
-    add_series(*chart, steps, line.name, answer.data.result);
-    chart->warnings.insert(chart->warnings.end(), answer.warnings.begin(), answer.warnings.end());
-    chart->queries.push_back(line.expression);
+    const RangeAnswer answer = co_await query->get<RangeAnswer>(
+        fmt::format("/api/v1/query_range?query={}&{}&step={}", http::percent_encode(with_window(expression, window)),
+                    start_and_end(steps.from, steps.to), steps.step.count()));
+    const std::vector<QueriedSeries>& found = answer.data.result;
+    if (found.empty() && window < kSlowRateWindow && expression.contains(kRateInterval)) continue;
+    for (const PanelQueries::Line& line : lines) {
+      if (lines.size() == 1) add_series(*chart, steps, line.name, found);
+      if (lines.size() > 1) add_series(*chart, steps, line.name, series_of_part(found, line.name));
+      chart->queries.push_back(line.expression);
+    }
+    chart->warnings = answer.warnings;
     co_return;
   }
 }
@@ -170,10 +218,6 @@ Task<Chart> read_chart(QueryProxy* query, http::Request request) {
     const std::vector<MetricInfo> found =
         co_await read_metrics(query, asked.period, std::move(selectors), *panel.metric);
     metric = found.front();
-    const bool is_guess = metric.type == "gauge" && metric.help.empty();
-    if (is_guess && co_await holds_histograms(query, metric.name, asked.period)) {
-      metric = metrics_of({metric.name}, {{metric.name, {{"histogram"}}}}).front();
-    }
   }
   const MetricRange steps = chart_steps(asked.period, points);
   const PanelQueries queries = co_await queries_of(panel, metric, steps.step);
@@ -183,7 +227,7 @@ Task<Chart> read_chart(QueryProxy* query, http::Request request) {
               .step_seconds = steps.step.count(),
               .view = queries.view,
               .unit = queries.unit};
-  for (const PanelQueries::Line& line : queries.lines) co_await add_line(query, line, steps, &chart);
+  co_await add_lines(query, queries.lines, steps, &chart);
   if (queries.view == "heatmap") turn_into_buckets(chart);
   finish_series(chart, limit);
   if (!queries.exemplars.empty()) co_await add_exemplars(query, queries.exemplars, asked.period, &chart);

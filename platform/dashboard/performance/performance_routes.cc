@@ -58,6 +58,15 @@ struct SlowStatements {
 };
 BOOST_DESCRIBE_STRUCT(SlowStatements, (), (statements, more))
 
+// increase() extrapolates to the edges of its window, which adds up to a half to a young series. So it serves only for
+// counters that were reset. The others grew from their last value before the window, or else from their first within.
+std::string counted_increase(const std::string& selector, std::chrono::seconds window) {
+  return fmt::format(
+      "(max_over_time({0}[{1}s]) - ({0} offset {1}s <= min_over_time({0}[{1}s]) or min_over_time({0}[{1}s])) "
+      "and resets({0}[{1}s]) == 0) or increase({0}[{1}s])",
+      selector, window.count());
+}
+
 Task<OperationList> read_operations(QueryProxy* query, PeriodQuery asked) {
   if (asked.text("service").empty()) co_return invalid_field("service", "is required");
   // As on the map, without the library's calls to the registry and the questions that tools ask of any gRPC server.
@@ -66,8 +75,8 @@ Task<OperationList> read_operations(QueryProxy* query, PeriodQuery asked) {
   const std::chrono::seconds window = std::max(asked.period.length(), kMinRateWindow);
   constexpr std::string_view kBy = "span_name, span_kind";
   const auto increase = [&](std::string_view metric, std::string_view more = "") {
-    return fmt::format("sum by ({}) (increase(traces_spanmetrics_{}{{{}{}}}[{}s]))", kBy, metric, service, more,
-                       window.count());
+    const std::string selector = fmt::format("traces_spanmetrics_{}{{{}{}}}", metric, service, more);
+    return fmt::format("sum by ({}) ({})", kBy, counted_increase(selector, window));
   };
   const auto quantile = [&](double share) {
     return quantile_expression(share, "traces_spanmetrics_latency", service, kBy, window);
