@@ -1,6 +1,6 @@
 # Absolute paths keep these two out of the unity group, so that a link without the options below can leave them out.
 set(hooks ${CMAKE_CURRENT_SOURCE_DIR}/sampling/malloc_hooks.cc ${CMAKE_CURRENT_SOURCE_DIR}/sampling/operator_new.cc)
-# These read megabytes of debug information for a profile, which without optimisation takes so long that it delays a stop.
+# These read megabytes of debug information for a profile. Without optimisation, that can delay a stop by a minute.
 set(readers symbols/dwarf_unit.cc symbols/elf_file.cc symbols/line_program.cc symbols/source_places.cc)
 list(TRANSFORM readers PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set_source_files_properties(${readers} PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
