@@ -11,12 +11,12 @@ skerry_library(sql
     query.cc backend/binding.cc backend/slow_query.cc migration_set.cc migration/file_name.cc migration/folder.cc
     migration/steps.cc migration/script.cc migration/ledger.cc migration/stepwise.cc migration/migrator.cc patch.cc
     backend/unique_key.cc pool/pooled_backend.cc pool/pooled_turn.cc postgres/postgres_connector.cc
-    internal/portable_script.cc upsert.cc
+    internal/portable_script.cc upsert.cc postgres/transport.cc postgres/wire.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
     sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc hazards_test.cc query_test.cc migration_set_test.cc
-    differential_test.cc
+    differential_test.cc postgres/wire_test.cc
   TEST_DEPS skerry::disk skerry::sql_testing skerry::telemetry skerry_sqlite
   ON_POSTGRES QueryTest.*:MigrationSetTest.*)
 if(SKERRY_BUILD_TESTS)
@@ -33,6 +33,8 @@ endif()
 skerry_misuse_test(sql SRC sql_misuse.cc)
 skerry_header_samples(sql SRC header_samples.cc)
 skerry_fuzzer(sql_text SRC text_fuzzer.cc DEPS skerry::sql CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_text)
+skerry_fuzzer(sql_postgres SRC postgres/postgres_fuzzer.cc DEPS skerry::sql
+  CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_postgres)
 skerry_fuzzer(sql_migration SRC migration_fuzzer.cc DEPS skerry::sql
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/sql_migration)
 

@@ -40,13 +40,6 @@ TEST(StatementText, tells_reads_from_writes_and_transaction_control) {
   EXPECT_EQ(scan_statement("create function f() returns int begin atomic select 1; end").kind, StatementKind::kUtility);
 }
 
-TEST(StatementText, finds_only_a_limit_that_bounds_the_result) {
-  EXPECT_EQ(scan_statement("select * from a limit 20").limit, "20");
-  EXPECT_EQ(scan_statement("select * from a where x = ? limit ? offset 5").limit, "$2");
-  EXPECT_EQ(scan_statement("select * from a limit 20 * 1000").limit, "");
-  EXPECT_EQ(scan_statement("select * from a, (select * from b limit 1 offset 1) c").limit, "");
-}
-
 TEST(PostgresUrl, is_split_into_hosts) {
   const auto hosts = parse_hosts("postgres://u:p%40@a:1,[::1],%2Frun:3/shop?sslmode=require").value();
   ASSERT_EQ(hosts.size(), 3U);

@@ -12,6 +12,31 @@
 
 namespace skerry::sql::internal {
 
+/// Fixed entries of the pg_type catalog.
+enum class TypeOid : unsigned {
+  kBool = 16,
+  kBytea = 17,
+  kInt8 = 20,
+  kInt2 = 21,
+  kInt4 = 23,
+  kText = 25,
+  kOid = 26,
+  kFloat4 = 700,
+  kFloat8 = 701,
+  kInt2Array = 1005,
+  kInt4Array = 1007,
+  kTextArray = 1009,
+  kVarcharArray = 1015,
+  kInt8Array = 1016,
+  kVarchar = 1043,
+  kDate = 1082,
+  kTimestamp = 1114,
+  kTimestampTz = 1184,
+  kNumeric = 1700,
+  kUuid = 2950,
+  kFirstUserDefined = 16384,
+};
+
 /// Returns how to parse a column with this type OID.
 TextKind kind_of_type(unsigned oid);
 /// Text that is not of the given kind, such as a numeric with a fraction, stays text. A boolean becomes 0 or 1.

@@ -5,7 +5,7 @@
 #include <array>
 
 #include "skerry/sql/backend/unique_key.h"
-#include "skerry/sql/postgres/libpq.h"
+#include "skerry/sql/postgres/wire.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -36,11 +36,6 @@ Code code_of_sqlstate(std::string_view sqlstate) {
   return Code::kInternal;
 }
 
-std::string error_field(const PGresult* result, int field) {
-  const char* text = libpq().PQresultErrorField(result, field);
-  return text != nullptr ? text : "";
-}
-
 // A data exception quotes the offending value, and messages end up in logs and spans.
 std::string without_quoted_text(std::string message) {
   const std::size_t first = message.find('"');
@@ -51,21 +46,18 @@ std::string without_quoted_text(std::string message) {
 
 }  // namespace
 
-Error statement_error(const PGresult* result) {
-  const std::string sqlstate = error_field(result, PG_DIAG_SQLSTATE);
-  if (sqlstate.empty()) return Error::internal("libpq: {}", libpq().PQresultErrorMessage(result));
-  std::string message = error_field(result, PG_DIAG_MESSAGE_PRIMARY);
+Error statement_error(std::string_view body) {
+  const std::string_view sqlstate = read_error_field(body, 'C');
+  std::string message(read_error_field(body, 'M'));
+  if (sqlstate.empty()) return Error::internal("PostgreSQL: {}", message);
   if (sqlstate.starts_with("22")) message = without_quoted_text(std::move(message));
   Error error = Error::make(code_of_sqlstate(sqlstate), "{} (SQLSTATE {})", message, sqlstate);
-  for (const auto& [name, field] : {std::pair{"sqlstate", PG_DIAG_SQLSTATE},
-                                    {"constraint", PG_DIAG_CONSTRAINT_NAME},
-                                    {"table", PG_DIAG_TABLE_NAME},
-                                    {"column", PG_DIAG_COLUMN_NAME}}) {
-    std::string value = error_field(result, field);
-    if (!value.empty()) error = std::move(error).with_detail(name, std::move(value));
+  for (const auto& [name, code] : {std::pair{"sqlstate", 'C'}, {"constraint", 'n'}, {"table", 't'}, {"column", 'c'}}) {
+    const std::string_view value = read_error_field(body, code);
+    if (!value.empty()) error = std::move(error).with_detail(name, std::string(value));
   }
   if (error.code() != Code::kAlreadyExists) return error;
-  return with_duplicate_columns(std::move(error), postgres_key_columns(error_field(result, PG_DIAG_MESSAGE_DETAIL)));
+  return with_duplicate_columns(std::move(error), postgres_key_columns(read_error_field(body, 'D')));
 }
 
 Error connect_error(std::string_view message) {

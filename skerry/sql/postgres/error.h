@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Converts libpq's errors. The server's DETAIL field is left out, because it quotes row values.
+// Converts the errors of the server and of libpq. The DETAIL field is left out, because it quotes row values.
 #pragma once
 
 #include <string_view>
 
 #include "skerry/base/error.h"
 
-struct pg_result;
-
 namespace skerry::sql::internal::postgres {
 
-/// The error of a failed statement, with the details "sqlstate", "constraint", "table" and "column" where they apply.
-Error statement_error(const pg_result* result);
+/// The error in the body of an ErrorResponse, with the details "sqlstate", "constraint", "table" and "column" where
+/// they apply.
+Error statement_error(std::string_view body);
 /// The error of a failed connection attempt. `message` is libpq's verbose message, the only source of the SQLSTATE.
 Error connect_error(std::string_view message);
 

@@ -12,6 +12,7 @@ Result<Libpq> open_libpq() {
 // NOLINTNEXTLINE(bugprone-macro-parentheses): names a member
 #define SKERRY_LINK(name) functions.name = &::name;
   SKERRY_LIBPQ_FUNCTIONS(SKERRY_LINK)
+  SKERRY_LIBPQ_TLS_FUNCTIONS(SKERRY_LINK)
 #undef SKERRY_LINK
   return functions;
 }
@@ -19,6 +20,7 @@ Result<Libpq> open_libpq() {
 Result<Libpq> open_libpq() {
   void* library = ::dlopen("libpq.so.5", RTLD_NOW);
   bool found = library != nullptr;
+  // dlsym() also searches the libraries that libpq depends on.
   const auto find = [&]<class Function>(Function& function, const char* name) {
     if (found) function = reinterpret_cast<Function>(::dlsym(library, name));
     found = function != nullptr;
@@ -26,10 +28,17 @@ Result<Libpq> open_libpq() {
   Libpq functions;
 #define SKERRY_FIND(name) find(functions.name, #name);
   SKERRY_LIBPQ_FUNCTIONS(SKERRY_FIND)
+  if (!found) {
+    const char* reason = ::dlerror();  // NOLINT(concurrency-mt-unsafe): glibc keeps the message per thread
+    return fail(Error::failed_precondition("PostgreSQL needs libpq 15 or later; install libpq5 ({})", reason));
+  }
+  SKERRY_LIBPQ_TLS_FUNCTIONS(SKERRY_FIND)
+  found = true;
+  SKERRY_FIND(gss_release_buffer)
+  SKERRY_FIND(gss_unwrap)
+  SKERRY_FIND(gss_wrap)
 #undef SKERRY_FIND
-  if (found) return functions;
-  const char* reason = ::dlerror();  // NOLINT(concurrency-mt-unsafe): glibc keeps the message per thread
-  return fail(Error::failed_precondition("PostgreSQL needs libpq 15 or later; install libpq5 ({})", reason));
+  return functions;
 }
 #endif
 

@@ -6,71 +6,65 @@
 #pragma once
 
 #include <libpq-fe.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+
+#include <cstddef>
+#include <cstdint>
 
 #include "skerry/base/result.h"
 
 #define SKERRY_LIBPQ_FUNCTIONS(X) \
   X(PQbackendPID)                 \
   X(PQcancel)                     \
-  X(PQclear)                      \
-  X(PQcmdStatus)                  \
-  X(PQcmdTuples)                  \
   X(PQconnectPoll)                \
   X(PQconnectStartParams)         \
   X(PQconninfoFree)               \
   X(PQconninfoParse)              \
-  X(PQconsumeInput)               \
   X(PQdb)                         \
-  X(PQenterPipelineMode)          \
   X(PQerrorMessage)               \
-  X(PQexitPipelineMode)           \
   X(PQfinish)                     \
-  X(PQflush)                      \
-  X(PQfname)                      \
-  X(PQfreemem)                    \
-  X(PQftype)                      \
   X(PQfreeCancel)                 \
   X(PQgetCancel)                  \
-  X(PQgetCopyData)                \
-  X(PQgetResult)                  \
-  X(PQgetisnull)                  \
-  X(PQgetlength)                  \
-  X(PQgetvalue)                   \
-  X(PQisBusy)                     \
-  X(PQnfields)                    \
-  X(PQnparams)                    \
-  X(PQnotifies)                   \
-  X(PQntuples)                    \
+  X(PQgetgssctx)                  \
+  X(PQgssEncInUse)                \
   X(PQparameterStatus)            \
-  X(PQparamtype)                  \
-  X(PQpipelineStatus)             \
-  X(PQpipelineSync)               \
-  X(PQputCopyData)                \
-  X(PQputCopyEnd)                 \
-  X(PQresultErrorField)           \
-  X(PQresultErrorMessage)         \
-  X(PQresultStatus)               \
-  X(PQsendDescribePrepared)       \
-  X(PQsendPrepare)                \
-  X(PQsendQuery)                  \
-  X(PQsendQueryParams)            \
-  X(PQsendQueryPrepared)          \
   X(PQsetErrorVerbosity)          \
   X(PQsetNoticeReceiver)          \
-  X(PQsetSingleRowMode)           \
   X(PQsetnonblocking)             \
   X(PQsocket)                     \
+  X(PQsslInUse)                   \
   X(PQsslStruct)                  \
-  X(PQstatus)                     \
-  X(PQtransactionStatus)
+  X(PQstatus)
+
+// Those of the OpenSSL that libpq uses, which need not be the program's own.
+#define SKERRY_LIBPQ_TLS_FUNCTIONS(X) \
+  X(ERR_clear_error)                  \
+  X(SSL_get_error)                    \
+  X(SSL_has_pending)                  \
+  X(SSL_read)                         \
+  X(SSL_set_read_ahead)               \
+  X(SSL_write)
 
 namespace skerry::sql::internal::postgres {
 
+/// gss_buffer_desc of RFC 2744.
+struct GssBuffer {
+  std::size_t length = 0;
+  void* value = nullptr;
+};
+
+/// SSL_write or gss_wrap is null if libpq was built without that library.
 struct Libpq {
 // NOLINTNEXTLINE(bugprone-macro-parentheses): declares a member
 #define SKERRY_DECLARE(name) decltype(&::name) name = nullptr;
   SKERRY_LIBPQ_FUNCTIONS(SKERRY_DECLARE)
+  SKERRY_LIBPQ_TLS_FUNCTIONS(SKERRY_DECLARE)
 #undef SKERRY_DECLARE
+  using Status = std::uint32_t;
+  Status (*gss_wrap)(Status*, void*, int, std::uint32_t, GssBuffer*, int*, GssBuffer*) = nullptr;
+  Status (*gss_unwrap)(Status*, void*, GssBuffer*, GssBuffer*, int*, std::uint32_t*) = nullptr;
+  Status (*gss_release_buffer)(Status*, GssBuffer*) = nullptr;
 };
 
 /// Fails with FAILED_PRECONDITION if libpq is missing or too old. Thread-safe.

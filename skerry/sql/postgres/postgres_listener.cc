@@ -19,6 +19,7 @@ constexpr std::size_t kMaxChannelBytes = 63;
 
 Task<std::unique_ptr<Session>> open_outside_pool(Connector& connector) {
   std::unique_ptr<PooledSession> session = co_await connector.connect();
+  static_cast<Session&>(*session).keep_notifications();
   co_return std::unique_ptr<Session>(static_cast<Session*>(session.release()));
 }
 

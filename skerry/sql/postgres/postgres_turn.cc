@@ -13,7 +13,7 @@
 namespace skerry::sql::internal::postgres {
 namespace {
 
-// These bound libpq's buffers and the time for which a bulk call holds its worker.
+// These bound the session's buffers and the time for which a bulk call holds its worker.
 constexpr std::size_t kMaxListsPerExchange = 1'000;
 constexpr std::size_t kCopyChunkBytes = 64 * 1024;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/postgres/session.h"
 
-#include <openssl/ssl.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,6 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
-#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/cancel.h"
 #include "skerry/sql/postgres/error.h"
@@ -25,7 +24,10 @@ namespace {
 constexpr std::chrono::milliseconds kCancelInterval{250};
 // The server's limit for one message.
 constexpr std::size_t kMaxArgumentBytes = (1U << 30U) - 1;
+constexpr std::size_t kMaxArguments = 65'535;
 constexpr std::size_t kMaxCopyMessageBytes = 256 * 1024;
+// A larger buffer is freed after its request.
+constexpr std::size_t kUsualOutputBytes = 64 * 1024;
 
 Result<> check_arguments(const StatementText& text, std::span<const Value> arguments) {
   if (text.parameters != arguments.size()) {
@@ -37,48 +39,14 @@ Result<> check_arguments(const StatementText& text, std::span<const Value> argum
     if (const auto* blob = std::get_if<Blob>(&argument)) bytes += blob->bytes.size();
     if (const auto* string = std::get_if<std::string>(&argument)) {
       bytes += string->size();
-      // libpq would silently cut the text short.
       if (string->contains('\0'))
         return fail(Error::invalid_argument("PostgreSQL text cannot contain a NUL character"));
     }
   }
-  if (arguments.size() > PQ_QUERY_PARAM_MAX_LIMIT || bytes > kMaxArgumentBytes) {
+  if (arguments.size() > kMaxArguments || bytes > kMaxArgumentBytes) {
     return fail(Error::resource_exhausted("a statement is limited to 65,535 arguments and 1 GiB; use copy_rows()"));
   }
   return {};
-}
-
-bool is_limited_to(std::size_t max_rows, std::string_view limit, std::span<const Value> arguments) {
-  if (!limit.starts_with('$')) return parse_number<std::size_t>(limit).value_or(SIZE_MAX) <= max_rows;
-  const std::size_t number = parse_number<std::size_t>(limit.substr(1)).value_or(0);
-  if (number == 0 || number > arguments.size()) return false;
-  const auto* rows = std::get_if<std::int64_t>(&arguments[number - 1]);
-  return rows != nullptr && std::cmp_less_equal(*rows, max_rows);
-}
-
-std::int64_t changed_rows(PGresult* reply) {
-  const std::string_view tag = libpq().PQcmdStatus(reply);
-  if (tag.starts_with("SELECT") || tag.starts_with("FETCH")) return 0;
-  return parse_number<std::int64_t>(libpq().PQcmdTuples(reply)).value_or(0);
-}
-
-Columns column_names(const PGresult* reply) {
-  std::vector<std::string> names;
-  for (int i = 0; i < libpq().PQnfields(reply); ++i) names.emplace_back(libpq().PQfname(reply, i));
-  return std::make_shared<const std::vector<std::string>>(std::move(names));
-}
-
-std::vector<Value> row_values(const PGresult* reply, int row) {
-  const int count = libpq().PQnfields(reply);
-  std::vector<Value> values;
-  values.reserve(static_cast<std::size_t>(count));
-  for (int i = 0; i < count; ++i) {
-    const std::string_view text(libpq().PQgetvalue(reply, row, i),
-                                static_cast<std::size_t>(libpq().PQgetlength(reply, row, i)));
-    const bool null = text.empty() && libpq().PQgetisnull(reply, row, i) != 0;
-    values.push_back(null ? Value() : parse_text(text, kind_of_type(libpq().PQftype(reply, i))));
-  }
-  return values;
 }
 
 bool is_utc(const char* zone) {
@@ -97,18 +65,15 @@ void warn_of_conversions(CachedStatement& cached, std::span<const Value> argumen
   }
 }
 
-bool starts_copy(const PGresult* reply) {
-  const ExecStatusType status = libpq().PQresultStatus(reply);
-  return status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH;
-}
-
 }  // namespace
-
-void Session::ClearResult::operator()(PGresult* result) const { libpq().PQclear(result); }
 
 Session::Session(Host host, std::size_t max_rows) : PooledSession(std::move(host)), max_rows_(max_rows) {}
 
-Session::~Session() { libpq().PQfinish(handle_); }
+Session::~Session() {
+  // libpq's farewell must not complete an abandoned request.
+  if (!output_.empty()) ::shutdown(libpq().PQsocket(handle_), SHUT_RDWR);
+  libpq().PQfinish(handle_);
+}
 
 Task<std::unique_ptr<Session>> Session::open(Host host, DatabaseOptions options) {
   std::unique_ptr<Session> session(new Session(std::move(host), options.max_rows));
@@ -139,7 +104,8 @@ Task<> Session::log_in() {
     watch_.detach();  // the next step may replace the socket
     step = co_await blocking([this] { return libpq().PQconnectPoll(handle_); });
   }
-  if (libpq().PQsetnonblocking(handle_, 1) != 0 || libpq().PQenterPipelineMode(handle_) == 0) co_await lose();
+  if (libpq().PQsetnonblocking(handle_, 1) != 0) co_await lose();
+  transport_ = co_await Transport::take_over(handle_);
   co_await attach();
 }
 
@@ -182,8 +148,6 @@ Result<> Session::attach() {
   return fail(lose());
 }
 
-bool Session::in_transaction() const { return libpq().PQtransactionStatus(handle_) != PQTRANS_IDLE; }
-
 std::string_view Session::database() const { return libpq().PQdb(handle_); }
 
 Error Session::lose() {
@@ -192,6 +156,14 @@ Error Session::lose() {
                     .with_detail("sqlstate", "08006");
   if (!error_) return error;
   return std::move(error).caused_by(*error_);
+}
+
+// What has been sent may still take effect, so the session stays busy.
+Error Session::malformed(const Reply& reply) {
+  busy_ = true;
+  error_ =
+      Error::internal("the server sent a malformed or unexpected message of type {}", static_cast<int>(reply.type));
+  return lose();
 }
 
 CachedStatement& Session::statement(std::string_view sql) {
@@ -226,186 +198,241 @@ Task<> Session::exchange(Timeout timeout) {
   if (error_) co_await *error_;
 }
 
+// A reply that is left from the last request would be taken for the answer to this one.
+Result<> Session::start_request() {
+  error_.reset();
+  while (const std::optional<Reply> reply = input_.next()) {
+    if (reply->type == ReplyType::kError) error_ = statement_error(reply->body);
+    if (!reply->is_unsolicited() || !take_other(*reply)) return fail(lose());
+  }
+  busy_ = true;
+  return {};
+}
+
 Result<> Session::send_queue() {
   for (const Request& request : queue_) {
     if (Result<> valid = check_arguments(request.statement->text, request.arguments); !valid) return valid;
   }
-  error_.reset();
-  busy_ = true;
+  if (Result<> started = start_request(); !started) return started;
   partly_read_ = false;  // the reply will cause an edge
   unnamed_ = nullptr;
-  for (Request& request : queue_) {
-    if (!send(request)) return fail(lose());
-  }
-  if (libpq().PQpipelineSync(handle_) == 0) return fail(lose());
-  return {};
+  answered_ = 0;
+  for (Request& request : queue_) encode(request);
+  append_sync(output_);
+  return write_some();
 }
 
-// Strings and blobs are not copied.
-void Session::point_at(std::span<const Value> arguments) {
-  const std::size_t size = arguments.size();
-  if (numbers_.size() < size) numbers_.resize(size);
-  pointers_.assign(size, nullptr);
-  lengths_.assign(size, 0);
-  formats_.assign(size, 0);
-  for (std::size_t i = 0; i < size; ++i) {
-    const Value& argument = arguments[i];
-    if (const auto* text = std::get_if<std::string>(&argument)) {
-      pointers_[i] = text->c_str();
-    } else if (const auto* blob = std::get_if<Blob>(&argument)) {
-      pointers_[i] = blob->bytes.data();
-      lengths_[i] = static_cast<int>(blob->bytes.size());
-      formats_[i] = 1;  // binary
-    } else if (!std::holds_alternative<std::monostate>(argument)) {
-      numbers_[i].clear();
-      append_plain_text(numbers_[i], argument);
-      pointers_[i] = numbers_[i].c_str();
-    }
-  }
-}
-
-// Arguments have no declared type, so that the server infers it.
-bool Session::send(Request& request) {
-  point_at(request.arguments);
-  const int count = static_cast<int>(request.arguments.size());
+void Session::encode(Request& request) {
   CachedStatement& cached = *request.statement;
-  const char* sql = cached.text.sql.c_str();
   const bool may_prepare = keeps_state_ && cached.text.kind != StatementKind::kUtility;
   if (may_prepare && cached.name.empty()) {
     cached.name = fmt::format("skerry_{}", ++names_);
     cached.prepared_in = turn_;
+    cached.shape.reset();
     request.prepares = true;
-    if (libpq().PQsendPrepare(handle_, cached.name.c_str(), sql, count, nullptr) == 0) return false;
-    if (libpq().PQsendDescribePrepared(handle_, cached.name.c_str()) == 0) return false;
+    append_parse(output_, cached.name, cached.text.sql);
+    append_describe_statement(output_, cached.name);
   }
   // The turn that prepared the statement holds locks on its tables.
   request.uses_name = may_prepare && (cached.prepared_in == turn_ ||
                                       std::ranges::equal(cached.parameter_types, request.arguments, holds_unchanged));
-  if (!request.uses_name) {
-    cached.columns = nullptr;  // only a prepared statement always returns the same columns
-    if (std::exchange(unnamed_, &cached) != &cached || !may_prepare) {
-      return libpq().PQsendQueryParams(handle_, sql, count, nullptr, pointers_.data(), lengths_.data(), formats_.data(),
-                                       0) != 0;
-    }
+  if (request.uses_name) {
+    request.is_binary = cached.shape.has_value();
+    append_bind(output_, cached.name, request.arguments, cached.shape ? &*cached.shape : nullptr);
+  } else {
+    if (std::exchange(unnamed_, &cached) != &cached || !may_prepare) append_parse(output_, "", cached.text.sql);
+    append_bind(output_, "", request.arguments, nullptr);
+    append_describe_portal(output_);
   }
-  return libpq().PQsendQueryPrepared(handle_, request.uses_name ? cached.name.c_str() : "", count, pointers_.data(),
-                                     lengths_.data(), formats_.data(), 0) != 0;
+  append_execute(output_);
 }
 
-// Also reads, because the server stops reading when its own output is blocked.
+Result<> Session::write_some() {
+  const Transfer sent = transport_->write(std::string_view(output_).substr(sent_bytes_));
+  if (sent.is_broken) {
+    // The server may have said why it closed the connection.
+    for (Result<bool> got = read_some(); got && *got;) got = read_some();
+    for (auto reply = input_.next(); reply && take_other(*reply);) reply = input_.next();
+    return fail(lose());
+  }
+  sent_bytes_ += sent.bytes;
+  if (sent_bytes_ < output_.size()) return {};
+  sent_bytes_ = 0;
+  output_.clear();
+  if (output_.capacity() > kUsualOutputBytes) output_.shrink_to_fit();
+  return {};
+}
+
+// Returns whether anything has arrived.
+Result<bool> Session::read_some() {
+  const Transfer got = transport_->read(input_.space());
+  if (got.is_broken) return fail(lose());
+  input_.add(got.bytes);
+  partly_read_ = !got.must_wait;
+  return got.bytes > 0;
+}
+
+// Also reads, because the server stops reading when its own output is blocked. If the connection ends meanwhile, the
+// replies that have arrived may hold the reason, so they are taken first.
 Task<> Session::flush() {
-  unsent_ = true;
-  while (const int state = libpq().PQflush(handle_)) {
-    if (state < 0) co_await lose();
+  while (!output_.empty()) {
     co_await yield();
     co_await watch_.wait(POLLIN | POLLOUT);
-    if (libpq().PQconsumeInput(handle_) == 0) co_await lose();
-    partly_read_ = true;
+    if (!read_some()) co_return;
+    co_await write_some();
   }
-  unsent_ = false;
-}
-
-bool Session::has_unread_input() const {
-  const auto* tls = static_cast<const SSL*>(libpq().PQsslStruct(handle_, "OpenSSL"));
-  return (tls != nullptr && SSL_pending(tls) > 0) || watch_.is_ready(POLLIN);
 }
 
 Task<> Session::receive() {
-  if (partly_read_ && has_unread_input()) {
-    co_await yield();  // a large result must not hold the worker
-  } else {
-    co_await watch_.input();
-  }
-  watch_.take_input();
-  partly_read_ = true;
-  if (libpq().PQconsumeInput(handle_) == 0) co_await lose();
-}
-
-Task<Session::Reply> Session::next_reply() {
-  while (libpq().PQisBusy(handle_) != 0) co_await receive();
-  if (libpq().PQstatus(handle_) != CONNECTION_OK) co_return lose();
-  co_return Reply(libpq().PQgetResult(handle_));
-}
-
-// libpq ends the replies to each command with a null.
-Task<> Session::read_replies() {
-  co_await flush();
-  for (Request& request : queue_) {
-    if (request.prepares) co_await read_preparation(&request);
-    warn_of_conversions(*request.statement, request.arguments);
-    // Single-row mode costs three allocations per row, but without it libpq would buffer any number of rows.
-    if (!is_limited_to(max_rows_, request.statement->text.limit, request.arguments))
-      libpq().PQsetSingleRowMode(handle_);
-    while (const Reply reply = co_await next_reply()) co_await take_reply(request, reply.get());
-  }
-  co_await drain();
-}
-
-// The replies to two commands: prepare and describe.
-Task<> Session::read_preparation(Request* request) {
-  CachedStatement& cached = *request->statement;
-  for (int command = 0; command < 2; ++command) {
-    while (const Reply reply = co_await next_reply()) {
-      if (libpq().PQresultStatus(reply.get()) != PGRES_COMMAND_OK) cached.name.clear();
-      cached.parameter_types.clear();
-      for (int i = 0; i < libpq().PQnparams(reply.get()); ++i)
-        cached.parameter_types.push_back(libpq().PQparamtype(reply.get(), i));
-      co_await take_reply(*request, reply.get());
+  for (bool has_arrived = false; !has_arrived;) {
+    if (lost_) co_await lose();
+    if (partly_read_) {
+      co_await yield();  // a large result must not hold the worker
+    } else {
+      co_await watch_.input();
     }
+    watch_.take_input();
+    has_arrived = co_await read_some();
   }
 }
 
-void Session::warn_of_local_timestamps(const PGresult* reply) {
-  for (int i = 0; has_local_zone_ && i < libpq().PQnfields(reply); ++i) {
-    if (!is_timestamp_without_zone(libpq().PQftype(reply, i))) continue;
+Task<> Session::read_replies() {
+  if (!output_.empty()) co_await flush();
+  for (;;) {
+    co_await take_replies();
+    if (!busy_) co_return;
+    co_await receive();
+  }
+}
+
+// After an error, the server skips everything up to the Sync.
+Result<> Session::take_replies() {
+  while (busy_) {
+    const std::optional<Reply> reply = input_.next();
+    if (!reply) return {};
+    const bool is_for_request = answered_ < queue_.size() && !error_ && !reply->is_unsolicited();
+    if (Result<> taken = is_for_request ? take_reply(queue_[answered_], *reply) : take_other(*reply); !taken)
+      return taken;
+  }
+  while (answered_ < queue_.size()) end_request(queue_[answered_]);
+  return {};
+}
+
+Result<> Session::take_reply(Request& request, const Reply& reply) {
+  CachedStatement& cached = *request.statement;
+  switch (reply.type) {
+    case ReplyType::kDataRow:
+      return take_row(request, reply.body);
+    case ReplyType::kParseComplete:
+    case ReplyType::kBindComplete:
+    case ReplyType::kNoData:
+      return {};
+    case ReplyType::kParameterDescription: {
+      auto types = read_parameter_description(reply.body);
+      if (!types) return fail(malformed(reply));
+      cached.parameter_types = *std::move(types);
+      request.prepares = false;
+      return {};
+    }
+    case ReplyType::kRowDescription:
+      return take_shape(request, reply.body);
+    case ReplyType::kCommandComplete:
+    case ReplyType::kEmptyQuery:
+      if (request.result != nullptr) request.result->changes += read_changed_rows(reply.body);
+      end_request(request);
+      return {};
+    case ReplyType::kError:
+      error_ = statement_error(reply.body);
+      if (request.uses_name && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
+      return {};
+    default:
+      return fail(malformed(reply));
+  }
+}
+
+Result<> Session::take_shape(const Request& request, std::string_view body) {
+  std::optional<ResultShape>& shape = request.uses_name ? request.statement->shape : unnamed_shape_;
+  shape = read_row_description(body);
+  if (!shape) return fail(malformed({ReplyType::kRowDescription, body}));
+  if (request.result != nullptr) warn_of_local_timestamps(*shape);
+  return {};
+}
+
+Result<> Session::take_row(const Request& request, std::string_view body) {
+  if (request.result == nullptr) return {};
+  std::vector<Row>& rows = request.result->rows;
+  if (rows.size() == max_rows_) {
+    return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
+                                          max_rows_));
+  }
+  const std::optional<ResultShape>& shape = request.uses_name ? request.statement->shape : unnamed_shape_;
+  std::vector<Value> fields;
+  if (!shape || !read_data_row(body, *shape, request.is_binary, fields))
+    return fail(malformed({ReplyType::kDataRow, body}));
+  rows.emplace_back(shape->names, std::move(fields));
+  return {};
+}
+
+// Whether it has succeeded, failed or been skipped.
+void Session::end_request(Request& request) {
+  if (request.prepares) request.statement->name.clear();
+  warn_of_conversions(*request.statement, request.arguments);
+  unnamed_shape_.reset();
+  ++answered_;
+}
+
+void Session::warn_of_local_timestamps(const ResultShape& shape) {
+  for (std::size_t i = 0; has_local_zone_ && i < shape.columns.size(); ++i) {
+    if (!is_timestamp_without_zone(shape.columns[i].type)) continue;
     has_local_zone_ = false;
     log::warning(
         "a timestamp column is read as UTC, but the server writes the current time into it in its own zone; use "
         "timestamptz, or set PostgresOptions::time_zone",
-        {{"column", libpq().PQfname(reply, i)}, {"zone", libpq().PQparameterStatus(handle_, "TimeZone")}});
+        {{"column", (*shape.names)[i]}, {"zone", libpq().PQparameterStatus(handle_, "TimeZone")}});
   }
 }
 
-Result<> Session::take_reply(const Request& request, PGresult* reply) {
-  CachedStatement& cached = *request.statement;
-  const ExecStatusType status = libpq().PQresultStatus(reply);
-  if (status == PGRES_FATAL_ERROR && !error_) {
-    error_ = statement_error(reply);
-    if (request.uses_name && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
-  }
-  if (request.result == nullptr) return {};
-  const int rows = libpq().PQntuples(reply);
-  request.result->rows.reserve(static_cast<std::size_t>(rows));
-  for (int row = 0; row < rows; ++row) {
-    if (request.result->rows.size() == max_rows_) {
-      return fail(Error::resource_exhausted(
-          "the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows", max_rows_));
+// Keeps what a reply says about the session, and discards the rest. The commit of an implicit transaction can fail
+// after its last statement has succeeded.
+Result<> Session::take_other(const Reply& reply) {
+  switch (reply.type) {
+    case ReplyType::kReadyForQuery:
+      if (!busy_ || reply.body.size() != 1) return fail(malformed(reply));
+      is_idle_ = reply.body == "I";
+      is_copying_ = busy_ = false;
+      input_.shrink();
+      return {};
+    case ReplyType::kError:
+      if (!error_) error_ = statement_error(reply.body);
+      return {};
+    case ReplyType::kNotification: {
+      auto notification = read_notification(reply.body);
+      if (!notification) return fail(malformed(reply));
+      if (keeps_notifications_) notifications_.push_back(*std::move(notification));
+      return {};
     }
-    std::vector<Value> fields = row_values(reply, row);
-    if (!cached.columns || cached.columns->size() != fields.size()) {
-      cached.columns = column_names(reply);
-      warn_of_local_timestamps(reply);
-    }
-    request.result->rows.emplace_back(cached.columns, std::move(fields));
+    case ReplyType::kCopyIn:
+    case ReplyType::kCopyOut:
+    case ReplyType::kCopyDone:
+      is_copying_ = reply.type != ReplyType::kCopyDone;
+      return {};
+    case ReplyType::kMalformed:
+      return fail(malformed(reply));
+    default:
+      return {};
   }
-  if (status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK) request.result->changes += changed_rows(reply);
-  return {};
 }
 
 Task<> Session::drain() {
-  const bool pipelined = libpq().PQpipelineStatus(handle_) != PQ_PIPELINE_OFF;
-  for (int nulls = 0; busy_;) {
-    // Sending the rest of an abandoned request could commit it.
-    if (unsent_) co_await lose();
-    const Reply reply = co_await next_reply();
-    nulls = reply ? 0 : nulls + 1;
-    if (nulls > 1 || starts_copy(reply.get())) co_await lose();
-    // The commit of an implicit transaction can fail after its last statement has succeeded.
-    if (reply && libpq().PQresultStatus(reply.get()) == PGRES_FATAL_ERROR && !error_)
-      error_ = statement_error(reply.get());
-    busy_ = pipelined ? libpq().PQresultStatus(reply.get()) != PGRES_PIPELINE_SYNC : reply != nullptr;
+  while (busy_) {
+    // Sending the rest of an abandoned request could commit it, and the server would wait for the rest of a COPY.
+    if (!output_.empty() || is_copying_) co_await lose();
+    if (const std::optional<Reply> reply = input_.next()) {
+      co_await take_other(*reply);
+    } else {
+      co_await receive();
+    }
   }
-  if (libpq().PQenterPipelineMode(handle_) == 0) co_await lose();
 }
 
 Task<> Session::recover(Timeout timeout) {
@@ -424,31 +451,34 @@ Task<> Session::recover(Timeout timeout) {
   if (!retired_ && in_transaction()) co_await run_simple("rollback", timeout);
 }
 
-// Pipeline mode allows neither several statements in one text nor COPY.
+Task<Reply> Session::next_reply(Timeout timeout) {
+  for (;;) {
+    if (const std::optional<Reply> reply = input_.next()) co_return *reply;
+    co_await with_timeout(timeout, receive());
+  }
+}
+
+// Only the simple protocol allows several statements in one text.
 Task<std::int64_t> Session::run_simple(std::string sql, Timeout timeout, CopySource read, CopySink consume) {
   co_await skerry::internal::EndIfCancelled();
-  error_.reset();
-  busy_ = true;
-  if (libpq().PQexitPipelineMode(handle_) == 0 || libpq().PQsendQuery(handle_, sql.c_str()) == 0) co_return lose();
-  libpq().PQsetSingleRowMode(handle_);
+  co_await start_request();
+  append_query(output_, sql);
+  co_await write_some();
   co_await with_timeout(timeout, flush());
   std::int64_t changes = 0;
-  while (const Reply reply = co_await with_timeout(timeout, next_reply())) {
-    const ExecStatusType status = libpq().PQresultStatus(reply.get());
-    if (status == PGRES_COPY_IN && read) {
+  while (busy_) {
+    const Reply reply = co_await next_reply(timeout);
+    co_await take_other(reply);
+    if (reply.type == ReplyType::kCommandComplete) {
+      changes += read_changed_rows(reply.body);
+    } else if (reply.type == ReplyType::kCopyData && consume) {
+      co_await consume(std::string(reply.body));
+    } else if (reply.type == ReplyType::kCopyIn && read) {
       co_await send_copy_data(std::ref(read), timeout);
-    } else if (status == PGRES_COPY_OUT && consume) {
-      co_await receive_copy_data(std::ref(consume), timeout);
-    } else if (starts_copy(reply.get())) {
+    } else if (reply.type == ReplyType::kCopyIn || (reply.type == ReplyType::kCopyOut && !consume)) {
       co_return Error::internal("use copy_in() for COPY FROM STDIN and copy_out() for COPY TO STDOUT");
-    } else if (status == PGRES_FATAL_ERROR && !error_) {
-      error_ = statement_error(reply.get());
-    } else {
-      changes += changed_rows(reply.get());
     }
   }
-  busy_ = false;
-  if (libpq().PQenterPipelineMode(handle_) == 0) co_return lose();
   if (error_) co_return *error_;
   co_return changes;
 }
@@ -459,35 +489,35 @@ Task<> Session::send_copy_data(CopySource read, Timeout timeout) {
     if (!chunk) error_ = chunk.error();
     if (!chunk || chunk->empty()) break;
     for (std::size_t sent = 0; sent < chunk->size(); sent += kMaxCopyMessageBytes) {
-      const auto size = static_cast<int>(std::min(chunk->size() - sent, kMaxCopyMessageBytes));
-      if (libpq().PQputCopyData(handle_, chunk->data() + sent, size) != 1) co_await lose();
+      append_copy_data(output_, std::string_view(*chunk).substr(sent, kMaxCopyMessageBytes));
+      co_await write_some();
       co_await with_timeout(timeout, flush());
+      // With TLS, libpq reports a failed write as a success and leaves it to the next read to notice.
+      if (watch_.take_input() || partly_read_) (void)read_some();
+      if (lost_) co_return;
+      // A trigger may send a notice for each row.
+      for (auto reply = input_.peek(); reply && reply->type == ReplyType::kNotice; reply = input_.peek()) input_.next();
       co_await yield();
     }
   }
-  if (libpq().PQputCopyEnd(handle_, error_ ? "the client could not read its input" : nullptr) != 1) co_await lose();
-  co_await with_timeout(timeout, flush());
-}
-
-Task<> Session::receive_copy_data(CopySink consume, Timeout timeout) {
-  for (;;) {
-    char* data = nullptr;
-    const int size = libpq().PQgetCopyData(handle_, &data, 1);
-    const Defer release([data] { libpq().PQfreemem(data); });
-    if (size == -1) co_return;
-    if (size < 0) co_await lose();
-    if (size == 0) {
-      co_await with_timeout(timeout, receive());
-    } else {
-      co_await consume(std::string(data, static_cast<std::size_t>(size)));
-    }
+  if (error_) {
+    append_copy_fail(output_, "the client could not read its input");
+  } else {
+    append_copy_done(output_);
   }
+  co_await write_some();
+  co_await with_timeout(timeout, flush());
+  is_copying_ = false;
 }
 
 std::optional<Notification> Session::take_notification() {
-  const std::unique_ptr<PGnotify, decltype(&PQfreemem)> received(libpq().PQnotifies(handle_), libpq().PQfreemem);
-  if (!received) return std::nullopt;
-  return Notification{.channel = received->relname, .payload = received->extra};
+  while (notifications_.empty()) {
+    const std::optional<Reply> reply = input_.next();
+    if (!reply || !take_other(*reply)) return std::nullopt;
+  }
+  Notification first = std::move(notifications_.front());
+  notifications_.pop_front();
+  return first;
 }
 
 }  // namespace skerry::sql::internal::postgres

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Session is one PostgreSQL connection, in libpq's non-blocking pipeline mode. add() queues statements, and exchange()
-// sends them in one write and reads their results. A statement is prepared in the round trip of its first execution.
+// Session is one PostgreSQL connection. libpq logs in, and from then on the session speaks the protocol itself. add()
+// queues statements, and exchange() sends them in one write and reads their results. A statement is prepared in the
+// round trip of its first execution; later ones get their numbers in binary, and no description of the columns.
 //
 // A prepared statement keeps the types of its parameters when another session alters a column, and the server converts
 // to the new type without a word: "01234" arrives in a text column as 1234. So it serves only arguments that pass
@@ -9,6 +10,7 @@
 #pragma once
 
 #include <chrono>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <span>
@@ -20,9 +22,8 @@
 #include "skerry/sql/pool/pooled_session.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
-
-struct pg_conn;
-struct pg_result;
+#include "skerry/sql/postgres/transport.h"
+#include "skerry/sql/postgres/wire.h"
 
 namespace skerry::sql::internal::postgres {
 
@@ -37,7 +38,8 @@ struct CachedStatement {
   std::uint64_t prepared_in = 0;
   /// The types that the server inferred for its parameters then.
   std::vector<unsigned> parameter_types = {};
-  Columns columns;
+  /// The server refuses to run the prepared statement if its columns have changed.
+  std::optional<ResultShape> shape = std::nullopt;
   bool has_warned = false;
 };
 
@@ -50,7 +52,7 @@ class Session final : public PooledSession {
   Result<> attach() override;
   Task<> ping(Timeout timeout) override { return exchange(timeout); }
   Task<> recover(Timeout timeout) override;
-  bool in_transaction() const override;
+  bool in_transaction() const override { return busy_ || !is_idle_; }
   std::string_view database() const override;
   std::string_view system_name() const override { return "postgresql"; }
 
@@ -68,8 +70,10 @@ class Session final : public PooledSession {
   /// timeout applies to each wait for the server.
   Task<std::int64_t> run_simple(std::string sql, Timeout timeout, CopySource read = {}, CopySink consume = {});
 
-  /// Waits for input and passes it to libpq.
+  /// Waits for input and adds it to the buffer.
   Task<> receive();
+  /// Without this, notifications are dropped.
+  void keep_notifications() { keeps_notifications_ = true; }
   std::optional<Notification> take_notification();
   /// Discards the results of a cancelled call.
   Task<> drain();
@@ -90,52 +94,61 @@ class Session final : public PooledSession {
     CachedStatement* statement;
     std::span<const Value> arguments;
     StatementResult* result;
+    // Until the server has confirmed it.
     bool prepares = false;
     bool uses_name = false;
+    bool is_binary = false;
   };
   struct TextHash : std::hash<std::string_view> {
     using is_transparent = void;
   };
-  struct ClearResult {
-    void operator()(pg_result* result) const;
-  };
-  using Reply = std::unique_ptr<pg_result, ClearResult>;
 
   Session(Host host, std::size_t max_rows);
   Task<> log_in();
   Task<> configure(DatabaseOptions options);
+  Result<> start_request();
   Result<> send_queue();
-  void point_at(std::span<const Value> arguments);
-  bool send(Request& request);
+  void encode(Request& request);
+  Result<> write_some();
+  Result<bool> read_some();
   Task<> flush();
   Task<> read_replies();
-  Task<> read_preparation(Request* request);
-  void warn_of_local_timestamps(const pg_result* reply);
-  Task<Reply> next_reply();
-  Result<> take_reply(const Request& request, pg_result* reply);
+  Result<> take_replies();
+  Result<> take_reply(Request& request, const Reply& reply);
+  Result<> take_shape(const Request& request, std::string_view body);
+  Result<> take_row(const Request& request, std::string_view body);
+  void end_request(Request& request);
+  void warn_of_local_timestamps(const ResultShape& shape);
+  Result<> take_other(const Reply& reply);
+  Task<Reply> next_reply(Timeout timeout);
   Task<> send_copy_data(CopySource read, Timeout timeout);
-  Task<> receive_copy_data(CopySink consume, Timeout timeout);
-  bool has_unread_input() const;
   Error lose();
+  Error malformed(const Reply& reply);
 
   const std::size_t max_rows_;
   pg_conn* handle_ = nullptr;
+  std::unique_ptr<Transport> transport_;
+  // Empty unless a request has been sent only in part.
+  std::string output_;
+  std::size_t sent_bytes_ = 0;
+  ReplyBuffer input_;
   bool keeps_state_ = false;
   Statement settings_;
   std::unordered_map<std::string, CachedStatement, TextHash, std::equal_to<>> statements_;
   std::uint64_t names_ = 0;
   std::uint64_t turn_ = 0;
   std::vector<Request> queue_;
+  // The request to which the next reply belongs.
+  std::size_t answered_ = 0;
   // The statement that the server holds without a name. Valid while the queue is being sent.
   const CachedStatement* unnamed_ = nullptr;
+  std::optional<ResultShape> unnamed_shape_;
   // The first error that the server reported for the current request.
   std::optional<Error> error_;
-  // Buffers for the arguments of one statement, kept to avoid allocations.
-  std::vector<std::string> numbers_;
-  std::vector<const char*> pointers_;
-  std::vector<int> lengths_;
-  std::vector<int> formats_;
-  bool unsent_ = false;
+  std::deque<Notification> notifications_;
+  bool keeps_notifications_ = false;
+  bool is_idle_ = true;
+  bool is_copying_ = false;
   // The last read may have left input behind, for which the reactor will report no new edge.
   bool partly_read_ = false;
   bool stale_ = false;

@@ -71,14 +71,6 @@ std::string find_table(std::span<const Token> tokens) {
   return table;
 }
 
-std::string find_limit(std::span<const Token> tokens) {
-  for (std::size_t i = 0; i + 1 < tokens.size(); ++i) {
-    if (tokens[i].depth != 0 || !tokens[i].is({"LIMIT"})) continue;
-    if (i + 2 == tokens.size() || tokens[i + 2].is({";", "OFFSET", "FOR"})) return std::string(tokens[i + 1].text);
-  }
-  return {};
-}
-
 StatementKind classify(std::span<const Token> tokens, const Token& operation) {
   if (has_control_statement(tokens)) return StatementKind::kControl;
   if (operation.is({"COPY"})) return StatementKind::kCopy;
@@ -104,7 +96,6 @@ StatementText scan_statement(std::string_view sql) {
   out.kind = classify(tokens, *operation);
   out.changes_settings = has_session_setting(tokens);
   std::ranges::transform(operation->text, std::back_inserter(out.operation), to_upper);
-  if (operation->is({"SELECT"})) out.limit = find_limit(tokenize(out.sql, Engine::kPostgres));
   out.table = find_table({operation, tokens.end()});
   out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;
   return out;

@@ -30,8 +30,6 @@ struct StatementText {
   std::string operation;
   std::string table;
   std::string summary;
-  /// The LIMIT of a whole SELECT, such as "20" or "$2". Empty if there is none or it is an expression.
-  std::string limit;
 };
 
 StatementText scan_statement(std::string_view sql);

@@ -345,6 +345,15 @@ TEST_F(PostgresFault, tls_verifies_both_sides_and_rejects_expired_certificates) 
     const std::string text(size, 'x');
     EXPECT_TRUE(await(db.query("select ?", text)).at(0).as<std::string>() == text);
   }
+  // An endless source ends with its connection.
+  int chunks = 0;
+  expect_error(Code::kUnavailable, db.transaction([&](Transaction& tx) -> Task<> {
+    const int process = co_await tx.exactly_one<int>("select pg_backend_pid()");
+    co_await tx.copy_in("copy t from stdin", [&]() -> Task<std::string> {
+      if (++chunks == 3) co_await db.query("select pg_terminate_backend(?)", process);
+      co_return fmt::format("{}\t1\n", chunks);
+    });
+  }));
   expect_error(Code::kUnauthenticated, Database::open({.url = url("127.0.0.1", ca)}));
   expect_error(
       Code::kUnauthenticated,
