@@ -26,10 +26,11 @@ T network_order(T value) {
   return std::endian::native == std::endian::big ? value : std::byteswap(value);
 }
 
+// Precondition: there are enough bytes.
 template <std::integral T>
-T load(const char* bytes) {
+T load(std::string_view bytes) {
   T value;
-  std::memcpy(&value, bytes, sizeof value);
+  std::copy_n(bytes.begin(), sizeof value, reinterpret_cast<char*>(&value));
   return network_order(value);
 }
 
@@ -62,14 +63,14 @@ class BodyReader {
 
   std::string_view bytes(std::size_t count) {
     if (count > rest_.size()) failed_ = true;
-    const std::string_view taken(rest_.data(), failed_ ? 0 : count);
+    const std::string_view taken = rest_.substr(0, failed_ ? 0 : count);
     rest_.remove_prefix(taken.size());
     return taken;
   }
   template <std::integral T>
   T integer() {
     const std::string_view taken = bytes(sizeof(T));
-    return failed_ ? T{0} : load<T>(taken.data());
+    return failed_ ? T{0} : load<T>(taken);
   }
   std::string_view text() {
     const std::string_view taken = bytes(rest_.find('\0'));
@@ -108,9 +109,9 @@ template <std::integral Stored, class Number = std::int64_t>
 bool add_number(std::string_view bytes, std::vector<Value>& values) {
   if (bytes.size() != sizeof(Stored)) return false;
   if constexpr (std::integral<Number>) {
-    values.emplace_back(Number{load<Stored>(bytes.data())});
+    values.emplace_back(Number{load<Stored>(bytes)});
   } else {
-    values.emplace_back(std::bit_cast<Number>(load<Stored>(bytes.data())));
+    values.emplace_back(std::bit_cast<Number>(load<Stored>(bytes)));
   }
   return true;
 }
@@ -178,7 +179,7 @@ std::span<char> ReplyBuffer::space() {
 std::optional<Reply> ReplyBuffer::peek() const {
   if (end_ - begin_ < kHeaderBytes) return std::nullopt;
   const char* start = bytes_.data() + begin_;
-  const auto length = load<std::int32_t>(start + 1);
+  const auto length = load<std::int32_t>({start + 1, 4});
   if (length < 4) return Reply{ReplyType::kMalformed, {}};
   const auto size = static_cast<std::size_t>(length - 4);
   if (end_ - begin_ - kHeaderBytes < size) return std::nullopt;

@@ -2,6 +2,7 @@
 //
 // What the session's own protocol must get right: binary results, messages that arrive unasked or make no sense, and
 // Kerberos encryption.
+#include <boost/describe/class.hpp>
 #include <sys/socket.h>
 
 #include <cstdlib>
