@@ -1,5 +1,5 @@
 skerry_library(telemetry
-  SRCS ambient.cc attribute.cc baggage.cc log.cc metrics.cc runtime_metrics.cc sampler.cc span.cc
+  SRCS ambient.cc attribute.cc baggage.cc log.cc stream_sink.cc metrics.cc runtime_metrics.cc sampler.cc span.cc
        span_context.cc span_data.cc telemetry.cc trace_id.cc internal/ecs_log.cc internal/prometheus_protobuf.cc
        metrics/process_metrics.cc metrics/prometheus_text.cc metrics/registry.cc
   DEPS skerry::async

@@ -159,6 +159,21 @@ TEST(Log, the_stream_sink_writes_every_line_before_it_ends) {
   EXPECT_LT(text.find("\"number\":3}"), text.find("\"number\":99}"));
 }
 
+TEST(Log, the_stream_sink_drops_the_oldest_lines_while_its_stream_is_blocked) {
+  ::testing::internal::CaptureStderr();
+  std::unique_ptr<LogSink> sink = make_stream_sink(LogTarget::kStderr);
+  constexpr std::size_t kLines = kMaxQueuedLogLines + 100;
+  ::flockfile(stderr);
+  for (std::size_t i = 1; i <= kLines; ++i) sink->write(std::to_string(i));
+  const std::uint64_t dropped = sink->dropped();
+  ::funlockfile(stderr);
+  sink.reset();
+  const std::string text = ::testing::internal::GetCapturedStderr();
+  EXPECT_GE(dropped, 99U);
+  EXPECT_EQ(std::ranges::count(text, '\n') + dropped, kLines);
+  EXPECT_TRUE(text.ends_with(std::to_string(kLines) + "\n"));
+}
+
 TEST(Log, without_any_telemetry_writes_nothing) {
   ::testing::internal::CaptureStderr();
   log::error("nobody listens");

@@ -111,7 +111,7 @@ MetricCallback::~MetricCallback() {
   if (registry_ != nullptr) registry_->remove_callback(id_);
 }
 
-Metrics::Metrics(MetricsOptions options) : registry_(std::make_unique<internal::MetricsRegistry>(*this, options)) {}
+Metrics::Metrics(MetricsOptions options) : registry_(std::make_unique<internal::MetricsRegistry>(options)) {}
 
 Metrics::~Metrics() = default;
 

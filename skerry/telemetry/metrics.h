@@ -230,6 +230,7 @@ class Metrics {
   std::string open_metrics_text() const;
 
  private:
+  friend class internal::MetricsRegistry;
   internal::MetricFamily* family(MetricType type, std::string_view name, std::string_view help,
                                  std::span<const std::string_view> names, const Buckets& buckets);
   MetricCallback add_callback(MetricType type, std::string_view name, std::string_view help, Labels labels,

@@ -74,11 +74,6 @@ bool wants_native_histograms() {
   return value != nullptr && equals_ignoring_case(trim(value), "true");
 }
 
-// The registries with native histograms, which the public interface of Metrics has no way to. A linked list needs no
-// destructor, so it outlives a static registry.
-constinit std::mutex native_registries_mutex;
-constinit MetricsRegistry* first_native_registry = nullptr;
-
 }  // namespace
 
 std::span<const double> native_bounds() {
@@ -290,26 +285,11 @@ MetricSnapshot MetricFamily::snapshot(const RetiredValues& retired, NativeCounts
   return snapshot;
 }
 
-MetricsRegistry::MetricsRegistry(const Metrics& owner, MetricsOptions options)
-    : owner_(owner), options_(options), has_native_histograms_(options.enabled && wants_native_histograms()) {
-  if (!has_native_histograms_) return;
-  const std::lock_guard lock(native_registries_mutex);
-  next_native_ = std::exchange(first_native_registry, this);
-}
-
-MetricsRegistry::~MetricsRegistry() {
-  if (!has_native_histograms_) return;
-  const std::lock_guard lock(native_registries_mutex);
-  MetricsRegistry** link = &first_native_registry;
-  while (*link != this) link = &(*link)->next_native_;
-  *link = next_native_;
-}
+MetricsRegistry::MetricsRegistry(MetricsOptions options)
+    : options_(options), has_native_histograms_(options.enabled && wants_native_histograms()) {}
 
 const MetricsRegistry* MetricsRegistry::with_native_histograms(const Metrics& owner) {
-  const std::lock_guard lock(native_registries_mutex);
-  const MetricsRegistry* registry = first_native_registry;
-  while (registry != nullptr && &registry->owner_ != &owner) registry = registry->next_native_;
-  return registry;
+  return owner.registry_->has_native_histograms_ ? owner.registry_.get() : nullptr;
 }
 
 MetricFamily& MetricsRegistry::family(MetricType type, std::string_view name, std::string_view help, Texts names,

@@ -208,8 +208,7 @@ class MetricFamily {
 
 class MetricsRegistry {
  public:
-  MetricsRegistry(const Metrics& owner, MetricsOptions options);
-  ~MetricsRegistry();
+  explicit MetricsRegistry(MetricsOptions options);
   MetricsRegistry(const MetricsRegistry&) = delete;
   MetricsRegistry& operator=(const MetricsRegistry&) = delete;
 
@@ -226,10 +225,8 @@ class MetricsRegistry {
   std::vector<MetricSnapshot> snapshot(NativeCounts* natives = nullptr) const;
 
  private:
-  const Metrics& owner_;
   const MetricsOptions options_;
   const bool has_native_histograms_;
-  MetricsRegistry* next_native_ = nullptr;
   std::atomic<std::uint64_t> next_callback_id_{1};
   mutable std::shared_mutex mutex_;
   std::map<std::string, std::unique_ptr<MetricFamily>, std::less<>> families_;
