@@ -7,12 +7,12 @@
 //   std::string text = std::move(json).text();  // {"data":["a",1]}
 #pragma once
 
-#include <array>
 #include <charconv>
 #include <concepts>
 #include <limits>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "skerry/base/utf8.h"
 
@@ -34,9 +34,9 @@ class JsonWriter {
   template <std::integral T>
     requires(!std::same_as<T, bool>)
   JsonWriter& value(T number) {
-    std::array<char, std::numeric_limits<T>::digits10 + 2> digits;
-    char* const end = std::to_chars(digits.data(), digits.data() + digits.size(), number).ptr;
-    return raw({digits.data(), end});
+    constexpr std::size_t kMaxBytes = std::numeric_limits<T>::digits10 + 2;
+    char* const digits = begin_item(kMaxBytes);
+    return end_item(std::to_chars(digits, digits + kMaxBytes, number).ptr);
   }
   /// Writes NaN and infinity as strings, because JSON has no numbers for them.
   JsonWriter& value(double number);
@@ -44,15 +44,30 @@ class JsonWriter {
   /// Writes `json` verbatim.
   JsonWriter& raw(std::string_view json);
 
-  std::string text() && { return std::move(text_); }
-  std::size_t size() const { return text_.size(); }
+  std::string text() && {
+    buffer_.resize(std::exchange(size_, 0));
+    return std::move(buffer_);
+  }
+  std::size_t size() const { return size_; }
 
  private:
   JsonWriter& open(char bracket);
   JsonWriter& close(char bracket);
-  void separate();
+  /// Returns the end of the text, with room for `bytes` behind it.
+  char* room_for(std::size_t bytes);
+  void grow(std::size_t bytes);
+  /// Like room_for(), after a comma if one is needed.
+  char* begin_item(std::size_t bytes);
+  JsonWriter& end_item(const char* end) {
+    size_ = static_cast<std::size_t>(end - buffer_.data());
+    return *this;
+  }
+  /// Returns the end of the string, with room for one more byte.
+  char* write_string(std::string_view text);
 
-  std::string text_;
+  // The text is the first size_ bytes. Appending to a std::string would check its capacity for every piece.
+  std::string buffer_;
+  std::size_t size_ = 0;
   const BrokenUtf8 broken_;
 };
 

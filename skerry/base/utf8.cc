@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/base/utf8.h"
 
-#include <cstdint>
-#include <cstring>
+#include "skerry/base/json/plain_bytes.h"
 
 namespace skerry {
 namespace {
@@ -61,25 +60,6 @@ void append_json_escape(std::string& out, unsigned char c) {
   }
 }
 
-bool is_plain_json(unsigned char c) { return c >= 0x20 && c < 0x80 && c != '"' && c != '\\'; }
-
-// Counts the leading bytes that can be copied verbatim into a JSON string. Scans eight at a time first: a byte's high
-// bit is set in `special` if it cannot be (or if an earlier one cannot, which only costs time).
-std::size_t plain_json_bytes(std::string_view text) {
-  constexpr std::uint64_t kOnes = 0x0101010101010101;
-  constexpr std::uint64_t kUpperBits = kOnes * 0x80;
-  const auto below = [](std::uint64_t bytes, std::uint64_t limit) { return (bytes - kOnes * limit) & ~bytes; };
-  std::size_t at = 0;
-  for (std::uint64_t bytes = 0; text.size() - at >= sizeof bytes; at += sizeof bytes) {
-    std::memcpy(&bytes, text.data() + at, sizeof bytes);
-    const std::uint64_t special =
-        bytes | below(bytes, 0x20) | below(bytes ^ (kOnes * '"'), 1) | below(bytes ^ (kOnes * '\\'), 1);
-    if ((special & kUpperBits) != 0) break;
-  }
-  while (at < text.size() && is_plain_json(static_cast<unsigned char>(text[at]))) ++at;
-  return at;
-}
-
 }  // namespace
 
 std::size_t utf8_sequence_bytes(std::string_view text) {
@@ -125,7 +105,7 @@ void append_valid_utf8(std::string& out, std::string_view text) {
 void append_json_string(std::string& out, std::string_view text, BrokenUtf8 broken) {
   out += '"';
   while (!text.empty()) {
-    const std::size_t plain = plain_json_bytes(text);
+    const std::size_t plain = internal::plain_json_bytes(text);
     out += text.substr(0, plain);
     text.remove_prefix(plain);
     if (text.empty()) break;
