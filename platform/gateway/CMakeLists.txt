@@ -12,7 +12,7 @@ skerry_library(platform_gateway
        edge/interim_relay.cc
        top_level_keys/listener.cc
        forwarding/forward_stage.cc forwarding/forwarded_head.cc forwarding/forwarder.cc forwarding/request_pump.cc
-       limits/adaptive_limit.cc limits/limit.cc limits/limit_headers.cc limits/limit_rule.cc limits/limit_settings.cc
+       limits/limit.cc limits/limit_headers.cc limits/limit_rule.cc limits/limit_settings.cc
        limits/limit_stage.cc limits/shared_counters.cc limits/shedding_stage.cc
        load_balancing/upstream.cc load_balancing/upstream_attempt.cc load_balancing/upstream_client.cc
        protection/breaker.cc load_balancing/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc

@@ -73,10 +73,8 @@ Result<> Headers::set(std::string_view name, std::string_view value) {
 }
 
 std::size_t Headers::remove(std::string_view name) {
-  // The name may be a view into this object, which compaction would move.
-  const std::string wanted(name);
   const std::size_t before = count_;
-  const std::size_t first = find(wanted, 0);
+  const std::size_t first = find(name, 0);
   if (first == before) return 0;
   erase(first);
   compact();

@@ -147,7 +147,7 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   if (!signature.refusals.empty()) return fail(broken_route(method, pattern, signature.refusals.front()));
 
   if (signature.replays_responses) chain.emplace(chain.begin(), with_body_counted);
-  Route route{.handler = wrap_all(chain, std::move(described.handler)), .options = nullptr};
+  Route route{.handler = wrap_all(chain, std::move(described.handler)), .options = nullptr, .index = names_.size()};
   if (!chain.empty()) {
     route.options = wrap_all(chain, [this](const Request& request) { return answer(answer_unrouted(request)); });
   }
@@ -156,6 +156,11 @@ Result<> Routes::add_route(std::string_view method, const std::string& pattern, 
   names_.push_back({std::string(method), pattern});
   signatures_.push_back(std::move(signature));
   return added;
+}
+
+std::optional<std::size_t> Routes::index_of(const RequestHead& request) const {
+  const Route* route = router_.find(request.method, request.path()).value;
+  return route != nullptr ? std::optional(route->index) : std::nullopt;
 }
 
 Task<Response> Routes::handle(Request request) const {

@@ -145,6 +145,8 @@ class Routes : public RouteGroup {
 
   /// All routes, in the order in which they were added.
   const std::vector<RouteName>& names() const { return names_; }
+  /// The position in names() of the route that matches the request, if one does. Thread-safe.
+  std::optional<std::size_t> index_of(const RequestHead& request) const;
   /// Used for the OpenAPI document: the types of each route's handler, in the order of names().
   const std::vector<internal::RouteSignature>& signatures() const { return signatures_; }
 
@@ -160,6 +162,7 @@ class Routes : public RouteGroup {
     Handler handler;
     /// Responds to OPTIONS through the same middleware. Empty if the route has no middleware.
     Handler options;
+    std::size_t index;
   };
 
   Result<> add_route(std::string_view method, const std::string& pattern, internal::DescribedHandler described,

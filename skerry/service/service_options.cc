@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/quantity.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/kafka/properties.h"
@@ -55,6 +56,7 @@ struct OptionTexts {
   std::vector<std::string> kafka_properties;
   std::string require_config;
   std::string config_centre;
+  std::string shed_load;
 };
 
 struct OptionName {
@@ -104,6 +106,9 @@ constexpr OptionName kOptions[] = {
     {"--metadata", "SKERRY_METADATA", "NAME=VALUE,NAME=VALUE or a JSON object for the registry",
      &OptionTexts::metadata},
     {"--check", "SKERRY_CHECK", "Health check of this instance: http, http:/PATH, tcp or grpc", &OptionTexts::check},
+    {"--shed-load", "SKERRY_SHED_LOAD",
+     "Reject requests that would wait longer than this for a worker or the database, such as 100ms; or 'none'",
+     &OptionTexts::shed_load},
 };
 
 Result<net::HostPort> address_option(std::string_view option, const std::string& text) {
@@ -131,6 +136,13 @@ Result<bool> require_config_option(const OptionTexts& texts) {
     return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
   }
   return true;
+}
+
+Result<std::optional<std::chrono::milliseconds>> shed_load_option(const std::string& text) {
+  if (text.empty() || text == kNone) return std::nullopt;
+  const auto target = parse_flag_duration(text, std::chrono::minutes(1));
+  if (target && target->count() > 0) return target;
+  return fail(Error::invalid_argument("--shed-load: expected a duration from 1ms to 1m, or none, got '{}'", text));
 }
 
 bool is_wildcard(std::string_view host) { return host == "0.0.0.0" || host == "::"; }
@@ -200,6 +212,9 @@ Result<ServiceOptions> check(const std::string& service, const OptionTexts& text
   const Result<bool> is_required = require_config_option(texts);
   if (!is_required) return fail(is_required.error());
   options.require_config = *is_required;
+  const auto shed_load = shed_load_option(texts.shed_load);
+  if (!shed_load) return fail(shed_load.error());
+  options.shed_load = *shed_load;
   options.etcd_tls = {.ca = texts.etcd_ca, .cert = texts.etcd_cert, .key = texts.etcd_key};
   return options;
 }

@@ -35,6 +35,7 @@
 //   --metadata K=V,K=V    SKERRY_METADATA
 //   --check KIND     SKERRY_CHECK                   none; http, tcp or grpc (docs/operate/discovery.md)
 //   --require-config SKERRY_REQUIRE_CONFIG          off; on: does not start without its documents or copies of them
+//   --shed-load D    SKERRY_SHED_LOAD               none; 100ms: rejects the requests that would wait longer
 //
 // A service with a database also has --migrate-only, --migration-status, --migration-baseline and --no-migrate; see
 // docs/build/migrations.md.
@@ -103,6 +104,8 @@ struct ServiceOptions {
   discovery::InstanceTraits traits = {};
   /// Whether startup waits until each document, or its absence, is known from the registry or from a copy.
   bool require_config = false;
+  /// How long requests may wait for a worker or the database before further ones are rejected. Empty: no limit.
+  std::optional<std::chrono::milliseconds> shed_load = {};
 };
 
 /// The output of --help or --version, which the program prints instead of serving.

@@ -48,6 +48,17 @@ TEST(ServiceOptions, require_the_configuration_only_on_request) {
   EXPECT_EQ(refusal_of({"--etcd", "none"}, on), "--require-config: needs a registry; set --etcd");
 }
 
+TEST(ServiceOptions, shed_load_only_on_request) {
+  const Variables on{{"SKERRY_SHED_LOAD", "100ms"}};
+  EXPECT_FALSE(read_options({}).options->shed_load);
+  EXPECT_EQ(read_options({}, on).options->shed_load, std::chrono::milliseconds(100));
+  EXPECT_FALSE(read_options({"--shed-load", "none"}, on).options->shed_load);
+  for (const char* wrong : {"true", "0ms", "2m"}) {
+    EXPECT_EQ(refusal_of({"--shed-load", wrong}),
+              fmt::format("--shed-load: expected a duration from 1ms to 1m, or none, got '{}'", wrong));
+  }
+}
+
 TEST(ServiceOptions, are_loopback_and_free_ports_by_default) {
   const ReadOptions read = read_options({});
   ASSERT_TRUE(read.options);

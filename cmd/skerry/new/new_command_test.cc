@@ -45,8 +45,9 @@ TEST(NewCommand, turns_on_the_protections_that_are_off_by_default) {
   const disk::TemporaryDirectory parent;
   ASSERT_TRUE(create_project({.name = "a"}, parent.path()));
   const std::string project = text_of(parent.path("a/skerry.yaml"));
-  for (const char* setting : {"preserve_host: true", "trusted_headers: [", "min_free_space: ", "platform: true",
-                              "restart_order: start_first", "unresponsive_timeout: ", "SKERRY_REQUIRE_CONFIG: true"}) {
+  for (const char* setting :
+       {"preserve_host: true", "trusted_headers: [", "min_free_space: ", "platform: true", "restart_order: start_first",
+        "unresponsive_timeout: ", "SKERRY_REQUIRE_CONFIG: true", "SKERRY_SHED_LOAD: 100ms"}) {
     EXPECT_TRUE(project.contains(setting)) << setting;
   }
 }

@@ -111,9 +111,10 @@ Result<std::string> project_file_with(const std::string& text, const ServicePlan
   }
   const std::string build =
       "(test -f build/debug/build.ninja || cmake --preset debug) && cmake --build --preset debug --target " + plan.name;
-  return append_to_yaml(*edited, {.path = {"services"},
-                                  .fields = {"name: " + name, "program: build/debug/" + plan.name,
-                                             "env: {SKERRY_REQUIRE_CONFIG: true}", "build: " + build}});
+  return append_to_yaml(*edited,
+                        {.path = {"services"},
+                         .fields = {"name: " + name, "program: build/debug/" + plan.name,
+                                    "env: {SKERRY_REQUIRE_CONFIG: true, SKERRY_SHED_LOAD: 100ms}", "build: " + build}});
 }
 
 }  // namespace skerry::cmd

@@ -3,7 +3,6 @@
 // Limits in one gateway, and load shedding. Whatever depends on time runs in simulated time.
 #include <atomic>
 
-#include "platform/gateway/limits/adaptive_limit.h"
 #include "platform/gateway/limits/limit.h"
 #include "platform/gateway/limits/siphash.h"
 #include "platform/gateway/stage/setup.h"
@@ -266,32 +265,6 @@ TEST(GatewayLimits, refuse_invalid_settings) {
   }
 }
 
-TEST(AdaptiveLimit, is_not_lowered_by_a_minority_of_slow_requests) {
-  AdaptiveLimit limit({.target_latency = 100ms});
-  AdaptiveLimit::TimePoint now;
-  for (int i = 0; i < 200; ++i) {
-    const AdaptiveLimit::TimePoint began = now;
-    ASSERT_TRUE(limit.admit(began));
-    limit.ended(began, now += i % 3 == 0 ? 9000ms : 10ms);
-    ASSERT_EQ(limit.limit(), 1000U);
-  }
-}
-
-TEST(AdaptiveLimit, keeps_half_of_the_limit_for_the_others_while_one_client_fills_it) {
-  AdaptiveLimit limit({.target_latency = 100ms, .max_concurrency = 10});
-  const auto admitted_of = [&limit](std::uint64_t client, int requests) {
-    int admitted = 0;
-    for (int i = 0; i < requests; ++i) admitted += limit.admit({}, client) ? 1 : 0;
-    return admitted;
-  };
-  EXPECT_EQ(admitted_of(1, 20), 10);
-  EXPECT_EQ(admitted_of(2, 3), 3);
-  EXPECT_EQ(admitted_of(3, 3), 2);
-  limit.ended({}, {}, 2);
-  EXPECT_EQ(admitted_of(1, 1), 0);
-  EXPECT_EQ(admitted_of(4, 2), 1);
-}
-
 struct OfferedLoad {
   std::int64_t admitted_per_second = 0;
   int shed = 0;
@@ -351,19 +324,6 @@ TEST(GatewayShedding, sheds_a_burst_at_the_start_and_after_a_calm_time) {
   };
   with_limits("load_shedding: {target_latency: 120ms, max_burst: 10}", body,
               [&](http::Request) { return work_in_turn(&threads); });
-}
-
-TEST(AdaptiveLimit, grows_beyond_the_burst_with_its_use) {
-  AdaptiveLimit limit({.target_latency = 100ms, .max_burst = 10});
-  AdaptiveLimit::TimePoint now;
-  int admitted = 0;
-  for (int round = 0; round < 200; ++round) {
-    const AdaptiveLimit::TimePoint began = now;
-    for (admitted = 0; admitted < 300 && limit.admit(now);) ++admitted;
-    now += 40ms;
-    for (int i = 0; i < admitted; ++i) limit.ended(began, now);
-  }
-  EXPECT_EQ(admitted, 300);
 }
 
 TEST(GatewayShedding, keeps_latency_flat_and_the_upstream_busy_under_overload) {

@@ -7,17 +7,20 @@
 #include <optional>
 #include <utility>
 
-#include "platform/gateway/limits/adaptive_limit.h"
 #include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/protection/mechanism_board.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/gateway/stage/range_checks.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/resilience/internal/adaptive_limit.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::platform::gateway {
 namespace {
+
+using skerry::internal::AdaptiveLimit;
+using skerry::internal::AdaptiveLimitPolicy;
 
 struct SheddingSettings : AdaptiveLimitPolicy {
   void declare(Fields& fields) {

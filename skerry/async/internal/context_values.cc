@@ -43,7 +43,8 @@ std::shared_ptr<const void> ContextValues::share(ValueKind kind) const {
 SharedValues ContextValues::share() const {
   if (innermost_ == nullptr) return inherited_;
   if (!innermost_->replaces_all_ && innermost_->shared_.empty()) {
-    innermost_->shared_ = SharedValues({share(ValueKind::kTrace), share(ValueKind::kBaggage), share(ValueKind::kCall)});
+    innermost_->shared_ = SharedValues({share(ValueKind::kTrace), share(ValueKind::kBaggage), share(ValueKind::kCall),
+                                        share(ValueKind::kDatabaseQueue)});
   }
   return innermost_->shared_;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The values that propagate with a task besides its deadline: trace, baggage and the call being served. They are opaque
-// to the runtime; other modules define the kinds. A value lives in the frame that sets it, so setting one costs a few
-// stores. It is copied only when the task spawns another task or its context is captured.
+// The values that propagate with a task besides its deadline, such as trace, baggage and the call being served. They
+// are opaque to the runtime; other modules define the kinds. A value lives in the frame that sets it, so setting one
+// costs a few stores. It is copied only when the task spawns another task or its context is captured.
 #pragma once
 
 #include <array>
@@ -14,9 +14,9 @@
 
 namespace skerry::internal {
 
-enum class ValueKind : std::uint8_t { kTrace, kBaggage, kCall, kRequestLabel };
+enum class ValueKind : std::uint8_t { kTrace, kBaggage, kCall, kDatabaseQueue, kRequestLabel };
 /// The kinds that other tasks inherit, and that find() and share() accept: all but kRequestLabel.
-inline constexpr std::size_t kValueKinds = 3;
+inline constexpr std::size_t kValueKinds = 4;
 
 /// An immutable snapshot of a task's values. Copies of this handle share it, across threads too.
 class SharedValues {

@@ -256,7 +256,7 @@ Task<> run_upgrade(ServerWorker* worker, ServerExchange* exchange, RequestRecord
 
 // Keep this coroutine frame small: there is one per request in flight.
 Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* request) {
-  if (worker->screened != nullptr) worker->screened->screen(*request);
+  if (worker->screened != nullptr && worker->screened->screen) worker->screened->screen(*request);
   RequestRecord record(*worker->telemetry, *request);
   Response response;
   const ErrorFormat* panic_format = nullptr;

@@ -39,6 +39,10 @@ class WorkerCounter {
 /// State shared by a server's connections on one worker.
 struct alignas(64) ServerWorker final : MemoryBudget {
   void change(std::int64_t difference) override;
+  /// Call it before starting the request's task.
+  void note_arrival(Request& request) const {
+    if (screened != nullptr && screened->on_arrival) screened->on_arrival(request);
+  }
 
   Worker* home = nullptr;
   /// All workers of the server, including this one. Like the next two members, valid while connections exist.

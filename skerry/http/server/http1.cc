@@ -145,6 +145,7 @@ void Http1Server::serve(bool complete) {
   }
   if (!info_) info_ = connection_info(connection_.stream());
   request_.connection = info_;
+  worker_.note_arrival(request_);
   connection_.spawn(
       "http request",
       [this, number = request_count_](const skerry::internal::SpawnEnd<void>&) {

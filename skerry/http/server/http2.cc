@@ -87,6 +87,7 @@ void Http2Server::serve(std::shared_ptr<Http2Exchange> exchange) {
   exchange->take_request(info_);
   Http2Exchange* raw = exchange.get();
   raw->started_ = true;
+  worker_.note_arrival(raw->request_);
   raw->fiber_ = connection_.spawn(
       "http request",
       [this, exchange = std::move(exchange)](const skerry::internal::SpawnEnd<void>&) {

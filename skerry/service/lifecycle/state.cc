@@ -25,6 +25,7 @@
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/route_warnings.h"
+#include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/service_tls_client.h"
@@ -137,6 +138,10 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
     if (!threshold)
       refuse(Error::invalid_argument("SKERRY_SLOW_QUERY: expected a duration such as 100ms, got '{}'", text));
     database_options_.slow_query_threshold = threshold.value_or(std::chrono::milliseconds(0));
+  }
+  if (options_.shed_load) {
+    shedder_ = std::make_unique<LoadShedder>(*options_.shed_load,
+                                             [this](http::Request&& request) { return handle(std::move(request)); });
   }
   load_certificates();
   connect_registry();
@@ -287,7 +292,7 @@ void ServiceState::connect_configuration() {
   }
   const auto count = [this] {
     const config::RequestCounts served = count_requests(telemetry_->metrics().snapshot());
-    const std::uint64_t refused = runtime_settings_.refused_calls();
+    const std::uint64_t refused = runtime_settings_.refused_calls() + (shedder_ ? shedder_->refused_calls() : 0);
     return config::RequestCounts{.requests = served.requests + refused, .errors = served.errors + refused};
   };
   configuration_ =
@@ -409,6 +414,23 @@ const std::optional<std::string>& ServiceState::use_file_config() {
   return options_.file_config;
 }
 
+http::Handler ServiceState::server_handler() {
+  const auto admit = [this](http::Request&& request) {
+    return shedder_ != nullptr ? shedder_->handle(std::move(request)) : handle(std::move(request));
+  };
+  const auto serve_request = [this, admit](http::Request&& request) {
+    // The shedder, the caller rules and the runtime limits refuse requests before the routes see them.
+    const http::ErrorFormat* format = routes_.error_format();
+    if (format == nullptr || (!shedder_ && !callers_ && !runtime_settings_.has_limits()))
+      return admit(std::move(request));
+    return http::internal::handle_in_format(format, admit, std::move(request));
+  };
+  if (shedder_ == nullptr) return serve_request;
+  return http::internal::ScreenedHandler{.screen = nullptr,
+                                         .handler = serve_request,
+                                         .on_arrival = std::bind_front(&LoadShedder::note_arrival, shedder_.get())};
+}
+
 Task<http::Response> ServiceState::handle(http::Request request) {
   if (callers_ && !is_health_check(request)) {
     const net::TlsInfo* tls = request.connection ? request.connection->tls.get() : nullptr;
@@ -486,14 +508,7 @@ int ServiceState::run() {
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
-  const auto serve_request = [this](http::Request&& request) {
-    // The caller rules and the runtime limits refuse requests before the routes see them.
-    const http::ErrorFormat* format = routes_.error_format();
-    if (format == nullptr || (!callers_ && !runtime_settings_.has_limits())) return handle(std::move(request));
-    return http::internal::handle_in_format(
-        format, [this](http::Request&& received) { return handle(std::move(received)); }, std::move(request));
-  };
-  server_ = std::make_unique<http::Server>(serve_request, server_options_);
+  server_ = std::make_unique<http::Server>(server_handler(), server_options_);
   if (!embedding_) report_crashes();
   Runtime runtime(
       {.workers = options_.workers, .stall_threshold = kStallThreshold, .on_report = [this](const std::string& text) {
@@ -629,6 +644,7 @@ Task<> ServiceState::load_configs() {
 Task<> ServiceState::listen() {
   add_health_routes(routes_, *telemetry_, readiness_);
   add_health_routes(admin_routes_, *telemetry_, readiness_);
+  if (shedder_ != nullptr) shedder_->start(has_database() ? &routes_ : nullptr);
   add_debug_routes(admin_routes_);
   add_call_route(admin_routes_, grpc_.dispatcher(), listed_channels_);
   const net::Address wanted = co_await naming("--admin", net::resolve_first(options_.admin));

@@ -28,6 +28,7 @@
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
+#include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/lifecycle/migrations.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
 #include "skerry/service/lifecycle/task_queue.h"
@@ -114,6 +115,7 @@ class ServiceState {
   Task<> stay_registered();
   Task<> report_health();
   Task<> stop_serving();
+  http::Handler server_handler();
   Task<http::Response> handle(http::Request request);
   Task<http::Response> dispatch(http::Request&& request);
   /// Runs the task until shutdown. If the task fails, the service stops.
@@ -150,6 +152,7 @@ class ServiceState {
   grpc::Server grpc_;
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
+  std::unique_ptr<LoadShedder> shedder_;  // null without --shed-load
   /// Created by run(), once the options are final.
   std::unique_ptr<http::Server> server_;
   std::atomic<bool> admin_is_local_ = false;

@@ -7,6 +7,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::sql::internal {
@@ -57,7 +58,9 @@ Task<SessionPool::Lease> SessionPool::acquire() {
   co_await retrying->keep_trying([&]() -> Task<> {
     const bool may_grow = std::exchange(first, false);
     if (!lease) {
+      skerry::internal::ShedQueue::Place place = skerry::internal::DatabaseQueue::join();
       co_await permits_.acquire();
+      place.leave();
       if (is_ready(lease.emplace(take(may_grow)))) co_return;
     }
     Lease taken = *std::move(lease);

@@ -4,6 +4,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/backend/binding.h"
 
 namespace skerry::sql::internal {
@@ -51,9 +52,15 @@ Task<Answer> Pool::on_reader(std::unique_ptr<Connection>& reader, F use) {
   });
 }
 
+Task<> Pool::wait_for_reader() {
+  const auto place =
+      readers_.available() > 0 ? skerry::internal::ShedQueue::Place(nullptr) : skerry::internal::DatabaseQueue::join();
+  co_await readers_.acquire();
+}
+
 Task<Answer> Pool::read(const Call* call) {
   co_await check_time_left(call->timeout);
-  co_await readers_.acquire();
+  co_await wait_for_reader();
   Defer release([this] { readers_.release(); });
   co_await skerry::internal::EndIfCancelled();
   std::unique_ptr<Connection> reader = take_idle();
@@ -71,7 +78,7 @@ Task<Answer> Pool::read(const Call* call) {
 }
 
 Task<std::optional<std::vector<StatementResult>>> Pool::read_all(std::span<const Statement> statements) {
-  co_await readers_.acquire();
+  co_await wait_for_reader();
   Defer release([this] { readers_.release(); });
   std::unique_ptr<Connection> reader = take_idle();
   Defer back([this, &reader] { give_back(std::move(reader)); });

@@ -42,6 +42,7 @@ class Pool {
   // Calls use(connection, deadline) on the blocking pool, after opening `reader` if it is null.
   template <class F>
   Task<Answer> on_reader(std::unique_ptr<Connection>& reader, F use);
+  Task<> wait_for_reader();
   Task<> admit_long_read();
   std::unique_ptr<Connection> take_idle();
   void give_back(std::unique_ptr<Connection> reader);

@@ -8,6 +8,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/sqlite/error.h"
 
 namespace skerry::sql::internal {
@@ -40,6 +41,7 @@ Task<Mutex::Guard> Writer::wait_for_turn() {
   }
   queued_.fetch_add(1, std::memory_order_relaxed);
   Defer leave([this] { queued_.fetch_sub(1, std::memory_order_relaxed); });
+  const auto place = skerry::internal::DatabaseQueue::join();
   co_return co_await mutex_.lock();
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/gateway/limits/adaptive_limit.h"
+#include "skerry/resilience/internal/adaptive_limit.h"
 
 #include <algorithm>
 #include <cmath>
 
-namespace skerry::platform::gateway {
+namespace skerry::internal {
 namespace {
 
 /// A window ends after this many requests and this many times the target latency.
@@ -14,12 +14,19 @@ constexpr int kMinWindowLatencies = 2;
 constexpr double kGrowthAtLimit = 1.1;
 constexpr double kGrowthBelowLimit = 2;
 
+std::uint32_t initial_limit(const AdaptiveLimitPolicy& policy) {
+  return std::min(std::max(policy.max_burst.value_or(policy.max_concurrency), policy.min_concurrency),
+                  policy.max_concurrency);
+}
+
 }  // namespace
 
-AdaptiveLimit::AdaptiveLimit(AdaptiveLimitPolicy policy)
-    : policy_(policy),
-      limit_(std::min(std::max(policy.max_burst.value_or(policy.max_concurrency), policy.min_concurrency),
-                      policy.max_concurrency)) {}
+AdaptiveLimit::AdaptiveLimit(AdaptiveLimitPolicy policy) : policy_(policy), limit_(initial_limit(policy)) {}
+
+void AdaptiveLimit::restart() {
+  limit_ = initial_limit(policy_);
+  window_ = {.most_in_flight = in_flight_};
+}
 
 void AdaptiveLimit::advance(TimePoint now) {
   if (in_flight_ > 0) window_.busy += now - last_event_;
@@ -36,15 +43,22 @@ bool AdaptiveLimit::is_crowded_out(std::uint64_t client) const {
 }
 
 bool AdaptiveLimit::admit(TimePoint now, std::uint64_t client) {
+  if (!has_room(client)) return false;
+  enter(now, client);
+  return true;
+}
+
+bool AdaptiveLimit::has_room(std::uint64_t client) {
   if (held_by(client) >= held_by(heaviest_)) heaviest_ = client;
-  if (in_flight_ >= limit_ && !is_crowded_out(client)) {
-    window_.rejected = true;
-    return false;
-  }
+  if (in_flight_ < limit_ || is_crowded_out(client)) return true;
+  window_.rejected = true;
+  return false;
+}
+
+void AdaptiveLimit::enter(TimePoint now, std::uint64_t client) {
   advance(now);
   window_.most_in_flight = std::max(window_.most_in_flight, ++in_flight_);
   ++held_[client];
-  return true;
 }
 
 void AdaptiveLimit::ended(TimePoint began, TimePoint now, std::uint64_t client) {
@@ -68,4 +82,4 @@ void AdaptiveLimit::adjust() {
   window_ = {.most_in_flight = in_flight_};
 }
 
-}  // namespace skerry::platform::gateway
+}  // namespace skerry::internal

@@ -14,7 +14,7 @@
 #include <optional>
 #include <unordered_map>
 
-namespace skerry::platform::gateway {
+namespace skerry::internal {
 
 struct AdaptiveLimitPolicy {
   std::chrono::milliseconds target_latency{1};
@@ -34,8 +34,13 @@ class AdaptiveLimit {
 
   /// Call ended() for every request that was admitted. `client` is a hash of who sent it.
   bool admit(TimePoint now, std::uint64_t client = 0);
+  /// The two halves of admit(), for a request that takes its place some time after the decision.
+  bool has_room(std::uint64_t client = 0);
+  void enter(TimePoint now, std::uint64_t client = 0);
   void ended(TimePoint began, TimePoint now, std::uint64_t client = 0);
   std::uint32_t limit() const { return limit_; }
+  /// Forgets what has been learned, so that the limit is the initial one.
+  void restart();
 
  private:
   struct Window {
@@ -63,4 +68,4 @@ class AdaptiveLimit {
   Window window_;
 };
 
-}  // namespace skerry::platform::gateway
+}  // namespace skerry::internal

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/service/lifecycle/load_shedder.h"
+
+#include "skerry/async/runtime.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/internal/number.h"
+#include "skerry/grpc/timeout.h"
+#include "skerry/http/limit.h"
+#include "skerry/resilience/retry_after.h"
+#include "skerry/service/lifecycle/grpc_refusal.h"
+#include "skerry/telemetry/internal/request_kinds.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::internal {
+namespace {
+
+constexpr std::chrono::seconds kOverloadWarningInterval{10};
+
+struct Arrival {
+  bool is_refused;
+  mutable ShedQueue::Place place;
+};
+
+bool has_timed_out(const http::Headers& headers, std::chrono::nanoseconds waited) {
+  if (const auto text = headers.get("grpc-timeout")) {
+    const auto timeout = grpc::parse_timeout(*text);
+    return timeout && *timeout <= waited;
+  }
+  const auto ms = parse_number<std::uint32_t>(headers.get("connect-timeout-ms").value_or(""));
+  return ms && std::chrono::milliseconds(*ms) <= waited;
+}
+
+}  // namespace
+
+void LoadShedder::start(const http::Routes* routes) {
+  routes_ = routes;
+  while (worker_queues_.size() < Runtime::current().worker_count())
+    worker_queues_.push_back(std::make_unique<ShedQueue>(target_));
+  while (routes != nullptr && database_queues_.size() < routes->names().size())
+    database_queues_.push_back(std::make_shared<ShedQueue>(target_));
+}
+
+void LoadShedder::note_arrival(http::Request& request) {
+  if (is_probe_path(request.path())) return;
+  ShedQueue& queue = *worker_queues_[Worker::current()->index()];
+  const bool is_refused = queue.is_full();
+  request.attach(Arrival{is_refused, ShedQueue::Place(is_refused ? nullptr : &queue)});
+}
+
+Task<http::Response> LoadShedder::handle(http::Request request) {
+  const auto* arrival = request.attached<Arrival>();
+  if (arrival == nullptr) co_return co_await next_(std::move(request));
+  const std::chrono::nanoseconds waited = arrival->place.leave();
+  co_await EndIfCancelled();  // the client has given up
+  if (arrival->is_refused) co_return co_await refuse(is_grpc_call(request), overloaded("a worker"));
+  if (has_timed_out(request.headers, waited)) {
+    co_return co_await refuse(is_grpc_call(request),
+                              http::limit_error("deadline", 504, "the deadline passed before the request could start"));
+  }
+  std::optional<DatabaseQueue> database_queue;
+  if (const auto route = routes_ != nullptr ? routes_->index_of(request) : std::nullopt) {
+    const std::shared_ptr<ShedQueue>& queue = database_queues_.at(*route);
+    if (queue->is_full()) co_return co_await refuse(is_grpc_call(request), overloaded("the database"));
+    database_queue.emplace(queue);
+  }
+  co_return co_await next_(std::move(request));
+}
+
+// The status is 429, because a gateway takes an instance that answers 503 out of service, which would overload the
+// rest.
+Error LoadShedder::overloaded(std::string_view resource) {
+  const auto now = steady_now();
+  auto due = next_warning_.load(std::memory_order_relaxed);
+  if (now >= due && next_warning_.compare_exchange_strong(due, now + kOverloadWarningInterval)) {
+    log::warning("the service is overloaded and rejects requests; add capacity or raise --shed-load",
+                 {{"waiting_for", resource}, {"target_ms", target_.count()}});
+  }
+  return retry_after(std::chrono::seconds(1),
+                     http::limit_error("shed_load", 429, "the service is overloaded; retry later")
+                         .with_detail("reason", "OVERLOADED"));
+}
+
+Task<http::Response> LoadShedder::refuse(bool is_grpc, Error error) {
+  if (!is_grpc) co_return http::error_response(error);
+  refused_calls_.fetch_add(1, std::memory_order_relaxed);
+  co_return co_await grpc_refusal(std::move(error));
+}
+
+}  // namespace skerry::internal

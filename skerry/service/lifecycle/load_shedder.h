@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// LoadShedder rejects the requests that an overloaded service would only queue (--shed-load). Each worker has a queue,
+// and each route has one for the database, so that a slow database costs only the routes that use it. A request is
+// rejected before any of its middleware runs, or not at all.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <vector>
+
+#include "skerry/http/routes.h"
+#include "skerry/resilience/internal/shed_queue.h"
+
+namespace skerry::internal {
+
+/// Thread-safe after start().
+class LoadShedder {
+ public:
+  /// `next` gets the requests that are admitted.
+  LoadShedder(std::chrono::milliseconds target, http::Handler next) : target_(target), next_(std::move(next)) {}
+
+  /// Call it in the runtime, before the first request. `routes` is null if the service has no database, and otherwise
+  /// must not change any more.
+  void start(const http::Routes* routes);
+  /// For ScreenedHandler::on_arrival.
+  void note_arrival(http::Request& request);
+  Task<http::Response> handle(http::Request request);
+
+  /// The gRPC calls that were rejected, which no metric of the gRPC server counts.
+  std::uint64_t refused_calls() const { return refused_calls_.load(std::memory_order_relaxed); }
+
+ private:
+  Error overloaded(std::string_view resource);
+  Task<http::Response> refuse(bool is_grpc, Error error);
+
+  const std::chrono::milliseconds target_;
+  const http::Handler next_;
+  const http::Routes* routes_ = nullptr;
+  std::vector<std::unique_ptr<ShedQueue>> worker_queues_;
+  std::vector<std::shared_ptr<ShedQueue>> database_queues_;  // by route
+  std::atomic<std::uint64_t> refused_calls_{0};
+  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
+};
+
+}  // namespace skerry::internal
