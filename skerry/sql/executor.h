@@ -78,11 +78,11 @@ class Executor {
   template <class T = Row, class... Args>
   // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
   Task<std::vector<T>> query(std::string_view sql, Args... arguments) {
-    return map_all<T>(fetch(internal::make_call(engine_, sql, std::move(arguments)...), &check_all<T>));
+    return fetch_all<T>(internal::make_call(engine_, sql, std::move(arguments)...));
   }
   template <class T = Row>
   Task<std::vector<T>> query(Query statement) {
-    return map_all<T>(fetch(std::move(statement.call_), &check_all<T>));
+    return fetch_all<T>(std::move(statement.call_));
   }
 
   /// Like query(), but returns the only row, or nullopt if there is none. More than one row fails with INTERNAL, which
@@ -170,8 +170,17 @@ class Executor {
     return check_one<T>(rows);
   }
   template <class T>
-  static Task<std::vector<T>> map_all(Task<std::vector<Row>> rows) {
-    co_return co_await rows_as<T>(co_await std::move(rows));
+  Task<std::vector<T>> fetch_all(internal::Call call) {
+    if constexpr (std::same_as<T, Row>) {
+      co_return co_await fetch(std::move(call), &check_all<T>);
+    } else {
+      internal::RowConverter<T> converter;
+      call.taker = &converter;
+      const std::vector<Row> rows = co_await fetch(std::move(call), &check_all<T>);
+      converter.reserve(rows.size());
+      for (const Row& row : rows) converter.take(row);
+      co_return co_await std::move(converter).finish();
+    }
   }
   template <class T>
   static Task<std::optional<T>> map_one(Task<std::vector<Row>> rows) {

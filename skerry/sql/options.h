@@ -23,7 +23,8 @@ Engine engine_of(std::string_view url);
 /// The isolation levels of PostgreSQL and MySQL. SQLite is always serializable.
 enum class Isolation : std::uint8_t { kReadCommitted, kRepeatableRead, kSerializable };
 
-/// These also apply to MySQL, except for `session_state` and `shared_schemas`; see docs/build/mysql.md.
+/// These also apply to MySQL, except for `session_state` and those with "shared" in their name; see
+/// docs/build/mysql.md.
 struct PostgresOptions {
   /// The size of the pool, for all workers together. Connections are opened on demand. Replicas have a second pool.
   std::size_t max_connections = 10;
@@ -52,6 +53,9 @@ struct PostgresOptions {
   std::string time_zone = {};
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
+  /// How many reads of different callers may travel over one connection together. That saves system calls, but a slow
+  /// read delays those behind it; see "Sharing connections" in docs/build/sql.md. 1 turns it off.
+  std::size_t max_shared_reads = 1;
 };
 
 struct DatabaseOptions {

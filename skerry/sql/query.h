@@ -22,6 +22,8 @@ namespace skerry::sql {
 
 namespace internal {
 
+class RowTaker;
+
 struct NamedValue {
   std::string name;
   Value value;
@@ -68,6 +70,8 @@ struct Call {
   std::vector<Value> arguments = {};
   std::vector<NamedValue> names = {};
   CallTimeout timeout = std::nullopt;
+  /// An engine may pass the rows here instead of returning them, unless it has to check them before a commit.
+  RowTaker* taker = nullptr;
 };
 
 void add_argument(Call& call, NamedArguments named);

@@ -64,16 +64,21 @@ Error undecodable(const Error& error) { return {Code::kInternal, error.message()
 
 }  // namespace internal
 
-const Value* Row::find(std::string_view column) const {
+std::size_t Row::position_of(std::string_view column) const {
   for (std::size_t i = 0; i < values_.size(); ++i) {
-    if ((*columns_)[i] == column) return &values_[i];
+    if ((*columns_)[i] == column) return i;
   }
   // PostgreSQL turns an unquoted name into lower case.
   for (std::size_t i = 0; i < values_.size(); ++i) {
-    if (equals_ignoring_case((*columns_)[i], column)) return &values_[i];
+    if (equals_ignoring_case((*columns_)[i], column)) return i;
   }
   // The member namespace_ also reads the column "namespace".
-  return column.ends_with('_') ? find(skerry::internal::json_key(column)) : nullptr;
+  return column.ends_with('_') ? position_of(skerry::internal::json_key(column)) : values_.size();
+}
+
+const Value* Row::find(std::string_view column) const {
+  const std::size_t position = position_of(column);
+  return position < values_.size() ? &values_[position] : nullptr;
 }
 
 std::string Row::nested_prefix(const std::string& prefix, std::string_view member) {

@@ -37,6 +37,10 @@ class Row;
 
 namespace internal {
 
+class RowTaker;
+template <class T>
+class RowConverter;
+
 using Columns = std::shared_ptr<const std::vector<std::string>>;
 
 // Conversions fail with INTERNAL, because a type mismatch is the fault of the program or its data, not of its client.
@@ -158,6 +162,12 @@ class Row {
   }
 
  private:
+  friend class internal::RowTaker;
+  template <class T>
+  friend class internal::RowConverter;
+
+  /// Returns the number of values if there is no such column.
+  std::size_t position_of(std::string_view column) const;
   const Value* find(std::string_view column) const;
 
   /// The start of the column names of a nested struct.
@@ -217,20 +227,120 @@ class Row {
   std::vector<Value> values_;
 };
 
+namespace internal {
+
+/// Receives the rows of a result while an engine reads them, so that none of them needs memory of its own.
+class RowTaker {
+ public:
+  /// Drops the rows of an attempt that has failed.
+  virtual void restart() = 0;
+  /// The row is overwritten by the next one.
+  virtual void take(const Row& row) = 0;
+
+  /// For the engine, to overwrite a row.
+  static std::vector<Value>& values_of(Row& row) { return row.values_; }
+
+ protected:
+  ~RowTaker() = default;
+};
+
+/// Returns false if `out` cannot take the value, without saying why.
+template <class M>
+bool assign_column(const Value& value, M& out) {
+  if constexpr (std::same_as<M, std::string>) {
+    const auto* text = std::get_if<std::string>(&value);
+    if (text != nullptr) out = *text;
+    return text != nullptr;
+  } else if constexpr (BindableInteger<M>) {
+    const auto* number = std::get_if<std::int64_t>(&value);
+    if (number == nullptr || *number < std::int64_t{std::numeric_limits<M>::min()} ||
+        *number > std::int64_t{std::numeric_limits<M>::max()}) {
+      return false;
+    }
+    out = static_cast<M>(*number);
+    return true;
+  } else {
+    Result<M> converted = value_as<M>(value);
+    if (converted) out = *std::move(converted);
+    return converted.has_value();
+  }
+}
+
+/// Converts rows as Row::as<T>() does, but looks up the columns of a struct only once for a result.
+template <class T>
+class RowConverter final : public RowTaker {
+ public:
+  void reserve(std::size_t count) { rows_.reserve(count); }
+  void restart() override {
+    rows_.clear();
+    failure_.reset();
+  }
+  void take(const Row& row) override {
+    if (failure_) return;
+    if constexpr (is_flat_struct()) {
+      if (add_by_position(row)) return;
+    }
+    Result<T> converted = row.as<T>();
+    if (converted) {
+      rows_.push_back(*std::move(converted));
+    } else {
+      failure_ = std::move(converted).error();
+    }
+  }
+  /// The rows, or the first conversion error.
+  Result<std::vector<T>> finish() && {
+    if (failure_) return fail(*std::move(failure_));
+    return std::move(rows_);
+  }
+
+ private:
+  static constexpr bool is_flat_struct() {
+    if constexpr (RowStruct<T>) {
+      return []<class... D>(boost::mp11::mp_list<D...>) {
+        return (is_column_type<skerry::internal::MemberType<T, D>>() && ...);
+      }(skerry::internal::JsonMembers<T>{});
+    } else {
+      return false;
+    }
+  }
+
+  bool add_by_position(const Row& row) {
+    using Members = skerry::internal::JsonMembers<T>;
+    if (columns_ != row.columns_) {
+      positions_.clear();
+      boost::mp11::mp_for_each<Members>([&](auto member) { positions_.push_back(row.position_of(member.name)); });
+      columns_ = row.columns_;
+    }
+    T out{};
+    bool fits = true;
+    const std::size_t* position = positions_.data();
+    boost::mp11::mp_for_each<Members>([&](auto member) {
+      fits = fits && *position < row.values_.size() &&
+             internal::assign_column(row.values_[*position], out.*member.pointer);
+      ++position;
+    });
+    if (fits) rows_.push_back(std::move(out));
+    return fits;
+  }
+
+  std::vector<T> rows_;
+  std::optional<Error> failure_;
+  Columns columns_;
+  std::vector<std::size_t> positions_;  // in columns_, for each member
+};
+
+}  // namespace internal
+
 /// Converts every row to a T. Fails with the first conversion error.
 template <class T>
 Result<std::vector<T>> rows_as(std::vector<Row>&& rows) {
   if constexpr (std::same_as<T, Row>) {
     return std::move(rows);
   } else {
-    std::vector<T> mapped;
-    mapped.reserve(rows.size());
-    for (const Row& row : rows) {
-      auto one = row.as<T>();
-      if (!one) return fail(std::move(one));
-      mapped.push_back(*std::move(one));
-    }
-    return mapped;
+    internal::RowConverter<T> converter;
+    converter.reserve(rows.size());
+    for (const Row& row : rows) converter.take(row);
+    return std::move(converter).finish();
   }
 }
 

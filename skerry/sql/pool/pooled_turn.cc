@@ -5,6 +5,7 @@
 #include <bit>
 
 #include "skerry/sql/backend/streams.h"
+#include "skerry/sql/pool/call_span.h"
 
 namespace skerry::sql::internal {
 
@@ -14,20 +15,12 @@ Error unknown_outcome(Error cause) {
       .caused_by(std::move(cause));
 }
 
-// The names are OpenTelemetry's. The SQL text and the server's message are left out, because both can hold values.
 void PooledTurn::describe(telemetry::Span& span, const std::string& operation, const std::string& table) const {
-  if (failure_) {
-    const std::string_view sqlstate = failure_->detail("sqlstate");
-    span.fail(sqlstate.empty() ? code_name(failure_->code()) : sqlstate, code_name(failure_->code()));
-    if (!sqlstate.empty()) span.set("db.response.status_code", sqlstate);
-  }
+  if (interrupted_) mark_cancelled(span);
+  if (failure_) mark_failed(span, *failure_);
   if (!span.recording()) return;
-  span.set("db.system.name", pooled_.system_name());
-  span.set("db.namespace", pooled_.database());
-  span.set("db.operation.name", operation);
-  if (!table.empty()) span.set("db.collection.name", table);
-  span.set("server.address", pooled_.host().name);
-  span.set("server.port", std::int64_t{pooled_.host().port});
+  const Host& host = pooled_.host();
+  describe_call(span, {pooled_.system_name(), pooled_.database(), operation, table, host.name, host.port});
 }
 
 Result<> PooledTurn::check_intact() {

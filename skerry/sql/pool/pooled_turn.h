@@ -53,7 +53,6 @@ class PooledTurn : public TransactionTurn {
                    telemetry::SpanOptions{.kind = telemetry::SpanKind::kClient});
     }
     const Defer end_span([&] {
-      if (span && interrupted_) span->fail("CANCELLED", "the task was cancelled or its deadline passed");
       if (span) describe(*span, text->operation, text->table);
     });
     interrupted_ = true;

@@ -6,13 +6,22 @@
 #include "skerry/sql/postgres/postgres_connector.h"
 #include "skerry/sql/postgres/postgres_listener.h"
 #include "skerry/sql/postgres/postgres_turn.h"
+#include "skerry/sql/postgres/shared_reads.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
 
 class PostgresBackend final : public PooledBackend {
  public:
-  using PooledBackend::PooledBackend;
+  explicit PostgresBackend(std::shared_ptr<Connector> connector) : PooledBackend(std::move(connector)) {
+    const std::size_t max_reads = pool_->connector()->options().postgres.max_shared_reads;
+    if (max_reads > 1) shared_reads_ = std::make_shared<SharedReads>(pool_, max_reads);
+  }
+
+  Task<std::vector<Row>> fetch(Call call, RowCheck check) override {
+    const auto alone = [this, check](Call single) { return PooledBackend::fetch(std::move(single), check); };
+    return shared_reads_ ? shared_reads_->fetch(std::move(call), alone) : alone(std::move(call));
+  }
 
   Task<> connect() {
     co_await pool_->connect();
@@ -34,6 +43,8 @@ class PostgresBackend final : public PooledBackend {
                                          const TransactionOptions& options) override {
     return std::make_unique<PostgresTurn>(static_cast<Session&>(session), database, options);
   }
+
+  std::shared_ptr<SharedReads> shared_reads_;  // null unless reads may share connections
 };
 
 }  // namespace

@@ -113,7 +113,9 @@ Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResul
   } else {
     add_begin();
   }
-  session_.add(*cached, call->arguments, result);
+  RowTaker* const taker = reads ? call->taker : nullptr;
+  if (taker != nullptr) taker->restart();
+  session_.add(*cached, call->arguments, result, taker);
   // With the commit on its way, a timeout would leave the outcome unknown.
   const bool commits_later = check != nullptr || call->timeout;
   if (begun_ && !commits_later) add_commit();

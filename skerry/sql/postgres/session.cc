@@ -29,6 +29,24 @@ constexpr std::size_t kMaxCopyMessageBytes = 256 * 1024;
 // A larger buffer is freed after its request.
 constexpr std::size_t kUsualOutputBytes = 64 * 1024;
 
+bool is_utc(const char* zone) {
+  constexpr auto kNames = std::to_array<std::string_view>({"UTC", "Etc/UTC", "GMT", "Etc/GMT"});
+  return zone == nullptr || std::ranges::find(kNames, zone) != kNames.end();
+}
+
+// The types arrive with the statement's first result, so it is too late to refuse it.
+void warn_of_conversions(CachedStatement& cached, std::span<const Value> arguments) {
+  for (std::size_t i = 0; !cached.has_warned && i < std::min(cached.parameter_types.size(), arguments.size()); ++i) {
+    const std::string_view problem = surprising_conversion(cached.parameter_types[i], arguments[i]);
+    if (problem.empty()) continue;
+    cached.has_warned = true;
+    log::warning("PostgreSQL changes an argument to fit the type of its parameter",
+                 {{"statement", cached.text.summary}, {"argument", i + 1}, {"problem", problem}});
+  }
+}
+
+}  // namespace
+
 Result<> check_arguments(const StatementText& text, std::span<const Value> arguments) {
   if (text.parameters != arguments.size()) {
     return fail(
@@ -48,24 +66,6 @@ Result<> check_arguments(const StatementText& text, std::span<const Value> argum
   }
   return {};
 }
-
-bool is_utc(const char* zone) {
-  constexpr auto kNames = std::to_array<std::string_view>({"UTC", "Etc/UTC", "GMT", "Etc/GMT"});
-  return zone == nullptr || std::ranges::find(kNames, zone) != kNames.end();
-}
-
-// The types arrive with the statement's first result, so it is too late to refuse it.
-void warn_of_conversions(CachedStatement& cached, std::span<const Value> arguments) {
-  for (std::size_t i = 0; !cached.has_warned && i < std::min(cached.parameter_types.size(), arguments.size()); ++i) {
-    const std::string_view problem = surprising_conversion(cached.parameter_types[i], arguments[i]);
-    if (problem.empty()) continue;
-    cached.has_warned = true;
-    log::warning("PostgreSQL changes an argument to fit the type of its parameter",
-                 {{"statement", cached.text.summary}, {"argument", i + 1}, {"problem", problem}});
-  }
-}
-
-}  // namespace
 
 Session::Session(Host host, std::size_t max_rows) : PooledSession(std::move(host)), max_rows_(max_rows) {}
 
@@ -177,8 +177,9 @@ Task<> Session::reset_statements(Timeout timeout) {
   stale_ = invalidated_ = false;
 }
 
-void Session::add(CachedStatement& statement, std::span<const Value> arguments, StatementResult* result) {
-  queue_.push_back({&statement, arguments, result});
+void Session::add(CachedStatement& statement, std::span<const Value> arguments, StatementResult* result,
+                  RowTaker* taker) {
+  queue_.push_back({&statement, arguments, result, taker});
 }
 
 void Session::add_local_settings() {
@@ -190,12 +191,38 @@ Task<> Session::exchange(Timeout timeout) {
   co_await skerry::internal::EndIfCancelled();
   co_await send_queue();
   Result<> read = co_await with_timeout(timeout, read_replies()).result();
-  if (!read && read.error().code() == Code::kDeadlineExceeded) {
-    co_await Error::deadline_exceeded("PostgreSQL at {}:{} did not answer within {} ms; see statement_timeout",
-                                      host_.name, host_.port, timeout.count());
-  }
-  co_await std::move(read);
+  if (!read) co_await explain(std::move(read).error(), timeout);
   if (error_) co_await *error_;
+}
+
+Task<> Session::exchange_apart(Timeout timeout, Report report) {
+  const Defer clear([this] { queue_.clear(); });
+  co_await skerry::internal::EndIfCancelled();
+  co_await start_request();
+  partly_read_ = false;  // the reply will cause an edge
+  answered_ = 0;
+  for (Request& request : queue_) {
+    // The locks of one transaction do not protect the statements of the next.
+    start_turn();
+    unnamed_ = nullptr;
+    encode(request);
+    append_sync(output_);
+  }
+  open_syncs_ = queue_.size();
+  co_await write_some();
+  while (busy_) {
+    later_syncs_ = open_syncs_ - 1;
+    Result<> read = take_replies();
+    if (read && awaits_sync()) read = co_await with_timeout(timeout, read_replies()).result();
+    if (!read) co_await explain(std::move(read).error(), timeout);
+    report(std::exchange(error_, std::nullopt));
+  }
+}
+
+Error Session::explain(Error error, Timeout timeout) const {
+  if (error.code() != Code::kDeadlineExceeded) return error;
+  return Error::deadline_exceeded("PostgreSQL at {}:{} did not answer within {} ms; see statement_timeout", host_.name,
+                                  host_.port, timeout.count());
 }
 
 // A reply that is left from the last request would be taken for the answer to this one.
@@ -206,6 +233,8 @@ Result<> Session::start_request() {
     if (!reply->is_unsolicited() || !take_other(*reply)) return fail(lose());
   }
   busy_ = true;
+  open_syncs_ = 1;
+  later_syncs_ = 0;
   return {};
 }
 
@@ -300,21 +329,22 @@ Task<> Session::read_replies() {
   if (!output_.empty()) co_await flush();
   for (;;) {
     co_await take_replies();
-    if (!busy_) co_return;
+    if (!awaits_sync()) co_return;
     co_await receive();
   }
 }
 
 // After an error, the server skips everything up to the Sync.
 Result<> Session::take_replies() {
-  while (busy_) {
+  const std::size_t end = queue_.size() - later_syncs_;
+  while (awaits_sync()) {
     const std::optional<Reply> reply = input_.next();
     if (!reply) return {};
-    const bool is_for_request = answered_ < queue_.size() && !error_ && !reply->is_unsolicited();
+    const bool is_for_request = answered_ < end && !error_ && !reply->is_unsolicited();
     if (Result<> taken = is_for_request ? take_reply(queue_[answered_], *reply) : take_other(*reply); !taken)
       return taken;
   }
-  while (answered_ < queue_.size()) end_request(queue_[answered_]);
+  while (answered_ < end) end_request(queue_[answered_]);
   return {};
 }
 
@@ -353,23 +383,28 @@ Result<> Session::take_reply(Request& request, const Reply& reply) {
 Result<> Session::take_shape(const Request& request, std::string_view body) {
   std::optional<ResultShape>& shape = request.uses_name ? request.statement->shape : unnamed_shape_;
   shape = read_row_description(body);
+  passing_row_.reset();
   if (!shape) return fail(malformed({ReplyType::kRowDescription, body}));
   if (request.result != nullptr) warn_of_local_timestamps(*shape);
   return {};
 }
 
-Result<> Session::take_row(const Request& request, std::string_view body) {
+Result<> Session::take_row(Request& request, std::string_view body) {
   if (request.result == nullptr) return {};
-  std::vector<Row>& rows = request.result->rows;
-  if (rows.size() == max_rows_) {
-    return fail(Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
-                                          max_rows_));
+  if (request.taker != nullptr ? request.rows++ == max_rows_ : request.result->rows.size() == max_rows_) {
+    error_ = Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
+                                       max_rows_);
+    // The statements behind this one still need their answers, so its other rows are read and dropped.
+    return later_syncs_ > 0 ? Result<>() : fail(*std::exchange(error_, std::nullopt));
   }
   const std::optional<ResultShape>& shape = request.uses_name ? request.statement->shape : unnamed_shape_;
-  std::vector<Value> fields;
-  if (!shape || !read_data_row(body, *shape, request.is_binary, fields))
+  if (!shape) return fail(malformed({ReplyType::kDataRow, body}));
+  Row& row = request.taker == nullptr ? request.result->rows.emplace_back(shape->names, std::vector<Value>())
+             : passing_row_           ? *passing_row_
+                                      : passing_row_.emplace(shape->names, std::vector<Value>());
+  if (!read_data_row(body, *shape, request.is_binary, RowTaker::values_of(row)))
     return fail(malformed({ReplyType::kDataRow, body}));
-  rows.emplace_back(shape->names, std::move(fields));
+  if (request.taker != nullptr) request.taker->take(row);
   return {};
 }
 
@@ -378,6 +413,7 @@ void Session::end_request(Request& request) {
   if (request.prepares) request.statement->name.clear();
   warn_of_conversions(*request.statement, request.arguments);
   unnamed_shape_.reset();
+  passing_row_.reset();
   ++answered_;
 }
 
@@ -397,9 +433,10 @@ void Session::warn_of_local_timestamps(const ResultShape& shape) {
 Result<> Session::take_other(const Reply& reply) {
   switch (reply.type) {
     case ReplyType::kReadyForQuery:
-      if (!busy_ || reply.body.size() != 1) return fail(malformed(reply));
+      if (open_syncs_ == 0 || reply.body.size() != 1) return fail(malformed(reply));
       is_idle_ = reply.body == "I";
-      is_copying_ = busy_ = false;
+      is_copying_ = false;
+      busy_ = --open_syncs_ > 0;
       input_.shrink();
       return {};
     case ReplyType::kError:
@@ -437,6 +474,7 @@ Task<> Session::drain() {
 
 Task<> Session::recover(Timeout timeout) {
   queue_.clear();
+  passing_row_.reset();
   co_await attach();
   if (busy_) {
     invalidate_statements();  // drain() does not track which statements were prepared

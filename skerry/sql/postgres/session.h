@@ -43,8 +43,13 @@ struct CachedStatement {
   bool has_warned = false;
 };
 
+/// Fails if the arguments do not fit the statement or the protocol.
+Result<> check_arguments(const StatementText& text, std::span<const Value> arguments);
+
 class Session final : public PooledSession {
  public:
+  using Report = std::function<void(const std::optional<Error>& failure)>;
+
   /// Connects and logs in. The caller sets the deadline.
   static Task<std::unique_ptr<Session>> open(Host host, DatabaseOptions options);
   ~Session() override;
@@ -58,13 +63,19 @@ class Session final : public PooledSession {
 
   /// The reference is valid until reset_statements().
   CachedStatement& statement(std::string_view sql);
-  /// Queues a statement, whose rows and changes will be added to `result`. Nothing is copied.
-  void add(CachedStatement& statement, std::span<const Value> arguments = {}, StatementResult* result = nullptr);
+  /// Queues a statement, whose rows and changes will be added to `result`. A taker gets the rows instead. Nothing is
+  /// copied.
+  void add(CachedStatement& statement, std::span<const Value> arguments = {}, StatementResult* result = nullptr,
+           RowTaker* taker = nullptr);
   void add(std::string_view sql, std::span<const Value> arguments = {}) { add(statement(sql), arguments); }
   /// Behind a pooler, queues the settings that a direct connection makes once. They last for one transaction.
   void add_local_settings();
   /// Runs the queued statements up to the first that fails. With an empty queue, it is a ping.
   Task<> exchange(Timeout timeout);
+  /// Sends the queued statements, of which there is at least one, together but as transactions of their own. Reports
+  /// each when it has ended, with its error if any. The timeout applies to each. Their arguments must have been
+  /// checked.
+  Task<> exchange_apart(Timeout timeout, Report report);
 
   /// Runs a script, or a COPY if `read` or `consume` is set, and returns the number of changed or copied rows. The
   /// timeout applies to each wait for the server.
@@ -94,6 +105,8 @@ class Session final : public PooledSession {
     CachedStatement* statement;
     std::span<const Value> arguments;
     StatementResult* result;
+    RowTaker* taker;
+    std::size_t rows = 0;
     // Until the server has confirmed it.
     bool prepares = false;
     bool uses_name = false;
@@ -112,11 +125,13 @@ class Session final : public PooledSession {
   Result<> write_some();
   Result<bool> read_some();
   Task<> flush();
+  Error explain(Error error, Timeout timeout) const;
+  bool awaits_sync() const { return open_syncs_ > later_syncs_; }
   Task<> read_replies();
   Result<> take_replies();
   Result<> take_reply(Request& request, const Reply& reply);
   Result<> take_shape(const Request& request, std::string_view body);
-  Result<> take_row(const Request& request, std::string_view body);
+  Result<> take_row(Request& request, std::string_view body);
   void end_request(Request& request);
   void warn_of_local_timestamps(const ResultShape& shape);
   Result<> take_other(const Reply& reply);
@@ -140,6 +155,12 @@ class Session final : public PooledSession {
   std::vector<Request> queue_;
   // The request to which the next reply belongs.
   std::size_t answered_ = 0;
+  // The Sync messages that the server has yet to answer, and how many of them follow the one that is awaited now. Each
+  // of those ends a statement of its own.
+  std::size_t open_syncs_ = 0;
+  std::size_t later_syncs_ = 0;
+  // What a taker sees.
+  std::optional<Row> passing_row_;
   // The statement that the server holds without a name. Valid while the queue is being sent.
   const CachedStatement* unnamed_ = nullptr;
   std::optional<ResultShape> unnamed_shape_;

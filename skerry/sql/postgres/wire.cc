@@ -106,38 +106,40 @@ Binary binary_form(unsigned type) {
 }
 
 template <std::integral Stored, class Number = std::int64_t>
-bool add_number(std::string_view bytes, std::vector<Value>& values) {
+bool read_number(std::string_view bytes, Value& value) {
   if (bytes.size() != sizeof(Stored)) return false;
   if constexpr (std::integral<Number>) {
-    values.emplace_back(Number{load<Stored>(bytes)});
+    value = Number{load<Stored>(bytes)};
   } else {
-    values.emplace_back(std::bit_cast<Number>(load<Stored>(bytes)));
+    value = std::bit_cast<Number>(load<Stored>(bytes));
   }
   return true;
 }
 
-bool add_value(std::string_view bytes, Binary binary, TextKind kind, std::vector<Value>& values) {
+bool read_value(std::string_view bytes, Binary binary, TextKind kind, Value& value) {
   switch (binary) {
     case Binary::kBool:
-      return add_number<std::uint8_t>(bytes, values);
+      return read_number<std::uint8_t>(bytes, value);
     case Binary::kInt2:
-      return add_number<std::int16_t>(bytes, values);
+      return read_number<std::int16_t>(bytes, value);
     case Binary::kInt4:
-      return add_number<std::int32_t>(bytes, values);
+      return read_number<std::int32_t>(bytes, value);
     case Binary::kInt8:
-      return add_number<std::int64_t>(bytes, values);
+      return read_number<std::int64_t>(bytes, value);
     case Binary::kFloat8:
-      return add_number<std::uint64_t, double>(bytes, values);
+      return read_number<std::uint64_t, double>(bytes, value);
     case Binary::kBytes:
-      values.emplace_back(Blob{std::string(bytes)});
+      value = Blob{std::string(bytes)};
       return true;
     case Binary::kNone:
       break;
   }
-  if (kind == TextKind::kText) {
-    values.emplace_back(std::in_place_type<std::string>, bytes);
+  if (kind != TextKind::kText) {
+    value = parse_text(bytes, kind);
+  } else if (auto* text = std::get_if<std::string>(&value)) {
+    text->assign(bytes);
   } else {
-    values.push_back(parse_text(bytes, kind));
+    value.emplace<std::string>(bytes);
   }
   return true;
 }
@@ -225,16 +227,17 @@ std::optional<std::vector<unsigned>> read_parameter_description(std::string_view
 
 bool read_data_row(std::string_view body, const ResultShape& shape, bool is_binary, std::vector<Value>& values) {
   BodyReader reader(body);
-  values.clear();
   if (reader.integer<std::uint16_t>() != shape.columns.size()) return false;
-  values.reserve(shape.columns.size());
+  values.resize(shape.columns.size());
+  auto value = values.begin();
   for (const ResultShape::Column& column : shape.columns) {
     const auto length = reader.integer<std::uint32_t>();
     if (length == kNullLength) {
-      values.emplace_back();
-    } else if (!add_value(reader.bytes(length), is_binary ? column.binary : Binary::kNone, column.kind, values)) {
+      *value = std::monostate();
+    } else if (!read_value(reader.bytes(length), is_binary ? column.binary : Binary::kNone, column.kind, *value)) {
       return false;
     }
+    ++value;
   }
   return reader.is_whole();
 }

@@ -84,7 +84,7 @@ struct ResultShape {
 
 std::optional<ResultShape> read_row_description(std::string_view body);
 std::optional<std::vector<unsigned>> read_parameter_description(std::string_view body);
-/// Replaces `values`. `is_binary` says whether append_bind() was given the shape.
+/// Overwrites `values`, reusing their memory. `is_binary` says whether append_bind() was given the shape.
 bool read_data_row(std::string_view body, const ResultShape& shape, bool is_binary, std::vector<Value>& values);
 std::optional<Notification> read_notification(std::string_view body);
 /// The number of rows that a command has inserted, updated, deleted or copied.

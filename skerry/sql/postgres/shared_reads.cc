@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/shared_reads.h"
+
+#include <deque>
+
+#include "skerry/async/go.h"
+#include "skerry/async/race.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/defer.h"
+#include "skerry/sql/pool/call_span.h"
+#include "skerry/sql/postgres/error.h"
+#include "skerry/sql/postgres/session.h"
+
+namespace skerry::sql::internal::postgres {
+
+struct SharedReads::KnownStatement {
+  explicit KnownStatement(std::string_view sql) : text(scan_statement(sql)) {}
+
+  void note_duration(std::chrono::nanoseconds duration, std::chrono::steady_clock::time_point now) {
+    if (duration < kSlowSharedRead) return;
+    alone_until = now + std::min<std::chrono::nanoseconds>(duration * kAloneFactor, kMaxTimeAlone);
+  }
+
+  const StatementText text;
+  std::atomic<std::chrono::steady_clock::time_point> alone_until{};
+};
+
+// Stands between the session and the caller's taker, which ends with the caller.
+struct SharedReads::Read final : RowTaker {
+  Read(Call from, std::shared_ptr<KnownStatement> known) : call(std::move(from)), statement(std::move(known)) {}
+
+  void restart() override {}
+  void take(const Row& row) override {
+    if (is_abandoned || panic) return;
+    try {
+      call.taker->take(row);
+    } catch (...) {
+      panic = std::current_exception();  // of a Codec, and for the caller to see
+    }
+  }
+
+  Call call;
+  const std::shared_ptr<KnownStatement> statement;
+  StatementResult result;
+  std::optional<Error> failure;
+  std::exception_ptr panic;
+  bool must_go_alone = false;
+  bool is_abandoned = false;
+  Event answered;
+};
+
+// Used on one worker only.
+struct SharedReads::Convoy {
+  // Ends the reads that have no answer yet. Without a failure, they run alone.
+  void end_reads(const std::optional<Error>& failure) {
+    for (Read& read : reads) {
+      if (read.answered.is_set()) continue;
+      read.failure = failure;
+      read.must_go_alone = !failure;
+      read.answered.set();
+    }
+  }
+
+  std::deque<Read> reads;
+  std::size_t callers = 0;
+  // Set if all callers have left, and one of them without its answer.
+  Event deserted;
+  bool has_abandoned_read = false;
+  // For spans.
+  std::string database;
+  std::string host;
+  std::uint16_t port = 0;
+};
+
+std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& call) {
+  if (call.timeout || is_behind_pooler_) return nullptr;
+  std::shared_ptr<KnownStatement> known;
+  {
+    const std::lock_guard lock(mutex_);
+    auto found = statements_.find(call.sql);
+    if (found == statements_.end()) {
+      if (statements_.size() == kMaxPreparedStatements) statements_.clear();
+      found = statements_.emplace(call.sql, std::make_shared<KnownStatement>(call.sql)).first;
+    }
+    known = found->second;
+  }
+  const StatementText& text = known->text;
+  const bool is_plain_read = text.kind == StatementKind::kRead && !text.changes_settings && !text.sql.contains('\0');
+  if (!is_plain_read || Worker::current()->turn_time() < known->alone_until.load()) return nullptr;
+  return check_arguments(text, call.arguments) ? known : nullptr;
+}
+
+// The convoy's task starts after the tasks that are ready now, so their reads board too.
+std::shared_ptr<SharedReads::Convoy> SharedReads::boarding_convoy() {
+  const std::lock_guard lock(mutex_);
+  std::shared_ptr<Convoy>& convoy = boarding_[Worker::current()];
+  if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set()) {
+    convoy = std::make_shared<Convoy>();
+    go_named("sql shared reads", &SharedReads::run, shared_from_this(), convoy);
+  }
+  return convoy;
+}
+
+void SharedReads::end_boarding(const Convoy& convoy) {
+  const std::lock_guard lock(mutex_);
+  const auto found = boarding_.find(Worker::current());
+  if (found != boarding_.end() && found->second.get() == &convoy) boarding_.erase(found);
+}
+
+Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
+  std::shared_ptr<KnownStatement> statement = shareable(call);
+  if (statement == nullptr) co_return co_await alone(std::move(call));
+  co_await skerry::internal::EndIfCancelled();
+  const std::shared_ptr<Convoy> convoy = boarding_convoy();
+  Read& read = convoy->reads.emplace_back(std::move(call), std::move(statement));
+  co_await wait_for_answer(convoy.get(), &read);
+  if (read.panic) std::rethrow_exception(read.panic);
+  if (read.failure) co_return *read.failure;
+  if (read.must_go_alone) co_return co_await alone(std::move(read.call));
+  co_return std::move(read.result.rows);
+}
+
+Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
+  const StatementText& text = read->statement->text;
+  std::optional<telemetry::Span> span;
+  if (telemetry::current_span().valid()) {
+    span.emplace(telemetry::current(), telemetry::SpanName::outliving(text.summary),
+                 telemetry::SpanOptions{.kind = telemetry::SpanKind::kClient});
+  }
+  ++convoy->callers;
+  const Defer leave([&] {
+    read->is_abandoned = !read->answered.is_set();
+    convoy->has_abandoned_read |= read->is_abandoned;
+    if (--convoy->callers == 0 && convoy->has_abandoned_read) convoy->deserted.set();
+    if (!span) return;
+    if (read->is_abandoned) mark_cancelled(*span);
+    if (read->failure) mark_failed(*span, *read->failure);
+    if (span->recording())
+      describe_call(*span, {"postgresql", convoy->database, text.operation, text.table, convoy->host, convoy->port});
+  });
+  co_await read->answered.wait();
+}
+
+// The pool cancels what a deserted convoy leaves running.
+Task<> SharedReads::run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy) {
+  const Defer end([&] {
+    self->end_boarding(*convoy);
+    convoy->end_reads(Error::cancelled("cannot read from PostgreSQL while the runtime is stopping"));
+  });
+  const Result<> done = co_await race(self->travel(convoy.get()), convoy->deserted.wait()).result();
+  self->end_boarding(*convoy);
+  convoy->end_reads(done ? std::nullopt : std::optional(done.error()));
+}
+
+// The reads that have no answer when it succeeds were not sent.
+Task<> SharedReads::travel(Convoy* convoy) {
+  const SessionPool::Lease lease = co_await pool_->acquire();
+  end_boarding(*convoy);
+  auto& session = static_cast<Session&>(*lease);
+  const PooledSession::Timeout timeout = lease.connector().options().postgres.statement_timeout;
+  convoy->database = session.database();
+  convoy->host = session.host().name;
+  convoy->port = session.host().port;
+  if (!session.keeps_state()) is_behind_pooler_ = true;
+  if (!session.keeps_state() || (session.needs_reset() && !co_await session.reset_statements(timeout).result()))
+    co_return;
+
+  std::vector<Read*> sent;
+  for (Read& read : convoy->reads) {
+    if (read.is_abandoned) continue;
+    sent.push_back(&read);
+    session.add(session.statement(read.call.sql), read.call.arguments, &read.result,
+                read.call.taker != nullptr ? &read : nullptr);
+  }
+  if (sent.empty()) co_return;
+  auto next = sent.begin();
+  auto last_answer = steady_now();
+  const auto answer = [&](const std::optional<Error>& failure) {
+    Read& read = **next++;
+    const auto now = steady_now();
+    read.statement->note_duration(now - std::exchange(last_answer, now), now);
+    // The server has rolled such a read back, so it may run again.
+    read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||
+                                     (session.has_stale_statements() && may_be_stale_statement(*failure)));
+    if (!read.must_go_alone) read.failure = failure;
+    read.answered.set();
+  };
+  // A statement for which all callers have given up is as slow as one that has ended.
+  const Defer note_unanswered([&] {
+    if (next != sent.end()) (*next)->statement->note_duration(steady_now() - last_answer, steady_now());
+  });
+  const Result<> done = co_await session.exchange_apart(timeout, std::ref(answer)).result();
+  if (done || !session.busy()) co_return;
+  if (session.lost()) co_await done.error();
+  answer(done.error());
+  co_await Error::unavailable("the read shared its connection with one that failed: {}", done.error().message());
+}
+
+}  // namespace skerry::sql::internal::postgres

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// SharedReads sends the reads that the tasks of a worker start together over one connection, in one write
+// (PostgresOptions::max_shared_reads). Such a convoy has a task of its own, so that it outlives any of its callers.
+// Each read is a transaction of its own. Whatever is unusual about a read, it is left to the ordinary path: a retry, a
+// timeout of its own, a pooler. Thread-safe.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <unordered_map>
+
+#include "skerry/sql/pool/session_pool.h"
+#include "skerry/sql/postgres/statement_text.h"
+
+namespace skerry::sql::internal::postgres {
+
+/// A statement that took longer than this travels alone for kAloneFactor times as long, up to kMaxTimeAlone.
+inline constexpr std::chrono::milliseconds kSlowSharedRead{20};
+inline constexpr int kAloneFactor = 100;
+inline constexpr std::chrono::minutes kMaxTimeAlone{5};
+
+class SharedReads : public std::enable_shared_from_this<SharedReads> {
+ public:
+  using Fetch = std::function<Task<std::vector<Row>>(Call)>;
+
+  SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
+      : pool_(std::move(pool)), max_reads_(max_reads) {}
+
+  /// Uses `alone` for a call that cannot travel with others.
+  Task<std::vector<Row>> fetch(Call call, Fetch alone);
+
+ private:
+  struct KnownStatement;
+  struct Read;
+  struct Convoy;
+  struct TextHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+
+  // Returns null if the call has to travel alone.
+  std::shared_ptr<KnownStatement> shareable(const Call& call);
+  std::shared_ptr<Convoy> boarding_convoy();
+  void end_boarding(const Convoy& convoy);
+  static Task<> wait_for_answer(Convoy* convoy, Read* read);
+  static Task<> run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy);
+  Task<> travel(Convoy* convoy);
+
+  const std::shared_ptr<SessionPool> pool_;
+  const std::size_t max_reads_;
+  std::atomic<bool> is_behind_pooler_{false};
+  std::mutex mutex_;
+  std::unordered_map<std::string, std::shared_ptr<KnownStatement>, TextHash, std::equal_to<>> statements_;
+  // The convoys that have no connection yet, and still have room.
+  std::unordered_map<const Worker*, std::shared_ptr<Convoy>> boarding_;
+};
+
+}  // namespace skerry::sql::internal::postgres

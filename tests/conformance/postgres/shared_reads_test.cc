@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Reads that travel over one connection together must each end as if they had travelled alone.
+#include <fmt/ranges.h>
+
+#include <set>
+
+#include "tests/conformance/postgres/fixture.h"
+
+#include "skerry/async/race.h"
+
+namespace skerry::sql {
+namespace {
+
+class SharedReads : public PostgresTest {
+ protected:
+  using Numbers = std::vector<std::int64_t>;
+  using Outcomes = std::vector<std::string>;
+
+  Database& open_sharing(PostgresOptions postgres = {}, std::size_t max_rows = 1'000) {
+    postgres.max_shared_reads = 8;
+    return open({.max_rows = max_rows, .postgres = std::move(postgres)});
+  }
+
+  // Starts the reads in one turn of a worker. An outcome is the rows, separated by spaces, or the error's code.
+  static Task<Outcomes> together(std::vector<Task<Numbers>> reads) {
+    Outcomes outcomes(reads.size());
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (std::size_t i = 0; i < reads.size(); ++i) {
+        scope.go([&, i]() -> Task<> {
+          const Result<Numbers> rows = co_await reads[i].result();
+          outcomes[i] = rows ? fmt::format("{}", fmt::join(*rows, " ")) : code_name(rows.error().code());
+        });
+      }
+      co_return;
+    });
+    co_return outcomes;
+  }
+  static Task<Outcomes> together(Database& db, const std::vector<std::string>& statements) {
+    std::vector<Task<Numbers>> reads;
+    for (const std::string& sql : statements) reads.push_back(db.query<std::int64_t>(sql));
+    return together(std::move(reads));
+  }
+};
+
+TEST_F(SharedReads, share_a_connection_up_to_the_limit_but_no_transaction) {
+  Database& db = open_sharing();
+  const Outcomes processes = await(together(db, Outcomes(9, "select pg_backend_pid()")));
+  EXPECT_EQ(std::ranges::count(processes.begin(), processes.begin() + 8, processes[0]), 8);
+  const Outcomes transactions = await(together(db, Outcomes(8, "select txid_current() + 0")));
+  EXPECT_EQ(std::set(transactions.begin(), transactions.end()).size(), 8U);
+}
+
+TEST_F(SharedReads, get_their_own_rows_on_all_workers) {
+  Database& db = open_sharing({.max_connections = 2});
+  std::atomic<int> next = 0;
+  run_all(40, [&]() -> Task<> {
+    for (int i = 0; i < 50; ++i) {
+      const std::int64_t first = ++next;
+      const Numbers rows = co_await db.query<std::int64_t>("select generate_series(?1::bigint, ?1::bigint + 1)", first);
+      EXPECT_EQ(rows, (Numbers{first, first + 1}));
+      EXPECT_EQ(co_await db.one<std::string>("select ?::text", std::to_string(first)), std::to_string(first));
+    }
+  });
+}
+
+TEST_F(SharedReads, do_not_share_their_errors) {
+  Database& db = open_sharing({.max_connections = 1}, 3);
+  for (int run = 0; run < 2; ++run) {
+    EXPECT_EQ(await(together(db, {"select 1", "select from missing", "select from missing",
+                                  "select 1 / v from (select 0 v) z", "select generate_series(1, 4)", "select 'text'",
+                                  "select ?", "select 2 where false", "select 3"})),
+              (Outcomes{"1", "INTERNAL", "INTERNAL", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED", "INTERNAL", "INTERNAL",
+                        "", "3"}));
+  }
+}
+
+TEST_F(SharedReads, follow_a_change_of_the_schema) {
+  Database& db = open_sharing({.max_connections = 1});
+  psql("insert into t values ('a', 7)");
+  const Outcomes reads(3, "select v from t");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(await(together(db, reads)), Outcomes(3, "7"));
+  psql("alter table t alter v type smallint");
+  for (int run = 0; run < 2; ++run) EXPECT_EQ(await(together(db, reads)), Outcomes(3, "7"));
+}
+
+TEST_F(SharedReads, a_timeout_fails_the_reads_behind_it_and_the_statement_then_travels_alone) {
+  Database& db = open_sharing({.statement_timeout = 2s});
+  const Outcomes reads{"select 1 + 0", "select 2 from pg_sleep(600)", "select 3 + 0"};
+  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "UNAVAILABLE"}));
+  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "3"}));
+  wait_for_sessions(0, "state = 'active'");
+}
+
+TEST_F(SharedReads, a_caller_that_gives_up_leaves_the_others_their_answers) {
+  Database& db = open_sharing();
+  std::vector<Task<Numbers>> reads;
+  reads.push_back(with_timeout(50ms, db.query<std::int64_t>("select 1 from pg_sleep(0.5)")));
+  reads.push_back(db.query<std::int64_t>("select 2"));
+  EXPECT_EQ(await(together(std::move(reads))), (Outcomes{"DEADLINE_EXCEEDED", "2"}));
+}
+
+TEST_F(SharedReads, are_cancelled_on_the_server_when_all_callers_have_given_up) {
+  Database& db = open_sharing({.max_connections = 1, .statement_timeout = 1h});
+  Event give_up;
+  auto reading = start(race(discard(together(db, Outcomes(2, "select 1 from pg_sleep(600)"))), give_up.wait()));
+  wait_for_sessions(1, "wait_event = 'PgSleep'");
+  give_up.set();
+  EXPECT_TRUE(reading.get());
+  wait_for_sessions(0, "wait_event = 'PgSleep'");
+  EXPECT_EQ(await(db.one<int>("select 5")), 5);
+}
+
+TEST_F(SharedReads, are_not_repeated_after_a_lost_connection) {
+  Database& db = open_sharing();
+  EXPECT_EQ(await(together(db, {"select 1", "select pg_terminate_backend(pg_backend_pid())::int", "select 3"})),
+            (Outcomes{"1", "UNAVAILABLE", "UNAVAILABLE"}));
+  EXPECT_EQ(await(db.one<int>("select 5")), 5);
+}
+
+TEST_F(SharedReads, travel_alone_behind_a_pooler) {
+  Database& db = open_sharing({.session_state = false});
+  EXPECT_EQ(await(together(db, {"select 1", "select 2"})), (Outcomes{"1", "2"}));
+}
+
+}  // namespace
+}  // namespace skerry::sql
