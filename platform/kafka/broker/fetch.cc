@@ -82,7 +82,8 @@ Task<std::size_t> read_partition(Broker& broker, Wanted wanted, std::int64_t bud
     place->high_watermark = place->last_stable_offset = state->high_watermark;
     place->log_start_offset = state->log_start_offset;
   }
-  if (place->error_code != ErrorCode::kNone || budget <= 0) co_return std::size_t{0};
+  const bool is_at_end = wanted.fetch.fetch_offset == place->high_watermark;
+  if (place->error_code != ErrorCode::kNone || budget <= 0 || is_at_end) co_return std::size_t{0};
   Result<log::Slice> slice = co_await broker.store
                                  .read({.partition = wanted.partition,
                                         .offset = wanted.fetch.fetch_offset,

@@ -98,8 +98,11 @@ BusState::BusState(BusOptions options)
 Task<> BusState::connect() {
   connection_ = {.brokers = options_.brokers, .client_id = options_.source, .properties = options_.properties};
   connection_.properties.merge(co_await blocking([] { return kafka::load_properties(); }));
-  const kafka::ProducerOptions producing{
-      .connection = connection_, .max_record_bytes = kMaxDeadLetterBytes, .open_on_first_use = true};
+  // The outbox gathers its rows itself, so a linger would only delay them.
+  const kafka::ProducerOptions producing{.connection = connection_,
+                                         .linger = std::chrono::milliseconds(0),
+                                         .max_record_bytes = kMaxDeadLetterBytes,
+                                         .open_on_first_use = true};
   producer_ = co_await kafka::Producer::create(producing);
   sender_ = std::make_unique<kafka::internal::RecordSender>(producer_, producing);
   admin_ = co_await kafka::Admin::create({.connection = connection_});

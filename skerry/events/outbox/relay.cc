@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/async/finally.h"
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -19,6 +20,7 @@ namespace skerry::events::internal {
 namespace {
 
 constexpr std::chrono::milliseconds kDatabaseRetryPause{500};
+constexpr std::chrono::milliseconds kLeaveTimeout{500};
 
 }  // namespace
 
@@ -41,14 +43,27 @@ OutboxRelay::OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOpti
       ends_(options.max_batch * kMaxRelayBatches) {}
 
 Task<> OutboxRelay::run() {
-  co_await with_scope([this](Scope& scope) -> Task<> {
-    for (;;) {
-      const Result<> done = co_await work(scope).result();
-      if (done) continue;
-      log::warning("the outbox relay cannot access its database; retrying", {{"error", done.error().to_string()}});
-      co_await sleep(kDatabaseRetryPause);
-    }
-  });
+  return finally(with_scope([this](Scope& scope) { return keep_working(scope); }), [this] { return leave(); },
+                 {.timeout = kLeaveTimeout});
+}
+
+Task<> OutboxRelay::keep_working(Scope& scope) {
+  for (;;) {
+    const Result<> done = co_await work(scope).result();
+    if (done) continue;
+    log::warning("the outbox relay cannot access its database; retrying", {{"error", done.error().to_string()}});
+    co_await sleep(kDatabaseRetryPause);
+  }
+}
+
+// After a failure, the rows are sent again and the lease expires, as after a crash.
+Task<> OutboxRelay::leave() {
+  if (!leased_) co_return;
+  end_lanes();
+  delete_at_ = {};
+  // The producer may still deliver a record whose send was cancelled, which another relay must not overtake.
+  const bool is_sending = in_flight_.size() > acknowledged_.size();
+  (void)co_await (is_sending ? settle() : give_back_lease()).result();
 }
 
 // One iteration. Fails only on a database error, without losing data.
@@ -62,9 +77,10 @@ Task<> OutboxRelay::work(Scope& scope) {
     next_sweep_ = now + options_.sweep_interval;
   }
   if (!leased_ && unread_) co_await take_lease();
-  if (leased_) co_await settle();
+  if (leased_) end_lanes();
+  if (leased_ && !(is_idle() && now >= release_at_)) co_await settle();
   if (can_read()) co_await read_on(scope);
-  if (leased_ && in_flight_.empty() && !unread_) co_await give_back_lease();
+  if (leased_ && is_idle() && steady_now() >= release_at_) co_await give_back_lease();
   if (!can_read()) co_await wait();
 }
 
@@ -119,16 +135,23 @@ Task<> OutboxRelay::take_lease() {
   const auto left = co_await store_.acquire(shard_, owner_, options_.lease);
   leased_ = !left;
   lease_end_ = now + left.value_or(options_.lease);
-  if (leased_) cursor_ = 0;
+  if (leased_) {
+    cursor_ = 0;
+    co_return;
+  }
+  note_contention();
   // Each request is a commit, and a holder that stays busy finds this process's rows without one.
-  if (!leased_) delay_next_round(now, kMaxGatherDelay);
+  delay_next_round(now, kMaxGatherDelay);
 }
 
 Task<> OutboxRelay::give_back_lease() {
-  if (co_await store_.release(shard_, owner_)) {
+  const bool is_released = co_await store_.release(shard_, acknowledged_, owner_);
+  forget_deleted();
+  if (is_released) {
     leased_ = false;
     lease_end_ = {};
   } else {
+    note_contention();
     unread_ = true;
     cursor_ = 0;
   }
@@ -197,27 +220,44 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   co_await ends_.send(std::move(end));
 }
 
-// Deletes the rows that Kafka has acknowledged and renews the lease.
+// Deletes the rows that Kafka has acknowledged and renews the lease, if either is due.
 Task<> OutboxRelay::settle() {
-  while (std::optional<LaneEnd> end = ends_.try_receive()) ended_.push_back(*std::move(end));
   const Moment now = steady_now();
-  const bool prolong = lease_end_ - now < options_.lease / 2;
-  if (ended_.empty() && !prolong) co_return;
-  std::vector<OutboxRowId> acknowledged;
-  for (const LaneEnd& end : ended_) {
-    acknowledged.insert(acknowledged.end(), end.ids.begin(),
-                        end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged));
-  }
-  const auto relayed = static_cast<double>(acknowledged.size());
-  leased_ = co_await store_.finish(shard_, std::move(acknowledged), owner_, options_.lease);
+  // Where every read starts from the beginning, the acknowledged rows must leave it room for others.
+  const bool must_delete =
+      !acknowledged_.empty() && (now >= delete_at_ || 2 * acknowledged_.size() >= options_.max_batch);
+  if (!must_delete && lease_end_ - now >= options_.lease / 2) co_return;
+  const OutboxLease lease = co_await store_.finish(shard_, acknowledged_, owner_, options_.lease);
+  forget_deleted();
+  leased_ = lease != OutboxLease::kLost;
   lease_end_ = leased_ ? now + options_.lease : Moment();
   if (!leased_) unread_ = true;
-  metrics_.outbox_relayed.add(relayed);
+  if (lease == OutboxLease::kHeld) co_return;
+  note_contention();
+  release_at_ = {};
+}
+
+void OutboxRelay::forget_deleted() {
+  metrics_.outbox_relayed.add(static_cast<double>(acknowledged_.size()));
+  for (const OutboxRowId& id : std::exchange(acknowledged_, {})) in_flight_.erase(id);
+}
+
+OutboxRelay::Moment OutboxRelay::linger_from(Moment now) const {
+  return now < contended_until_ ? now : now + std::min(kRelayLinger, options_.lease / 4);
+}
+
+void OutboxRelay::end_lanes() {
+  while (std::optional<LaneEnd> end = ends_.try_receive()) ended_.push_back(*std::move(end));
   for (LaneEnd& end : std::exchange(ended_, {})) end_lane(std::move(end));
 }
 
 void OutboxRelay::end_lane(LaneEnd end) {
-  for (const OutboxRowId& id : end.ids) in_flight_.erase(id);
+  const Moment until = linger_from(steady_now());
+  if (acknowledged_.empty()) delete_at_ = until;
+  release_at_ = until;
+  const auto unsent = end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged);
+  acknowledged_.insert(acknowledged_.end(), end.ids.begin(), unsent);
+  std::for_each(unsent, end.ids.end(), [this](const OutboxRowId& id) { in_flight_.erase(id); });
   const auto lane = lanes_.find(end.lane);
   LaneState& state = lane->second;
   state.busy = false;
@@ -237,6 +277,8 @@ void OutboxRelay::end_lane(LaneEnd end) {
   const bool more = state.passed_over;
   lanes_.erase(lane);
   if (!more) return;
+  // The cursor would only read the acknowledged rows again.
+  if (store_.commits_in_order()) delete_at_ = {};
   unread_ = true;
   cursor_ = 0;
 }
@@ -256,6 +298,8 @@ void OutboxRelay::wake_lanes(Moment now) {
 OutboxRelay::Moment OutboxRelay::next_wake() const {
   Moment wake = next_sweep_;
   if (leased_) wake = std::min(wake, lease_end_ - options_.lease / 2);
+  if (leased_ && !acknowledged_.empty()) wake = std::min(wake, delete_at_);
+  if (leased_ && is_idle()) wake = std::min(wake, release_at_);
   if (!leased_ && unread_) wake = std::min(wake, std::max(lease_end_, steady_now()));
   for (const auto& [name, lane] : lanes_) {
     if (may_retry_ && lane.retry_at != Moment()) wake = std::min(wake, lane.retry_at);

@@ -7,9 +7,13 @@
 // lane is free, so blocked lanes never delay the others, however many rows they have. Where positions do not commit in
 // order, a cursor would miss rows, so every read starts from the beginning and the database skips the blocked lanes.
 //
-// Every round of the relay costs a commit, a read and a request per partition, and wakes the subscribers for another
-// commit each, however few rows it carries. So a busy relay pauses between rounds: the more lanes a read found, the
-// longer. The pause dies away below one lane per kGatherDelayPerLane, and an idle relay sends at once.
+// Every round of the relay costs a read and a request per partition, and wakes the subscribers for a commit each,
+// however few rows it carries. So a busy relay pauses between rounds: the more lanes a read found, the longer. The
+// pause dies away below one lane per kGatherDelayPerLane, and an idle relay sends at once.
+//
+// Taking the lease, deleting rows and releasing the lease are commits, behind which the service's own have to wait. So
+// the relay keeps its lease for kRelayLinger after its last send, and deletes the rows of that time together. While it
+// lingers, it does not notice the commits of other processes, so it stops doing so once another has wanted the lease.
 #pragma once
 
 #include <chrono>
@@ -24,6 +28,7 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
+#include "skerry/base/clock.h"
 #include "skerry/events/outbox/store.h"
 #include "skerry/events/telemetry/metrics.h"
 
@@ -36,6 +41,10 @@ inline constexpr std::size_t kLanesWithoutDelay = 2;
 inline constexpr std::chrono::milliseconds kGatherDelayPerLane{1};
 inline constexpr std::chrono::milliseconds kMaxGatherDelay{30};
 
+inline constexpr std::chrono::milliseconds kRelayLinger{50};
+/// How long a relay does not linger after it has met another.
+inline constexpr std::chrono::minutes kContentionMemory{10};
+
 /// Returns how long the relay lets rows gather after a read that started this many lanes.
 std::chrono::milliseconds gather_delay(std::size_t lanes);
 
@@ -47,7 +56,7 @@ class OutboxRelay {
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
-  /// Runs until cancelled.
+  /// Runs until cancelled. It then deletes what it has sent, so that an orderly restart repeats no event.
   Task<> run();
 
  private:
@@ -69,19 +78,26 @@ class OutboxRelay {
     bool blocked() const { return busy || retry_at != Moment(); }
   };
 
+  Task<> keep_working(Scope& scope);
   Task<> work(Scope& scope);
   Task<> gather();
   Task<> take_lease();
   Task<> give_back_lease();
   Task<> read_on(Scope& scope);
   Task<> settle();
+  Task<> leave();
   Task<> wait();
   Task<> send_lane(std::string lane, std::deque<OutboxRow> rows);
   Task<> sweep();
   Task<> follow_retry_requests();
 
   void start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows);
+  void end_lanes();
   void end_lane(LaneEnd end);
+  void forget_deleted();
+  void note_contention() { contended_until_ = steady_now() + kContentionMemory; }
+  Moment linger_from(Moment now) const;
+  bool is_idle() const { return !unread_ && in_flight_.size() == acknowledged_.size(); }
   void wake_lanes(Moment now);
   void note_commit();
   void delay_next_round(Moment now, std::chrono::milliseconds delay);
@@ -107,7 +123,12 @@ class OutboxRelay {
   std::int64_t cursor_ = 0;
   std::int64_t retry_requests_ = 0;
   std::unordered_map<std::string, LaneState> lanes_;
+  // The rows from their read to their deletion, or to the failure of their lane. Kafka has those in acknowledged_.
   std::set<OutboxRowId> in_flight_;
+  std::vector<OutboxRowId> acknowledged_;
+  Moment delete_at_ = {};
+  Moment release_at_ = {};
+  Moment contended_until_ = {};
   Moment next_sweep_ = {};
   Moment next_round_ = {};
 };

@@ -181,6 +181,30 @@ TEST_F(OutboxRelayTest, keeps_lease_while_busy) {
   });
 }
 
+TEST_F(OutboxRelayTest, deletes_what_it_has_sent_when_it_stops_and_releases_the_lease_unless_a_send_is_open) {
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.lease = 1h;
+    OutboxUser user = co_await join(options);
+    const auto leases = [&] {
+      return user.database->exactly_one<int>("select count(*) from skerry_outbox_lease where owner is not null");
+    };
+    RecordingKafka kafka;
+    kafka.silent_keys.insert("open");
+    for (const std::size_t open : {0U, 1U}) {
+      if (open > 0) co_await user.publish("x", "open");
+      co_await user.publish("x", "k");
+      co_await relaying(user, kafka, [&]() -> Task<> {
+        co_await eventually([&] { return kafka.records.size() == open + 1 && kafka.under_way.size() == open; },
+                            {.poll_interval = 0ms});
+        co_await yield();
+      });
+      EXPECT_EQ(co_await user.rows(), open);
+      EXPECT_EQ(co_await leases(), open);
+    }
+  });
+}
+
 TEST(OutboxGatherDelay, is_zero_for_a_quiet_relay_and_grows_with_the_load_up_to_a_limit) {
   EXPECT_EQ(internal::gather_delay(0), 0ms);
   EXPECT_EQ(internal::gather_delay(2), 0ms);

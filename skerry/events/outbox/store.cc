@@ -61,30 +61,39 @@ std::string lane_of(std::int64_t position, const kafka::Record& record) {
   return record.key ? record.topic + "=" + *record.key : record.topic + "@" + std::to_string(position);
 }
 
-sql::Statement removal_of(const std::vector<OutboxRowId>& rows, bool on_sqlite) {
-  std::vector<std::int64_t> positions, times;
-  for (const OutboxRowId& row : rows) {
-    positions.push_back(row.position);
-    times.push_back(row.created_at);
-  }
-  if (on_sqlite) {
-    return {"delete from skerry_outbox where position in (select value from json_each(?))",
-            sql::values(fmt::format("[{}]", fmt::join(positions, ",")))};
-  }
-  // Not a join, whose plan would depend on the statistics of a table that is usually empty. If a position is listed
-  // twice, one of its rows may be sent again.
-  return {
-      "delete from skerry_outbox where position = any(cast(?1 as bigint[])) "
-      "and created_at = (cast(?2 as bigint[]))[array_position(cast(?1 as bigint[]), position)]",
-      sql::values(std::move(positions), std::move(times))};
-}
-
 }  // namespace
 
 std::size_t OutboxStore::shards() const { return on_sqlite() ? 1 : kServerShards; }
 
 std::string OutboxStore::lease_of(std::size_t shard) const {
   return on_sqlite() ? "true" : fmt::format("shard = {}", shard);
+}
+
+std::vector<sql::Statement> OutboxStore::removal_of(const std::vector<OutboxRowId>& rows) const {
+  std::vector<sql::Statement> statements;
+  if (rows.empty()) return statements;
+  if (on_mysql()) {
+    // For a list, MySQL may scan the table, and then waits for the rows of open transactions.
+    for (const OutboxRowId& row : rows)
+      statements.push_back({"delete from skerry_outbox where position = ? and created_at = ?",
+                            sql::values(row.position, row.created_at)});
+    return statements;
+  }
+  std::vector<std::int64_t> positions, times;
+  for (const OutboxRowId& row : rows) {
+    positions.push_back(row.position);
+    times.push_back(row.created_at);
+  }
+  if (on_sqlite()) {
+    return {{"delete from skerry_outbox where position in (select value from json_each(?))",
+             sql::values(fmt::format("[{}]", fmt::join(positions, ",")))}};
+  }
+  // Not a join, whose plan would depend on the statistics of a table that is usually empty. If a position is listed
+  // twice, one of its rows may be sent again.
+  return {
+      {"delete from skerry_outbox where position = any(cast(?1 as bigint[])) "
+       "and created_at = (cast(?2 as bigint[]))[array_position(cast(?1 as bigint[]), position)]",
+       sql::values(std::move(positions), std::move(times))}};
 }
 
 // On PostgreSQL, a batch reaches the server together with its commit, so a relay that freezes leaves no lease locked.
@@ -172,22 +181,18 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
   co_return rows;
 }
 
-Task<bool> OutboxStore::finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
-                               std::chrono::milliseconds lease) {
+Task<OutboxLease> OutboxStore::finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
+                                      std::chrono::milliseconds lease) {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  std::vector<sql::Statement> statements;
-  if (on_mysql()) {
-    // For a list, MySQL may scan the table, and then waits for the rows of open transactions.
-    for (const OutboxRowId& row : sent)
-      statements.push_back({"delete from skerry_outbox where position = ? and created_at = ?",
-                            sql::values(row.position, row.created_at)});
-  } else {
-    statements.push_back(removal_of(sent, on_sqlite()));
-  }
-  statements.push_back({"update skerry_outbox_lease set expires_at = ? where owner = ? and " + lease_of(shard),
-                        sql::values(now + lease.count(), owner)});
-  const sql::StatementResult renewed = co_await run_batch(std::move(statements));
-  co_return renewed.changes == 1;
+  const std::string own = "owner = ? and " + lease_of(shard);
+  std::vector<sql::Statement> statements = removal_of(sent);
+  statements.push_back(
+      {"update skerry_outbox_lease set expires_at = ? where " + own, sql::values(now + lease.count(), owner)});
+  statements.push_back({"select wanted from skerry_outbox_lease where " + own, sql::values(owner)});
+  const sql::StatementResult held = co_await run_batch(std::move(statements));
+  if (held.rows.empty()) co_return OutboxLease::kLost;
+  const bool is_wanted = co_await held.rows.front().as<bool>();
+  co_return is_wanted ? OutboxLease::kWanted : OutboxLease::kHeld;
 }
 
 Task<OutboxBacklog> OutboxStore::backlog() {
@@ -218,11 +223,12 @@ Task<std::optional<std::chrono::milliseconds>> OutboxStore::acquire(std::size_t 
   co_return std::chrono::milliseconds(expires - now);
 }
 
-Task<bool> OutboxStore::release(std::size_t shard, std::string owner) {
+Task<bool> OutboxStore::release(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner) {
   const std::string own = "owner = ? and " + lease_of(shard);
-  const sql::StatementResult kept = co_await run_batch(
-      {{"update skerry_outbox_lease set owner = null where wanted = 0 and " + own, sql::values(owner)},
-       {"update skerry_outbox_lease set wanted = 0 where " + own, sql::values(owner)}});
+  std::vector<sql::Statement> statements = removal_of(sent);
+  statements.push_back({"update skerry_outbox_lease set owner = null where wanted = 0 and " + own, sql::values(owner)});
+  statements.push_back({"update skerry_outbox_lease set wanted = 0 where " + own, sql::values(owner)});
+  const sql::StatementResult kept = co_await run_batch(std::move(statements));
   co_return kept.changes == 0;
 }
 

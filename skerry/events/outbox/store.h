@@ -47,6 +47,9 @@ struct OutboxCursor {
   std::vector<std::int64_t> blocked_lanes = {};
 };
 
+/// kWanted: the lease is still held, and another relay has requested it.
+enum class OutboxLease : std::uint8_t { kHeld, kWanted, kLost };
+
 /// Safe to use from any worker.
 class OutboxStore {
  public:
@@ -65,22 +68,23 @@ class OutboxStore {
 
   /// Returns up to `limit` rows in order.
   Task<std::vector<OutboxRow>> rows(std::size_t shard, OutboxCursor cursor, std::size_t limit);
-  /// Deletes the rows and renews the owner's lease. Returns false if the lease has another owner now.
-  Task<bool> finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
-                    std::chrono::milliseconds lease);
+  /// Deletes the rows and renews the owner's lease.
+  Task<OutboxLease> finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
+                           std::chrono::milliseconds lease);
   Task<OutboxBacklog> backlog();
 
   /// Returns nullopt if `owner` now holds the lease, otherwise the current holder's remaining time.
   Task<std::optional<std::chrono::milliseconds>> acquire(std::size_t shard, std::string owner,
                                                          std::chrono::milliseconds lease);
-  /// Returns false and keeps the lease if another relay has requested it in the meantime.
-  Task<bool> release(std::size_t shard, std::string owner);
+  /// Deletes the rows too. Returns false and keeps the lease if another relay has requested it in the meantime.
+  Task<bool> release(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner);
 
  private:
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
   bool on_mysql() const { return database_.engine() == sql::Engine::kMysql; }
   /// The SQL condition for a shard's lease.
   std::string lease_of(std::size_t shard) const;
+  std::vector<sql::Statement> removal_of(const std::vector<OutboxRowId>& rows) const;
   /// Runs the statements as one transaction and returns the result of the last.
   Task<sql::StatementResult> run_batch(std::vector<sql::Statement> statements);
 
