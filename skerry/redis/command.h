@@ -9,6 +9,8 @@
 #include <string_view>
 #include <type_traits>
 
+#include "skerry/async/internal/recycled.h"
+
 namespace skerry::redis {
 
 class Command {
@@ -16,7 +18,7 @@ class Command {
   /// See add() for the argument types.
   template <class... Args>
   explicit Command(std::string_view name, const Args&... arguments) {
-    encoded_.reserve((estimate(name) + ... + estimate(arguments)));
+    reserve((estimate(name) + ... + estimate(arguments)));
     append(name);
     (add(arguments), ...);
   }
@@ -57,9 +59,11 @@ class Command {
       return 2 * kMaxNumberBytes;
     }
   }
+  void reserve(std::size_t bytes);
   void append(std::string_view word);
 
-  std::string encoded_;
+  // malloc is slow when many commands are made before the first is freed, as in a pipeline.
+  std::basic_string<char, std::char_traits<char>, skerry::internal::FrameAllocator<char>> encoded_;
   std::size_t size_ = 0;
 };
 

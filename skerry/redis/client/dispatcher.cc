@@ -47,11 +47,21 @@ Dispatcher::Dispatcher(std::shared_ptr<const Settings> settings)
 
 const Dispatcher::KnownCommand& Dispatcher::known(std::string_view name) {
   telemetry::Telemetry* const current = &telemetry::current();
-  if (std::exchange(telemetry_, current) != current || known_.size() > kMaxCachedCommandNames) known_.clear();
-  if (const auto found = known_.find(name); found != known_.end()) return found->second;
-  const telemetry::Histogram duration = current->metrics().histogram(
-      "redis_client_call_seconds", "Duration of Redis calls, including retries", {{"command", upper_case(name)}});
-  return known_.emplace(name, KnownCommand{CommandTraits(name), duration}).first->second;
+  if (std::exchange(telemetry_, current) != current || known_.size() > kMaxCachedCommandNames) {
+    known_.clear();
+    recent_.fill(nullptr);
+  }
+  const std::size_t ends = name.empty() ? 0 : static_cast<unsigned char>(name.front() + 3 * name.back());
+  const KnownCommands::value_type*& recent = recent_[(name.size() + ends) % recent_.size()];
+  if (recent != nullptr && recent->first == name) return recent->second;
+  auto found = known_.find(name);
+  if (found == known_.end()) {
+    const telemetry::Histogram duration = current->metrics().histogram(
+        "redis_client_call_seconds", "Duration of Redis calls, including retries", {{"command", upper_case(name)}});
+    found = known_.emplace(name, KnownCommand{CommandTraits(name), duration}).first;
+  }
+  recent = &*found;
+  return found->second;
 }
 
 Result<> Dispatcher::classify(Request& request, std::span<const Command> commands) {

@@ -65,6 +65,8 @@ class Dispatcher {
     using is_transparent = void;
   };
 
+  using KnownCommands = std::unordered_map<std::string, KnownCommand, NameHash, std::equal_to<>>;
+
   const KnownCommand& known(std::string_view name);
   Task<> deliver_in_span(Request& request);
   Task<> deliver(Request& request);
@@ -75,7 +77,9 @@ class Dispatcher {
   const std::shared_ptr<Topology> topology_;
   /// The owner of the histograms in known_.
   telemetry::Telemetry* telemetry_ = nullptr;
-  std::unordered_map<std::string, KnownCommand, NameHash, std::equal_to<>> known_;
+  KnownCommands known_;
+  /// Entries of known_ by a hash that is much cheaper than its own.
+  std::array<const KnownCommands::value_type*, 32> recent_{};
 };
 
 /// What the copies of a client share. Each worker touches only its own dispatcher.
