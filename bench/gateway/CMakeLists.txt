@@ -1,4 +1,5 @@
 add_executable(bench_gateway bench_gateway.cc)
 target_link_libraries(bench_gateway PRIVATE skerry_bench_support skerry::auth)
+target_compile_definitions(bench_gateway PRIVATE SKERRY_PEERS="${PROJECT_SOURCE_DIR}/build/peers")
 skerry_use_pch(bench_gateway)
 add_dependencies(bench_gateway skerry http_bench_bare)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry gateway` beside nginx and HAProxy as a reverse proxy: HTTP/1.1 with keep-alive on both sides, and each proxy
-// adds X-Forwarded-For, -Host and -Proto and a request id. The proxy has one CPU; wrk, the upstream and the trace
-// collector share the other.
+// `skerry gateway` beside nginx, HAProxy, Traefik and Caddy as a reverse proxy: HTTP/1.1 with keep-alive on both sides,
+// and each proxy adds X-Forwarded-For, -Host and -Proto and, except Traefik, a request id. The proxy has one CPU; wrk,
+// the upstream and the trace collector share the other.
 //
 //   bench_gateway [SECONDS_EACH [REPETITIONS]]
 #include <fmt/format.h>
@@ -30,8 +30,8 @@ class Proxies {
  public:
   Proxies() { std::filesystem::create_directories(folder_); }
 
-  std::string write(std::string_view text) {
-    const std::string path = fmt::format("{}/{}", folder_, ++files_);
+  std::string write(std::string_view text, std::string_view ending = "") {
+    const std::string path = fmt::format("{}/{}{}", folder_, ++files_, ending);
     std::ofstream(path) << text;
     return path;
   }
@@ -79,6 +79,50 @@ listen proxy
 )",
                                                    on_loopback(upstream_.port()), on_loopback(port)));
     return contender("HAProxy", start({"haproxy", "-db", "-f", settings}, kServerProcessor, port));
+  }
+
+  Contender traefik() {
+    const std::uint16_t port = free_port();
+    const std::string routes = write(fmt::format(R"(http:
+  routers: {{all: {{rule: 'PathPrefix(`/`)', service: service}}}}
+  services: {{service: {{loadBalancer: {{servers: [{{url: 'http://{}'}}]}}}}}}
+)",
+                                                 on_loopback(upstream_.port())),
+                                     ".yaml");
+    const Server& server =
+        start({SKERRY_PEERS "/traefik/bin/traefik", "--global.checknewversion=false",
+               "--entrypoints.web.address=" + on_loopback(port), "--providers.file.filename=" + routes},
+              kServerProcessor, port);
+    Contender traefik = contender("Traefik", server);
+    // It listens before it has read its routes.
+    run({"curl", "-fs", "--retry", "10", "--retry-all-errors", traefik.url}, kLoadProcessor);
+    return traefik;
+  }
+
+  Contender caddy() {
+    const std::uint16_t port = free_port();
+    const std::string settings = write(fmt::format(R"({{
+  admin off
+  persist_config off
+  storage file_system {}/caddy
+  log {{
+    level error
+  }}
+}}
+http://:{} {{
+  bind 127.0.0.1
+  reverse_proxy {} {{
+    header_up X-Request-Id {{http.request.uuid}}
+    transport http {{
+      keepalive_idle_conns_per_host 128
+    }}
+  }}
+}}
+)",
+                                                   folder_, port, on_loopback(upstream_.port())));
+    return contender("Caddy",
+                     start({SKERRY_PEERS "/caddy/bin/caddy", "run", "--adapter", "caddyfile", "--config", settings},
+                           kServerProcessor, port));
   }
 
   /// Starts a gateway with the routes /r0, /r1 and so on, and further `settings` of its section.
@@ -184,7 +228,7 @@ std::vector<Measurement> measure_all(int seconds, int repetitions) {
     for (Measurement& measurement : comparison(contest, seconds, repetitions)) all.push_back(std::move(measurement));
   };
   const Contender plain = proxies.gateway("plain", 1);
-  const std::vector<Contender> peers{proxies.nginx(), proxies.haproxy()};
+  const std::vector<Contender> peers{proxies.nginx(), proxies.haproxy(), proxies.traefik(), proxies.caddy()};
   compare(compare_rates, {plain, secured_gateway(proxies)}, peers);
   for (const Contender& peer : peers) compare(compare_latencies, {plain}, {peer});
   compare(compare_rates, {gateway_with_routes(proxies, 10'000)}, {gateway_with_routes(proxies, 10)});

@@ -17,6 +17,7 @@ FOLDER = Path(__file__).resolve().parents[2] / "build" / "peers"
 SKIPPED = 77
 # The name of a program, and the package that has it.
 PACKAGES = {
+    "caddy": "caddy=2.11.2",
     "consul": "consul=1.7.3",
     "coredns": "coredns=1.8.4",
     "helm": "kubernetes-helm=4.2.0",

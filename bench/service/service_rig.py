@@ -1,0 +1,207 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What bench_service and bench_overload run on: PostgreSQL, Skerry's platform, and pairs of services.
+
+The services under test share one processor. The load, the database and the platform share another.
+"""
+
+import contextlib
+import dataclasses
+import os
+import re
+import resource
+import shutil
+import signal
+import statistics
+import subprocess
+import tempfile
+import urllib.request
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+
+from dev_session import PROGRAM_FOLDER, Session
+from processes import Process, clean_environment, free_ports, process_status, wait_until
+from targets import Figure
+
+SERVICE_PROCESSOR, LOAD_PROCESSOR = sorted(os.sched_getaffinity(0))[:2]
+CONNECTIONS = 64
+POSTGRES = Path(os.environ.get("SKERRY_POSTGRES_BIN", "/usr/lib/postgresql/15/bin"))
+PRODUCTS = 10_000
+CATEGORIES = 100
+TABLES = f"""
+create table products (id bigint primary key, category bigint not null, name text not null, stock int not null);
+insert into products select i, i / {PRODUCTS // CATEGORIES}, 'product-' || i, i
+  from generate_series(0, {PRODUCTS - 1}) i;
+create index on products (category, id);
+create table shelves (id bigint primary key, amount int not null) with (fillfactor = 50);
+create table orders (id bigint generated always as identity primary key, product bigint not null);
+vacuum analyze products;
+"""
+FULL_SHELVES = f"""
+truncate shelves, orders;
+insert into shelves select i, 1000000 from generate_series(0, {PRODUCTS - 1}) i;
+analyze shelves;
+"""
+
+
+@dataclasses.dataclass(frozen=True)
+class Route:
+    """The paths are `prefix` followed by a number below `ids`."""
+
+    title: str
+    prefix: str
+    ids: int = 1
+    method: str = "GET"
+
+
+@dataclasses.dataclass(frozen=True)
+class Services:
+    name: str
+    port: int
+    processes: Sequence[Process]
+
+    def url(self, path: str) -> str:
+        return f"http://127.0.0.1:{self.port}{path}"
+
+    def processor_seconds(self) -> float:
+        return sum(process.processor_seconds() for process in self.processes)
+
+    def resident_megabytes(self) -> float:
+        pages = sum(int(process_status(process.pid)[21]) for process in self.processes)
+        return pages * os.sysconf("SC_PAGE_SIZE") / 1e6
+
+    def private_megabytes(self) -> float:
+        """Without the pages of program files, which all instances share and the kernel can drop."""
+        statuses = "".join(Path(f"/proc/{process.pid}/status").read_text() for process in self.processes)
+        return sum(map(int, re.findall(r"RssAnon:\s*(\d+) kB", statuses))) * 1024 / 1e6
+
+    def answer(self, path: str, method: str = "GET") -> bytes:
+        with urllib.request.urlopen(urllib.request.Request(self.url(path), method=method), timeout=10) as response:
+            return bytes(response.read())
+
+
+@dataclasses.dataclass(frozen=True)
+class Answer:
+    second: int
+    status: int
+    milliseconds: float
+
+
+class Rig:
+    def __init__(self, stack: contextlib.ExitStack) -> None:
+        os.sched_setaffinity(0, {LOAD_PROCESSOR})
+        self._stack = stack
+        self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="skerry-bench-")))
+        self._start_postgres()
+        (self.folder / "skerry.yaml").write_text("gateway: {routes: []}\nservices: []\n")
+        _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
+        resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+
+    def _start_postgres(self) -> None:
+        # PostgreSQL refuses to run as root.
+        user = ["--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.getuid() == 0 else []
+        if user:
+            shutil.chown(self.folder, "postgres")
+        as_server = ["setpriv", *user, "--pdeathsig=QUIT"]
+        subprocess.run([*as_server, POSTGRES / "initdb", "--no-sync", "--no-locale", "--encoding=UTF8", "--auth=trust",
+                        "--username=bench", "data"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        port = free_ports(1)[0]
+        self.database_url = f"postgres://bench@127.0.0.1:{port}/postgres?sslmode=disable"
+        self._postgres = Process([*as_server, POSTGRES / "postgres", "-D", "data", f"--port={port}",
+                                  "--listen-addresses=127.0.0.1", "--unix-socket-directories=", "--max-connections=200",
+                                  "--synchronous-commit=off", "--autovacuum=off"], cwd=self.folder)
+        self._stack.callback(self._postgres.stop, signal.SIGQUIT)
+        self._postgres.wait_for("ready to accept connections")
+        self.run_sql(TABLES + FULL_SHELVES)
+
+    def run_sql(self, script: str) -> None:
+        subprocess.run([POSTGRES / "psql", "-Xq", "-v", "ON_ERROR_STOP=1", self.database_url], input=script, text=True,
+                       check=True)
+
+    def database_seconds(self) -> float:
+        fields = map(process_status, self._postgres.children())
+        return sum(int(one[11]) + int(one[12]) for one in fields if one) / os.sysconf("SC_CLK_TCK")
+
+    def _start(self, command: Sequence[str], port: int, variables: dict[str, str]) -> Process:
+        process = Process(["taskset", "-c", str(SERVICE_PROCESSOR), *command], env=clean_environment() | variables,
+                          cwd=self.folder)
+        self._stack.enter_context(contextlib.closing(process))
+        process.wait_for_port(port)
+        return process
+
+    def peer(self, name: str) -> Services:
+        program = f"{PROGRAM_FOLDER}/service_bench_{name.lower()}"
+        front, stock = free_ports(2)
+        variables = {"DATABASE_URL": self.database_url, "STOCK_ADDRESS": f"127.0.0.1:{stock}"}
+        return Services(name, front, [self._start([program, role], port, variables | {"PORT": str(port)})
+                                      for role, port in (("stock", stock), ("front", front))])
+
+    def skerry(self, name: str, *options: str, program: str = f"{PROGRAM_FOLDER}/service_bench_skerry") -> Services:
+        """Each pair has a platform of its own, so that it finds only its own stock service."""
+        data = tempfile.mkdtemp(dir=self.folder)
+        platform = self._stack.enter_context(Session(str(self.folder / "skerry.yaml"), data))
+        platform.seconds_to_ready()
+        endpoints = platform.endpoints()
+        variables = {"SKERRY_DATABASE": self.database_url, "SKERRY_ETCD": endpoints["etcd"],
+                     "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]}
+        front, stock = free_ports(2)
+        services = Services(name, front, [
+            self._start([program, "--listen", f"127.0.0.1:{port}", *options], port, variables | {"SERVICE": role})
+            for role, port in (("stock", stock), ("front", front))])
+
+        def reaches_stock() -> bool:
+            with contextlib.suppress(OSError):
+                return bool(services.answer("/call/1"))
+            return False
+
+        wait_until("the front service reaches the stock service", reaches_stock)
+        return services
+
+    def closed_loop(self, services: Services, route: Route, seconds: int) -> tuple[int, float]:
+        """Returns the number of requests that were answered, and their rate. Fails if one of them has failed."""
+        script = self.folder / "requests.lua"
+        script.write_text(f"""local requests, at = {{}}, 0
+function init()
+  for i = 0, {route.ids - 1} do requests[i] = wrk.format("{route.method}", "{route.prefix}" .. i) end
+end
+function request() at = (at + 7919) % {route.ids}; return requests[at] end
+""")
+        output = subprocess.check_output(["wrk", "-t1", f"-c{CONNECTIONS}", f"-d{seconds}s", "--timeout", "10s", "-s",
+                                          script, services.url("/")], text=True)
+        found = re.search(r"(\d+) requests in.*Requests/sec: *([\d.]+)", output, re.DOTALL)
+        if not found or "Non-2xx" in output or "Socket errors" in output:
+            raise RuntimeError(f"requests to {services.name} failed:\n{output}")
+        return int(found[1]), float(found[2])
+
+
+@contextlib.contextmanager
+def open_loop(services: Services, route: Route, rate: float, seconds: int) -> Iterator[list[Answer]]:
+    """Starts requests at a fixed rate, beside the block. The list has their answers when the block has ended."""
+    answers: list[Answer] = []
+    command = [f"{PROGRAM_FOLDER}/service_bench_load", route.method, services.url(route.prefix), str(route.ids),
+               str(rate), str(seconds)]
+    with contextlib.closing(Process(command)) as load:
+        yield answers
+        if load.wait() != 0:
+            raise RuntimeError(load.report())
+        lines = load.output()
+    for second, status, microseconds in map(str.split, lines.splitlines()):
+        answers.append(Answer(int(second), int(status), int(microseconds) / 1000))
+
+
+def p99(answers: Sequence[Answer]) -> float:
+    return sorted(answer.milliseconds for answer in answers)[len(answers) * 99 // 100]
+
+
+def compare(name: str, unit: str, samples: dict[str, list[float]], lower_is_better: bool = False) -> list[Figure]:
+    """Prints the first samples beside each of the others. A ratio is the median of the rounds' ratios."""
+    (_, ours), *peers = samples.items()
+    figures: list[Figure] = []
+    line = f"{name:<56} {statistics.median(ours):>10.2f} {unit:<10}"
+    for peer, theirs in peers:
+        ratio = statistics.median(other / own if lower_is_better else own / max(other, own / 1000)
+                                  for own, other in zip(ours, theirs, strict=True))
+        line += f"   {peer} {statistics.median(theirs):>9.2f} ({ratio:.2f})"
+        figures.append({"name": name, "unit": unit, "ours": round(statistics.median(ours), 3),
+                        "peer": round(statistics.median(theirs), 3), "peer_name": peer, "ratio": round(ratio, 3)})
+    print(line, flush=True)
+    return figures
