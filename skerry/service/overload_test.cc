@@ -29,12 +29,14 @@ class Overload : public ::testing::Test {
     std::vector<std::string> words{"test",      "--etcd",      "none",   "--otlp",          "none",
                                    "--workers", "1",           "--data", folder_.path("d"), "--log-level",
                                    "error",     "--shed-load", setting};
+    words.insert(words.end(), {"--check", "http:/healthz"});
     std::vector<char*> arguments;
     for (std::string& word : words) arguments.push_back(word.data());
     Service app("test", static_cast<int>(arguments.size()), arguments.data());
     app_ = &app;
     sql::Database& db = app.database({"create table t (n bigint)"});
     app.serve<testing::EchoService>(std::make_shared<testing::EchoImplementation>());
+    app.get("/healthz", [](http::Request) -> Task<> { co_return; });
     app.get("/burn", [this](http::Request) -> Task<> {
       ++runs_;
       std::this_thread::sleep_for(2ms);  // tidy: allow(sleep) stands for work that holds the worker
@@ -73,6 +75,7 @@ class Overload : public ::testing::Test {
             EXPECT_EQ(response.headers.get("retry-after"), "1");
             EXPECT_TRUE(response.body.bytes().contains(R"("reason":"OVERLOADED")")) << response.body.bytes();
             EXPECT_EQ((co_await get("/ready")).status, 200);
+            EXPECT_EQ((co_await get("/healthz")).status, 204);
           }
         });
       }
@@ -121,6 +124,7 @@ TEST_F(Overload, drops_a_request_whose_deadline_has_passed_in_the_queue) {
     EXPECT_EQ(runs_, 0);
     EXPECT_EQ((co_await get("/burn", "grpc-timeout", "1H")).status, 204);
     EXPECT_EQ((co_await get("/health", "grpc-timeout", "1n")).status, 200);
+    EXPECT_EQ((co_await get("/healthz", "grpc-timeout", "1n")).status, 204);
 
     http::Request call =
         co_await http::request_to("POST", "http://" + app_->address() + "/skerry.testing.EchoService/Echo");

@@ -11,6 +11,7 @@
 #include "skerry/async/select.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/resilience/backoff.h"
@@ -21,6 +22,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kDatabaseRetryPause{500};
 constexpr std::chrono::milliseconds kLeaveTimeout{500};
+// A holder that stops releases its lease without reading the rows of those who have requested it.
+constexpr std::chrono::milliseconds kLeaseRequestInterval{500};
 
 }  // namespace
 
@@ -60,10 +63,10 @@ Task<> OutboxRelay::keep_working(Scope& scope) {
 Task<> OutboxRelay::leave() {
   if (!leased_) co_return;
   end_lanes();
-  delete_at_ = {};
   // The producer may still deliver a record whose send was cancelled, which another relay must not overtake.
   const bool is_sending = in_flight_.size() > acknowledged_.size();
-  (void)co_await (is_sending ? settle() : give_back_lease()).result();
+  if (co_await store_.leave(shard_, acknowledged_, is_sending ? std::nullopt : std::optional(owner_)).result())
+    forget_deleted();
 }
 
 // One iteration. Fails only on a database error, without losing data.
@@ -134,7 +137,7 @@ Task<> OutboxRelay::take_lease() {
   if (now < lease_end_) co_return;  // another relay holds the lease and knows that work is pending
   const auto left = co_await store_.acquire(shard_, owner_, options_.lease);
   leased_ = !left;
-  lease_end_ = now + left.value_or(options_.lease);
+  lease_end_ = now + (left ? std::min(*left, kLeaseRequestInterval) : options_.lease);
   if (leased_) {
     cursor_ = 0;
     co_return;
@@ -200,6 +203,10 @@ void OutboxRelay::start_lane(Scope& scope, std::string lane, std::deque<OutboxRo
 Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   LaneEnd end{.lane = std::move(lane), .ids = {}, .acknowledged = 0, .error = {}};
   for (const OutboxRow& row : rows) end.ids.push_back(row.id);
+  bool is_cancelled = true;
+  const Defer keep_progress([&] {
+    if (is_cancelled) std::copy_n(end.ids.begin(), end.acknowledged, std::back_inserter(acknowledged_));
+  });
   for (OutboxRow& row : rows) {
     if (steady_now() >= lease_end_) {
       // This process stalled long enough for another to have taken over.
@@ -217,6 +224,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
     }
     ++end.acknowledged;
   }
+  is_cancelled = false;
   co_await ends_.send(std::move(end));
 }
 

@@ -10,6 +10,7 @@
 #include <csignal>
 #include <fstream>
 
+#include "skerry/async/race.h"
 #include "skerry/base/clock.h"
 #include "skerry/events/testing/outbox_bench.h"
 #include "skerry/testing/eventually.h"
@@ -202,6 +203,40 @@ TEST_F(OutboxRelayTest, deletes_what_it_has_sent_when_it_stops_and_releases_the_
       EXPECT_EQ(co_await user.rows(), open);
       EXPECT_EQ(co_await leases(), open);
     }
+  });
+}
+
+TEST_F(OutboxRelayTest, deletes_the_first_rows_of_a_key_when_it_stops_among_them) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    for (const std::string& text : numbers(5)) co_await user.publish(text, "k");
+    int sent = 0;
+    Event fourth, never;
+    Task<> relay = user.outbox->relay([&](kafka::Record) -> Task<> {
+      if (++sent < 4) co_return;
+      fourth.set();
+      co_await never.wait();
+    });
+    co_await race(std::move(relay), fourth.wait());
+    EXPECT_EQ(co_await user.rows(), 2);
+  });
+}
+
+TEST_F(OutboxRelayTest, takes_over_from_a_holder_that_stops_without_reading_what_was_requested) {
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    internal::OutboxStore holder(*user.database);
+    for (std::size_t shard = 0; shard < holder.shards(); ++shard) co_await holder.acquire(shard, "holder", 1h);
+    RecordingKafka kafka;
+    co_await user.publish("x", "k");
+    co_await relaying(user, kafka, [&]() -> Task<> {
+      co_await eventually([&]() -> Task<bool> {
+        co_return (co_await user.database->one("select 1 from skerry_outbox_lease where wanted = 1")).has_value();
+      });
+      for (std::size_t shard = 0; shard < holder.shards(); ++shard) co_await holder.leave(shard, {}, "holder");
+      co_await until_empty(user);
+    });
+    EXPECT_EQ(kafka.texts("k"), (Texts{"x"}));
   });
 }
 

@@ -232,4 +232,13 @@ Task<bool> OutboxStore::release(std::size_t shard, std::vector<OutboxRowId> sent
   co_return kept.changes == 0;
 }
 
+Task<> OutboxStore::leave(std::size_t shard, std::vector<OutboxRowId> sent, std::optional<std::string> owner) {
+  std::vector<sql::Statement> statements = removal_of(sent);
+  if (owner) {
+    statements.push_back(
+        {"update skerry_outbox_lease set owner = null where owner = ? and " + lease_of(shard), sql::values(*owner)});
+  }
+  if (!statements.empty()) co_await run_batch(std::move(statements));
+}
+
 }  // namespace skerry::events::internal

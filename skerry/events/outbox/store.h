@@ -4,7 +4,7 @@
 //
 // A relay acquires the lease, renews it while it works, and releases it when idle. A process that fails to acquire it
 // sets `wanted`, which forces the holder to check for rows again before releasing. The holder therefore relays
-// everything committed before the failed attempt, and the other process need not retry.
+// everything committed before the failed attempt, unless it stops, so the other process seldom needs to retry.
 #pragma once
 
 #include <chrono>
@@ -78,6 +78,8 @@ class OutboxStore {
                                                          std::chrono::milliseconds lease);
   /// Deletes the rows too. Returns false and keeps the lease if another relay has requested it in the meantime.
   Task<bool> release(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner);
+  /// Deletes the rows, and releases the lease of `owner`, if there is one, whether or not it has been requested.
+  Task<> leave(std::size_t shard, std::vector<OutboxRowId> sent, std::optional<std::string> owner);
 
  private:
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }

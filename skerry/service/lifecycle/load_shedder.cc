@@ -42,7 +42,7 @@ void LoadShedder::start(const http::Routes* routes) {
 }
 
 void LoadShedder::note_arrival(http::Request& request) {
-  if (is_probe_path(request.path())) return;
+  if (is_probe_path(request.path()) || request.path() == check_path_) return;
   ShedQueue& queue = *worker_queues_[Worker::current()->index()];
   const bool is_refused = queue.is_full();
   request.attach(Arrival{is_refused, ShedQueue::Place(is_refused ? nullptr : &queue)});

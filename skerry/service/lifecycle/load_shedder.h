@@ -18,8 +18,9 @@ namespace skerry::internal {
 /// Thread-safe after start().
 class LoadShedder {
  public:
-  /// `next` gets the requests that are admitted.
-  LoadShedder(std::chrono::milliseconds target, http::Handler next) : target_(target), next_(std::move(next)) {}
+  /// `check_target` is the instance's own health check, or empty. `next` gets the requests that are admitted.
+  LoadShedder(std::chrono::milliseconds target, std::string_view check_target, http::Handler next)
+      : target_(target), check_path_(check_target.substr(0, check_target.find('?'))), next_(std::move(next)) {}
 
   /// Call it in the runtime, before the first request. `routes` is null if the service has no database, and otherwise
   /// must not change any more.
@@ -36,6 +37,7 @@ class LoadShedder {
   Task<http::Response> refuse(bool is_grpc, Error error);
 
   const std::chrono::milliseconds target_;
+  const std::string check_path_;
   const http::Handler next_;
   const http::Routes* routes_ = nullptr;
   std::vector<std::unique_ptr<ShedQueue>> worker_queues_;

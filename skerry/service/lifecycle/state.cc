@@ -140,8 +140,10 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
     database_options_.slow_query_threshold = threshold.value_or(std::chrono::milliseconds(0));
   }
   if (options_.shed_load) {
-    shedder_ = std::make_unique<LoadShedder>(*options_.shed_load,
-                                             [this](http::Request&& request) { return handle(std::move(request)); });
+    const discovery::HealthCheck check = options_.traits.check.value_or(discovery::HealthCheck());
+    shedder_ =
+        std::make_unique<LoadShedder>(*options_.shed_load, check.kind == discovery::CheckKind::kHttp ? check.path : "",
+                                      [this](http::Request&& request) { return handle(std::move(request)); });
   }
   load_certificates();
   connect_registry();
