@@ -118,8 +118,9 @@ class Rig:
                        check=True)
 
     def database_seconds(self) -> float:
-        fields = map(process_status, self._postgres.children())
-        return sum(int(one[11]) + int(one[12]) for one in fields if one) / os.sysconf("SC_CLK_TCK")
+        """Includes the backends that have ended, whose times their parent holds."""
+        statuses = map(process_status, [self._postgres.pid, *self._postgres.children()])
+        return sum(int(ticks) for status in statuses for ticks in status[11:15]) / os.sysconf("SC_CLK_TCK")
 
     def _start(self, command: Sequence[str], port: int, variables: dict[str, str]) -> Process:
         process = Process(["taskset", "-c", str(SERVICE_PROCESSOR), *command], env=clean_environment() | variables,
