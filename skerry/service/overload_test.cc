@@ -9,6 +9,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/database.h"
 
@@ -135,6 +136,31 @@ TEST_F(Overload, drops_a_request_whose_deadline_has_passed_in_the_queue) {
     EXPECT_EQ(response.headers.get("grpc-status"), "4");
     EXPECT_TRUE(response.headers.get("grpc-message").value_or("").contains("could start"));
   });
+}
+
+TEST(LoadShedder, paces_its_rejections_and_tells_grpc_clients_when_to_retry) {
+  constexpr int kRejections = 200;
+  internal::LoadShedder shedder(1h, "", nullptr);
+  const Result<> ran = Runtime({.workers = 1}).run([&]() -> Task<> {
+    shedder.start(nullptr);
+    std::vector<http::Request> requests(internal::kMaxShedQueueLength + kRejections);
+    for (http::Request& request : requests) shedder.note_arrival(request);
+    const auto start = steady_now();
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (std::size_t i = internal::kMaxShedQueueLength; i < requests.size(); ++i) {
+        scope.go([&, i]() -> Task<> {
+          co_await requests[i].headers.set("content-type", "application/grpc");
+          const http::Response response = co_await shedder.handle(std::move(requests[i]));
+          EXPECT_EQ(response.headers.get("grpc-status"), "8");
+          EXPECT_EQ(response.headers.get("grpc-retry-pushback-ms"), "1000");
+        });
+      }
+      co_return;
+    });
+    EXPECT_GE(steady_now() - start, (kRejections - 1) * internal::kRejectionInterval);
+  });
+  EXPECT_TRUE(ran);
+  EXPECT_EQ(shedder.refused_calls(), kRejections);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "skerry/grpc/content_type.h"
 #include "skerry/grpc/status.h"
 #include "skerry/http/limit.h"
+#include "skerry/resilience/retry_after.h"
 
 namespace skerry::internal {
 
@@ -17,6 +18,8 @@ Task<http::Response> grpc_refusal(Error error) {
   co_await response.headers.set("content-type", "application/grpc");
   co_await response.headers.set("grpc-status", std::string(grpc::status_text(error.code())));
   co_await response.headers.set("grpc-message", grpc::encode_status_message(error.message()));
+  if (const auto delay = retry_after(error))
+    co_await response.headers.set("grpc-retry-pushback-ms", std::to_string(*delay / std::chrono::milliseconds(1)));
   co_return std::move(response);
 }
 

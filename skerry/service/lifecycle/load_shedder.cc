@@ -2,6 +2,7 @@
 #include "skerry/service/lifecycle/load_shedder.h"
 
 #include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/number.h"
@@ -35,15 +36,14 @@ bool has_timed_out(const http::Headers& headers, std::chrono::nanoseconds waited
 
 void LoadShedder::start(const http::Routes* routes) {
   routes_ = routes;
-  while (worker_queues_.size() < Runtime::current().worker_count())
-    worker_queues_.push_back(std::make_unique<ShedQueue>(target_));
+  while (workers_.size() < Runtime::current().worker_count()) workers_.push_back(std::make_unique<OfWorker>(target_));
   while (routes != nullptr && database_queues_.size() < routes->names().size())
     database_queues_.push_back(std::make_shared<ShedQueue>(target_));
 }
 
 void LoadShedder::note_arrival(http::Request& request) {
   if (is_probe_path(request.path()) || request.path() == check_path_) return;
-  ShedQueue& queue = *worker_queues_[Worker::current()->index()];
+  ShedQueue& queue = workers_[Worker::current()->index()]->queue;
   const bool is_refused = queue.is_full();
   request.attach(Arrival{is_refused, ShedQueue::Place(is_refused ? nullptr : &queue)});
 }
@@ -53,7 +53,7 @@ Task<http::Response> LoadShedder::handle(http::Request request) {
   if (arrival == nullptr) co_return co_await next_(std::move(request));
   const std::chrono::nanoseconds waited = arrival->place.leave();
   co_await EndIfCancelled();  // the client has given up
-  if (arrival->is_refused) co_return co_await refuse(is_grpc_call(request), overloaded("a worker"));
+  if (arrival->is_refused) co_return co_await shed(is_grpc_call(request), "a worker");
   if (has_timed_out(request.headers, waited)) {
     co_return co_await refuse(is_grpc_call(request),
                               http::limit_error("deadline", 504, "the deadline passed before the request could start"));
@@ -61,7 +61,7 @@ Task<http::Response> LoadShedder::handle(http::Request request) {
   std::optional<DatabaseQueue> database_queue;
   if (const auto route = routes_ != nullptr ? routes_->index_of(request) : std::nullopt) {
     const std::shared_ptr<ShedQueue>& queue = database_queues_.at(*route);
-    if (queue->is_full()) co_return co_await refuse(is_grpc_call(request), overloaded("the database"));
+    if (queue->is_full()) co_return co_await shed(is_grpc_call(request), "the database");
     database_queue.emplace(queue);
   }
   co_return co_await next_(std::move(request));
@@ -69,16 +69,19 @@ Task<http::Response> LoadShedder::handle(http::Request request) {
 
 // The status is 429, because a gateway takes an instance that answers 503 out of service, which would overload the
 // rest.
-Error LoadShedder::overloaded(std::string_view resource) {
+Task<http::Response> LoadShedder::shed(bool is_grpc, std::string_view resource) {
   const auto now = steady_now();
   auto due = next_warning_.load(std::memory_order_relaxed);
   if (now >= due && next_warning_.compare_exchange_strong(due, now + kOverloadWarningInterval)) {
     log::warning("the service is overloaded and rejects requests; add capacity or raise --shed-load",
                  {{"waiting_for", resource}, {"target_ms", target_.count()}});
   }
-  return retry_after(std::chrono::seconds(1),
-                     http::limit_error("shed_load", 429, "the service is overloaded; retry later")
-                         .with_detail("reason", "OVERLOADED"));
+  auto& turn = workers_[Worker::current()->index()]->next_rejection;
+  turn = std::clamp(turn + kRejectionInterval, now, now + kOverloadRetryDelay);
+  if (turn > now) co_await sleep_until(turn);
+  Error error = http::limit_error("shed_load", 429, "the service is overloaded; retry later");
+  co_return co_await refuse(is_grpc,
+                            retry_after(kOverloadRetryDelay, std::move(error).with_detail("reason", "OVERLOADED")));
 }
 
 Task<http::Response> LoadShedder::refuse(bool is_grpc, Error error) {

@@ -3,6 +3,9 @@
 // LoadShedder rejects the requests that an overloaded service would only queue (--shed-load). Each worker has a queue,
 // and each route has one for the database, so that a slow database costs only the routes that use it. A request is
 // rejected before any of its middleware runs, or not at all.
+//
+// Clients that ask again at once would fill the worker with rejections, behind which the admitted requests would wait
+// at every step, with their database connections. So a worker sends its rejections at a limited rate.
 #pragma once
 
 #include <atomic>
@@ -14,6 +17,11 @@
 #include "skerry/resilience/internal/shed_queue.h"
 
 namespace skerry::internal {
+
+/// At this rate, rejections take about a tenth of a worker's time.
+inline constexpr std::chrono::microseconds kRejectionInterval{200};
+/// What a rejected client is asked to wait, and the longest that its answer is held back.
+inline constexpr std::chrono::seconds kOverloadRetryDelay{1};
 
 /// Thread-safe after start().
 class LoadShedder {
@@ -33,14 +41,20 @@ class LoadShedder {
   std::uint64_t refused_calls() const { return refused_calls_.load(std::memory_order_relaxed); }
 
  private:
-  Error overloaded(std::string_view resource);
+  struct alignas(64) OfWorker {
+    explicit OfWorker(std::chrono::milliseconds target) : queue(target) {}
+    ShedQueue queue;
+    std::chrono::steady_clock::time_point next_rejection;
+  };
+
+  Task<http::Response> shed(bool is_grpc, std::string_view resource);
   Task<http::Response> refuse(bool is_grpc, Error error);
 
   const std::chrono::milliseconds target_;
   const std::string check_path_;
   const http::Handler next_;
   const http::Routes* routes_ = nullptr;
-  std::vector<std::unique_ptr<ShedQueue>> worker_queues_;
+  std::vector<std::unique_ptr<OfWorker>> workers_;
   std::vector<std::shared_ptr<ShedQueue>> database_queues_;  // by route
   std::atomic<std::uint64_t> refused_calls_{0};
   std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
