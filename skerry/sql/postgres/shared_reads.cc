@@ -16,13 +16,17 @@ namespace skerry::sql::internal::postgres {
 struct SharedReads::KnownStatement {
   explicit KnownStatement(std::string_view sql) : text(scan_statement(sql)) {}
 
-  void note_duration(std::chrono::nanoseconds duration, std::chrono::steady_clock::time_point now) {
-    if (duration < kSlowSharedRead) return;
-    alone_until = now + std::min<std::chrono::nanoseconds>(duration * kAloneFactor, kMaxTimeAlone);
+  void note_duration(std::chrono::nanoseconds duration) {
+    if (duration > kQuickRead) {
+      quick_runs = 0;
+    } else if (!is_quick()) {
+      ++quick_runs;
+    }
   }
+  bool is_quick() const { return quick_runs >= kQuickReadsToShare; }
 
   const StatementText text;
-  std::atomic<std::chrono::steady_clock::time_point> alone_until{};
+  std::atomic<int> quick_runs{0};
 };
 
 // Stands between the session and the caller's taker, which ends with the caller.
@@ -86,18 +90,20 @@ std::shared_ptr<SharedReads::KnownStatement> SharedReads::shareable(const Call& 
   }
   const StatementText& text = known->text;
   const bool is_plain_read = text.kind == StatementKind::kRead && !text.changes_settings && !text.sql.contains('\0');
-  if (!is_plain_read || Worker::current()->turn_time() < known->alone_until.load()) return nullptr;
-  return check_arguments(text, call.arguments) ? known : nullptr;
+  return is_plain_read && check_arguments(text, call.arguments) ? known : nullptr;
+}
+
+std::shared_ptr<SharedReads::Convoy> SharedReads::start_convoy() {
+  auto convoy = std::make_shared<Convoy>();
+  go_named("sql shared reads", &SharedReads::run, shared_from_this(), convoy);
+  return convoy;
 }
 
 // The convoy's task starts after the tasks that are ready now, so their reads board too.
 std::shared_ptr<SharedReads::Convoy> SharedReads::boarding_convoy() {
   const std::lock_guard lock(mutex_);
   std::shared_ptr<Convoy>& convoy = boarding_[Worker::current()];
-  if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set()) {
-    convoy = std::make_shared<Convoy>();
-    go_named("sql shared reads", &SharedReads::run, shared_from_this(), convoy);
-  }
+  if (convoy == nullptr || convoy->reads.size() == max_reads_ || convoy->deserted.is_set()) convoy = start_convoy();
   return convoy;
 }
 
@@ -111,7 +117,7 @@ Task<std::vector<Row>> SharedReads::fetch(Call call, Fetch alone) {
   std::shared_ptr<KnownStatement> statement = shareable(call);
   if (statement == nullptr) co_return co_await alone(std::move(call));
   co_await skerry::internal::EndIfCancelled();
-  const std::shared_ptr<Convoy> convoy = boarding_convoy();
+  const std::shared_ptr<Convoy> convoy = statement->is_quick() ? boarding_convoy() : start_convoy();
   Read& read = convoy->reads.emplace_back(std::move(call), std::move(statement));
   co_await wait_for_answer(convoy.get(), &read);
   if (read.panic) std::rethrow_exception(read.panic);
@@ -178,16 +184,16 @@ Task<> SharedReads::travel(Convoy* convoy) {
   const auto answer = [&](const std::optional<Error>& failure) {
     Read& read = **next++;
     const auto now = steady_now();
-    read.statement->note_duration(now - std::exchange(last_answer, now), now);
+    read.statement->note_duration(now - std::exchange(last_answer, now));
     // The server has rolled such a read back, so it may run again.
     read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||
                                      (session.has_stale_statements() && may_be_stale_statement(*failure)));
     if (!read.must_go_alone) read.failure = failure;
     read.answered.set();
   };
-  // A statement for which all callers have given up is as slow as one that has ended.
+  // A statement that never ended is not known to be quick.
   const Defer note_unanswered([&] {
-    if (next != sent.end()) (*next)->statement->note_duration(steady_now() - last_answer, steady_now());
+    if (next != sent.end()) (*next)->statement->quick_runs = 0;
   });
   const Result<> done = co_await session.exchange_apart(timeout, std::ref(answer)).result();
   if (done || !session.busy()) co_return;

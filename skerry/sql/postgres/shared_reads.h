@@ -18,10 +18,9 @@
 
 namespace skerry::sql::internal::postgres {
 
-/// A statement that took longer than this travels alone for kAloneFactor times as long, up to kMaxTimeAlone.
-inline constexpr std::chrono::milliseconds kSlowSharedRead{20};
-inline constexpr int kAloneFactor = 100;
-inline constexpr std::chrono::minutes kMaxTimeAlone{5};
+/// A statement has a convoy to itself until it has been this quick so many times in a row.
+inline constexpr std::chrono::milliseconds kQuickRead{20};
+inline constexpr int kQuickReadsToShare = 10;
 
 class SharedReads : public std::enable_shared_from_this<SharedReads> {
  public:
@@ -30,7 +29,7 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   SharedReads(std::shared_ptr<SessionPool> pool, std::size_t max_reads)
       : pool_(std::move(pool)), max_reads_(max_reads) {}
 
-  /// Uses `alone` for a call that cannot travel with others.
+  /// Uses `alone` for a call that has to take the ordinary path.
   Task<std::vector<Row>> fetch(Call call, Fetch alone);
 
  private:
@@ -41,8 +40,9 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
     using is_transparent = void;
   };
 
-  // Returns null if the call has to travel alone.
+  // Returns null if the call has to take the ordinary path.
   std::shared_ptr<KnownStatement> shareable(const Call& call);
+  std::shared_ptr<Convoy> start_convoy();
   std::shared_ptr<Convoy> boarding_convoy();
   void end_boarding(const Convoy& convoy);
   static Task<> wait_for_answer(Convoy* convoy, Read* read);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Reads that travel over one connection together must each end as if they had travelled alone.
+#include "skerry/sql/postgres/shared_reads.h"
+
 #include <fmt/ranges.h>
 
 #include <set>
@@ -41,13 +43,34 @@ class SharedReads : public PostgresTest {
     for (const std::string& sql : statements) reads.push_back(db.query<std::int64_t>(sql));
     return together(std::move(reads));
   }
+
+  // Runs each statement until it has been quick often enough, so that its next run shares a connection. What the
+  // caller measures includes what the database measures.
+  void prove_quick(Database& db, const std::vector<std::string>& statements) {
+    const auto deadline = steady_now() + 60s;
+    for (const std::string& sql : statements) {
+      for (int quick_runs = 0; quick_runs < internal::postgres::kQuickReadsToShare;) {
+        const auto start = steady_now();
+        ASSERT_LT(start, deadline) << sql << " is never quick";
+        await(together(db, {sql}));
+        quick_runs = steady_now() - start <= internal::postgres::kQuickRead ? quick_runs + 1 : 0;
+      }
+    }
+  }
+  Outcomes share(Database& db, const std::vector<std::string>& statements) {
+    prove_quick(db, statements);
+    return await(together(db, statements));
+  }
+
+  // Quick until the table has a row with the seconds to sleep.
+  static constexpr const char* kSleep = "select 2 from t, pg_sleep(v)";
 };
 
 TEST_F(SharedReads, share_a_connection_up_to_the_limit_but_no_transaction) {
   Database& db = open_sharing();
-  const Outcomes processes = await(together(db, Outcomes(9, "select pg_backend_pid()")));
+  const Outcomes processes = share(db, Outcomes(9, "select pg_backend_pid()"));
   EXPECT_EQ(std::ranges::count(processes.begin(), processes.begin() + 8, processes[0]), 8);
-  const Outcomes transactions = await(together(db, Outcomes(8, "select txid_current() + 0")));
+  const Outcomes transactions = share(db, Outcomes(8, "select txid_current() + 0"));
   EXPECT_EQ(std::set(transactions.begin(), transactions.end()).size(), 8U);
 }
 
@@ -67,11 +90,11 @@ TEST_F(SharedReads, get_their_own_rows_on_all_workers) {
 TEST_F(SharedReads, do_not_share_their_errors) {
   Database& db = open_sharing({.max_connections = 1}, 3);
   for (int run = 0; run < 2; ++run) {
-    EXPECT_EQ(await(together(db, {"select 1", "select from missing", "select from missing",
-                                  "select 1 / v from (select 0 v) z", "select generate_series(1, 4)", "select 'text'",
-                                  "select ?", "select 2 where false", "select 3"})),
-              (Outcomes{"1", "INTERNAL", "INTERNAL", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED", "INTERNAL", "INTERNAL",
-                        "", "3"}));
+    EXPECT_EQ(
+        share(db, {"select 1", "select from missing", "select from missing", "select 1 / v from (select 0 v) z",
+                   "select generate_series(1, 4)", "select 'text'", "select ?", "select 2 where false", "select 3"}),
+        (Outcomes{"1", "INTERNAL", "INTERNAL", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED", "INTERNAL", "INTERNAL", "",
+                  "3"}));
   }
 }
 
@@ -79,31 +102,43 @@ TEST_F(SharedReads, follow_a_change_of_the_schema) {
   Database& db = open_sharing({.max_connections = 1});
   psql("insert into t values ('a', 7)");
   const Outcomes reads(3, "select v from t");
-  for (int run = 0; run < 2; ++run) EXPECT_EQ(await(together(db, reads)), Outcomes(3, "7"));
+  prove_quick(db, reads);
   psql("alter table t alter v type smallint");
   for (int run = 0; run < 2; ++run) EXPECT_EQ(await(together(db, reads)), Outcomes(3, "7"));
 }
 
 TEST_F(SharedReads, a_timeout_fails_the_reads_behind_it_and_the_statement_then_travels_alone) {
   Database& db = open_sharing({.statement_timeout = 2s});
-  const Outcomes reads{"select 1 + 0", "select 2 from pg_sleep(600)", "select 3 + 0"};
+  const Outcomes reads{"select 1 + 0", kSleep, "select 3 + 0"};
+  prove_quick(db, reads);
+  psql("insert into t values ('a', 600)");
   EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "UNAVAILABLE"}));
   EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "DEADLINE_EXCEEDED", "3"}));
   wait_for_sessions(0, "state = 'active'");
 }
 
+TEST_F(SharedReads, a_new_statement_travels_alone) {
+  Database& db = open_sharing({.statement_timeout = 2s});
+  prove_quick(db, {"select 3"});
+  EXPECT_EQ(await(together(db, {"select 2 from pg_sleep(600)", "select 3"})), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
+}
+
 TEST_F(SharedReads, a_caller_that_gives_up_leaves_the_others_their_answers) {
   Database& db = open_sharing();
+  prove_quick(db, {kSleep, "select 3"});
+  psql("insert into t values ('a', 2)");
   std::vector<Task<Numbers>> reads;
-  reads.push_back(with_timeout(50ms, db.query<std::int64_t>("select 1 from pg_sleep(0.5)")));
-  reads.push_back(db.query<std::int64_t>("select 2"));
-  EXPECT_EQ(await(together(std::move(reads))), (Outcomes{"DEADLINE_EXCEEDED", "2"}));
+  reads.push_back(with_timeout(50ms, db.query<std::int64_t>(kSleep)));
+  reads.push_back(db.query<std::int64_t>("select 3"));
+  EXPECT_EQ(await(together(std::move(reads))), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
 }
 
 TEST_F(SharedReads, are_cancelled_on_the_server_when_all_callers_have_given_up) {
   Database& db = open_sharing({.max_connections = 1, .statement_timeout = 1h});
+  prove_quick(db, {kSleep});
+  psql("insert into t values ('a', 600)");
   Event give_up;
-  auto reading = start(race(discard(together(db, Outcomes(2, "select 1 from pg_sleep(600)"))), give_up.wait()));
+  auto reading = start(race(discard(together(db, Outcomes(2, kSleep))), give_up.wait()));
   wait_for_sessions(1, "wait_event = 'PgSleep'");
   give_up.set();
   EXPECT_TRUE(reading.get());
@@ -113,14 +148,18 @@ TEST_F(SharedReads, are_cancelled_on_the_server_when_all_callers_have_given_up) 
 
 TEST_F(SharedReads, are_not_repeated_after_a_lost_connection) {
   Database& db = open_sharing();
-  EXPECT_EQ(await(together(db, {"select 1", "select pg_terminate_backend(pg_backend_pid())::int", "select 3"})),
-            (Outcomes{"1", "UNAVAILABLE", "UNAVAILABLE"}));
+  const Outcomes reads{"select 1", "select pg_terminate_backend(pg_backend_pid())::int from t", "select 3"};
+  prove_quick(db, reads);
+  psql("insert into t values ('a', 1)");
+  EXPECT_EQ(await(together(db, reads)), (Outcomes{"1", "UNAVAILABLE", "UNAVAILABLE"}));
   EXPECT_EQ(await(db.one<int>("select 5")), 5);
 }
 
 TEST_F(SharedReads, travel_alone_behind_a_pooler) {
-  Database& db = open_sharing({.session_state = false});
-  EXPECT_EQ(await(together(db, {"select 1", "select 2"})), (Outcomes{"1", "2"}));
+  Database& db = open_sharing({.statement_timeout = 2s, .session_state = false});
+  prove_quick(db, {kSleep, "select 3"});
+  psql("insert into t values ('a', 600)");
+  EXPECT_EQ(await(together(db, {kSleep, "select 3"})), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
 }
 
 }  // namespace
