@@ -88,11 +88,10 @@ std::vector<sql::Statement> OutboxStore::removal_of(const std::vector<OutboxRowI
     return {{"delete from skerry_outbox where position in (select value from json_each(?))",
              sql::values(fmt::format("[{}]", fmt::join(positions, ",")))}};
   }
-  // Not a join, whose plan would depend on the statistics of a table that is usually empty. If a position is listed
-  // twice, one of its rows may be sent again.
+  // `is true` prevents a join, whose plan would depend on the statistics of a table that is usually empty.
   return {
-      {"delete from skerry_outbox where position = any(cast(?1 as bigint[])) "
-       "and created_at = (cast(?2 as bigint[]))[array_position(cast(?1 as bigint[]), position)]",
+      {"delete from skerry_outbox where position = any(cast(?1 as bigint[])) and ((position, created_at) in "
+       "(select * from unnest(cast(?1 as bigint[]), cast(?2 as bigint[])))) is true",
        sql::values(std::move(positions), std::move(times))}};
 }
 
