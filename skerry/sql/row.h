@@ -261,8 +261,9 @@ bool assign_column(const Value& value, M& out) {
     return true;
   } else {
     Result<M> converted = value_as<M>(value);
-    if (converted) out = *std::move(converted);
-    return converted.has_value();
+    if (!converted) return false;
+    out = *std::move(converted);
+    return true;
   }
 }
 

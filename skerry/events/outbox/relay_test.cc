@@ -11,6 +11,7 @@
 #include <fstream>
 
 #include "skerry/async/race.h"
+#include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
 #include "skerry/events/testing/outbox_bench.h"
 #include "skerry/testing/eventually.h"

@@ -5,11 +5,13 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 
 #include "tests/conformance/postgres/fixture.h"
 
 #include "skerry/async/race.h"
+#include "skerry/async/sync.h"
 
 namespace skerry::sql {
 namespace {
