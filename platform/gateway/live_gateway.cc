@@ -16,6 +16,7 @@
 #include "platform/gateway/tcp/tcp_settings.h"
 #include "platform/settings/project_source.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
@@ -157,8 +158,11 @@ Task<> LiveGateway::wait_until_informed() {
 }
 
 Task<> LiveGateway::follow(Scope* scope) {
-  scope->go([this] { return watch_file(); });
-  scope->go([this] { return watch_references(); });
+  // The files are real, so they must not affect the schedule of a simulation.
+  if (!Runtime::current().is_simulated()) {
+    scope->go([this] { return watch_file(); });
+    scope->go([this] { return watch_references(); });
+  }
   if (registry_) scope->go([this] { return centre_ ? watch_centre() : watch_registry(); });
   if (registry_ && !centre_ && !options_.copy_file.empty()) scope->go([this] { return fall_back_on_copy(); });
   while (true) {

@@ -15,6 +15,8 @@
 #include <filesystem>
 #include <tuple>
 
+#include "skerry/disk/internal/simulated_disk.h"
+
 namespace skerry::disk {
 namespace {
 
@@ -130,12 +132,17 @@ Result<std::unique_ptr<File>> open_file(const std::string& path, int flags, std:
 }  // namespace
 
 Result<std::unique_ptr<File>> PosixDisk::create(const std::string& path) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->create(path);
   return open_file(path, O_CREAT | O_EXCL, "create");
 }
 
-Result<std::unique_ptr<File>> PosixDisk::open(const std::string& path) { return open_file(path, 0, "open"); }
+Result<std::unique_ptr<File>> PosixDisk::open(const std::string& path) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->open(path);
+  return open_file(path, 0, "open");
+}
 
 Result<std::string> PosixDisk::read(const std::string& path, std::uint64_t offset, std::size_t max_bytes) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->read(path, offset, max_bytes);
   UniqueFd fd(open_retrying(path, O_RDONLY));
   if (!fd) return disk_failure("open", path);
   struct stat status{};
@@ -156,28 +163,33 @@ Result<std::string> PosixDisk::read(const std::string& path, std::uint64_t offse
 }
 
 Result<std::unique_ptr<Reader>> PosixDisk::open_reader(const std::string& path) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->open_reader(path);
   UniqueFd fd(open_retrying(path, O_RDONLY));
   if (!fd) return disk_failure("open", path);
   return std::make_unique<PosixReader>(std::move(fd), path);
 }
 
 Result<std::uint64_t> PosixDisk::size(const std::string& path) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->size(path);
   struct stat status{};
   if (::stat(path.c_str(), &status) != 0) return disk_failure("stat", path);
   return static_cast<std::uint64_t>(status.st_size);
 }
 
 Result<> PosixDisk::rename(const std::string& from, const std::string& to) {
+  if (Disk* simulated = internal::simulated_disk(from)) return simulated->rename(from, to);
   if (::rename(from.c_str(), to.c_str()) != 0) return disk_failure("rename", from);
   return {};
 }
 
 Result<> PosixDisk::remove(const std::string& path) {
+  if (Disk* simulated = internal::simulated_disk(path)) return simulated->remove(path);
   if (::unlink(path.c_str()) != 0) return disk_failure("remove", path);
   return {};
 }
 
 Result<std::vector<std::string>> PosixDisk::list(const std::string& directory) {
+  if (Disk* simulated = internal::simulated_disk(directory)) return simulated->list(directory);
   std::error_code error;
   std::vector<std::string> names;
   for (std::filesystem::directory_iterator it(directory, error), end; !error && it != end; it.increment(error))
@@ -188,6 +200,7 @@ Result<std::vector<std::string>> PosixDisk::list(const std::string& directory) {
 }
 
 Result<> PosixDisk::create_directories(const std::string& directory) {
+  if (Disk* simulated = internal::simulated_disk(directory)) return simulated->create_directories(directory);
   std::error_code error;
   std::filesystem::create_directories(directory, error);
   if (error) return fail(system_error(error.value(), fmt::format("create directory {}", directory)));
@@ -197,6 +210,7 @@ Result<> PosixDisk::create_directories(const std::string& directory) {
 }
 
 Result<> PosixDisk::sync_directory(const std::string& directory) {
+  if (Disk* simulated = internal::simulated_disk(directory)) return simulated->sync_directory(directory);
   UniqueFd fd(open_retrying(directory, O_RDONLY | O_DIRECTORY));
   if (!fd) return disk_failure("open", directory);
   if (::fsync(fd.get()) != 0) return disk_failure("fsync", directory);
@@ -204,6 +218,7 @@ Result<> PosixDisk::sync_directory(const std::string& directory) {
 }
 
 Result<DirectoryLock> DirectoryLock::take(const std::string& directory) {
+  if (internal::simulated_disk(directory) != nullptr) return DirectoryLock(UniqueFd());
   const std::string path = directory + "/lock";
   UniqueFd fd(open_retrying(path, O_RDWR | O_CREAT));
   if (!fd) return disk_failure("open", path);

@@ -254,11 +254,18 @@ Task<std::shared_ptr<Admin>> Admin::create(AdminOptions options) {
 
 Admin::Admin(std::shared_ptr<AdminCore> core) : core_(std::move(core)) {}
 Admin::~Admin() { core_->begin_close(); }
-Task<> Admin::close() { return AdminCore::close(core_); }
-ConnectionState Admin::connection() const { return core_->connection(); }
+Task<> Admin::close() {
+  if (auto* model = core_->model()) return model->close();
+  return AdminCore::close(core_);
+}
+ConnectionState Admin::connection() const {
+  if (auto* model = core_->model()) return model->connection();
+  return core_->connection();
+}
 const AdminOptions& Admin::options() const { return core_->options(); }
 
 Task<> Admin::create_topic(TopicSpec spec) {
+  if (auto* model = core_->model()) co_return co_await model->create_topic(std::move(spec));
   const std::string what = fmt::format("create topic {}", spec.name);
   NewTopicPtr topic = co_await to_new_topic(spec);
   EventPtr event = co_await AdminCore::ask(
@@ -296,6 +303,7 @@ Task<> Admin::delete_topic(std::string name) {
 }
 
 Task<> Admin::add_partitions(std::string topic, std::int32_t total) {
+  if (auto* model = core_->model()) co_return co_await model->add_partitions(std::move(topic), total);
   const std::string what = fmt::format("grow topic {} to {} partitions", topic, total);
   if (total < 1) co_await Error::invalid_argument("{}: the partition count must be at least 1", what);
   EventPtr event = co_await AdminCore::ask(
@@ -310,7 +318,10 @@ Task<> Admin::add_partitions(std::string topic, std::int32_t total) {
   co_await check_topics(rd_kafka_CreatePartitions_result_topics(result, &count), count, what);
 }
 
-Task<std::vector<TopicDescription>> Admin::topics() { return AdminCore::run_blocking(core_, describe_topics); }
+Task<std::vector<TopicDescription>> Admin::topics() {
+  if (auto* model = core_->model()) return model->topics();
+  return AdminCore::run_blocking(core_, describe_topics);
+}
 
 Task<TopicDescription> Admin::topic(std::string name) {
   std::vector<TopicDescription> all = co_await topics();
@@ -320,6 +331,7 @@ Task<TopicDescription> Admin::topic(std::string name) {
 }
 
 Task<Watermarks> Admin::watermarks(TopicPartition partition) {
+  if (auto* model = core_->model()) return model->watermarks(std::move(partition));
   auto query = [partition](rd_kafka_t* client, int timeout_ms) -> Result<Watermarks> {
     auto marks = query_watermarks(client, {partition}, timeout_ms);
     if (!marks) return fail(std::move(marks));
@@ -329,6 +341,7 @@ Task<Watermarks> Admin::watermarks(TopicPartition partition) {
 }
 
 Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> partitions) {
+  if (auto* model = core_->model()) co_return co_await model->all_watermarks(std::move(partitions));
   if (partitions.empty()) co_return std::vector<Watermarks>();
   auto query = [partitions = std::move(partitions)](rd_kafka_t* client, int timeout_ms) {
     return query_watermarks(client, partitions, timeout_ms);
@@ -337,6 +350,7 @@ Task<std::vector<Watermarks>> Admin::all_watermarks(std::vector<TopicPartition> 
 }
 
 Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
+  if (auto* model = core_->model()) co_return co_await model->offset_at(std::move(partition), when);
   auto query = [partition, when](rd_kafka_t* client, int timeout_ms) -> Result<std::int64_t> {
     const internal::ListPtr list =
         internal::to_list(std::vector<PartitionOffset>{{partition, when.time_since_epoch().count()}});
@@ -351,15 +365,20 @@ Task<std::int64_t> Admin::offset_at(TopicPartition partition, Timestamp when) {
   co_return marks.end;
 }
 
-Task<std::vector<std::string>> Admin::groups() { return AdminCore::run_blocking(core_, list_groups); }
+Task<std::vector<std::string>> Admin::groups() {
+  if (auto* model = core_->model()) return model->groups();
+  return AdminCore::run_blocking(core_, list_groups);
+}
 
 Task<std::vector<std::string>> Admin::group_clients(std::string group, std::chrono::milliseconds timeout) {
+  if (auto* model = core_->model()) return model->group_clients(std::move(group), timeout);
   return AdminCore::run_blocking(core_, [group = std::move(group), timeout](rd_kafka_t* client, int) {
     return list_group_clients(client, group, static_cast<int>(timeout.count()));
   });
 }
 
 Task<GroupDescription> Admin::describe_group(std::string group) {
+  if (auto* model = core_->model()) co_return co_await model->describe_group(std::move(group));
   const std::string what = fmt::format("describe group {}", group);
   EventPtr event = co_await AdminCore::ask(
       core_, RD_KAFKA_ADMIN_OP_DESCRIBECONSUMERGROUPS, what, [&group](const AdminCore::Request& request) {
@@ -374,6 +393,7 @@ Task<GroupDescription> Admin::describe_group(std::string group) {
 }
 
 Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
+  if (auto* model = core_->model()) co_return co_await model->committed(std::move(group));
   const std::string what = fmt::format("read the offsets of group {}", group);
   // List the partitions explicitly: librdkafka 2.0's request for all partitions has extra bytes, which makes strict
   // brokers disconnect.
@@ -396,6 +416,7 @@ Task<std::vector<PartitionOffset>> Admin::committed(std::string group) {
 }
 
 Task<> Admin::set_committed(std::string group, std::vector<PartitionOffset> offsets) {
+  if (auto* model = core_->model()) co_return co_await model->set_committed(std::move(group), std::move(offsets));
   if (offsets.empty()) co_return;
   const std::string what = fmt::format("set the offsets of group {}", group);
   EventPtr event = co_await AdminCore::ask(
@@ -424,6 +445,7 @@ Task<> Admin::delete_group(std::string group) {
 
 Task<std::vector<Record>> Admin::read_range(TopicPartition partition, std::int64_t from, std::int64_t to,
                                             ReadLimits limits) {
+  if (auto* model = core_->model()) co_return co_await model->read_range(std::move(partition), from, to, limits);
   const Watermarks marks = co_await watermarks(partition);
   from = std::max(from, marks.first);
   to = std::min(to, marks.end);

@@ -32,21 +32,53 @@ Task<std::shared_ptr<Consumer>> Consumer::create(ConsumerOptions options) {
 Consumer::Consumer(std::shared_ptr<ConsumerCore> core) : core_(std::move(core)) {}
 Consumer::~Consumer() { core_->begin_close(ConsumerCore::Goodbye::kUnconfirmed); }
 
-Task<std::optional<Incoming>> Consumer::receive() { return ConsumerCore::receive(core_); }
-void Consumer::confirm(const Revoked& revoked) { core_->confirm(revoked); }
-void Consumer::pause(const std::vector<TopicPartition>& partitions) { core_->set_paused(partitions, true); }
-void Consumer::resume(const std::vector<TopicPartition>& partitions) { core_->set_paused(partitions, false); }
-Result<> Consumer::seek(const std::vector<PartitionOffset>& offsets) { return core_->seek(offsets); }
+Task<std::optional<Incoming>> Consumer::receive() {
+  if (auto* model = core_->model()) return model->receive();
+  return ConsumerCore::receive(core_);
+}
+void Consumer::confirm(const Revoked& revoked) {
+  if (auto* model = core_->model()) return model->confirm(revoked);
+  core_->confirm(revoked);
+}
+void Consumer::pause(const std::vector<TopicPartition>& partitions) {
+  if (auto* model = core_->model()) return model->set_paused(partitions, true);
+  core_->set_paused(partitions, true);
+}
+void Consumer::resume(const std::vector<TopicPartition>& partitions) {
+  if (auto* model = core_->model()) return model->set_paused(partitions, false);
+  core_->set_paused(partitions, false);
+}
+Result<> Consumer::seek(const std::vector<PartitionOffset>& offsets) {
+  if (auto* model = core_->model()) return model->seek(offsets);
+  return core_->seek(offsets);
+}
 Task<> Consumer::commit(std::vector<PartitionOffset> offsets) {
+  if (auto* model = core_->model()) return model->commit(std::move(offsets));
   return ConsumerCore::commit(core_, std::move(offsets));
 }
 Task<std::vector<PartitionOffset>> Consumer::committed(std::vector<TopicPartition> partitions) {
+  if (auto* model = core_->model()) return model->committed(std::move(partitions));
   return ConsumerCore::committed(core_, std::move(partitions));
 }
-std::vector<TopicPartition> Consumer::assignment() const { return core_->assignment(); }
-std::vector<PartitionLag> Consumer::lag() const { return core_->lag(); }
-Task<> Consumer::close() { return ConsumerCore::close(core_); }
-ConnectionState Consumer::connection() const { return core_->connection(); }
-ConsumerStats Consumer::stats() const { return core_->stats(); }
+std::vector<TopicPartition> Consumer::assignment() const {
+  if (auto* model = core_->model()) return model->assignment();
+  return core_->assignment();
+}
+std::vector<PartitionLag> Consumer::lag() const {
+  if (auto* model = core_->model()) return model->lag();
+  return core_->lag();
+}
+Task<> Consumer::close() {
+  if (auto* model = core_->model()) return model->close();
+  return ConsumerCore::close(core_);
+}
+ConnectionState Consumer::connection() const {
+  if (auto* model = core_->model()) return model->connection();
+  return core_->connection();
+}
+ConsumerStats Consumer::stats() const {
+  if (auto* model = core_->model()) return model->stats();
+  return core_->stats();
+}
 
 }  // namespace skerry::kafka

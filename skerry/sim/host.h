@@ -69,6 +69,7 @@ class Host {
   void set_blocking_delay(std::chrono::milliseconds longest) { blocking_delay_ = longest; }
 
  private:
+  friend class Controls;
   friend class Network;
   friend class Simulation;
   std::size_t index() const { return index_; }

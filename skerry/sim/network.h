@@ -58,6 +58,7 @@ class Network {
 
  private:
   friend class Connection;
+  friend class Controls;
   friend class Host;
   friend class HostNetwork;
   struct Node {

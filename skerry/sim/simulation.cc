@@ -30,16 +30,16 @@ void Simulation::end_all() {
 Result<> Simulation::run_test(const std::function<void(Worker&)>& start) {
   SKERRY_CHECK(test_host().is_up() && !test_ended_, "Simulation::run() can be called only once, with the test host up");
   start(test_host().process_->runtime().worker(0));
-  Result<> outcome = run_until_test_ends();
+  Result<> outcome = run_until([this] { return test_ended_; });
   end_all();
   return outcome;
 }
 
-Result<> Simulation::run_until_test_ends() {
+Result<> Simulation::run_until(const std::function<bool()>& is_done) {
   const Timeline::Time limit = timeline_.now() + options_.time_limit;
   Timeline::Time last_move = timeline_.now();
   std::uint64_t steps = 0;
-  while (!test_ended_) {
+  while (!is_done()) {
     if (step()) {
       if (++steps > kMaxStepsAtOnce) {
         return fail(

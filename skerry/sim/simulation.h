@@ -86,8 +86,9 @@ class Simulation {
   std::uint64_t trace_hash() const { return timeline_.trace_hash(); }
 
  private:
+  friend class Controls;
   Result<> run_test(const std::function<void(Worker&)>& start);
-  Result<> run_until_test_ends();
+  Result<> run_until(const std::function<bool()>& is_done);
   /// Runs one step of one host. Returns false if none is ready.
   bool step();
   /// Returns false if no future event is scheduled.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The LogSink for the standard streams. Its queue takes memory only for the lines that wait, whereas that of spdlog's
-// asynchronous logger would be half of what an idle service holds.
+// asynchronous logger would always hold 1.6 MB.
 #include <spdlog/logger.h>
 #include <spdlog/sinks/stdout_sinks.h>
 

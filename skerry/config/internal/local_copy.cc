@@ -8,6 +8,7 @@
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/registry/journal.h"
 #include "skerry/disk/internal/replace_file.h"
+#include "skerry/disk/internal/simulated_disk.h"
 
 namespace skerry::config::internal {
 namespace {
@@ -33,7 +34,8 @@ Result<> write_local_copy(const std::filesystem::path& path, const std::string& 
     return fail(Error::resource_exhausted("the document has more than {} bytes", kMaxLocalCopyBytes));
   }
   std::error_code ignored;
-  if (std::filesystem::create_directories(path.parent_path(), ignored)) {
+  if (disk::internal::simulated_disk(path) == nullptr &&
+      std::filesystem::create_directories(path.parent_path(), ignored)) {
     std::filesystem::permissions(path.parent_path(), std::filesystem::perms::owner_all, ignored);
   }
   return disk::internal::replace_file(path, bytes);
@@ -41,8 +43,11 @@ Result<> write_local_copy(const std::filesystem::path& path, const std::string& 
 
 Result<Offer> read_local_copy(const std::filesystem::path& path, const std::string& source) {
   std::error_code unknown;
-  if (!std::filesystem::exists(path, unknown) && !unknown) return fail(Error::not_found("no {}", path.string()));
-  const Result<std::string> bytes = read_small_file(path, kMaxLocalCopyBytes);
+  disk::Disk* simulated = disk::internal::simulated_disk(path);
+  if (simulated == nullptr && !std::filesystem::exists(path, unknown) && !unknown)
+    return fail(Error::not_found("no {}", path.string()));
+  const Result<std::string> bytes =
+      simulated != nullptr ? simulated->read(path, 0, kMaxLocalCopyBytes) : read_small_file(path, kMaxLocalCopyBytes);
   if (!bytes) return fail(bytes.error());
   const std::size_t end = bytes->find('\n');
   const Result<CopyHead> head = parse_json<CopyHead>(std::string_view(*bytes).substr(0, end));

@@ -31,6 +31,7 @@ Settings settings_of(const AdminOptions& options) {
 
 Task<> AdminCore::start(std::shared_ptr<AdminCore> self) {
   co_await check_range("timeout in ms", self->options_.timeout.count(), 1, 3'600'000);
+  if (Model* model = current_model()) co_return self->use_model(model->admin(self->options_));
   const auto version = co_await credentials_version(self->options_.connection);
   auto instance = co_await blocking([self] {
     return Instance::make(Instance::Kind::kProducer, settings_of(self->options_), 0, self->doorbell_, self->watch_);
@@ -135,6 +136,7 @@ Result<std::shared_ptr<Instance>> AdminCore::instance() const {
 }
 
 Task<EventPtr> AdminCore::ask(std::shared_ptr<AdminCore> self, int operation, std::string what, Ask ask) {
+  if (self->model() != nullptr) co_return Error::unimplemented("a simulated broker cannot {}", what);
   auto answer = std::make_shared<Answer>();
   co_await self->begin(operation, ask, answer);
   EventPtr event = co_await Answer::answer(std::move(answer));

@@ -11,6 +11,7 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/kafka/admin.h"
+#include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/librdkafka/instance.h"
 #include "skerry/kafka/librdkafka/pending.h"
 
@@ -18,7 +19,7 @@ struct rd_kafka_AdminOptions_s;
 
 namespace skerry::kafka::internal {
 
-class AdminCore {
+class AdminCore : public WithModel<ModelAdmin> {
  public:
   explicit AdminCore(AdminOptions options) : options_(std::move(options)) {}
 

@@ -246,6 +246,7 @@ ConsumerStats ConsumerCore::stats() const {
 
 Task<> ConsumerCore::start(std::shared_ptr<ConsumerCore> self) {
   co_await check_options(self->options_);
+  if (Model* model = current_model()) co_return self->use_model(model->consumer(self->options_));
   const auto version = co_await credentials_version(self->options_.connection);
   auto instance = co_await blocking([self]() -> Result<std::shared_ptr<Instance>> {
     auto made = Instance::make(Instance::Kind::kConsumer, settings_of(self->options_), consumer_events(),

@@ -22,11 +22,12 @@
 #include "skerry/kafka/consumer.h"
 #include "skerry/kafka/consumer/assigned_partitions.h"
 #include "skerry/kafka/consumer/commit_queue.h"
+#include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/librdkafka/instance.h"
 
 namespace skerry::kafka::internal {
 
-class ConsumerCore {
+class ConsumerCore : public WithModel<ModelConsumer> {
  public:
   explicit ConsumerCore(ConsumerOptions options) : options_(std::move(options)) {}
 

@@ -84,6 +84,7 @@ ProducerCore::ProducerCore(ProducerOptions options)
 
 Task<> ProducerCore::start(std::shared_ptr<ProducerCore> self) {
   co_await check_options(self->options_);
+  if (Model* model = current_model()) co_return self->use_model(model->producer(self->options_));
   (void)co_await settings_of(self->options_).merged();
   const auto version = co_await credentials_version(self->options_.connection);
   if (!self->options_.open_on_first_use) self->instance_ = co_await open(self);
@@ -123,6 +124,7 @@ Result<> ProducerCore::check(const Record& record) const {
 
 Task<Delivery> ProducerCore::send(std::shared_ptr<ProducerCore> self, Record record) {
   co_await self->check(record);
+  if (auto* model = self->model()) co_return co_await model->send(std::move(record));
   Room room(*self);
   // An empty record also takes queue space.
   co_await room.take(std::max<std::size_t>(record.size_bytes(), 1));

@@ -22,6 +22,7 @@
 #include <string>
 
 #include "skerry/async/sync.h"
+#include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/librdkafka/instance.h"
 #include "skerry/kafka/librdkafka/pending.h"
 #include "skerry/kafka/producer.h"
@@ -29,7 +30,7 @@
 
 namespace skerry::kafka::internal {
 
-class ProducerCore {
+class ProducerCore : public WithModel<ModelProducer> {
  public:
   explicit ProducerCore(ProducerOptions options);
 

@@ -6,12 +6,14 @@
 #include <chrono>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "skerry/async/task.h"
 #include "skerry/base/error.h"
 #include "skerry/http/message.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::internal {
 
@@ -30,6 +32,10 @@ struct Embedding {
   std::function<Result<>(const std::string&)> check_text = nullptr;
   /// For a test: receives MemoryBroker::idle_time, if the service keeps queues in memory.
   std::function<void(std::function<Task<std::chrono::milliseconds>()>)> on_memory_queues = nullptr;
+  /// For a simulation: replaces standard output, whose writer is a thread.
+  std::function<std::unique_ptr<telemetry::LogSink>()> make_log_sink = nullptr;
+  /// For a simulation: run() passes its main task to this function and returns, instead of starting a runtime.
+  std::function<void(std::function<Task<>()>)> take_main_task = nullptr;
 };
 
 }  // namespace skerry::internal

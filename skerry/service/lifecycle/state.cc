@@ -19,6 +19,7 @@
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/rest_paths.h"
+#include "skerry/disk/internal/simulated_disk.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
@@ -130,7 +131,9 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
   telemetry.version = options_.traits.version;
   telemetry.sampling_rule = otlp_.sampling;
   telemetry.log.level = options_.log_level;
-  telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
+  telemetry.log.sink = embedding_ && embedding_->make_log_sink
+                           ? embedding_->make_log_sink()
+                           : make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
   if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
@@ -311,6 +314,7 @@ void ServiceState::connect_discovery() {
 }
 
 const std::filesystem::path& ServiceState::data_directory() {
+  if (disk::internal::simulated_disk(options_.data) != nullptr) return options_.data;
   std::error_code failed;
   std::filesystem::create_directories(options_.data, failed);
   if (failed) {
@@ -511,6 +515,10 @@ int ServiceState::run() {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
   server_ = std::make_unique<http::Server>(server_handler(), server_options_);
+  if (embedding_ && embedding_->take_main_task) {
+    embedding_->take_main_task([this] { return serve(); });
+    return 0;
+  }
   if (!embedding_) report_crashes();
   Runtime runtime(
       {.workers = options_.workers, .stall_threshold = kStallThreshold, .on_report = [this](const std::string& text) {

@@ -18,6 +18,7 @@
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/unique_key.h"
+#include "skerry/sql/internal/sqlite_values.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
@@ -35,31 +36,6 @@ constexpr std::chrono::milliseconds kBusyPauseMax{20};
 std::string_view text_of(sqlite3_stmt* statement, int column) {
   const auto* text = reinterpret_cast<const char*>(sqlite3_column_text(statement, column));
   return {text, static_cast<std::size_t>(sqlite3_column_bytes(statement, column))};
-}
-
-Value value_of(sqlite3_stmt* statement, int column) {
-  switch (sqlite3_column_type(statement, column)) {
-    case SQLITE_INTEGER:
-      return static_cast<std::int64_t>(sqlite3_column_int64(statement, column));
-    case SQLITE_FLOAT:
-      return sqlite3_column_double(statement, column);
-    case SQLITE_TEXT:
-      return std::string(text_of(statement, column));
-    case SQLITE_BLOB: {
-      const auto* bytes = static_cast<const char*>(sqlite3_column_blob(statement, column));
-      const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement, column));
-      return Blob{size == 0 ? std::string() : std::string(bytes, size)};
-    }
-    default:
-      return std::monostate();
-  }
-}
-
-Columns columns_of(sqlite3_stmt* statement) {
-  std::vector<std::string> names;
-  const int count = sqlite3_column_count(statement);
-  for (int i = 0; i < count; ++i) names.emplace_back(sqlite3_column_name(statement, i));
-  return std::make_shared<const std::vector<std::string>>(std::move(names));
 }
 
 // Binds without a copy: the values outlive the execution of the statement.
@@ -105,6 +81,37 @@ bool is_conflict(int code) {
 
 }  // namespace
 
+Value value_of(sqlite3_stmt* statement, int column) {
+  switch (sqlite3_column_type(statement, column)) {
+    case SQLITE_INTEGER:
+      return static_cast<std::int64_t>(sqlite3_column_int64(statement, column));
+    case SQLITE_FLOAT:
+      return sqlite3_column_double(statement, column);
+    case SQLITE_TEXT:
+      return std::string(text_of(statement, column));
+    case SQLITE_BLOB: {
+      const auto* bytes = static_cast<const char*>(sqlite3_column_blob(statement, column));
+      const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement, column));
+      return Blob{size == 0 ? std::string() : std::string(bytes, size)};
+    }
+    default:
+      return std::monostate();
+  }
+}
+
+Columns columns_of(sqlite3_stmt* statement) {
+  std::vector<std::string> names;
+  const int count = sqlite3_column_count(statement);
+  for (int i = 0; i < count; ++i) names.emplace_back(sqlite3_column_name(statement, i));
+  return std::make_shared<const std::vector<std::string>>(std::move(names));
+}
+
+int bind_value(sqlite3_stmt* statement, int index, const Value& value) {
+  return std::visit(Binder{statement, index}, value);
+}
+
+void add_collations(sqlite3* connection) { add_decimal_collation(connection); }
+
 Connection::Connection(ConnectionOptions options) : options_(std::move(options)) {}
 
 Connection::~Connection() {
@@ -132,7 +139,7 @@ Result<> Connection::open_file() {
   const int code = sqlite3_open_v2(options_.path.c_str(), &handle_, flags, nullptr);
   if (code != SQLITE_OK) return fail(sqlite_error(handle_, code, fmt::format("open {}", options_.path)));
   install_handlers();
-  add_decimal_collation(handle_);
+  add_collations(handle_);
   if (options_.strict) replace_current_timestamp();
   return {};
 }
@@ -393,7 +400,7 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
     if (const auto* real = std::get_if<double>(&parameters[i]); real != nullptr && std::isnan(*real)) {
       return fail(Error::invalid_argument("argument {} is NaN, which SQLite would turn into NULL", i + 1));
     }
-    if (std::visit(Binder{statement, static_cast<int>(i) + 1}, parameters[i]) != SQLITE_OK) {
+    if (bind_value(statement, static_cast<int>(i) + 1, parameters[i]) != SQLITE_OK) {
       return fail(last_error("bind"));
     }
   }

@@ -2,6 +2,7 @@
 #include "skerry/sql/sqlite/pool.h"
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/resilience/internal/shed_queue.h"
@@ -11,14 +12,15 @@ namespace skerry::sql::internal {
 
 Pool::Pool(DatabaseOptions options, std::unique_ptr<Connection> writer)
     : options_(std::move(options)),
-      writer_(std::move(writer)),
+      writer_(std::move(writer), options_.busy_limit),
       readers_(options_.max_readers),
       long_readers_(options_.max_readers) {}
 
 ConnectionOptions Pool::connection_options(const DatabaseOptions& options, bool read_only) {
   return {.path = options.path,
           .read_only = read_only,
-          .busy_limit = options.busy_limit,
+          // Simulated time stands still while a thread sleeps, so the Writer does the waiting there.
+          .busy_limit = Runtime::current().is_simulated() ? std::chrono::milliseconds(0) : options.busy_limit,
           .max_rows = options.max_rows,
           .strict = options.strict};
 }

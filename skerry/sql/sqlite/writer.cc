@@ -4,6 +4,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/context.h"
 #include "skerry/async/internal/fiber.h"
+#include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -15,6 +16,7 @@ namespace skerry::sql::internal {
 namespace {
 
 constexpr std::chrono::milliseconds kFullPoolPause{2};
+constexpr std::chrono::milliseconds kSimulatedLockPause{10};
 // A full disk can undo a whole group, so transactions commit alone for this long after it.
 constexpr std::chrono::minutes kFullDiskCaution{1};
 constexpr const char* kBegin = "begin immediate";
@@ -27,6 +29,12 @@ Task<> insist(F f) {
     if (done || done.error().code() != Code::kResourceExhausted) co_return;
     co_await sleep(kFullPoolPause);
   }
+}
+
+template <class T>
+Task<T> in_sequence(Task<> first, Task<T> second) {
+  co_await std::move(first);
+  co_return co_await std::move(second);
 }
 
 Error lost_error() {
@@ -64,13 +72,24 @@ Writer::Turn::~Turn() {
 
 template <class F>
 auto Writer::Turn::on_connection(F use) {
-  return blocking([this, use = std::move(use), deadline = Context::capture().deadline()]() mutable {
+  auto call = blocking([this, use = std::move(use), deadline = Context::capture().deadline()]() mutable {
     using R = decltype(use(*writer_.connection_, deadline));
     if (finished_) return R(fail(Error::internal("the transaction has already ended")));
     Result<> begun = writer_.begin(*this, deadline);
     if (!begun) return R(fail(std::move(begun)));
     return use(*writer_.connection_, deadline);
   });
+  if (group_ != nullptr || finished_ || !Runtime::current().is_simulated()) return call;
+  return in_sequence(begin_in_simulation(), std::move(call));
+}
+
+Task<> Writer::Turn::begin_in_simulation() {
+  for (const auto end = steady_now() + writer_.busy_limit_;;) {
+    Result<> begun = co_await blocking([this] { return writer_.begin(*this, Connection::Deadline::max()); }).result();
+    if (begun) co_return;
+    if (begun.error().code() != Code::kUnavailable || steady_now() >= end) co_await std::move(begun);
+    co_await sleep(kSimulatedLockPause);
+  }
 }
 
 Task<Answer> Writer::Turn::run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) {

@@ -84,6 +84,8 @@ class Writer {
     template <class F>
     auto on_connection(F use);
     std::optional<Result<Answer>> run_at_once(std::string_view sql, std::span<const Value> arguments);
+    /// Begins the transaction, and waits in simulated time while another process has the file's lock.
+    Task<> begin_in_simulation();
     Task<> wait_for_commit();
 
     Writer& writer_;
@@ -97,7 +99,8 @@ class Writer {
     bool failed_with_group_ = false;
   };
 
-  explicit Writer(std::unique_ptr<Connection> connection) : connection_(std::move(connection)) {}
+  Writer(std::unique_ptr<Connection> connection, std::chrono::milliseconds busy_limit)
+      : connection_(std::move(connection)), busy_limit_(busy_limit) {}
   Writer(const Writer&) = delete;
   Writer& operator=(const Writer&) = delete;
 
@@ -123,6 +126,7 @@ class Writer {
   void end_group(Result<> outcome);
 
   const std::unique_ptr<Connection> connection_;
+  const std::chrono::milliseconds busy_limit_;
   Mutex mutex_;
   // The fiber that is running a transaction body, if any. Only compared, never dereferenced.
   std::atomic<const void*> holder_{nullptr};

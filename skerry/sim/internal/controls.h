@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What the simulator of whole systems (platform/simulator) does to a Simulation from outside its tasks.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "skerry/sim/simulation.h"
+
+namespace skerry::sim {
+
+class Controls {
+ public:
+  static Timeline& timeline(Simulation& simulation) { return simulation.timeline_; }
+  /// Runs all hosts, and asks `is_done` before each step. Fails like Simulation::run, but leaves the hosts up.
+  static Result<> run_until(Simulation& simulation, const std::function<bool()>& is_done) {
+    return simulation.run_until(is_done);
+  }
+  /// Precondition: the host is up.
+  static Runtime& runtime(Host& host) { return host.process_->runtime(); }
+  static bool is_running(const Host& host) { return host.is_running(); }
+  static bool is_cut(const Host& from, const Host& to) { return from.network_.is_cut(from.index(), to.index()); }
+  /// Removes one cut, and delivers what it held back.
+  static void heal(const Host& from, const Host& to);
+  /// Ends the host's process as SIGKILL does: none of its tasks or destructors runs again. Its peers notice only if
+  /// they are `told`. Returns the process's memory, which must never be destroyed.
+  static std::shared_ptr<void> abandon(Host& host, bool told);
+};
+
+}  // namespace skerry::sim
