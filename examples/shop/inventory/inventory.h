@@ -14,6 +14,8 @@
 #include "examples/shop/service_config.h"
 #include "inventory.skerry.h"
 
+#include "skerry/base/clock.h"
+
 namespace shop {
 
 /// Default and maximum number of products per page.
@@ -24,7 +26,7 @@ class Inventory final : public InventoryService {
  public:
   using Clock = std::function<WallTime()>;
 
-  explicit Inventory(std::shared_ptr<InventoryStore> store, Clock clock = std::chrono::system_clock::now,
+  explicit Inventory(std::shared_ptr<InventoryStore> store, Clock clock = skerry::system_now,
                      skerry::Live<ServiceConfig> config = skerry::Live(ServiceConfig()));
 
   skerry::Task<Product> GetProduct(ProductRequest request) override;

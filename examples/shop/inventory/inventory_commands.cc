@@ -6,23 +6,24 @@
 
 #include "examples/shop/inventory/stock.h"
 
+#include "skerry/base/clock.h"
+
 namespace shop {
 
 using skerry::Task;
 using skerry::sql::Transaction;
-using std::chrono::system_clock;
 
 namespace {
 
 Task<> reserve_for(Transaction& transaction, ReserveStock command) {
   std::vector<WantedItem> wanted;
   for (const ReserveItem& item : command.items()) wanted.push_back({item.sku(), item.quantity()});
-  co_await reserve_stock(transaction, command.order_id(), co_await merge_items(wanted), system_clock::now());
+  co_await reserve_stock(transaction, command.order_id(), co_await merge_items(wanted), skerry::system_now());
   co_await confirm_stock(transaction, command.order_id());
 }
 
 Task<> release_for(Transaction& transaction, ReleaseStock command) {
-  co_await release_stock(transaction, command.order_id(), system_clock::now());
+  co_await release_stock(transaction, command.order_id(), skerry::system_now());
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "examples/shop/fields.h"
 
+#include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/sql/upsert.h"
 
@@ -80,7 +81,7 @@ Task<StoredOrder> price_order(Executor& executor, NewOrder request) {
                     .mode = OrderMode::kEvents,
                     .state = OrderState::kAccepted,
                     .total_cents = 0,
-                    .created_at = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now()),
+                    .created_at = std::chrono::floor<std::chrono::milliseconds>(skerry::system_now()),
                     .begun = {},
                     .reason = "",
                     .items = co_await merged_lines(request.items)};

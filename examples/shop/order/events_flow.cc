@@ -8,6 +8,7 @@
 #include "examples/shop/order/order_saga.h"
 #include "examples/shop/order_span.h"
 
+#include "skerry/base/clock.h"
 #include "skerry/telemetry/outcome.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -147,7 +148,7 @@ Task<> EventsFlow::stop(Transaction& tx, std::string order_id, std::string reaso
   if (!order || order->mode != OrderMode::kEvents) {
     co_await Error::invalid_argument("cannot stop order {}: no such order was placed in events mode", order_id);
   }
-  if (order->state != OrderState::kCompleted || std::chrono::system_clock::now() < order->created_at + kStopWindow) {
+  if (order->state != OrderState::kCompleted || skerry::system_now() < order->created_at + kStopWindow) {
     co_await cancel_in(tx, std::move(order_id), std::move(reason));
     co_return;
   }

@@ -6,6 +6,7 @@
 #include "examples/shop/order_span.h"
 
 #include "skerry/async/sleep.h"
+#include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/outcome.h"
 
@@ -47,7 +48,7 @@ std::deque<Recovery::Unfinished> Recovery::take_abandoned() {
 
 bool Recovery::may_be_placed_elsewhere(const StoredOrder& order) const {
   return has_peers() && order.state == OrderState::kPending &&
-         std::chrono::system_clock::now() < order.created_at + kPlacingTimeout;
+         skerry::system_now() < order.created_at + kPlacingTimeout;
 }
 
 Task<> Recovery::settle(std::string order_id) {

@@ -8,6 +8,7 @@
 #include "examples/shop/refusal.h"
 
 #include "skerry/async/scope.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
 #include "skerry/telemetry/outcome.h"
 
@@ -24,7 +25,7 @@ StoredOrder order_of(std::string order_id, std::string user_id, const Reservatio
                     .user_id = std::move(user_id),
                     .state = OrderState::kPending,
                     .total_cents = reservation.total_cents(),
-                    .created_at = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now()),
+                    .created_at = std::chrono::floor<std::chrono::milliseconds>(skerry::system_now()),
                     .begun = {OrderStep::kStock, OrderStep::kPayment},
                     .reason = "",
                     .items = {}};

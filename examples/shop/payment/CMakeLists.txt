@@ -1,5 +1,5 @@
 shop_service(payment
-  SRCS payment_commands.cc payment_store.cc payments.cc
+  SRCS payment_commands.cc payment_store.cc payments.cc set_up.cc
   MAIN main.cc
   TESTS payment_commands_test.cc payment_store_test.cc payments_test.cc)
 

@@ -12,6 +12,7 @@
 #include "examples/shop/service_database.h"
 #include "examples/shop/topic_names.h"
 
+#include "skerry/base/clock.h"
 #include "skerry/events/service_bus.h"
 #include "skerry/telemetry/span.h"
 
@@ -78,7 +79,7 @@ Task<> review(Service& app, RiskConfig limits, PaymentCharged payment, EventCont
   const std::optional<Review> earlier = co_await find_review(tx, payment.order_id());
   if (earlier) co_return;
   skerry::telemetry::Span span = skerry::telemetry::Span::start("review payment");
-  const auto paid_at = context.event().time.value_or(std::chrono::system_clock::now());
+  const auto paid_at = context.event().time.value_or(skerry::system_now());
   const std::int64_t paid_at_ms = std::chrono::floor<milliseconds>(paid_at.time_since_epoch()).count();
   const std::optional<std::string> reason = co_await find_reason(tx, payment, paid_at_ms, limits);
   const char* const verdict = reason ? "flagged" : "approved";
