@@ -40,8 +40,9 @@ void run_cancel_request(const std::shared_ptr<PGcancel>& request) {
 }  // namespace
 
 Task<> send_cancel_request(PGconn* connection) {
-  while (!reserve_cancel_thread()) co_await sleep(kCancelPollInterval);
+  // Before any wait, during which the connection may end.
   std::shared_ptr<PGcancel> request(libpq().PQgetCancel(connection), libpq().PQfreeCancel);
+  while (!reserve_cancel_thread()) co_await sleep(kCancelPollInterval);
   const std::weak_ptr<PGcancel> pending = request;
   try {
     std::thread(run_cancel_request, std::move(request)).detach();  // tidy: allow(thread) see cancel.h

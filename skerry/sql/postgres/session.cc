@@ -195,7 +195,13 @@ Task<> Session::exchange(Timeout timeout) {
   if (error_) co_await *error_;
 }
 
-Task<> Session::exchange_apart(Timeout timeout, Report report) {
+Task<> Session::cancel_statement() {
+  retire();
+  return send_cancel_request(handle_);
+}
+
+Task<> Session::exchange_apart(Timeout timeout, Report report, std::function<void()> on_excess) {
+  on_excess_ = std::move(on_excess);
   const Defer clear([this] { queue_.clear(); });
   co_await skerry::internal::EndIfCancelled();
   co_await start_request();
@@ -395,7 +401,9 @@ Result<> Session::take_row(Request& request, std::string_view body) {
     error_ = Error::resource_exhausted("the result exceeds {} rows; add a LIMIT or raise DatabaseOptions::max_rows",
                                        max_rows_);
     // The statements behind this one still need their answers, so its other rows are read and dropped.
-    return later_syncs_ > 0 ? Result<>() : fail(*std::exchange(error_, std::nullopt));
+    if (later_syncs_ == 0) return fail(*std::exchange(error_, std::nullopt));
+    on_excess_();
+    return {};
   }
   const std::optional<ResultShape>& shape = request.uses_name ? request.statement->shape : unnamed_shape_;
   if (!shape) return fail(malformed({ReplyType::kDataRow, body}));

@@ -75,7 +75,10 @@ class Session final : public PooledSession {
   /// Sends the queued statements, of which there is at least one, together but as transactions of their own. Reports
   /// each when it has ended, with its error if any. The timeout applies to each. Their arguments must have been
   /// checked.
-  Task<> exchange_apart(Timeout timeout, Report report);
+  /// `on_excess` is called when a result exceeds max_rows, after which its rows are dropped.
+  Task<> exchange_apart(Timeout timeout, Report report, std::function<void()> on_excess);
+  /// Asks the server to end the running statement. The request may hit a later one, so the session is not used again.
+  Task<> cancel_statement();
 
   /// Runs a script, or a COPY if `read` or `consume` is set, and returns the number of changed or copied rows. The
   /// timeout applies to each wait for the server.
@@ -159,6 +162,7 @@ class Session final : public PooledSession {
   // of those ends a statement of its own.
   std::size_t open_syncs_ = 0;
   std::size_t later_syncs_ = 0;
+  std::function<void()> on_excess_;
   // What a taker sees.
   std::optional<Row> passing_row_;
   // The statement that the server holds without a name. Valid while the queue is being sent.

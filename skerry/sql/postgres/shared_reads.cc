@@ -7,6 +7,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/pool/call_span.h"
 #include "skerry/sql/postgres/error.h"
 #include "skerry/sql/postgres/session.h"
@@ -50,6 +51,9 @@ struct SharedReads::Read final : RowTaker {
   std::exception_ptr panic;
   bool must_go_alone = false;
   bool is_abandoned = false;
+  bool is_too_large = false;
+  // Until its turn on the connection. The convoy holds the place of its first read.
+  std::optional<skerry::internal::ShedQueue::Place> place;
   Event answered;
 };
 
@@ -70,6 +74,12 @@ struct SharedReads::Convoy {
   // Set if all callers have left, and one of them without its answer.
   Event deserted;
   bool has_abandoned_read = false;
+  // Set once the answer to some read is of no use.
+  Event troubled;
+  // Null unless the server is at work.
+  Session* session = nullptr;
+  Read* running = nullptr;
+  bool has_cancelled = false;
   // For spans.
   std::string database;
   std::string host;
@@ -134,9 +144,12 @@ Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
                  telemetry::SpanOptions{.kind = telemetry::SpanKind::kClient});
   }
   ++convoy->callers;
+  if (convoy->reads.size() > 1) read->place.emplace(skerry::internal::DatabaseQueue::join());
   const Defer leave([&] {
+    read->place.reset();
     read->is_abandoned = !read->answered.is_set();
     convoy->has_abandoned_read |= read->is_abandoned;
+    if (read->is_abandoned) convoy->troubled.set();
     if (--convoy->callers == 0 && convoy->has_abandoned_read) convoy->deserted.set();
     if (!span) return;
     if (read->is_abandoned) mark_cancelled(*span);
@@ -147,13 +160,28 @@ Task<> SharedReads::wait_for_answer(Convoy* convoy, Read* read) {
   co_await read->answered.wait();
 }
 
+// Ends when the convoy is deserted. Until then, it keeps a read that is of no use from holding up those behind it, as
+// one that waits for a lock would.
+Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
+  co_await convoy->troubled.wait();
+  for (;;) {
+    const Read* read = convoy->running;
+    if (co_await with_timeout(kQuickRead, convoy->deserted.wait()).result()) co_return;
+    if (read == nullptr || read != convoy->running || (!read->is_abandoned && !read->is_too_large)) continue;
+    read->statement->quick_runs = 0;
+    convoy->has_cancelled = true;
+    // If that fails, statement_timeout still ends the wait.
+    (void)co_await convoy->session->cancel_statement().result();
+  }
+}
+
 // The pool cancels what a deserted convoy leaves running.
 Task<> SharedReads::run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy) {
   const Defer end([&] {
     self->end_boarding(*convoy);
     convoy->end_reads(Error::cancelled("cannot read from PostgreSQL while the runtime is stopping"));
   });
-  const Result<> done = co_await race(self->travel(convoy.get()), convoy->deserted.wait()).result();
+  const Result<> done = co_await race(self->travel(convoy.get()), watch_for_trouble(convoy.get())).result();
   self->end_boarding(*convoy);
   convoy->end_reads(done ? std::nullopt : std::optional(done.error()));
 }
@@ -181,21 +209,32 @@ Task<> SharedReads::travel(Convoy* convoy) {
   if (sent.empty()) co_return;
   auto next = sent.begin();
   auto last_answer = steady_now();
+  convoy->session = &session;
+  convoy->running = *next;
   const auto answer = [&](const std::optional<Error>& failure) {
     Read& read = **next++;
+    convoy->running = next != sent.end() ? *next : nullptr;
+    if (convoy->running != nullptr) convoy->running->place.reset();
     const auto now = steady_now();
     read.statement->note_duration(now - std::exchange(last_answer, now));
     // The server has rolled such a read back, so it may run again.
     read.must_go_alone = failure && (is_conflict(*failure) || failure->detail("sqlstate") == "25006" ||
+                                     (convoy->has_cancelled && failure->detail("sqlstate") == "57014") ||
                                      (session.has_stale_statements() && may_be_stale_statement(*failure)));
     if (!read.must_go_alone) read.failure = failure;
     read.answered.set();
   };
   // A statement that never ended is not known to be quick.
   const Defer note_unanswered([&] {
+    convoy->running = nullptr;
+    convoy->session = nullptr;
     if (next != sent.end()) (*next)->statement->quick_runs = 0;
   });
-  const Result<> done = co_await session.exchange_apart(timeout, std::ref(answer)).result();
+  const auto note_excess = [convoy] {
+    convoy->running->is_too_large = true;
+    convoy->troubled.set();
+  };
+  const Result<> done = co_await session.exchange_apart(timeout, std::ref(answer), note_excess).result();
   if (done || !session.busy()) co_return;
   if (session.lost()) co_await done.error();
   answer(done.error());

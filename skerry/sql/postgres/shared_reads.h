@@ -47,6 +47,7 @@ class SharedReads : public std::enable_shared_from_this<SharedReads> {
   void end_boarding(const Convoy& convoy);
   static Task<> wait_for_answer(Convoy* convoy, Read* read);
   static Task<> run(std::shared_ptr<SharedReads> self, std::shared_ptr<Convoy> convoy);
+  static Task<> watch_for_trouble(Convoy* convoy);
   Task<> travel(Convoy* convoy);
 
   const std::shared_ptr<SessionPool> pool_;

@@ -12,6 +12,8 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
+#include "skerry/resilience/internal/shed_queue.h"
+#include "skerry/testing/eventually.h"
 
 namespace skerry::sql {
 namespace {
@@ -133,6 +135,40 @@ TEST_F(SharedReads, a_caller_that_gives_up_leaves_the_others_their_answers) {
   reads.push_back(with_timeout(50ms, db.query<std::int64_t>(kSleep)));
   reads.push_back(db.query<std::int64_t>("select 3"));
   EXPECT_EQ(await(together(std::move(reads))), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
+}
+
+TEST_F(SharedReads, do_not_wait_behind_reads_that_their_callers_have_given_up) {
+  Database& db = open_sharing();
+  prove_quick(db, {kSleep, "select 3"});
+  psql("insert into t values ('a', 600)");
+  std::vector<Task<Numbers>> reads;
+  for (int i = 0; i < 2; ++i) {
+    reads.push_back(with_timeout(200ms, db.query<std::int64_t>(kSleep)));
+    reads.push_back(db.query<std::int64_t>("select 3"));
+  }
+  EXPECT_EQ(await(together(std::move(reads))), (Outcomes{"DEADLINE_EXCEEDED", "3", "DEADLINE_EXCEEDED", "3"}));
+  wait_for_sessions(0, "wait_event = 'PgSleep'");
+}
+
+TEST_F(SharedReads, do_not_wait_for_the_end_of_a_result_that_is_too_large) {
+  Database& db = open_sharing();
+  const Outcomes reads{"select generate_series(1, v * 1000000000000) from t", "select 3"};
+  prove_quick(db, reads);
+  psql("insert into t values ('a', 1)");
+  EXPECT_EQ(await(together(db, reads)), (Outcomes{"RESOURCE_EXHAUSTED", "3"}));
+}
+
+TEST_F(SharedReads, each_take_a_place_in_the_queue_of_load_shedding) {
+  Database& db = open_sharing({.max_connections = 1, .acquire_timeout = 1h, .statement_timeout = 1h});
+  prove_quick(db, {kSleep});
+  psql("insert into t values ('a', 600)");
+  const auto queue = std::make_shared<skerry::internal::ShedQueue>(1h);
+  run_all(1, [&]() -> Task<> {
+    const skerry::internal::DatabaseQueue joined(queue);
+    co_await race(discard(together(db, Outcomes(skerry::internal::kMaxShedQueueLength + 8, kSleep))),
+                  skerry::testing::eventually([&] { return queue->is_full(); }));
+    EXPECT_FALSE(queue->is_full());
+  });
 }
 
 TEST_F(SharedReads, are_cancelled_on_the_server_when_all_callers_have_given_up) {
