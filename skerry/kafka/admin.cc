@@ -202,7 +202,8 @@ constexpr std::chrono::seconds kNewTopicDelay{1};
 Task<bool> may_be_new(std::shared_ptr<AdminCore> core, TopicPartition partition, bool is_early) {
   const std::vector<TopicDescription> all = co_await AdminCore::run_blocking(core, describe_topics);
   const auto found = std::ranges::find(all, partition.topic, &TopicDescription::name);
-  if (found == all.end()) co_return is_early;
+  if (found == all.end() && is_early) co_return true;
+  if (found == all.end()) co_return Error::not_found("there is no topic {}: create it first", partition.topic);
   co_return partition.partition >= 0 && std::cmp_less(partition.partition, found->partitions.size());
 }
 
@@ -427,7 +428,12 @@ Task<> Admin::set_committed(std::string group, std::vector<PartitionOffset> offs
       });
   std::size_t count = 0;
   const auto* result = rd_kafka_event_AlterConsumerGroupOffsets_result(event.get());
-  co_await group_offsets(rd_kafka_AlterConsumerGroupOffsets_result_groups(result, &count), count, what);
+  const rd_kafka_group_result_t** groups = rd_kafka_AlterConsumerGroupOffsets_result_groups(result, &count);
+  auto changed = group_offsets(groups, count, what);
+  // A broker answers as it would to a member that has been replaced.
+  if (!changed && changed.error().code() == Code::kAborted)
+    co_await Error::failed_precondition("{}: it has members; stop them first", what).caused_by(changed.error());
+  co_await std::move(changed);
 }
 
 Task<> Admin::delete_group(std::string group) {
