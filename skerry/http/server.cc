@@ -170,14 +170,14 @@ struct Server::Impl::Hosted {
                          impl->options_.max_connection_age_grace);
     }
     worker->empty.reset();
-    worker->connections.insert(&connection);
+    listed = worker->connections.insert(worker->connections.end(), &connection);
     worker->connection_count.add();
     worker->open_connections.add();
   }
   ~Hosted() {
     if (connection.reached_end()) worker->telemetry->count_limit("max_connection_age");
     if (connection.write_timed_out()) worker->telemetry->count_limit("write_timeout");
-    worker->connections.erase(&connection);
+    worker->connections.erase(listed);
     worker->open_connections.add(-1);
     impl->open_connections_.fetch_sub(1);
     if (worker->connections.empty()) worker->empty.set();
@@ -186,6 +186,7 @@ struct Server::Impl::Hosted {
   std::shared_ptr<Impl> impl;
   ServerWorker* worker;
   Connection connection;
+  std::list<Connection*>::iterator listed;
 };
 
 void Server::Impl::start_connection(ServerWorker* worker, std::unique_ptr<net::Stream> stream) {

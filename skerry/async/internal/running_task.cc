@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <string>
 
 #include "skerry/async/diagnostics/task_layout.h"
@@ -36,10 +37,21 @@ std::size_t store_chain(SafeMemory& memory, std::uintptr_t promise, std::span<st
   return size;
 }
 
-std::uintptr_t request_label_of(SafeMemory& memory, std::uintptr_t fiber) {
+// For callers that interrupt nothing.
+struct PlainMemory {
+  template <class T = std::uintptr_t>
+  T read(std::uintptr_t address) const {
+    T value;
+    std::memcpy(&value, reinterpret_cast<const void*>(address), sizeof value);  // NOLINT(performance-no-int-to-ptr)
+    return value;
+  }
+};
+
+template <class Memory>
+std::uintptr_t request_label_of(Memory& memory, std::uintptr_t fiber) {
   std::uintptr_t value = memory.read(fiber + kTaskLayout.innermost);
   for (int i = 0; value != 0 && i < kMaxTracedValues; ++i, value = memory.read(value + kTaskLayout.outer)) {
-    if (memory.read<ValueKind>(value + kTaskLayout.kind) == ValueKind::kRequestLabel) {
+    if (memory.template read<ValueKind>(value + kTaskLayout.kind) == ValueKind::kRequestLabel) {
       return memory.read(value + kTaskLayout.value);
     }
   }
@@ -63,6 +75,22 @@ std::size_t store_route(SafeMemory& memory, std::uintptr_t address, std::span<ch
 }  // namespace
 
 bool resumes_tasks(std::uintptr_t function) noexcept { return TaskLayout::is_step_function(function); }
+
+std::string_view running_request_method() noexcept {
+  const PlainMemory memory;
+  auto fiber = reinterpret_cast<std::uintptr_t>(Fiber::current());
+  if (fiber == 0 && blocking_call_of_thread.values != nullptr)
+    fiber = reinterpret_cast<std::uintptr_t>(blocking_call_of_thread.values) - TaskLayout::kValues;
+  while (fiber != 0) {
+    if (const std::uintptr_t address = request_label_of(memory, fiber)) {
+      const auto label = memory.read<RequestLabel::Text>(address);
+      return {label.method, label.method_size};
+    }
+    const std::uintptr_t scope = memory.read(fiber + kTaskLayout.scope);
+    fiber = scope != 0 ? memory.read(scope + kTaskLayout.scope_fiber) : 0;
+  }
+  return {};
+}
 
 TaskTrace trace_running_task(SafeMemory& memory, std::uintptr_t coroutine, std::span<std::uintptr_t> awaiters,
                              std::span<char> route) noexcept {

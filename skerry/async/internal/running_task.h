@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What a profiler needs to know of the task that the calling thread works for: who awaits it, and for which request.
-// Everything here is safe in a signal handler, and in the middle of any change to the task.
+// Its functions are safe in a signal handler, and in the middle of any change to the task.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 #include "skerry/async/internal/safe_memory.h"
 
@@ -23,6 +24,9 @@ inline constinit thread_local BlockingCallOfThread blocking_call_of_thread;
 
 /// Whether the function that starts at this address is the one from which a worker resumes a task.
 bool resumes_tasks(std::uintptr_t function) noexcept;
+
+/// "GET", "event" or the like, or empty outside a request. Only for a simulation, where no task changes meanwhile.
+std::string_view running_request_method() noexcept;
 
 struct TaskTrace {
   std::size_t awaiters = 0;

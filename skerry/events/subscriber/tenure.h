@@ -6,7 +6,7 @@
 
 #include <atomic>
 #include <mutex>
-#include <set>
+#include <vector>
 
 #include "skerry/async/scope.h"
 
@@ -27,19 +27,20 @@ class Tenure {
   /// The scope must leave before its body ends.
   void enter(Scope& scope) {
     const std::lock_guard lock(mutex_);
-    scopes_.insert(&scope);
+    scopes_.push_back(&scope);
     if (cancelled_) scope.cancel();
   }
   void leave(Scope& scope) {
     const std::lock_guard lock(mutex_);
-    scopes_.erase(&scope);
+    std::erase(scopes_, &scope);
   }
 
  private:
   std::atomic<bool> ending_ = false;
   std::mutex mutex_;
   bool cancelled_ = false;
-  std::set<Scope*> scopes_;
+  // Not by address, which would keep a simulation from repeating itself.
+  std::vector<Scope*> scopes_;
 };
 
 }  // namespace skerry::events::internal

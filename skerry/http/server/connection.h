@@ -6,11 +6,11 @@
 
 #include <atomic>
 #include <cstdint>
+#include <list>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
-#include <unordered_set>
 
 #include "skerry/async/sync.h"
 #include "skerry/http/internal/error_responses.h"
@@ -53,7 +53,8 @@ struct alignas(64) ServerWorker final : MemoryBudget {
   const ScreenedHandler* screened = nullptr;
   /// The listening task's telemetry. Created on the worker before the first connection.
   std::optional<ServerTelemetry> telemetry;
-  std::unordered_set<Connection*> connections;
+  /// Oldest first. An order by address would keep a simulation from repeating itself.
+  std::list<Connection*> connections;
   /// Set while there are no connections.
   Event empty;
   bool draining = false;
