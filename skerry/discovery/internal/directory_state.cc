@@ -14,6 +14,12 @@ bool are_rivals(const Instance& a, const Instance& b) {
   return a.address == b.address && a.service != b.service && !is_one_process;
 }
 
+// A restart on a fixed port answers the probes of the instance that it follows, which would then count as alive.
+bool replaces(const Instance& registered, const Instance& expired) {
+  return are_rivals(registered, expired) ||
+         (registered.address == expired.address && registered.started_at != expired.started_at);
+}
+
 }  // namespace
 
 void DirectoryState::put(const etcd::KeyValue& entry, Change& change) {
@@ -58,7 +64,7 @@ std::vector<const Instance*> DirectoryState::rivals_of(const Instance& instance)
 // Two registered services may well share the address of a proxy, so only a probe decides between them.
 void DirectoryState::claim_address(const Instance& instance, Change& change) {
   std::erase_if(lost_, [&](const auto& entry) {
-    const bool is_replaced = are_rivals(instance, entry.second.instance);
+    const bool is_replaced = replaces(instance, entry.second.instance);
     if (is_replaced) change.services.insert(entry.second.instance.service);
     return is_replaced;
   });
@@ -118,8 +124,11 @@ void DirectoryState::erase(const std::string& key, const RegistryUpdate* update,
   release_address(key, instance.address);
   const bool expired =
       update != nullptr && (update->has_expired ? update->has_expired(key) : !instance.status.persistent);
-  if (expired && instance.weight > 0 && keep_lost_.count() > 0 && lost_.size() < kMaxInstances &&
-      rivals_of(instance).empty()) {
+  const auto others = keys_at_.find(instance.address);
+  const bool is_replaced = others != keys_at_.end() && std::ranges::any_of(others->second, [&](const auto& other) {
+                             return replaces(entries_.at(other).instance, instance);
+                           });
+  if (expired && instance.weight > 0 && keep_lost_.count() > 0 && lost_.size() < kMaxInstances && !is_replaced) {
     instance.status.lost = true;
     lost_.insert_or_assign(key, Entry{.instance = std::move(instance), .stale_until = now + keep_lost_});
   }
