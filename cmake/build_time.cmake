@@ -23,7 +23,8 @@ function(skerry_choose_headers result)
   if(NOT TARGET skerry_network_pch
     OR folder MATCHES "^(skerry/(base|disk|async)|cmd/protoc|bench|tests/conformance/grpc)")
     set(${result} standard PARENT_SCOPE)
-  elseif(folder MATCHES "^(skerry/(events|saga|queue|schedule|service|testing)|platform/operations|examples|tests/e2e)")
+  elseif(folder MATCHES "^(skerry/(events|saga|queue|schedule|service|testing)|examples|tests/e2e)"
+    OR folder MATCHES "^platform/(operations|simulator)")
     set(${result} service PARENT_SCOPE)
   else()
     set(${result} network PARENT_SCOPE)

@@ -1,8 +1,8 @@
 # skerry_install(): installs the package, so that find_package(skerry CONFIG) provides skerry::base and the others.
 #
-# The package has the libraries below skerry/ except those in MODULE/testing/, skerry::gateway, the libraries that they
-# link, the public and internal headers, the CMake functions for users, and the programs skerry and protoc-gen-skerry.
-# The target skerry_installable builds all of it.
+# The package has the libraries below skerry/ except those in MODULE/testing/, skerry::gateway, skerry::simulator, the
+# libraries that they link, the public and internal headers, the CMake functions for users, and the programs skerry and
+# protoc-gen-skerry. The target skerry_installable builds all of it.
 
 include(CMakePackageConfigHelpers)
 
@@ -98,7 +98,7 @@ endif()
 endfunction()
 
 function(skerry_install)
-  set(libraries skerry_gateway)
+  set(libraries skerry_gateway skerry_simulator)
   skerry_libraries_of(${PROJECT_SOURCE_DIR}/skerry libraries)
   skerry_add_linked(libraries)
   foreach(target IN LISTS libraries)

@@ -34,6 +34,7 @@
 #include "cmd/skerry/schema/schema_command.h"
 #include "cmd/skerry/server_options.h"
 #include "cmd/skerry/sidecar/sidecar_command.h"
+#include "cmd/skerry/simulate/simulate_command.h"
 #include "cmd/skerry/triggers/triggers_command.h"
 
 #include "skerry/async/crash_report.h"
@@ -408,6 +409,7 @@ int main(int argc, char** argv) {
   CLI::App* new_command = add_new_command(app, project);
   AddOptions added;
   CLI::App* add_command = add_add_command(app, added);
+  SimulateCommand simulate(app);
   std::string checked_file = "skerry.yaml";
   add_project_file_commands(app, checked_file);
   skerry::platform::DevOptions dev;
@@ -426,7 +428,6 @@ int main(int argc, char** argv) {
   GatewayCommandLine gateway(*gateway_command);
   DashboardCommand dashboard;
   CLI::App* dashboard_command = add_dashboard_command(app, dashboard);
-
   app.add_subcommand("sidecar", "Run a program in any language as a service");
   app.add_subcommand("triggers", "Deliver events to the HTTP endpoints of a project file's triggers");
 
@@ -462,6 +463,6 @@ int main(int argc, char** argv) {
   if (rules_command->parsed()) return run_rules_command(*rules_command, rules);
   if (migrate_command->parsed()) return run_migrate(migrate);
   if (mcp_command->parsed()) return serve_mcp(mcp);
-  if (const auto code = run_parsed(cluster, console, control, releases, profile, alerting, backups)) return *code;
-  return run_ctl(ctl);
+  const auto code = run_parsed(simulate, cluster, console, control, releases, profile, alerting, backups);
+  return code ? *code : run_ctl(ctl);
 }

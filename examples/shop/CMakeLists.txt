@@ -62,3 +62,14 @@ add_subdirectory(points)
 add_subdirectory(logistics)
 add_subdirectory(order)
 add_subdirectory(risk)
+
+if(SKERRY_BUILD_TESTS)
+  skerry_test(shop_simulation_test SRCS simulation_test.cc TIMEOUT 900
+    DEPS shop_inventory shop_logistics shop_order shop_payment shop_points shop_user skerry::simulator)
+  target_compile_definitions(shop_simulation_test PRIVATE SHOP_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}"
+    SKERRY_REGRESSIONS_FILE="${CMAKE_CURRENT_SOURCE_DIR}/simulation_test.seeds")
+  if(NOT SKERRY_SANITIZE AND CMAKE_BUILD_TYPE MATCHES "^Rel")
+    # The linker would otherwise take the unoptimised copies of shared templates from this file for the whole program.
+    set_source_files_properties(simulation_test.cc PROPERTIES COMPILE_OPTIONS -O2 SKIP_PRECOMPILE_HEADERS ON)
+  endif()
+endif()

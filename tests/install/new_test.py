@@ -154,6 +154,20 @@ class NewTest(Projects):
             expect_mail("Grace")
             self.assertEqual(pids("greeter"), {unaffected})
 
+    def test_skerry_simulate_keeps_a_failure_until_it_is_corrected(self) -> None:
+        self.command(self.folder, "skerry", "new", "notes", "--kind", "events")
+        project = self.folder / "notes"
+        source = project / "src/service.cc"
+        correct = source.read_text()
+        replace_in(source, "[](NoteSubmitted note, sql::Transaction& tx)", "[&tx = db](NoteSubmitted note)")
+        self.command(project, *CONFIGURE_CACHED)
+        with self.assertRaisesRegex(AssertionError, "(?s)Broken: no event takes effect twice.*It is kept"):
+            self.command(project, "skerry", "simulate", "--seeds", "2000")
+        with self.assertRaisesRegex(AssertionError, "It comes from .*/simulation.seeds"):
+            self.command(project, "ctest", "--preset", "debug", "-R", "simulation")
+        source.write_text(correct)
+        self.assertIn("6 runs passed", self.command(project, "skerry", "simulate", "--seeds", "1"))
+
     def test_a_space_in_the_path_does_not_make_every_build_generate_again(self) -> None:
         project = self.folder / "a b c/spaced"
         project.parent.mkdir()

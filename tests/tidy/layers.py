@@ -27,6 +27,7 @@ def allowed_below():
     allowed["process"] = set(STACK) | set(CLIENTS)
     allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process"}
     allowed["testing"] = allowed["service"] | {"service"}
+    allowed["simulator"] = allowed["testing"] | {"testing"}
     allowed["sim"] = {"base", "disk", "async", "net"}
     return allowed
 
@@ -52,6 +53,7 @@ PLATFORM: dict[str, set[str]] = {
     "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
     "release": {"collector", "dashboard", "terminal", "hosting", "project", "supervisor", "backup", "image"},
     "migration": {"etcd", "kafka", "supervisor", "backup", "release"},
+    "simulator": {"etcd", "gateway", "kafka", "hosting", "project", "supervisor"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check",
                       "release"},
 }
@@ -63,7 +65,8 @@ CONFINED = {
     "boost/asio": ("skerry/async/", "skerry/net/", "skerry/sim/"),
     "nghttp2/": ("skerry/http/",),
     "librdkafka/": ("skerry/kafka/",),
-    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/migration/database/sqlite_file.cc"),
+    "sqlite3.h": ("skerry/sql/", "platform/backup/sqlite_snapshot.cc", "platform/migration/database/sqlite_file.cc",
+                  "platform/simulator/"),
     "libpq-fe.h": ("skerry/sql/",),
 }
 
@@ -99,6 +102,8 @@ def reason_against(file, target):
     if there is None or there == source:
         return None
     if there == ("skerry", "service") and file.path.startswith(SERVICES):
+        return None
+    if source == ("platform", "simulator") and there[0] == "skerry":
         return None
     if there in (("skerry", "sim"), ("skerry", "testing")) and file.is_test:
         return None

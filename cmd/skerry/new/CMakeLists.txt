@@ -24,6 +24,7 @@ embed(grpc/api.proto.in proto/@PROTO@.proto)
 foreach(kind http grpc events)
   embed(${kind}/service.cc.in @SOURCES@/service.cc)
   embed(${kind}/service_test.cc.in @TESTS@/service_test.cc)
+  embed(${kind}/simulation_test.cc.in @TESTS@/simulation_test.cc)
 endforeach()
 file(CONFIGURE OUTPUT project_templates.inc CONTENT "@table@" @ONLY)
 

@@ -98,6 +98,7 @@ Result<ServicePlan> plan_service(const std::string& name, const std::string& kin
       filled(is_at_root ? "\n  MAIN src/main.cc SOURCES src/service.cc TESTS tests/service_test.cc"
                         : " DIRECTORY @SOURCES@\n  MAIN main.cc SOURCES service.cc TESTS service_test.cc");
   plan.cmake_lines += fmt::format("skerry_add_service({}{}\n  DEPS {})\n", name, sources, dependency);
+  plan.cmake_lines += filled("skerry_add_simulation(SOURCES @TESTS@/simulation_test.cc DEPS @NAME@_lib)\n");
   return plan;
 }
 

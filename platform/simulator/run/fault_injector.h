@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// FaultInjector lets the faults of a schedule strike at their moments, and heals them when their time is over. A fault
+// that never strikes has no influence on the run.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "platform/simulator/run/cluster.h"
+
+namespace skerry::platform::simulator {
+
+class FaultInjector {
+ public:
+  FaultInjector(Stage& stage, Cluster& cluster, Broker& broker, std::vector<Fault> faults);
+
+  /// `user` is the one in whose trace it happens, or -1.
+  void note(const Moment& moment, int user);
+  /// Lets the faults strike whose time has come. Call it often.
+  void tick();
+  /// When the last fault that has struck, or that waits for a time, is over.
+  Instant calm_at() const;
+  /// No further fault strikes, and all clocks are right again.
+  void stop();
+
+ private:
+  void strike(const Fault& fault, Node& node, const std::string& when, const telemetry::TraceId& trace);
+  /// Returns what happened, or empty if the fault does not apply to the node.
+  std::string apply(const Fault& fault, Node& node);
+  void cut_off(Node& node, Millis time, bool completely);
+  /// Calls `heal` after `time`, unless another fault with the same key lasts longer.
+  void heal_later(const std::string& key, Millis time, std::function<void()> heal);
+
+  Stage& stage_;
+  Cluster& cluster_;
+  Broker& broker_;
+  std::vector<Fault> waiting_;
+  std::map<std::string, int> active_;
+  Instant calm_at_ = steady_now();
+};
+
+}  // namespace skerry::platform::simulator

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/run/programs.h"
+
+#include "platform/etcd/server.h"
+#include "platform/gateway/live_gateway.h"
+#include "platform/hosting/gateway_events.h"
+#include "platform/hosting/gateway_registry.h"
+#include "platform/hosting/registry_access.h"
+#include "platform/simulator/broker/clients.h"
+#include "skerry/async/scope.h"
+#include "skerry/etcd/connect.h"
+#include "skerry/service/internal/embedding.h"
+#include "skerry/sql/options.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+// The models ignore it. Consumers take it for the embedded broker, and choose the session timeout for that.
+constexpr const char* kBrokerAddress = "127.0.0.1:9092";
+
+class KafkaModel final : public kafka::internal::Model {
+  std::unique_ptr<kafka::internal::ModelProducer> producer(const kafka::ProducerOptions& options) override {
+    return model_producer(options);
+  }
+  std::unique_ptr<kafka::internal::ModelConsumer> consumer(const kafka::ConsumerOptions& options) override {
+    return model_consumer(options);
+  }
+  std::unique_ptr<kafka::internal::ModelAdmin> admin(const kafka::AdminOptions& options) override {
+    return model_admin(options);
+  }
+};
+
+std::map<std::string, std::string> environment_of(const Node& node, const sim::SimulatedServiceOptions& options) {
+  std::map<std::string, std::string> variables{{"SKERRY_DATA", std::string(kDataDirectory)},
+                                               {"SKERRY_LISTEN", node.host->address(kServicePort).to_string()},
+                                               {"SKERRY_INSTANCE", fmt::format("{}-{}", node.name, node.life)},
+                                               {"SKERRY_ETCD", registry_url()},
+                                               {"SKERRY_KAFKA", kBrokerAddress},
+                                               {"OTEL_EXPORTER_OTLP_ENDPOINT", "none"},
+                                               {"OTEL_TRACES_SAMPLER", "always_on"}};
+  if (!options.config.empty()) variables.emplace("SKERRY_SERVICE_CONFIG", options.config);
+  for (const auto& variable : options.environment) {
+    if (!variable.first.starts_with("OTEL_")) variables.insert(variable);
+  }
+  for (const char* name : {"SKERRY_DATABASE", "SKERRY_REDIS", "SKERRY_AMQP", "SKERRY_REGISTRY", "SKERRY_CONFIG",
+                           "SKERRY_ADMIN", "SKERRY_ADVERTISE", "SKERRY_LOG_LEVEL"})
+    variables.erase(name);
+  return variables;
+}
+
+Task<> note_ready(Launch* launch) {
+  launch->ready_since = steady_now();
+  co_return;
+}
+
+Task<> serve_registry(Node* node, Launch* launch) {
+  const auto server = co_await etcd::Server::open({std::string(kDataDirectory), node->host->address(kRegistryPort)});
+  launch->ready_since = steady_now();
+  co_await server->run();
+}
+
+Task<> serve_gateway(Node* node, Launch* launch, gateway::LiveGatewayOptions options) {
+  const telemetry::AttachTelemetry attached(*launch->telemetry);
+  options.base.registry = co_await skerry::etcd::connect({.endpoints = {registry_url()}});
+  options.base.settings.set(make_event_sink(Live(kafka::ConnectionOptions{kBrokerAddress, "gateway"})));
+  GatewayRegistry registry(co_await open_instance_registry("", {.etcd = options.base.registry}),
+                           {.url = registry_url()});
+  options.directory = registry.directory();
+  const std::shared_ptr<gateway::LiveGateway> live = co_await gateway::LiveGateway::make(std::move(options));
+  co_await live->gateway().listen(node->host->address(kServicePort));
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go([&] { return live->run(); });
+    scope.go([&] { return registry.run(); });
+    co_await live->wait_until_informed();
+    launch->ready_since = steady_now();
+  });
+}
+
+}  // namespace
+
+std::string registry_url() {
+  return "http://" + Stage::current()->machine(kRegistry)->nodes.front()->host->address(kRegistryPort).to_string();
+}
+
+Program service_program(sim::SystemParts::Program service, TelemetryWatch& watch) {
+  return [service = std::move(service), &watch](Node& node, Launch& launch) -> Result<> {
+    Result<> started;
+    // Only run() calls these.
+    skerry::internal::Embedding embedding{service.options.arguments, environment_of(node, service.options),
+                                          [&started](const Error& error) { started = fail(error); }};
+    embedding.take_main_task = [&launch](std::function<Task<>()> main) { launch.main = std::move(main); };
+    embedding.make_log_sink = make_silent_sink;
+    launch.app = std::make_unique<Service>(service.name, std::move(embedding));
+    Service& app = *launch.app;
+    watch.watch(node, app.telemetry());
+    service.set_up(app);
+    if (!app.database_options().url.empty())
+      return fail(
+          Error::invalid_argument("a simulation runs each service on its own SQLite file; remove the database's URL"));
+    node.machine->database = app.database_options().path;
+    app.background("simulation", [&launch] { return note_ready(&launch); });
+    app.run();
+    if (started && !launch.main) return fail(Error::invalid_argument("its arguments make it exit without serving"));
+    return started;
+  };
+}
+
+Program registry_program() {
+  return [](Node& node, Launch& launch) -> Result<> {
+    launch.main = [&] { return serve_registry(&node, &launch); };
+    return {};
+  };
+}
+
+Program gateway_program(const Blueprint& system, TelemetryWatch& watch) {
+  gateway::LiveGatewayOptions options{.file = system.options.project_file, .section = system.gateway};
+  if (options.file.empty()) options.file = "skerry.yaml";
+  // Certificates expire by the real clock.
+  if (options.section.is_object()) options.section.get_object().erase("tls");
+  return [options, &watch](Node& node, Launch& launch) -> Result<> {
+    launch.telemetry = std::make_unique<telemetry::Telemetry>(telemetry::TelemetryOptions{
+        .service = "gateway", .log = {.sink = make_silent_sink()}, .sampling_rule = telemetry::SamplingRule()});
+    watch.watch(node, *launch.telemetry);
+    launch.main = [&node, &launch, options] { return serve_gateway(&node, &launch, options); };
+    return {};
+  };
+}
+
+Program broker_program() {
+  return [](Node&, Launch& launch) -> Result<> {
+    launch.ready_since = steady_now();
+    launch.main = []() -> Task<> { co_await Event().wait(); };
+    return {};
+  };
+}
+
+}  // namespace skerry::platform::simulator
+
+// It stands beside code that every simulation uses, because a weak reference takes nothing from a library.
+skerry::kafka::internal::Model* skerry::kafka::internal::linked_model() {
+  static platform::simulator::KafkaModel model;
+  return platform::simulator::Stage::current_node() != nullptr ? &model : nullptr;
+}

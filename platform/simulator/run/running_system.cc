@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/run/running_system.h"
+
+#include <algorithm>
+
+#include "platform/simulator/stage/escapes.h"
+#include "platform/simulator/stage/sqlite_disk.h"
+#include "platform/simulator/watch/sql_watch.h"
+#include "skerry/async/go.h"
+#include "skerry/async/recover.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/ids.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+constexpr Millis kTickInterval{20};
+// After its start, an instance still registers and joins its groups, and its callers have to learn of it.
+constexpr Millis kWarmUpTime{3'000};
+constexpr Millis kFirstLookDelay{200};
+constexpr Millis kMaxLookDelay{5'000};
+
+constinit thread_local RunningSystem* this_system = nullptr;
+
+}  // namespace
+
+RunningSystem::RunningSystem(Blueprint blueprint)
+    : blueprint_(std::move(blueprint)),
+      stage_(blueprint_.options),
+      broker_(stage_, *cluster_.add(stage_.add_node(kBroker, "broker"), broker_program()).node),
+      users_(cluster_.add(stage_.add_node(kUsers, "users"),
+                          service_program({"simulated-users", [](Service& app) { app.events(); }, {}}, telemetry_))) {
+  this_system = this;
+  cluster_.add(stage_.add_node(kRegistry, "registry"), registry_program());
+  if (!blueprint_.gateway.is_null())
+    cluster_.add(stage_.add_node(kGateway, "gateway"), gateway_program(blueprint_, telemetry_));
+  for (const auto& service : blueprint_.services) {
+    add_service(service, false);
+    const auto next = blueprint_.releases.find(service.name);
+    if (next != blueprint_.releases.end()) add_service({service.name, next->second, service.options}, true);
+  }
+}
+
+RunningSystem* RunningSystem::current() { return this_system; }
+
+void RunningSystem::add_service(const sim::SystemParts::Program& service, bool is_next) {
+  for (int i = 1; i <= *service.options.instances; ++i) {
+    const std::string number = *service.options.instances > 1 ? fmt::format("-{}", i) : "";
+    Node& node =
+        stage_.add_node(service.name, service.name + (is_next ? "-next" : "") + number, service.options.workers);
+    cluster_.add(node, service_program(service, telemetry_), is_next);
+  }
+}
+
+Targets RunningSystem::targets() const {
+  Targets targets{.servers = {kRegistry, kBroker}, .users = static_cast<int>(blueprint_.users.size())};
+  if (!blueprint_.gateway.is_null()) targets.servers.emplace_back(kGateway);
+  for (const auto& service : blueprint_.services) targets.services.push_back(service.name);
+  for (const auto& [service, next] : blueprint_.releases) targets.released.push_back(service);
+  return targets;
+}
+
+Result<> RunningSystem::check(const Schedule& schedule) const {
+  const Targets known = targets();
+  for (const Fault& fault : schedule.faults) {
+    const auto is_in = [&](const auto& names) { return std::ranges::count(names, fault.service) > 0; };
+    bool fits = is_in(known.services) || is_in(known.servers);
+    if (fault.kind == FaultKind::kDuplicate || fault.kind == FaultKind::kLateEvent) fits |= fault.service == kUsers;
+    if (fault.kind == FaultKind::kRelease || fault.kind == FaultKind::kRollback) fits = is_in(known.released);
+    if (!fits)
+      return fail(Error::invalid_argument("this system can have no {} of {}", name_of(fault.kind), fault.service));
+  }
+  return {};
+}
+
+void RunningSystem::tick() {
+  if (faults_) faults_->tick();
+  cluster_.supervise();
+  for (const Instance& instance : cluster_.instances()) {
+    if (!faults_ && !instance.failure.empty())
+      stage_.end(kStarts, instance.node->name + " exited: " + instance.failure);
+  }
+  stage_.after(kTickInterval, [this] { tick(); });
+}
+
+void RunningSystem::boot() {
+  seed_secure_randomness(0);
+  use_simulated_sqlite_disk();
+  watch_sql(audit_, [this] { check_always(); });
+  tick();
+  settle(false);
+  stage_.run_for(kWarmUpTime);
+  settle(false);
+  for (const auto& step : blueprint_.preparations) {
+    start_step(step, "prepare");
+    await_steps("prepare", kStarts);
+    settle(false);
+  }
+  audit_.check();
+}
+
+void RunningSystem::play(const Schedule& schedule) {
+  const sim::SystemOptions& options = blueprint_.options;
+  stage_.begin(schedule.seed);
+  seed_secure_randomness(random_u64());
+  use_simulated_sqlite_disk();
+  faults_.emplace(stage_, cluster_, broker_, schedule.faults);
+  stage_.listeners().on_moment = [this](const Moment& moment) {
+    const auto user = std::ranges::find(traces_of_users_, moment.trace);
+    const bool is_known = moment.trace.valid() && user != traces_of_users_.end();
+    faults_->note(moment, is_known ? static_cast<int>(user - traces_of_users_.begin()) : -1);
+  };
+  rule_ = kUsersFinish;
+  check_always();
+  for (int user = 0; const auto& step : blueprint_.users) {
+    // Also drawn for those who stay away, so that the others keep their times.
+    const Millis delay(random_below(static_cast<std::uint64_t>(options.arrival_interval.count()) + 1));
+    if (!schedule.users || schedule.users->contains(user)) start_step(step, "user", user, delay);
+    ++user;
+  }
+  await_steps("user", kUsersFinish);
+  settle(false);
+  stage_.outcome().busy_ms = stage_.elapsed_ms();
+  stage_.listeners().on_moment = nullptr;
+  faults_->stop();
+  settle(true);
+  stop_services();
+  stage_.end();
+}
+
+void RunningSystem::start_step(const sim::SystemParts::Step& step, const char* name, int user, Millis delay) {
+  ++steps_running_;
+  go_on(users_.node->runtime->worker(0), name, &RunningSystem::run_step, this, step,
+        user < 0 ? name : fmt::format("{} {}", name, user), user, delay);
+}
+
+void RunningSystem::await_steps(const char* name, std::string_view rule) {
+  const Millis limit = blueprint_.options.arrival_interval + blueprint_.options.workload_timeout;
+  if (stage_.run_until(limit, [this] { return steps_running_ == 0; })) return;
+  stage_.end(rule, "These tasks are still at work after workload_timeout:\n" + describe_tasks(*users_.node, name));
+}
+
+Task<> RunningSystem::run_step(sim::SystemParts::Step step, std::string name, int user, Millis delay) {
+  co_await sleep(delay);
+  const telemetry::AttachTelemetry attached(world_.app().telemetry());
+  // All that one user does, retries included, is one trace.
+  const telemetry::Span span = telemetry::Span::start(name);
+  if (user >= 0) traces_of_users_[static_cast<std::size_t>(user)] = span.context().trace_id;
+  if (unmet_) stage_.leave_out_of_story(span.context().trace_id);
+  const auto ended = co_await recovered(step(world_)).result();
+  if (!ended || !*ended) note_failed_expectation((ended ? ended->error().error() : ended.error()).to_string());
+  --steps_running_;
+}
+
+void RunningSystem::note_failed_expectation(const std::string& text) {
+  const Node* node = Stage::current_node();
+  if (unmet_ && node == users_.node) {
+    if (unmet_->empty()) unmet_ = text;
+    return;
+  }
+  if (node != nullptr) stage_.tell(Weight::kFailure, node->name, "met the failure", telemetry::current_span().trace_id);
+  stage_.end(rule_, text);
+}
+
+void RunningSystem::check_always() {
+  if (!faults_) return;
+  for (const auto& [name, rule] : blueprint_.always) {
+    const std::string outer = std::exchange(rule_, name);
+    rule(world_);
+    rule_ = outer;
+  }
+}
+
+std::optional<OpenWork> RunningSystem::find_broken_rule() {
+  for (const auto& [name, rule] : blueprint_.eventually) {
+    unmet_.emplace();
+    start_step(rule, "rule");
+    await_steps("rule", name);
+    if (std::string unmet = *std::exchange(unmet_, std::nullopt); !unmet.empty())
+      return OpenWork{name, std::move(unmet)};
+  }
+  return std::nullopt;
+}
+
+void RunningSystem::settle(bool with_rules) {
+  Instant calm = steady_now();
+  for (;;) {
+    const Millis waited = std::chrono::floor<Millis>(steady_now() - calm);
+    stage_.run_for(std::clamp(waited / 4, kFirstLookDelay, kMaxLookDelay));
+    if (faults_) calm = std::max(calm, faults_->calm_at());
+    if (steady_now() < calm) continue;
+    std::optional<OpenWork> open = find_open_work(stage_, cluster_, broker_, reader_);
+    if (!open && with_rules) {
+      audit_.check();
+      open = find_broken_rule();
+    }
+    if (!open) return;
+    if (steady_now() >= calm + blueprint_.options.settle_timeout)
+      stage_.end(faults_ ? open->check : kStarts, open->details);
+  }
+}
+
+void RunningSystem::stop_services() {
+  std::vector<const Instance*> stopping;
+  for (Instance& instance : cluster_.instances()) {
+    if (instance.node->machine->name.starts_with('_')) continue;
+    instance.is_wanted = false;
+    stopping.push_back(&instance);
+  }
+  const auto have_stopped = [&] {
+    std::erase_if(stopping, [](const Instance* instance) { return !instance->launch; });
+    return stopping.empty();
+  };
+  if (stage_.run_until(blueprint_.options.settle_timeout, have_stopped)) return;
+  const Node& node = *stopping.front()->node;
+  stage_.end(kStops, fmt::format("{} still runs:\n{}", node.name, describe_tasks(node, "")));
+}
+
+std::string RunningSystem::describe_tasks(const Node& node, std::string_view name) const {
+  if (!stage_.is_telling()) return {};
+  std::vector<TaskInfo> tasks = tasks_of(node);
+  std::erase_if(tasks, [&](const TaskInfo& task) { return !task.name.starts_with(name); });
+  return tasks_text(tasks);
+}
+
+}  // namespace skerry::platform::simulator

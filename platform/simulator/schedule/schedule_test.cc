@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/schedule/schedule.h"
+
+#include <gtest/gtest.h>
+
+#include "platform/simulator/schedule/shrink.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+TEST(Schedule, has_every_allowed_fault_and_survives_its_text) {
+  const Targets targets{
+      {"a"}, {"_broker"}, {"a"}, {{"a", {{moment_name("answered", "GET /x/{id}:y,z"), 3}, {"publish/t", 2}}}}, 500};
+  std::set<FaultKind> kinds;
+  for (std::uint64_t seed = 0; seed < 300; ++seed) {
+    const Schedule schedule = random_schedule(seed, targets, {.without_faults = {FaultKind::kPause}});
+    EXPECT_EQ(parse_schedule(to_string(schedule)), schedule) << to_string(schedule);
+    for (const Fault& fault : schedule.faults) kinds.insert(fault.kind);
+  }
+  EXPECT_EQ(kinds.size(), 13U);
+  EXPECT_FALSE(kinds.contains(FaultKind::kPause));
+}
+
+TEST(Schedule, refuses_what_could_not_be_played) {
+  for (const char* text : {"", "x", "1,crash", "1,crash:a:time:1:-1", "1,duplicate:a:time:1:1", "1,users:-1",
+                           "1,crash:a:time:99999999999999:1"})
+    EXPECT_FALSE(parse_schedule(text)) << text;
+}
+
+TEST(Shrink, keeps_the_faults_that_are_needed_together_even_if_that_takes_another_seed) {
+  const Schedule all = parse_schedule("1,pause:a:time:1:1,crash:a:time:2:1,reset:a:time:3:1,crash:b:time:4:1").value();
+  const Failing smallest = shrink_faults({all}, [](const std::vector<Schedule>& candidates) -> std::optional<Failing> {
+    for (const Schedule& one : candidates) {
+      if (one.seed == 3 && std::ranges::count(one.faults, FaultKind::kCrash, &Fault::kind) == 2) return Failing{one};
+    }
+    return std::nullopt;
+  });
+  EXPECT_EQ(to_string(smallest.schedule), "3,crash:a:time:2:1,crash:b:time:4:1");
+}
+
+}  // namespace
+}  // namespace skerry::platform::simulator

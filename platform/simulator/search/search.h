@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Search plays schedules on copies of a booted system until one fails, and then shrinks and explains that one.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "platform/simulator/request.h"
+#include "platform/simulator/run/running_system.h"
+#include "platform/simulator/search/fork.h"
+#include "skerry/simulator/internal/entry.h"
+
+namespace skerry::platform::simulator {
+
+struct SearchSettings {
+  sim::SearchOptions options;
+  skerry::internal::SimulatedTest test;
+  Request request = {};
+  bool shows_progress = false;
+};
+
+class Search {
+ public:
+  Search(RunningSystem& system, SearchSettings settings) : system_(system), settings_(std::move(settings)) {}
+
+  /// Fails for invalid settings, and if the machine refuses a process.
+  Result<sim::Report> run();
+
+ private:
+  struct Played {
+    Schedule schedule;
+    Outcome outcome;
+  };
+  using Next = std::function<std::optional<Schedule>()>;
+
+  Result<std::unique_ptr<Fork>> start(const Schedule& schedule, bool with_story);
+  /// Plays the schedules, several at once, and returns the first in their order for which `is_wanted` is true.
+  std::optional<Played> find_first(const Next& next, const std::function<bool(const Outcome&)>& is_wanted);
+  /// Counts a run that has passed.
+  bool has_failed(const Outcome& outcome);
+  Result<std::optional<Played>> play_regressions();
+  std::optional<Played> play_seeds();
+  /// The function replaces `failing` with each schedule that it finds.
+  FirstFailing failing_like(Played& failing);
+  Played with_fewer_users(const Played& failing);
+  /// Plays the schedule again, for its story.
+  Result<sim::Report> explain(const Schedule& schedule, const Outcome* expected);
+  std::string keep(const Schedule& schedule) const;
+
+  RunningSystem& system_;
+  const SearchSettings settings_;
+  sim::Report report_;
+  std::uint64_t hash_of_all_ = 0;
+  std::optional<Error> trouble_;
+  Instant started_ = real_now();
+  Instant shown_ = started_;
+
+  static Instant real_now();
+};
+
+}  // namespace skerry::platform::simulator

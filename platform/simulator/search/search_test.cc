@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <fstream>
+
+#include "platform/simulator/search/regressions.h"
+#include "platform/simulator/testing/small_system.h"
+#include "skerry/disk/temporary_directory.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+// It fails if the service dies between its two writes.
+sim::System system_with_two_writes() {
+  sim::System system = system_that([](Service& app) -> Task<> {
+    co_await add_mark(app);
+    co_await add_mark(app);
+  });
+  system.users(5, [](World& world, int user) -> Task<> {
+    co_await sleep(100ms * (user + 1));
+    co_await world.post("http://app/act");
+  });
+  return system;
+}
+
+TEST(Search, shrinks_a_failure_to_one_fault_and_one_user_and_repeats_it) {
+  sim::System system = system_with_two_writes();
+  system.eventually("pairs", [](World& world) { EXPECT_EQ(world.number("app", "select count(*) % 2 from marks"), 0); });
+  const sim::Report found = sim::search(system);
+  ASSERT_TRUE(breaks(found, "pairs", "with 1 fault"));
+  EXPECT_EQ(parse_schedule(found.schedule)->users.value().size(), 1U) << found.text;
+  EXPECT_EQ(replay(system, found.schedule).text, found.text);
+  EXPECT_EQ(sim::search(system, {.jobs = 3}).text, found.text);
+}
+
+TEST(Search, keeps_all_users_if_a_rule_counts_on_them) {
+  sim::System system = system_with_two_writes();
+  system.eventually("all", [](World& world) { EXPECT_EQ(world.number("app", "select count(*) from marks"), 12); });
+  const sim::Report found = sim::search(system);
+  ASSERT_TRUE(breaks(found, "all", "with 1 fault"));
+  EXPECT_EQ(parse_schedule(found.schedule)->users, std::nullopt);
+}
+
+TEST(Search, checks_a_rule_of_always_between_two_commits) {
+  sim::System system = system_with_two_writes();
+  system.always("pairs", [](World& world) { ASSERT_EQ(world.number("app", "select count(*) % 2 from marks"), 0); });
+  EXPECT_TRUE(breaks(sim::search(system), "pairs", "without any fault"));
+}
+
+TEST(Search, gives_the_same_hash_wherever_the_memory_lies) {
+  const sim::Report first = sim::search(system_with_two_writes(), {.seeds = 20});
+  ASSERT_TRUE(passes(first));
+  EXPECT_EQ(first.runs, 21);
+  std::vector<std::string> holes;
+  for (std::size_t i = 0; i < 4'000; ++i) holes.emplace_back(20 + i * 37 % 3'000, 'x');
+  for (std::size_t i = 0; i < holes.size(); i += 2) std::string().swap(holes[i]);
+  EXPECT_EQ(sim::search(system_with_two_writes(), {.seeds = 20, .jobs = 2}).trace_hash, first.trace_hash);
+  EXPECT_NE(sim::search(system_with_two_writes(), {.seeds = 20, .first_seed = 2}).trace_hash, first.trace_hash);
+}
+
+TEST(Search, says_what_is_wrong_with_a_test) {
+  const auto refuses = [](const std::function<void(sim::System&)>& change, std::string_view text) {
+    sim::System system = system_that(add_mark);
+    change(system);
+    return breaks(replay(system), "the test is valid", text);
+  };
+  const sim::SetUp nothing = [](Service&) {};
+  EXPECT_TRUE(refuses([&](auto& system) { system.service("app", nothing); }, "the name app is taken"));
+  EXPECT_TRUE(
+      refuses([&](auto& system) { system.service("many", nothing, {.instances = 300}); }, "1 to 240 instances"));
+  EXPECT_TRUE(refuses([&](auto& system) { system.release("other", nothing); }, "needs a service()"));
+  for (const auto& [query, text] :
+       {std::pair("select * from lost", "no such table"), std::pair("delete from marks", "expected a query"),
+        std::pair("select ?", "expected 1 arguments")})
+    EXPECT_TRUE(
+        refuses([&](auto& system) { system.always("x", [&](World& world) { world.number("app", query); }); }, text));
+  for (const auto& [url, text] :
+       {std::pair("/act", "needs a gateway"), std::pair("http://ap/act", "no service 'ap'")}) {
+    const auto call = [&](sim::System& system) {
+      system.prepare([&](World& world) -> Task<> { co_await world.get(url); });
+    };
+    EXPECT_TRUE(refuses(call, text));
+  }
+  EXPECT_TRUE(
+      breaks(replay(system_that(add_mark), "1,crash:other:time:1:1"), "the test is valid", "no crash of other"));
+  const sim::SetUp broken = [](Service& app) {
+    app.on_start([]() -> Task<> { co_await Error::internal("no licence"); });
+  };
+  EXPECT_TRUE(breaks(replay(system_that(add_mark, broken)), "the system starts", "no licence"));
+}
+
+TEST(Regressions, are_kept_once_and_read_as_editors_save_them) {
+  const disk::TemporaryDirectory folder;
+  const std::string file = folder.path() / "simulation.seeds";
+  const Schedule crash = parse_schedule("7,crash:app:time:5:10").value();
+  EXPECT_EQ(read_regressions(file, "A.b"), std::vector<Schedule>());
+  std::ofstream(file) << "\xEF\xBB\xBF" << "A.b = 3 # old\r\n\r\nA.c=4";
+  for (int i = 0; i < 2; ++i) ASSERT_TRUE(keep_regression(file, "A.b", crash, "a rule\nof two lines"));
+  EXPECT_EQ(read_regressions(file, "A.b"), (std::vector{Schedule{3}, crash}));
+  std::ofstream(file, std::ios::app) << "A.b=5,flood:app:time:1:1\n";
+  EXPECT_TRUE(read_regressions(file, "A.b").error().message().contains("simulation.seeds:5"));
+}
+
+}  // namespace
+}  // namespace skerry::platform::simulator

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Stage is the ground of a simulated system: its machines and their processes, the clock, and the record of what
+// happens. A process of the operating system has at most one, never destroys it, and exits in end().
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/simulator/stage/outcome.h"
+#include "skerry/sim/simulation.h"
+
+namespace skerry::platform::simulator {
+
+using Millis = std::chrono::milliseconds;
+using Instant = std::chrono::steady_clock::time_point;
+using sim::Check;
+
+std::string_view name_of(Check check);
+
+/// The data directory on every machine.
+inline constexpr std::string_view kDataDirectory = "/simulated/data";
+
+struct Node;
+struct SqliteFile;
+
+/// The disk of one service, and the instances that share it.
+struct Machine {
+  std::string name;
+  std::vector<Node*> nodes = {};
+  disk::MemoryDisk disk = {};
+  std::map<std::string, std::shared_ptr<SqliteFile>> sqlite_files = {};
+  /// The file of Service::database().
+  std::string database = {};
+};
+
+/// The place of one instance, with its address.
+struct Node {
+  std::string name;
+  Machine* machine = nullptr;
+  sim::Host* host = nullptr;
+  /// Null while it is down.
+  Runtime* runtime = nullptr;
+  /// Counts the ends of its processes.
+  int life = 0;
+  /// It dies after the current step, and syncs nothing more.
+  bool is_doomed = false;
+};
+
+/// A point in the work of a node at which a fault can strike.
+struct Moment {
+  Node* node;
+  std::string_view verb;
+  std::string_view object;
+  /// For the story: "after its commit to".
+  std::string_view phrase;
+  telemetry::TraceId trace;
+};
+
+class Stage {
+ public:
+  struct Listeners {
+    std::function<void(const Moment&)> on_moment;
+    /// Null unless the story is wanted.
+    std::function<void(const StoryLine&)> on_line;
+    std::function<void(const Outcome&)> on_end;
+  };
+
+  /// Attributes the code in its scope to a node, or with null to the simulator itself.
+  class Acting {
+   public:
+    explicit Acting(Node* node);
+    ~Acting();
+    Acting(const Acting&) = delete;
+    Acting& operator=(const Acting&) = delete;
+
+   private:
+    std::optional<Node*> outer_;
+  };
+
+  explicit Stage(const sim::SystemOptions& options);
+  /// Null in any other process or thread.
+  static Stage* current();
+  /// The node whose code is running, or null.
+  static Node* current_node();
+
+  const sim::SystemOptions& options() const { return options_; }
+  Listeners& listeners() { return listeners_; }
+  Outcome& outcome() { return outcome_; }
+  sim::Network& network() { return simulation_.network(); }
+  std::deque<Node>& nodes() { return nodes_; }
+  /// Null if there is none.
+  Machine* machine(const std::string& name);
+
+  /// The node is down at first.
+  Node& add_node(const std::string& machine, const std::string& name, unsigned workers = 1);
+  void start(Node& node);
+  /// Ends its process at once. Its peers notice only if they are `told`.
+  void abandon(Node& node, bool told);
+  /// Keeps what an abandoned process may still refer to.
+  void keep(std::shared_ptr<void> remains) { remains_.push_back(std::move(remains)); }
+
+  /// Starts the run's time, randomness and record afresh.
+  void begin(std::uint64_t seed);
+  std::int64_t elapsed_ms() const;
+  /// Calls `what` outside of all tasks: before the next step, or after a delay.
+  void soon(std::function<void()> what) { pending_.push_back(std::move(what)); }
+  void after(Millis delay, std::function<void()> what);
+  /// Returns false if `is_done`, which is asked before each step, is still false after `limit`.
+  bool run_until(Millis limit, const std::function<bool()>& is_done);
+  void run_for(Millis time);
+
+  bool is_telling() const { return listeners_.on_line != nullptr; }
+  void tell(Weight weight, const std::string& node, std::string_view text, const telemetry::TraceId& trace = {});
+  /// Makes the lines of this trace details, until the next call.
+  void leave_out_of_story(const telemetry::TraceId& trace) { quiet_trace_ = trace; }
+  void pass(const Moment& moment);
+  void reach(std::string state);
+
+  bool checks(Check check) const { return !options_.without_checks.contains(check); }
+  /// Ends the run, unless the check is turned off.
+  void violate(Check check, std::string_view details);
+  [[noreturn]] void end(std::string_view broken = {}, std::string_view details = {});
+
+ private:
+  const sim::SystemOptions options_;
+  sim::Simulation simulation_;
+  std::map<std::string, Machine> machines_;
+  std::deque<Node> nodes_;
+  std::optional<Node*> acting_;
+  std::vector<std::shared_ptr<void>> remains_;
+  std::deque<std::function<void()>> pending_;
+  Instant begun_;
+  telemetry::TraceId quiet_trace_;
+  Listeners listeners_;
+  Outcome outcome_;
+};
+
+}  // namespace skerry::platform::simulator

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/watch/event_audit.h"
+
+#include <algorithm>
+
+#include "skerry/async/internal/running_task.h"
+#include "skerry/events/stored_record.pb.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+constexpr std::string_view kIdHeader = "ce_id";
+
+// Only the groups of an event bus report their handling, in spans.
+bool is_subscriber(const Member& member, const std::string& topic) {
+  return !member.options.optional_topics.empty() && std::ranges::count(member.options.topics, topic) > 0;
+}
+
+}  // namespace
+
+EventAudit::EventAudit(Stage& stage, Broker& broker) : stage_(stage), broker_(broker) {
+  broker.on_record([this](const kafka::Record& record) { note_stored(record); });
+}
+
+void EventAudit::note_published(const Node& node, const std::string& stored) {
+  events::storage::StoredRecord record;
+  if (!record.ParseFromString(stored)) return;
+  for (const auto& header : record.headers()) {
+    if (header.name() == kIdHeader) unsent_[header.value()] = fmt::format("{} to {}", node.name, record.topic());
+  }
+}
+
+void EventAudit::note_stored(const kafka::Record& record) {
+  const std::string* error = record.header(record.topic.ends_with(".dead") ? "skerry-error" : "dlq_error");
+  if (error != nullptr) stage_.violate(Check::kNoDeadLetters, fmt::format("{} got a letter: {}", record.topic, *error));
+  const std::string* id = record.header(kIdHeader);
+  if (id == nullptr) return;
+  if (const std::string* group = record.header("dlq_group")) handled_.emplace(*group, *id);
+  unsent_.erase(*id);
+  stored_.push_back(&record);
+}
+
+void EventAudit::note_attempt(const Node& node, const std::string& group, const std::string& event, bool is_final) {
+  Handling& handling = handlings_[{node.machine->name, event}];
+  ++handling.attempts;
+  handling.groups.insert(group);
+  if (is_final) handled_.emplace(group, event);
+}
+
+std::string EventAudit::current_event() {
+  // The baggage also travels with the handler's calls and sagas.
+  if (skerry::internal::running_request_method() != "event") return {};
+  return std::string(telemetry::current_baggage().find("causationid").value_or(""));
+}
+
+Effect EventAudit::effect_of(const Node& node, std::string event, std::string statement) {
+  const int attempts = handlings_[{node.machine->name, event}].attempts;
+  return {std::move(event), std::move(statement), fmt::format("{} {} {}", node.name, node.life, attempts)};
+}
+
+bool EventAudit::is_repeat(const Node& node, const Effect& effect) const {
+  return handlings_.at({node.machine->name, effect.event}).effects.contains(effect.statement);
+}
+
+void EventAudit::note_committed(const Node& node, const Effect& effect) {
+  handlings_[{node.machine->name, effect.event}].effects[effect.statement].insert(effect.delivery);
+}
+
+void EventAudit::check_arrival(const kafka::Record& record) const {
+  const std::string& id = *record.header(kIdHeader);
+  for (const auto& [name, group] : broker_.groups()) {
+    if (group.members.empty() || !is_subscriber(*group.members.front(), record.topic)) continue;
+    if (handled_.contains({name, id})) continue;
+    stage_.violate(Check::kEventsArrive,
+                   fmt::format("the group {} has passed the event {} at offset {} of {} without handling it", name, id,
+                               record.offset, kafka::to_string(record.where())));
+  }
+}
+
+void EventAudit::check() {
+  for (const auto& [id, what] : std::exchange(unsent_, {}))
+    stage_.violate(Check::kEventsArrive,
+                   fmt::format("the event {} from {} left the outbox, but the broker never got it", id, what));
+  for (const kafka::Record* record : std::exchange(stored_, {})) check_arrival(*record);
+  for (const auto& [key, handling] : std::exchange(handlings_, {})) {
+    for (const auto& [statement, deliveries] : handling.effects) {
+      if (deliveries.size() <= std::max<std::size_t>(handling.groups.size(), 1)) continue;
+      stage_.violate(Check::kEventsActOnce,
+                     fmt::format("{} made this change {} times for the event {}:\n  {}\nLet the handler take a "
+                                 "sql::Transaction&, and make the change in it.",
+                                 key.first, deliveries.size(), key.second, statement));
+    }
+  }
+}
+
+}  // namespace skerry::platform::simulator

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/watch/telemetry_watch.h"
+
+#include <algorithm>
+#include <array>
+
+#include "skerry/base/internal/text.h"
+#include "skerry/disk/internal/replace_file.h"
+#include "skerry/otlp/convert.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+using telemetry::SpanKind;
+
+// What SQLite says of a statement that was written for another schema.
+constexpr std::array<std::string_view, 5> kSchemaErrors{"no such table", "no such column", "has no column named",
+                                                        "values were supplied", "NOT NULL constraint failed"};
+constexpr std::size_t kItemsPerRequest = 512;
+
+class SilentSink final : public telemetry::LogSink {
+  void write(std::string_view) override {}
+};
+
+std::string text_of(const telemetry::Attribute& attribute) {
+  return std::visit([](const auto& value) { return fmt::to_string(value); }, attribute.value);
+}
+
+std::string attribute_of(const telemetry::SpanData& span, std::string_view key) {
+  const auto found = std::ranges::find(span.attributes, key, &telemetry::Attribute::key);
+  return found != span.attributes.end() ? text_of(*found) : "";
+}
+
+bool is_http_call(const telemetry::SpanData& span) {
+  return span.kind == SpanKind::kClient && span.name == upper_case(span.name);
+}
+
+std::string result_of(const telemetry::SpanData& span) {
+  for (const char* key : {"http.response.status_code", "skerry.event.outcome", "error.type"}) {
+    if (std::string result = attribute_of(span, key); !result.empty()) return result;
+  }
+  // These get their result as an attribute.
+  const bool is_event = span.kind == SpanKind::kConsumer && attribute_of(span, "messaging.system").empty();
+  if (is_event || is_http_call(span)) return "cancelled";
+  return span.status.code == telemetry::SpanStatusCode::kError ? "failed" : "ok";
+}
+
+std::string subject_of(const telemetry::SpanData& span) {
+  if (std::string type = attribute_of(span, "cloudevents.event_type"); !type.empty()) return type;
+  return is_http_call(span) ? std::string(trim(span.name + " " + attribute_of(span, "server.address"))) : span.name;
+}
+
+template <class T>
+std::vector<T> take_batch(std::vector<T>& items) {
+  const auto end = items.begin() + static_cast<std::ptrdiff_t>(std::min(items.size(), kItemsPerRequest));
+  std::vector<T> batch(std::make_move_iterator(items.begin()), std::make_move_iterator(end));
+  items.erase(items.begin(), end);
+  return batch;
+}
+
+}  // namespace
+
+std::unique_ptr<telemetry::LogSink> make_silent_sink() { return std::make_unique<SilentSink>(); }
+
+void TelemetryWatch::watch(Node& node, telemetry::Telemetry& telemetry) {
+  telemetry.spans().open();
+  telemetry.log_records().open();
+  drain(sources_.emplace_back(&node, &telemetry));
+}
+
+void TelemetryWatch::drain(Source& source) {
+  telemetry::LogQueue& logs = source.telemetry->log_records();
+  telemetry::SpanQueue& spans = source.telemetry->spans();
+  // Each is kept first, because noting it may end the run.
+  for (auto& record : logs.drain(logs.pending())) note_log(*source.node, *source.logs.emplace_back(std::move(record)));
+  for (auto& span : spans.drain(spans.pending())) note_span(*source.node, *source.spans.emplace_back(std::move(span)));
+  if (!is_keeping_) {
+    source.logs.clear();
+    source.spans.clear();
+  }
+  const auto wake = [this, &source] { stage_.soon([this, &source] { drain(source); }); };
+  logs.wake_at(1, wake);
+  spans.wake_at(1, wake);
+}
+
+void TelemetryWatch::note_span(Node& node, const telemetry::SpanData& span) {
+  const bool has_failed = span.status.code == telemetry::SpanStatusCode::kError;
+  const bool is_exchange = span.kind != SpanKind::kInternal && span.kind != SpanKind::kProducer;
+  if ((!is_exchange && !has_failed) || span.name.starts_with("etcdserverpb.") || span.name == "GET /health") return;
+  std::string_view verb = "ran";
+  if (span.kind == SpanKind::kServer) verb = "answered";
+  if (span.kind == SpanKind::kClient) verb = "called";
+  if (span.kind == SpanKind::kConsumer) verb = "received";
+  const std::string subject = subject_of(span);
+  const std::string text = fmt::format("{} {}: {}", verb, subject, result_of(span));
+  if (stage_.is_telling()) {
+    const Weight usual = span.kind == SpanKind::kClient ? Weight::kDetail : Weight::kStep;
+    std::string why = span.status.message;
+    const std::string code = result_of(span);
+    why = why.starts_with(code) ? why.substr(code.size()) : std::string(why.empty() ? "" : " ") + why;
+    stage_.tell(has_failed ? Weight::kTrouble : usual, node.name, text + why, span.context.trace_id);
+  }
+  stage_.reach(node.machine->name + ": " + text);
+  check_error(node, span.status.message);
+  if (span.kind == SpanKind::kConsumer) {
+    audit_.note_attempt(node, attribute_of(span, "messaging.consumer.group.name"),
+                        attribute_of(span, "cloudevents.event_id"),
+                        !attribute_of(span, "skerry.event.outcome").empty());
+  }
+  if (is_exchange) stage_.pass({&node, verb, subject, fmt::format("as it {}", verb), span.context.trace_id});
+}
+
+void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& record) {
+  const bool is_trouble = record.level >= telemetry::LogLevel::kWarning;
+  std::string text = record.message;
+  for (const auto& attribute : record.attributes) text += fmt::format(" {}={}", attribute.key, text_of(attribute));
+  // A simulated disk has no such race.
+  if (record.message.starts_with("several processes write to one SQLite file")) return;
+  stage_.tell(is_trouble ? Weight::kTrouble : Weight::kDetail, node.name, "logged: " + text, record.trace_id);
+  if (is_trouble) stage_.reach(fmt::format("{}: logged \"{}\"", node.machine->name, record.message));
+  check_error(node, text);
+  if (record.message == "panic") stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
+}
+
+void TelemetryWatch::check_error(const Node& node, std::string_view text) {
+  if (text.contains("panic: ")) stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
+  if (std::ranges::any_of(kSchemaErrors, [&](std::string_view error) { return text.contains(error); }))
+    stage_.violate(Check::kValidSql, fmt::format("{}: {}", node.name, text));
+}
+
+void TelemetryWatch::keep_fault(const StoryLine& line) {
+  if (!is_keeping_ || line.weight != Weight::kFault) return;
+  sources_.front().logs.push_back(std::make_unique<telemetry::LogRecord>(
+      telemetry::LogRecord{.time = system_now(),
+                           .level = telemetry::LogLevel::kWarning,
+                           .message = fmt::format("fault: {} {}", line.node, line.text),
+                           .trace_id = telemetry::TraceId::from_hex(line.trace).value_or(telemetry::TraceId())}));
+}
+
+Result<> TelemetryWatch::save(const std::filesystem::path& folder) {
+  const auto shift = std::chrono::system_clock::now() - system_now();  // tidy: allow(clock) for a real dashboard
+  int files = 0;
+  Result<> written;
+  const auto write = [&](std::string_view signal, const google::protobuf::Message& request) {
+    written = disk::internal::replace_file(folder / fmt::format("{}.{}", ++files, signal), request.SerializeAsString());
+  };
+  for (Source& source : sources_) {
+    for (const auto& record : source.logs) record->time += shift;
+    for (const auto& span : source.spans) {
+      span->start += shift;
+      span->end += shift;
+      for (telemetry::SpanEvent& event : span->events) event.time += shift;
+    }
+    const telemetry::Resource& resource = source.telemetry->resource();
+    while (written && !source.spans.empty()) write("traces", otlp::trace_request(resource, take_batch(source.spans)));
+    while (written && !source.logs.empty()) write("logs", otlp::logs_request(resource, take_batch(source.logs)));
+  }
+  return written;
+}
+
+}  // namespace skerry::platform::simulator

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// System describes your services, what their users do, and the rules that must hold. explore() (explore.h) then runs it
+// on many bad days, with crashes, partitions and duplicate events. Link skerry::simulator; the guide is
+// docs/build/simulation.md.
+//
+// Each run is a process of its own. The functions below may capture the test's variables by reference: every run starts
+// with the values that prepare() left, and the test itself never sees a change.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "skerry/simulator/world.h"
+
+namespace skerry::sim {
+
+enum class FaultKind : std::uint8_t {
+  kCrash,      ///< An instance is killed, and starts again later.
+  kPowerCut,   ///< All instances of a service stop, and their disk may lose what was not synced.
+  kPause,      ///< An instance freezes.
+  kPartition,  ///< An instance reaches nobody, and nobody reaches it.
+  kDelay,      ///< An instance's calls and answers arrive late; its events do not.
+  kReset,      ///< An instance's connections break.
+  kSlowDisk,   ///< Each disk access of an instance takes up to half a second.
+  kClockSkew,  ///< The wall clock of a service jumps forwards or backwards.
+  kRestart,    ///< An instance stops gracefully, and starts again later.
+  kRebalance,  ///< The consumer groups of a service reassign their partitions.
+  kDuplicate,  ///< The broker gets an event or a task a second time.
+  kLateEvent,  ///< One partition delivers late, so that others overtake it.
+  kRelease,    ///< A service is replaced by the version of System::release, one instance at a time.
+  kRollback,   ///< That release is taken back.
+};
+
+/// The checks that need no code.
+enum class Check : std::uint8_t {
+  kEventsArrive,   ///< Each event that an outbox or the broker accepted reaches all of its subscribers.
+  kEventsActOnce,  ///< No handler makes the same change twice for one event.
+  kNoDeadLetters,  ///< No event or task uses up its attempts.
+  kSagasEnd,       ///< No saga stays open or gets stuck.
+  kNoTaskLeft,     ///< Each task that was started with go() after startup ends.
+  kNoPanic,        ///< No handler throws.
+  kValidSql,       ///< No statement fails because it does not fit the schema.
+  kNoEscape,       ///< No code uses a thread, a system clock or a socket, or writes a real file.
+};
+
+struct SystemOptions {
+  /// A skerry.yaml, for its `gateway` section and for the `instances`, `env` and `config` of the simulated services.
+  std::string project_file = {};
+  /// The gateway's settings as YAML, in place of those of the project file: "routes: [{path_prefix: /, service: a}]".
+  std::string gateway = {};
+  /// The users of a run start at random moments within this time.
+  std::chrono::milliseconds arrival_interval{2'000};
+  int max_faults = 6;
+  /// How long a fault lasts at most, and how far a clock jumps.
+  std::chrono::milliseconds max_fault_time{20'000};
+  std::set<FaultKind> without_faults = {};
+  std::set<Check> without_checks = {};
+  /// Simulated times: for each call of World, for all users to finish, and for the system to come to rest afterwards.
+  std::chrono::milliseconds call_timeout{30'000};
+  std::chrono::milliseconds workload_timeout{600'000};
+  std::chrono::milliseconds settle_timeout{120'000};
+  /// The real time after which a run counts as hanging.
+  std::chrono::seconds run_timeout{300};
+};
+
+struct SimulatedServiceOptions {
+  /// They share one database. The default is that of the project file, or 1.
+  std::optional<int> instances = {};
+  std::vector<std::string> arguments = {};
+  /// The variables that options and flags see. The addresses of servers and databases are the simulation's.
+  std::map<std::string, std::string> environment = {};
+  /// The service's configuration as JSON, in place of the `config` of the project file.
+  std::string config = {};
+  unsigned workers = 1;
+};
+
+/// Does what main() does between creating the Service and run(). It is called at each start of an instance.
+using SetUp = std::function<void(Service&)>;
+
+/// What a System has been told.
+struct SystemParts {
+  struct Program {
+    std::string name;
+    SetUp set_up;
+    SimulatedServiceOptions options;
+  };
+  using Step = std::function<Task<>(World&)>;
+
+  SystemOptions options;
+  std::vector<Program> services = {};
+  std::map<std::string, SetUp> releases = {};
+  std::vector<Step> preparations = {};
+  std::vector<Step> users = {};
+  std::vector<std::pair<std::string, std::function<void(World&)>>> always = {};
+  std::vector<std::pair<std::string, Step>> eventually = {};
+};
+
+/// Only a description: nothing runs, and no mistake is reported, before explore().
+class System {
+ public:
+  explicit System(SystemOptions options = {}) : parts_{std::move(options)} {}
+
+  void service(std::string name, SetUp set_up, SimulatedServiceOptions options = {}) {
+    parts_.services.push_back({std::move(name), std::move(set_up), std::move(options)});
+  }
+  /// Rehearses a release: in each run, `next` replaces the service while users are at work, with both versions side by
+  /// side on one database. Half of the runs roll it back at some step.
+  void release(std::string service, SetUp next) { parts_.releases[std::move(service)] = std::move(next); }
+
+  /// Runs once, without faults, when all services are ready. Use it to create data.
+  void prepare(std::function<Task<>(World&)> step) { parts_.preparations.push_back(std::move(step)); }
+  /// Adds users, numbered from 0, who run concurrently and meet the faults. An error of theirs fails the run.
+  void users(int count, const std::function<Task<>(World&, int)>& act) {
+    for (int user = 0; user < count; ++user)
+      parts_.users.emplace_back([act, user](World& world) { return act(world, user); });
+  }
+
+  /// Adds a rule that must hold after every commit. `rule` takes a World&, and uses EXPECT_EQ and the like.
+  template <class F>
+  void always(std::string name, F rule) {
+    static_assert(std::is_void_v<std::invoke_result_t<F&, World&>>, "this rule returns nothing; use EXPECT_TRUE in it");
+    parts_.always.emplace_back(std::move(name), std::move(rule));
+  }
+  /// Adds a rule that must hold once the users and the faults have ended and the system is at rest. It is tried again
+  /// until `settle_timeout`. It may also return a Task<>, whose error breaks it.
+  template <class F>
+  void eventually(std::string name, F rule) {
+    using R = std::invoke_result_t<F&, World&>;
+    static_assert(std::is_void_v<R> || std::is_same_v<R, Task<>>, "a rule returns nothing or Task<>; use EXPECT_TRUE");
+    if constexpr (std::is_void_v<R>) {
+      parts_.eventually.emplace_back(std::move(name), [rule](World& world) -> Task<> { co_return rule(world); });
+    } else {
+      parts_.eventually.emplace_back(std::move(name), std::move(rule));
+    }
+  }
+
+  const SystemParts& parts() const { return parts_; }
+
+ private:
+  SystemParts parts_;
+};
+
+}  // namespace skerry::sim
