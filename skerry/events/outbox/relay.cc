@@ -234,7 +234,7 @@ Task<> OutboxRelay::settle() {
   // Where every read starts from the beginning, the acknowledged rows must leave it room for others.
   const bool must_delete =
       !acknowledged_.empty() && (now >= delete_at_ || 2 * acknowledged_.size() >= options_.max_batch);
-  if (!must_delete && lease_end_ - now >= options_.lease / 2) co_return;
+  if (!must_delete && lease_end_ - now > options_.lease / 2) co_return;
   const OutboxLease lease = co_await store_.finish(shard_, acknowledged_, owner_, options_.lease);
   forget_deleted();
   leased_ = lease != OutboxLease::kLost;
