@@ -43,7 +43,7 @@ Task<> buy(World& world, int buyer, Books* books) {
   const int user = buyer == 0 ? 551 : buyer == 1 ? 576 : buyer;
   const std::string order = fmt::format(R"({{"user_id":"u{}","items":[{{"sku":"SKU-000{}","quantity":{}}}]}})", user,
                                         1 + buyer % 3, buyer == 2 ? 99 : 2);
-  const auto key = skerry::testing::TestHeaders().with("idempotency-key", fmt::format("buyer-{}", buyer));
+  const auto key = skerry::sim::Headers().with("idempotency-key", fmt::format("buyer-{}", buyer));
   skerry::http::Response response = co_await world.post("/api/orders", order, key);
   for (int retry = 1; retry <= 3 && response.status >= 500; ++retry) {
     co_await sleep(retry * 1s);

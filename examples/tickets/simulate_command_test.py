@@ -75,7 +75,8 @@ class SimulateCommand(unittest.TestCase):
 
     def test_nothing_to_run_is_no_success(self):
         for arguments, text in ((["--test", "Typo.*"], "no test that matches"), (["--time", "soon"], "--time"),
-                                (["--replay", "17"], "TEST=SCHEDULE"), (["--gdb"], "--replay")):
+                                (["--replay", "17"], "TEST=SCHEDULE"), (["--gdb"], "--replay"),
+                                (["--replay", f"{TEST}=1,flood"], "expected a fault")):
             code, output = simulate(*arguments)
             self.assertEqual(code, 2, output)
             self.assertIn(text, output)

@@ -36,9 +36,9 @@ sim::System whole_sale() {
   system.release("order", set_up_next_order);
 
   system.users(6, [](sim::World& world, int user) -> Task<> {
-    co_await world.get("http://board/price");
     co_await world.put("http://stock/price", to_json(Price{2100 + user}));
   });
+  system.users(6, [](sim::World& world, int) -> Task<> { co_await world.get("http://board/price"); });
   system.eventually("the board shows the price", [](sim::World& world) -> Task<> {
     const http::Response shown = co_await world.get("http://board/price");
     EXPECT_EQ(shown.body.bytes(), to_json(world.query<Price>("stock", "select cents from hall").at(0)));

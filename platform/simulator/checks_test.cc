@@ -12,6 +12,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/go.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/queue/queue.h"
 #include "skerry/saga/runner.h"
 
 namespace skerry::platform::simulator {
@@ -66,11 +67,65 @@ TEST(Checks, only_a_repeat_that_changes_the_data_takes_effect_twice) {
   const auto twice = [](const char* statement) {
     return replay(system_that(publish_ping, handle_pings_with(statement)), "1,crash:app:commit/marks:1:100");
   };
-  EXPECT_TRUE(breaks(twice("update marks set mark = mark + 1"), "no event takes effect twice", "mark + 1"));
+  EXPECT_TRUE(breaks(twice("update main.marks set mark = mark + 1"), "no event takes effect twice", "mark + 1"));
   EXPECT_TRUE(breaks(twice("INSERT OR IGNORE INTO \"marks\" VALUES (2)"), "no event takes effect twice", "2 times"));
   EXPECT_TRUE(passes(twice("update marks set mark = 7"), "fault: crash"));
   const sim::System system = system_that(publish_ping, handle_pings_with("update marks set mark = mark + 1"));
   EXPECT_TRUE(passes(replay(system, "1,duplicate:app:publish/pings:1:100"), "app: received Ping: duplicate"));
+}
+
+TEST(Checks, repeats_that_cancel_out_take_effect_once) {
+  const sim::System system = system_that(publish_ping, [](Service& app) {
+    app.subscribe<Ping>("pings", [&app](Ping) -> Task<> {
+      co_await app.database().execute("delete from marks");
+      co_await add_mark(app);
+    });
+  });
+  EXPECT_TRUE(passes(replay(system, "1,crash:app:commit/marks:1:100"), "fault: crash"));
+}
+
+TEST(Checks, a_task_takes_effect_twice_but_two_equal_tasks_do_not) {
+  std::optional<queue::Queue<Ping>> tasks;
+  const sim::System system = system_that(
+      [&](Service&) -> Task<> {
+        co_await tasks->push(Ping());
+        co_await sleep(1s);
+        co_await tasks->push(Ping());
+      },
+      [&](Service& app) { app.work(tasks.emplace(app.queue<Ping>("tasks")), [&app](Ping) { return add_mark(app); }); });
+  EXPECT_TRUE(passes(replay(system), "note: 2 marks"));
+  EXPECT_TRUE(breaks(replay(system, "1,duplicate:app:publish/tasks:1:500"), "no event takes effect twice",
+                     "3 times for a task"));
+}
+
+TEST(Checks, invalid_sql_and_an_exit_fail_although_no_rule_looks) {
+  const auto invalid = [](Service& app) -> Task<> { co_await app.database().execute("select now()"); };
+  EXPECT_TRUE(breaks(replay(system_that(invalid)), "every statement fits the schema", "no such function"));
+  const auto exits = [](Service& app) -> Task<> {
+    co_return app.background("poll", []() -> Task<> { co_await Error::unavailable("no answer"); });
+  };
+  EXPECT_TRUE(breaks(replay(system_that(exits)), "no service exits by itself", "no answer"));
+}
+
+TEST(Checks, a_steady_stream_is_at_rest_only_with_a_lag) {
+  const sim::SetUp stream = [](Service& app) {
+    app.subscribe<Ping>("pings", [&app](Ping) -> Task<> {
+      co_await sleep(500ms);
+      co_await publish_ping(app);
+    });
+  };
+  EXPECT_TRUE(breaks(replay(system_that(publish_ping, stream)), "the system settles", "max_lag"));
+  EXPECT_TRUE(passes(replay(system_that(publish_ping, stream, {.max_lag = 2s}))));
+}
+
+TEST(Checks, a_loop_may_wait_for_the_clock_but_not_for_ever) {
+  const auto spin_for = [](std::chrono::milliseconds time) {
+    return system_that([time](Service&) -> Task<> {
+      for (const auto end = steady_now() + time; steady_now() < end;) co_await yield();
+    });
+  };
+  EXPECT_TRUE(passes(replay(spin_for(2ms)), "note: status 204"));
+  EXPECT_TRUE(breaks(replay(spin_for(1h)), "no program crashes or hangs", "in app: "));
 }
 
 TEST(Checks, a_dead_letter_fails_unless_it_is_allowed) {
@@ -113,10 +168,12 @@ TEST(Checks, a_detached_task_must_end) {
 
 TEST(Checks, a_service_must_start_again_and_stop) {
   const sim::SetUp once = [](Service& app) {
-    app.on_start([&app]() -> Task<> { co_await app.database().execute("create table again (a)"); });
+    app.on_start([&app]() -> Task<> {
+      if (co_await app.database().one<int>("select mark from marks")) co_await Error::internal("cannot read marks");
+    });
   };
-  EXPECT_TRUE(
-      breaks(replay(system_that(add_mark, once), "1,crash:app:time:100:10"), "the system settles", "already exists"));
+  EXPECT_TRUE(breaks(replay(system_that(add_mark, once), "1,crash:app:time:100:10"), "the system settles",
+                     "cannot read marks"));
   const sim::SetUp stubborn = [](Service& app) { app.on_stop(wait_for_ever); };
   EXPECT_TRUE(breaks(replay(system_that(add_mark, stubborn)), "the services stop when asked", "app still runs"));
 }
@@ -145,8 +202,10 @@ TEST(Checks, code_that_escapes_is_named) {
       {"started a thread", [] { std::thread([] {}).join(); }},
       {"read a system clock", [] { (void)std::chrono::system_clock::now(); }},
       {"used the real network", [] { (void)::socket(AF_INET, SOCK_STREAM, 0); }},
-      {"used std::random_device", [] { (void)std::random_device()(); }},
-      {"wrote the real file", [&] { std::ofstream(folder.path() / "out") << "x"; }}};
+      {"used the system's randomness", [] { (void)std::random_device()(); }},
+      {"used the system's randomness", [] { (void)std::ifstream("/dev/urandom").get(); }},
+      {"changed the real file", [&] { std::filesystem::remove(folder.path() / "out"); }},
+      {"changed the real file", [&] { std::ofstream(folder.path() / "out") << "x"; }}};
   for (const auto& [what, escape] : escapes) {
     const sim::Report report = replay(system_that([&](Service&) { return blocking(escape); }));
     EXPECT_TRUE(breaks(report, "no code escapes the simulation", fmt::format("app {}", what)));

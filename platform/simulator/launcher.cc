@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/simulator/launcher.h"
 
+#include <unistd.h>
+
 #include <csignal>
 #include <filesystem>
 
@@ -35,14 +37,17 @@ Task<ProcessExit> run_showing(ProcessOptions options, std::function<bool(std::st
   co_return co_await child->wait();
 }
 
-Task<std::string> build_test(std::string preset) {
+Task<std::string> build_test(std::string preset, bool for_debugger) {
   std::error_code ignored;
   if (!fs::exists("CMakePresets.json", ignored))
     co_return Error::not_found("this folder has no CMakePresets.json; go to your project, or name the test program");
   const std::string cmake = co_await find_executable("cmake", this_environment(), ".");
-  const fs::path folder = fs::path("build") / preset;
+  const fs::path folder = fs::path("build") / (for_debugger ? "gdb" : preset);
   if (!fs::exists(folder / "build.ninja", ignored)) {
-    const ProcessOptions configure{cmake, {"--preset", preset}, {}};
+    ProcessOptions configure{cmake, {"--preset", preset, "-B", folder}, {}};
+    // With line tables alone, a breakpoint in a coroutine is never hit.
+    if (for_debugger)
+      configure.arguments.insert(configure.arguments.end(), {"-DCMAKE_BUILD_TYPE=Debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g"});
     if (!(co_await run_showing(configure)).clean()) co_return Error::aborted("cmake --preset {} failed", preset);
   }
   const ProcessOptions build{cmake, {"--build", folder, "--target", kTarget}, {}};
@@ -88,13 +93,15 @@ ProcessOptions test_process(const LaunchOptions& options) {
 }
 
 Task<> build_and_test(LaunchOptions* options, fs::path scratch, int* exit_code) {
-  if (options->program.empty()) options->program = co_await build_test(options->preset);
+  if (options->program.empty()) options->program = co_await build_test(options->preset, options->request.is_debugged);
   if (options->request.is_debugged) {
     *exit_code = 0;
     co_return;
   }
   bool has_simulated = false;
+  bool is_invalid = false;
   const ProcessExit exit = co_await run_showing(test_process(*options), [&](std::string_view line) {
+    is_invalid |= line == fmt::format("Broken: {}", kValidTest);
     has_simulated |= line.contains(kGreeting);
     return !line.starts_with("Running main() from") && !line.starts_with("[----------]") &&
            !line.starts_with("Note: Google Test");
@@ -103,6 +110,7 @@ Task<> build_and_test(LaunchOptions* options, fs::path scratch, int* exit_code) 
     co_await Error::not_found("no test that matches '{}' has called sim::explore(); {} {}", options->tests,
                               options->program, exit.to_string());
   }
+  if (is_invalid) co_await Error::invalid_argument("a test or its schedule is not valid; see above");
   if (exit.signal != 0) print_to(stderr, "{} {}\n", options->program, exit.to_string());
   *exit_code = exit.clean() ? 0 : 1;
   if (!options->opens_dashboard) co_return;
@@ -115,9 +123,15 @@ Task<> build_and_test(LaunchOptions* options, fs::path scratch, int* exit_code) 
 Task<> until_signal(SignalSet& signals) { co_await signals.next(); }
 
 Result<int> run_until_interrupted(LaunchOptions& options) {
-  SignalSet signals{SIGINT, SIGTERM};
+  SignalSet signals{SIGINT, SIGTERM, SIGHUP};
   std::optional<disk::TemporaryDirectory> scratch;
-  if (options.opens_dashboard) options.request.telemetry_folder = scratch.emplace().path() / "telemetry";
+  if (options.opens_dashboard) {
+    std::error_code ignored;
+    if (::access(fs::temp_directory_path(ignored).c_str(), W_OK) != 0)
+      return fail(
+          Error::failed_precondition("the dashboard needs a temporary folder that it can write to; set TMPDIR"));
+    options.request.telemetry_folder = scratch.emplace().path() / "telemetry";
+  }
   int exit_code = kInterrupted;
   Runtime runtime({.workers = 1});
   Result<> ran = runtime.run([&] {

@@ -14,6 +14,8 @@ namespace skerry::platform::simulator {
 inline constexpr const char* kRequestVariable = "SKERRY_SIMULATE";
 /// A test prints it when it has taken the request.
 inline constexpr const char* kGreeting = "Starting the simulated system of";
+/// What a mistake in the test itself breaks.
+inline constexpr const char* kValidTest = "the test is valid";
 
 struct Request {
   /// For all tests together.

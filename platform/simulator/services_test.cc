@@ -103,6 +103,11 @@ TEST(Services, callers_stop_probing_an_instance_that_a_restart_has_replaced) {
   EXPECT_TRUE(passes(replay(system, "1,crash:app:time:1000:10")));
 }
 
+TEST(Services, reach_their_own_port_on_loopback) {
+  const auto call = [](Service& app) -> Task<> { co_await app.http_client().get("http://127.0.0.1:8080/ready"); };
+  EXPECT_TRUE(passes(replay(system_that(call)), "note: status 204"));
+}
+
 void set_up_workers(Service& app) {
   sql::Database& db =
       app.database({"create table asked (n primary key); create table done (n primary key); create table ticks (at)"});

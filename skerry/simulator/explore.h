@@ -3,7 +3,8 @@
 // explore() runs a System with many seeds inside a GoogleTest case. If a run breaks a rule, it shrinks the run to the
 // faults that matter, and fails the test with their story. `skerry simulate` runs the same test for longer.
 //
-// It forks, so call it outside of any task, and while the test has no other threads.
+// Call it once in a test, because schedules go by the test's name. It forks, so call it outside of any task, and while
+// the test has no other threads.
 #pragma once
 
 #include <fmt/core.h>

@@ -43,12 +43,13 @@ enum class FaultKind : std::uint8_t {
 /// The checks that need no code.
 enum class Check : std::uint8_t {
   kEventsArrive,   ///< Each event that an outbox or the broker accepted reaches all of its subscribers.
-  kEventsActOnce,  ///< No handler makes the same change twice for one event.
+  kEventsActOnce,  ///< No handler makes the same change twice for one event or task.
   kNoDeadLetters,  ///< No event or task uses up its attempts.
   kSagasEnd,       ///< No saga stays open or gets stuck.
   kNoTaskLeft,     ///< Each task that was started with go() after startup ends.
   kNoPanic,        ///< No handler throws.
-  kValidSql,       ///< No statement fails because it does not fit the schema.
+  kNoExit,         ///< No instance exits by itself once it has served.
+  kValidSql,       ///< No statement fails for its syntax, or because it does not fit the schema.
   kNoEscape,       ///< No code uses a thread, a system clock or a socket, or writes a real file.
 };
 
@@ -68,6 +69,8 @@ struct SystemOptions {
   std::chrono::milliseconds call_timeout{30'000};
   std::chrono::milliseconds workload_timeout{600'000};
   std::chrono::milliseconds settle_timeout{120'000};
+  /// For a system that never stops publishing: it is at rest although events, tasks and sagas up to this age are open.
+  std::chrono::milliseconds max_lag{0};
   /// The real time after which a run counts as hanging.
   std::chrono::seconds run_timeout{300};
 };

@@ -12,11 +12,14 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/async/sleep.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/row.h"
 #include "skerry/testing/http.h"
 
 namespace skerry::sim {
+
+using Headers = skerry::testing::TestHeaders;
 
 class World {
  public:
@@ -25,15 +28,14 @@ class World {
   /// Sends a request and reads the whole response. `url` is "http://SERVICE/path", or "/path" for the gateway. A body
   /// is JSON unless `headers` has another content-type. Without an answer, the status is 503, or 504 after
   /// `call_timeout`.
-  virtual Task<http::Response> send(std::string method, std::string url, std::string body,
-                                    testing::TestHeaders headers) = 0;
-  Task<http::Response> get(std::string url, testing::TestHeaders headers = {}) {
+  virtual Task<http::Response> send(std::string method, std::string url, std::string body, Headers headers) = 0;
+  Task<http::Response> get(std::string url, Headers headers = {}) {
     return send("GET", std::move(url), {}, std::move(headers));
   }
-  Task<http::Response> post(std::string url, std::string body = {}, testing::TestHeaders headers = {}) {
+  Task<http::Response> post(std::string url, std::string body = {}, Headers headers = {}) {
     return send("POST", std::move(url), std::move(body), std::move(headers));
   }
-  Task<http::Response> put(std::string url, std::string body = {}, testing::TestHeaders headers = {}) {
+  Task<http::Response> put(std::string url, std::string body = {}, Headers headers = {}) {
     return send("PUT", std::move(url), std::move(body), std::move(headers));
   }
 

@@ -71,13 +71,15 @@ struct Membership {
     return true;
   }
 
+  std::int64_t start_at(const Partition& stored, std::int64_t offset) const {
+    if (offset >= 0 && offset <= stored.end()) return offset;
+    return member->options.offset_reset == kafka::OffsetReset::kEarliest ? 0 : stored.end();
+  }
+
   void take_partitions() {
     for (const kafka::TopicPartition& partition : member->partitions) {
       const Partition* stored = *link.broker->find(partition);
-      std::int64_t next = group.committed(partition).offset;
-      if (next < 0 || next > stored->end())
-        next = member->options.offset_reset == kafka::OffsetReset::kEarliest ? 0 : stored->end();
-      readings.push_back({stored, next, {partition}});
+      readings.push_back({stored, start_at(*stored, group.committed(partition).offset), {partition}});
     }
     ++stats.assignments;
     if (!readings.empty()) announce(kafka::Assigned{assignment()});
@@ -164,7 +166,7 @@ class SimulatedConsumer final : public kafka::internal::ModelConsumer {
     kafka::Assigned again;
     for (const auto& [partition, offset] : offsets) {
       Membership::Reading& reading = *own_->find(partition);
-      reading.next = offset >= 0 && offset <= reading.stored->end() ? offset : 0;
+      reading.next = own_->start_at(*reading.stored, offset);
       reading.progress.paused = false;
       reading.progress.position = -1;
       again.partitions.push_back(partition);

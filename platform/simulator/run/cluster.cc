@@ -90,6 +90,8 @@ void Cluster::note_exit(Instance& instance, const Result<>& ended) {
   }
   instance.failure = ended ? "it stopped itself" : ended.error().to_string();
   stage_.tell(Weight::kTrouble, node.name, "exited: " + instance.failure);
+  // A start may fail for a passing reason, such as a lock that a frozen instance holds.
+  if (instance.is_ready()) stage_.violate(Check::kNoExit, node.name + " exited: " + instance.failure);
   stage_.reach(node.machine->name + ": exited by itself");
   end(instance, true, kRestartDelay);
 }

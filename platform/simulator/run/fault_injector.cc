@@ -68,7 +68,7 @@ Instant FaultInjector::calm_at() const {
 }
 
 void FaultInjector::stop() {
-  waiting_.clear();
+  for (const Fault& fault : std::exchange(waiting_, {})) stage_.outcome().missed.insert(place_of(fault));
   for (const Node& node : stage_.nodes()) node.host->set_date_error(Millis(0));
 }
 

@@ -4,33 +4,36 @@
 #include <algorithm>
 #include <array>
 
-#include "skerry/async/internal/inspection.h"
-
 namespace skerry::platform::simulator {
 namespace {
 
+// Each takes the time up to which work is overdue.
 constexpr std::array kBacklogQueries{
-    "select 'has events in its outbox' from skerry_outbox limit 1",
-    "select 'has tasks of the queue ' || queue || ' in its outbox' from skerry_task_outbox limit 1",
-    "select 'still retries an event of ' || topic from skerry_retries limit 1",
-    "select 'waits for an earlier event of ' || subject || ' in ' || topic from skerry_parked limit 1"};
+    "select 'has events in its outbox' from skerry_outbox where created_at < ? limit 1",
+    "select 'has tasks of the queue ' || queue || ' in its outbox' from skerry_task_outbox where created_at < ? limit "
+    "1",
+    "select 'still retries an event of ' || topic from skerry_retries where record_time < ? limit 1",
+    "select 'waits for an earlier event of ' || subject || ' in ' || topic from skerry_parked where parked_at < ?"};
 constexpr const char* kOpenSagaQuery =
     "select 'the saga ' || definition || ' ' || id || ' is ' || state || ': ' || progress from skerry_saga "
-    "where state in ('running', 'compensating', 'stuck') limit 1";
+    "where state in ('running', 'compensating', 'stuck') and created_ms < ? limit 1";
+constexpr const char* kLagAdvice = "\nIf the system never stops publishing, set SystemOptions::max_lag.";
 // The library's own detached tasks, which live as long as their connections or the program.
 constexpr std::array<std::string_view, 6> kLibraryTasks{"main", "http ", "kafka ", "cache ", "redis ", "amqp "};
 // A task for the next day must not keep a system from settling.
 constexpr std::array<std::string_view, 2> kDistantLanes{".delay-100s", ".delay-1000s"};
 
-std::string consumer_backlog(Broker& broker) {
+std::string consumer_backlog(const Stage& stage, Broker& broker) {
   for (const auto& [name, group] : broker.groups()) {
     if (group.is_rebalancing) return fmt::format("the group {} is rebalancing", name);
     for (const auto& member : group.members) {
       for (const kafka::TopicPartition& partition : member->partitions) {
-        const std::int64_t end = (*broker.find(partition))->end();
+        const Partition& stored = **broker.find(partition);
+        const std::int64_t end = stored.end();
         const std::int64_t committed = std::max<std::int64_t>(group.committed(partition).offset, 0);
         const auto is_lane = [&](std::string_view lane) { return partition.topic.ends_with(lane); };
         if (committed >= end || std::ranges::any_of(kDistantLanes, is_lane)) continue;
+        if (!stage.is_overdue(stored.records[static_cast<std::size_t>(committed)].timestamp)) continue;
         return fmt::format("the group {} has finished {} of the {} records in {}", name, committed, end,
                            kafka::to_string(partition));
       }
@@ -50,24 +53,21 @@ std::optional<TaskInfo> task_left(const Instance& instance) {
 
 }  // namespace
 
-std::vector<TaskInfo> tasks_of(const Node& node) {
-  std::vector<TaskInfo> tasks;
-  for (std::size_t i = 0; i < node.runtime->worker_count(); ++i)
-    skerry::internal::append_tasks(node.runtime->worker(i), tasks);
-  return tasks;
-}
-
 std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& broker, DatabaseReader& reader) {
   if (std::string what = cluster.unsettled(); !what.empty()) return OpenWork{kSettles, std::move(what)};
-  if (std::string what = consumer_backlog(broker); !what.empty()) return OpenWork{kSettles, std::move(what)};
+  if (std::string what = consumer_backlog(stage, broker); !what.empty()) return OpenWork{kSettles, what + kLagAdvice};
+  const Millis lag = stage.options().max_lag;
+  const Millis overdue =
+      lag.count() > 0 ? std::chrono::floor<Millis>(system_now().time_since_epoch()) - lag : Millis::max();
+  const std::vector<sql::Value> before{std::int64_t{overdue.count()}};
   for (const Instance& instance : cluster.instances()) {
     Machine& service = *instance.node->machine;
     if (!instance.launch || service.name.starts_with('_')) continue;
     for (const char* query : kBacklogQueries) {
-      const std::vector<std::string> backlog = reader.texts(service, query);
-      if (!backlog.empty()) return OpenWork{kSettles, service.name + " " + backlog.front()};
+      const std::vector<std::string> backlog = reader.texts(service, query, before);
+      if (!backlog.empty()) return OpenWork{kSettles, service.name + " " + backlog.front() + kLagAdvice};
     }
-    const std::vector<std::string> sagas = reader.texts(service, kOpenSagaQuery);
+    const std::vector<std::string> sagas = reader.texts(service, kOpenSagaQuery, before);
     if (!sagas.empty() && stage.checks(Check::kSagasEnd))
       return OpenWork{std::string(name_of(Check::kSagasEnd)), fmt::format("in {}, {}", service.name, sagas.front())};
     if (const std::optional<TaskInfo> task = task_left(instance); task && stage.checks(Check::kNoTaskLeft)) {

@@ -18,7 +18,4 @@ struct OpenWork {
 
 std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& broker, DatabaseReader& reader);
 
-/// The tasks of a node that is up.
-std::vector<TaskInfo> tasks_of(const Node& node);
-
 }  // namespace skerry::platform::simulator

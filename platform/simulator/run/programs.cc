@@ -32,7 +32,8 @@ class KafkaModel final : public kafka::internal::Model {
 
 std::map<std::string, std::string> environment_of(const Node& node, const sim::SimulatedServiceOptions& options) {
   std::map<std::string, std::string> variables{{"SKERRY_DATA", std::string(kDataDirectory)},
-                                               {"SKERRY_LISTEN", node.host->address(kServicePort).to_string()},
+                                               {"SKERRY_LISTEN", fmt::format("0.0.0.0:{}", kServicePort)},
+                                               {"SKERRY_ADVERTISE", node.host->address(kServicePort).to_string()},
                                                {"SKERRY_INSTANCE", fmt::format("{}-{}", node.name, node.life)},
                                                {"SKERRY_ETCD", registry_url()},
                                                {"SKERRY_KAFKA", kBrokerAddress},
@@ -43,7 +44,7 @@ std::map<std::string, std::string> environment_of(const Node& node, const sim::S
     if (!variable.first.starts_with("OTEL_")) variables.insert(variable);
   }
   for (const char* name : {"SKERRY_DATABASE", "SKERRY_REDIS", "SKERRY_AMQP", "SKERRY_REGISTRY", "SKERRY_CONFIG",
-                           "SKERRY_ADMIN", "SKERRY_ADVERTISE", "SKERRY_LOG_LEVEL"})
+                           "SKERRY_ADMIN", "SKERRY_LOG_LEVEL"})
     variables.erase(name);
   return variables;
 }

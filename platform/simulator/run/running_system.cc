@@ -62,6 +62,8 @@ Targets RunningSystem::targets() const {
 
 Result<> RunningSystem::check(const Schedule& schedule) const {
   const Targets known = targets();
+  if (schedule.users && schedule.users->lower_bound(known.users) != schedule.users->end())
+    return fail(Error::invalid_argument("this system has only the users 0 to {}", known.users - 1));
   for (const Fault& fault : schedule.faults) {
     const auto is_in = [&](const auto& names) { return std::ranges::count(names, fault.service) > 0; };
     bool fits = is_in(known.services) || is_in(known.servers);
@@ -166,7 +168,11 @@ void RunningSystem::check_always() {
   if (!faults_) return;
   for (const auto& [name, rule] : blueprint_.always) {
     const std::string outer = std::exchange(rule_, name);
-    rule(world_);
+    try {
+      rule(world_);
+    } catch (...) {
+      stage_.end(name, "The rule threw an exception: " + panic_message(std::current_exception()));
+    }
     rule_ = outer;
   }
 }

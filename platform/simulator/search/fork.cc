@@ -19,7 +19,7 @@ namespace skerry::platform::simulator {
 namespace {
 
 constexpr off_t kMaxSentBytes = off_t{1} << 30;
-constexpr off_t kMaxPrintedBytes = 8'192;
+constexpr off_t kMaxPrintedBytes = 16'384;
 
 std::string read_end_of(const UniqueFd& file, off_t max_bytes) {
   const off_t size = std::max<off_t>(::lseek(file.get(), 0, SEEK_END), 0);

@@ -25,6 +25,9 @@ constexpr std::uint64_t kSeedsPerRegression = 4;
 constexpr char kStoryMark = 's';
 constexpr char kOutcomeMark = 'o';
 
+// The crash report shows where the run hangs.
+void abort_for_report(int) { std::abort(); }
+
 Outcome outcome_of(const Fork::Ended& ended) {
   Outcome outcome{.broken = kNoCrash, .details = fmt::format("The run {}.\n{}", ended.how, ended.printed)};
   std::vector<StoryLine> story;
@@ -61,6 +64,7 @@ Result<std::unique_ptr<Fork>> Search::start(const Schedule& schedule, bool with_
       // A crash report takes longer than a whole run.
       for (const int signal : {SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}) std::signal(signal, SIG_DFL);
     } else {
+      std::signal(SIGALRM, abort_for_report);
       stage.listeners().on_line = [&](const StoryLine& line) {
         system_.telemetry().keep_fault(line);
         send(kStoryMark + to_json(line));
@@ -126,14 +130,23 @@ Result<std::optional<Search::Played>> Search::play_regressions() {
   if (file.empty()) return std::nullopt;
   const Result<std::vector<Schedule>> kept = read_regressions(file, settings_.test.name);
   if (!kept) return fail(kept.error());
-  std::vector<Schedule> schedules;
   for (const Schedule& schedule : *kept) {
     if (const Result<> fits = system_.check(schedule); !fits)
       return fail(Error::invalid_argument("{}: {}; correct or remove that line", file, fits.error().message()));
+    std::vector<Schedule> schedules;
     for (std::uint64_t i = 0; i < kSeedsPerRegression; ++i)
       schedules.push_back({schedule.seed + i, schedule.faults, schedule.users});
+    bool has_struck = false;
+    std::optional<Played> failing = find_first(each_of(std::move(schedules)), [&](const Outcome& outcome) {
+      has_struck |= outcome.missed.empty();
+      return has_failed(outcome);
+    });
+    if (failing) return failing;
+    if (!has_struck)
+      print_to(stdout, "A fault of {} in {} no longer strikes; correct or remove that line.\n", to_string(schedule),
+               file);
   }
-  return find_first(each_of(std::move(schedules)), std::bind_front(&Search::has_failed, this));
+  return std::nullopt;
 }
 
 std::optional<Search::Played> Search::play_seeds() {
@@ -166,19 +179,23 @@ FirstFailing Search::failing_like(Played& failing) {
 
 // A rule or a user may count on the work of the others, and would then fail only because they are missing.
 Search::Played Search::with_fewer_users(const Played& failing) {
-  Played probe = failing;
-  if (failing_like(probe)({{failing.schedule.seed, {}, std::set<int>()}})) return failing;
+  const auto fails_without_faults = [&](std::optional<std::set<int>> users) {
+    const auto is_broken = [](const Outcome& outcome) { return !outcome.broken.empty(); };
+    return find_first(each_of({{failing.schedule.seed, {}, std::move(users)}}), is_broken).has_value();
+  };
+  if (fails_without_faults(std::set<int>())) return failing;
   Played smaller = failing;
   shrink_users({failing.schedule, failing.outcome.passages}, system_.targets().users, failing_like(smaller));
   const bool needed_faults = !failing.schedule.faults.empty();
-  return needed_faults && failing_like(probe)({{smaller.schedule.seed, {}, smaller.schedule.users}}) ? failing
-                                                                                                     : smaller;
+  return needed_faults && fails_without_faults(smaller.schedule.users) ? failing : smaller;
 }
 
 Result<sim::Report> Search::explain(const Schedule& schedule, const Outcome* expected) {
+  const Instant begun = real_now();
   const Result<std::unique_ptr<Fork>> process = start(schedule, true);
   if (!process) return fail(process.error());
-  const Fork::Ended ended = (*process)->wait();
+  Fork::Ended ended = (*process)->wait();
+  if (real_now() - begun >= system_.stage().options().run_timeout) ended.how = Fork::kTimedOut;
   const Outcome told = outcome_of(ended);
   const bool differs =
       expected != nullptr && (told.broken != expected->broken || told.simulated_ms != expected->simulated_ms);

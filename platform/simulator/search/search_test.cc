@@ -81,6 +81,8 @@ TEST(Search, says_what_is_wrong_with_a_test) {
   }
   EXPECT_TRUE(
       breaks(replay(system_that(add_mark), "1,crash:other:time:1:1"), "the test is valid", "no crash of other"));
+  EXPECT_TRUE(breaks(replay(system_that(add_mark), "1,users:1"), "the test is valid", "only the users 0 to 0"));
+  EXPECT_TRUE(replay(system_that(add_mark), "1,crash:app:commit/typo:1:1").text.contains("commit/typo never struck"));
   const sim::SetUp broken = [](Service& app) {
     app.on_start([]() -> Task<> { co_await Error::internal("no licence"); });
   };

@@ -46,8 +46,9 @@ Result<std::vector<sql::Row>> DatabaseReader::read(Machine& machine, const std::
   return read_rows(reader.connection, sql, arguments);
 }
 
-std::vector<std::string> DatabaseReader::texts(Machine& machine, const std::string& sql) {
-  const Result<std::vector<sql::Row>> rows = read(machine, sql);
+std::vector<std::string> DatabaseReader::texts(Machine& machine, const std::string& sql,
+                                               const std::vector<sql::Value>& arguments) {
+  const Result<std::vector<sql::Row>> rows = read(machine, sql, arguments);
   if (!rows && (rows.error().code() == Code::kNotFound || rows.error().message().contains("no such table"))) return {};
   if (!rows) Stage::current()->end(kSettles, fmt::format("cannot read {}: {}", machine.name, rows.error().message()));
   std::vector<std::string> found;

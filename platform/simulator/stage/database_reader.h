@@ -22,7 +22,7 @@ class DatabaseReader {
   Result<std::vector<sql::Row>> read(Machine& machine, const std::string& sql,
                                      const std::vector<sql::Value>& arguments = {});
   /// The texts that a query on one of Skerry's tables returns. Empty if the service lacks the table.
-  std::vector<std::string> texts(Machine& machine, const std::string& sql);
+  std::vector<std::string> texts(Machine& machine, const std::string& sql, const std::vector<sql::Value>& arguments);
   /// Call it when a process of the machine ends, so that the reader keeps no shared memory alive.
   void close(const Machine& machine);
 

@@ -25,6 +25,7 @@ constexpr pid_t kSimulatedPid = 1 << 30;
 
 constexpr const char* kClockAdvice = "read a system clock; use steady_now() or system_now()";
 constexpr const char* kSocketAdvice = "used the real network; use skerry/net or app.http_client()";
+constexpr const char* kRandomAdvice = "used the system's randomness; use random_u64() of skerry/base/ids.h";
 constexpr const char* kProcessAdvice = "started a process";
 
 std::mt19937_64& secure_random() {
@@ -62,15 +63,21 @@ std::string callers() {
 
 void report_write(const char* path) {
   if (Stage::current_node() == nullptr || std::string_view(path).starts_with("/dev/")) return;
-  report_escape(fmt::format("wrote the real file {}; use disk::PosixDisk in app.data_directory()", path));
+  report_escape(fmt::format("changed the real file {}; use disk::PosixDisk in app.data_directory()", path));
+}
+
+void check_file(const char* path, bool writes) {
+  if (writes) return report_write(path);
+  const std::string_view name = path;
+  if (name.starts_with("/dev/") && name.ends_with("random")) report_escape(kRandomAdvice);
 }
 
 void check_file_mode(const char* path, std::string_view mode) {
-  if (mode.find_first_of("wa+") != std::string_view::npos) report_write(path);
+  check_file(path, mode.find_first_of("wa+") != std::string_view::npos);
 }
 
 int open_checked(const char* path, int flags, va_list rest) {
-  if ((flags & O_ACCMODE) != O_RDONLY) report_write(path);
+  check_file(path, (flags & O_ACCMODE) != O_RDONLY);
   const bool has_mode = (flags & O_CREAT) != 0 || (flags & O_TMPFILE) == O_TMPFILE;
   return ::openat(AT_FDCWD, path, flags, has_mode ? va_arg(rest, mode_t) : 0);
 }
@@ -111,6 +118,17 @@ SKERRY_GUARD(FILE*, popen, (const char* command, const char* mode), (command, mo
 SKERRY_GUARD(FILE*, fopen, (const char* path, const char* mode), (path, mode), check_file_mode(path, mode))
 SKERRY_GUARD(FILE*, fopen64, (const char* path, const char* mode), (path, mode), check_file_mode(path, mode))
 SKERRY_GUARD(int, mkdir, (const char* path, mode_t mode), (path, mode), report_write(path))
+SKERRY_GUARD(int, remove, (const char* path), (path), report_write(path))
+SKERRY_GUARD(int, unlink, (const char* path), (path), report_write(path))
+SKERRY_GUARD(int, rmdir, (const char* path), (path), report_write(path))
+SKERRY_GUARD(int, unlinkat, (int folder, const char* path, int flags), (folder, path, flags), report_write(path))
+SKERRY_GUARD(int, rename, (const char* path, const char* to), (path, to), report_write(path))
+SKERRY_GUARD(int, truncate, (const char* path, off_t size), (path, size), report_write(path))
+SKERRY_GUARD(int, creat, (const char* path, mode_t mode), (path, mode), report_write(path))
+SKERRY_GUARD(int, mkstemp, (char* path), (path), report_write(path))
+SKERRY_GUARD(char*, mkdtemp, (char* path), (path), report_write(path))
+SKERRY_GUARD(int, getentropy, (void* out, std::size_t bytes), (out, bytes), report_escape(kRandomAdvice))
+SKERRY_GUARD(std::uint32_t, arc4random, (), (), report_escape(kRandomAdvice))
 SKERRY_GUARD(pid_t, getpid, (), (), if (Stage::current_node() != nullptr) return kSimulatedPid)
 SKERRY_GUARD(ssize_t, getrandom, (unsigned char* out, std::size_t bytes, unsigned flags), (out, bytes, flags),
              if (Stage::current_node() != nullptr &&
@@ -134,11 +152,13 @@ int guarded_open(const char* path, int flags, ...) {
   return descriptor;
 }
 
+[[gnu::alias("open")]] int guarded_open64(const char* path, int flags, ...) asm("open64");
+
 // std::random_device may use an instruction of the processor, and may be linked statically; see CMakeLists.txt.
 [[gnu::weak]] unsigned real_device_value(void* device) asm("__real__ZNSt13random_device9_M_getvalEv");
 unsigned guarded_device_value(void* device) asm("__wrap__ZNSt13random_device9_M_getvalEv");
 unsigned guarded_device_value(void* device) {
-  report_escape("used std::random_device; use random_u64() of skerry/base/ids.h");
+  report_escape(kRandomAdvice);
   return real_device_value(device);
 }
 

@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
+#include "platform/simulator/request.h"
 #include "platform/simulator/schedule/shrink.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform::simulator {
 
 /// The checks that cannot be turned off. The others have name_of(Check).
-inline constexpr const char* kValidTest = "the test is valid";
 inline constexpr const char* kStarts = "the system starts";
 inline constexpr const char* kUsersFinish = "the users finish as expected";
 inline constexpr const char* kSettles = "the system settles";
@@ -47,10 +47,13 @@ struct Outcome {
   std::int64_t busy_ms = 0;
   Moments moments = {};
   Passages passages = {};
+  /// The places of the faults whose moments never came.
+  std::set<std::string> missed = {};
   std::set<std::string> reached = {};
   /// Travels line by line, so that a crash leaves it.
   std::vector<StoryLine> story = {};
 };
-BOOST_DESCRIBE_STRUCT(Outcome, (), (broken, details, trace_hash, simulated_ms, busy_ms, moments, passages, reached))
+BOOST_DESCRIBE_STRUCT(Outcome, (),
+                      (broken, details, trace_hash, simulated_ms, busy_ms, moments, passages, missed, reached))
 
 }  // namespace skerry::platform::simulator

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "skerry/async/internal/blocking_pool.h"
+#include "skerry/async/internal/inspection.h"
 #include "skerry/base/ids.h"
 #include "skerry/disk/internal/simulated_disk.h"
 #include "skerry/sim/internal/controls.h"
@@ -18,21 +19,32 @@ namespace {
 constexpr std::size_t kMaxStatesOfRun = 2'000;
 constexpr std::size_t kMaxStoryLineBytes = 240;
 constexpr std::size_t kMaxDetailBytes = 16'384;
+// Real computation takes time, so a loop that waits for the clock must see it move. One that goes on is a livelock.
+constexpr int kStepsPerMillisecond = 5'000;
+constexpr int kMaxBusyMilliseconds = 100;
 
 constinit thread_local Stage* this_stage = nullptr;
 
 }  // namespace
 
 std::string_view name_of(Check check) {
-  constexpr std::array<std::string_view, 8> kNames{"no acknowledged event is lost",
+  constexpr std::array<std::string_view, 9> kNames{"no acknowledged event is lost",
                                                    "no event takes effect twice",
                                                    "nothing becomes a dead letter",
                                                    "every saga ends",
                                                    "no task is left",
                                                    "no handler panics",
+                                                   "no service exits by itself",
                                                    "every statement fits the schema",
                                                    "no code escapes the simulation"};
   return kNames.at(static_cast<std::size_t>(check));
+}
+
+std::vector<TaskInfo> tasks_of(const Node& node) {
+  std::vector<TaskInfo> tasks;
+  for (std::size_t i = 0; node.runtime != nullptr && i < node.runtime->worker_count(); ++i)
+    skerry::internal::append_tasks(node.runtime->worker(i), tasks);
+  return tasks;
 }
 
 Stage::Acting::Acting(Node* node) : outer_(std::exchange(this_stage->acting_, node)) {}
@@ -102,11 +114,33 @@ bool Stage::run_until(Millis limit, const std::function<bool()>& is_done) {
   const Instant deadline = steady_now() + limit;
   after(limit, [] {});
   const Result<> ran = sim::Controls::run_until(simulation_, [&] {
+    count_step();
     for (; !pending_.empty(); pending_.pop_front()) pending_.front()();
     return is_done() || steady_now() >= deadline;
   });
   if (!ran) end(kNoCrash, ran.error().message());
   return is_done();
+}
+
+void Stage::count_step() {
+  if (std::exchange(last_step_, steady_now()) != steady_now()) busy_steps_ = 0;
+  if (++busy_steps_ % kStepsPerMillisecond != 0) return;
+  if (busy_steps_ == kStepsPerMillisecond * kMaxBusyMilliseconds) {
+    std::string text = "These tasks keep running without ever waiting for time to pass:\n";
+    for (const Node& node : nodes_) {
+      for (const TaskInfo& task : is_telling() ? tasks_of(node) : std::vector<TaskInfo>()) {
+        if (task.state == "ready") text += fmt::format("in {}: {}", node.name, task.text());
+      }
+    }
+    end(kNoCrash, text);
+  }
+  after(Millis(1), [] {});
+  sim::Controls::let_time_pass(simulation_);
+  last_step_ = steady_now();
+}
+
+bool Stage::is_overdue(std::chrono::system_clock::time_point since) const {
+  return options_.max_lag.count() <= 0 || since + options_.max_lag < system_now();
 }
 
 void Stage::run_for(Millis time) {

@@ -53,6 +53,8 @@ struct Node {
   bool is_doomed = false;
 };
 
+std::vector<TaskInfo> tasks_of(const Node& node);
+
 /// A point in the work of a node at which a fault can strike.
 struct Moment {
   Node* node;
@@ -123,12 +125,16 @@ class Stage {
   void pass(const Moment& moment);
   void reach(std::string state);
 
+  /// Whether work that began then should have ended in a system at rest; see SystemOptions::max_lag.
+  bool is_overdue(std::chrono::system_clock::time_point since) const;
   bool checks(Check check) const { return !options_.without_checks.contains(check); }
   /// Ends the run, unless the check is turned off.
   void violate(Check check, std::string_view details);
   [[noreturn]] void end(std::string_view broken = {}, std::string_view details = {});
 
  private:
+  void count_step();
+
   const sim::SystemOptions options_;
   sim::Simulation simulation_;
   std::map<std::string, Machine> machines_;
@@ -137,6 +143,8 @@ class Stage {
   std::vector<std::shared_ptr<void>> remains_;
   std::deque<std::function<void()>> pending_;
   Instant begun_;
+  Instant last_step_;
+  int busy_steps_ = 0;
   telemetry::TraceId quiet_trace_;
   Listeners listeners_;
   Outcome outcome_;

@@ -41,7 +41,8 @@ std::string_view table_of(std::string_view sql, bool writes) {
     if (writes ? !is("into") && !is("update") && !is("delete") : !is("from")) continue;
     word = take_word(sql);
     if (is("or")) take_word(sql);
-    if (!is("select")) return is("or") || is("from") ? take_word(sql) : word;
+    if (is("or") || is("from")) word = take_word(sql);
+    if (!is("select")) return sql.starts_with('.') ? take_word(sql) : word;
   }
   return {};
 }
@@ -54,6 +55,18 @@ std::string with_values(sqlite3_stmt* statement) {
   char* text = sqlite3_expanded_sql(statement);
   const Defer release([text] { sqlite3_free(text); });
   return text != nullptr ? text : sqlite3_sql(statement);
+}
+
+std::string row_text(std::string_view table, const sql::Row& row) {
+  std::string text(table);
+  for (const sql::Value& value : row.values()) {
+    text += static_cast<char>(value.index());
+    if (const auto* number = std::get_if<std::int64_t>(&value)) text += fmt::to_string(*number);
+    if (const auto* real = std::get_if<double>(&value)) text += fmt::to_string(*real);
+    if (const auto* string = std::get_if<std::string>(&value)) text += *string;
+    if (const auto* blob = std::get_if<sql::Blob>(&value)) text += blob->bytes;
+  }
+  return text;
 }
 
 class ConnectionWatch {
@@ -114,9 +127,16 @@ class ConnectionWatch {
     const auto rows_before = std::exchange(rows_before_, std::nullopt);
     // After a change of the schema, SQLite first ends the statement without running it, and keeps the last count.
     const bool has_run = sqlite3_total_changes(connection_) != changes_before_;
-    if (!has_run || sqlite3_changes(connection_) == 0 || sqlite3_get_autocommit(connection_) != 0) return;
-    // An idempotent statement writes the values that are there.
-    if (rows_before && std::ranges::is_permutation(*rows_before, content_of(table))) effect.reset();
+    if (sqlite3_get_autocommit(connection_) != 0) return;
+    if (!has_run || sqlite3_changes(connection_) == 0) {
+      if (effect) audit_.note_fruitless(node_, *effect);
+      return;
+    }
+    if (rows_before) {
+      effect->changes = content_of(table);
+      for (const auto& [row, count] : *rows_before) effect->changes[row] -= count;
+      std::erase_if(effect->changes, [](const auto& row) { return row.second == 0; });
+    }
     writes_.push_back({std::string(table), telemetry::current_span().trace_id,
                        stage_.is_telling() ? with_values(statement) : "", std::move(effect)});
     if (std::string_view(sqlite3_sql(statement)).starts_with("insert into skerry_outbox "))
@@ -155,12 +175,12 @@ class ConnectionWatch {
     return record;
   }
 
-  std::vector<std::vector<sql::Value>> content_of(std::string_view table) {
+  RowChanges content_of(std::string_view table) {
     is_reading_table_ = true;
     const auto rows = read_rows(connection_, fmt::format("select * from \"{}\"", table));
     is_reading_table_ = false;
-    std::vector<std::vector<sql::Value>> content;
-    for (const sql::Row& row : rows.value_or(std::vector<sql::Row>())) content.push_back(row.values());
+    RowChanges content;
+    for (const sql::Row& row : rows.value_or(std::vector<sql::Row>())) ++content[row_text(table, row)];
     return content;
   }
 
@@ -173,7 +193,7 @@ class ConnectionWatch {
   std::vector<std::size_t> savepoints_;
   /// Of the statement in progress.
   std::optional<Effect> effect_;
-  std::optional<std::vector<std::vector<sql::Value>>> rows_before_;
+  std::optional<RowChanges> rows_before_;
   int changes_before_ = 0;
   bool is_reading_table_ = false;
 };

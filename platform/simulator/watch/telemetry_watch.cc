@@ -13,9 +13,9 @@ namespace {
 
 using telemetry::SpanKind;
 
-// What SQLite says of a statement that was written for another schema.
-constexpr std::array<std::string_view, 5> kSchemaErrors{"no such table", "no such column", "has no column named",
-                                                        "values were supplied", "NOT NULL constraint failed"};
+// How a Database reports a statement that is invalid, or was written for another schema.
+constexpr std::array<std::string_view, 3> kSchemaErrors{
+    "INTERNAL: prepare: ", "INTERNAL: execute: ", "execute: NOT NULL constraint failed"};
 constexpr std::size_t kItemsPerRequest = 512;
 
 class SilentSink final : public telemetry::LogSink {
@@ -102,7 +102,10 @@ void TelemetryWatch::note_span(Node& node, const telemetry::SpanData& span) {
   }
   stage_.reach(node.machine->name + ": " + text);
   check_error(node, span.status.message);
-  if (span.kind == SpanKind::kConsumer) {
+  if (span.kind == SpanKind::kConsumer && !attribute_of(span, "skerry.queue.attempt").empty()) {
+    audit_.note_attempt(node, attribute_of(span, "messaging.message.id"),
+                        EventAudit::tasks_of_trace(span.context.trace_id), false);
+  } else if (span.kind == SpanKind::kConsumer) {
     audit_.note_attempt(node, attribute_of(span, "messaging.consumer.group.name"),
                         attribute_of(span, "cloudevents.event_id"),
                         !attribute_of(span, "skerry.event.outcome").empty());
@@ -123,7 +126,10 @@ void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& reco
 }
 
 void TelemetryWatch::check_error(const Node& node, std::string_view text) {
-  if (text.contains("panic: ")) stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
+  // Its disk fails as it dies.
+  if (node.is_doomed) return;
+  if (text.contains("INTERNAL: panic: ") || text.contains("error=panic: "))
+    stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
   if (std::ranges::any_of(kSchemaErrors, [&](std::string_view error) { return text.contains(error); }))
     stage_.violate(Check::kValidSql, fmt::format("{}: {}", node.name, text));
 }

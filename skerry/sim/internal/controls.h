@@ -17,6 +17,8 @@ class Controls {
   static Result<> run_until(Simulation& simulation, const std::function<bool()>& is_done) {
     return simulation.run_until(is_done);
   }
+  /// Moves the clock to the next timer or packet, although tasks are ready.
+  static void let_time_pass(Simulation& simulation) { simulation.let_time_pass(); }
   /// Precondition: the host is up.
   static Runtime& runtime(Host& host) { return host.process_->runtime(); }
   static bool is_running(const Host& host) { return host.is_running(); }
