@@ -4,6 +4,7 @@
 #include "platform/simulator/testing/small_system.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/ids.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/queue/queue.h"
 #include "skerry/schedule/job.h"
@@ -166,6 +167,31 @@ TEST(Services, a_release_replaces_one_instance_at_a_time_and_fails_no_request) {
   for (const int at : {600, 1'000, 2'000})
     EXPECT_TRUE(passes(replay(system, fmt::format("1,release:app:time:200:500,rollback:app:time:{}:500", at)),
                        "note: 1111111111"));
+}
+
+TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
+  sim::System system;
+  const sim::SetUp set_up = [](Service& app) {
+    app.database({kMarks});
+    app.events();
+    app.background("pings", [&app]() -> Task<> {
+      for (int i = 0; i < 12; ++i) {
+        co_await sleep(7s);
+        co_await app.database().transaction(
+            [&](sql::Transaction& tx) { return app.publish(tx, "pings", Ping{i}, random_id()); });
+      }
+    });
+  };
+  system.service("app", set_up, {.instances = 2});
+  system.service("reader", [](Service& app) {
+    app.database({kMarks});
+    app.subscribe<Ping>("pings", [&app](Ping) { return add_mark(app); });
+  });
+  system.users(1, [](World& world, int) -> Task<> {
+    co_await sleep(75s);
+    EXPECT_GT(world.number("reader", "select count(*) from marks"), 10);
+  });
+  EXPECT_TRUE(passes(replay(system, "1,partition:app:commit/skerry_outbox_lease:1:90000"), "fault: partition"));
 }
 
 }  // namespace

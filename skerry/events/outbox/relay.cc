@@ -64,8 +64,7 @@ Task<> OutboxRelay::leave() {
   if (!leased_) co_return;
   end_lanes();
   // The producer may still deliver a record whose send was cancelled, which another relay must not overtake.
-  const bool is_sending = in_flight_.size() > acknowledged_.size();
-  if (co_await store_.leave(shard_, acknowledged_, is_sending ? std::nullopt : std::optional(owner_)).result())
+  if (co_await store_.leave(shard_, acknowledged_, is_sending() ? std::nullopt : std::optional(owner_)).result())
     forget_deleted();
 }
 
@@ -81,6 +80,7 @@ Task<> OutboxRelay::work(Scope& scope) {
   }
   if (!leased_ && unread_) co_await take_lease();
   if (leased_) end_lanes();
+  if (leased_ && is_stepping_back_ && !is_sending()) co_await step_back();
   if (leased_ && !(is_idle() && now >= release_at_)) co_await settle();
   if (can_read()) co_await read_on(scope);
   if (leased_ && is_idle() && steady_now() >= release_at_) co_await give_back_lease();
@@ -104,7 +104,7 @@ void OutboxRelay::note_commit() {
 }
 
 bool OutboxRelay::can_read() const {
-  return leased_ && unread_ && in_flight_.size() <= options_.max_batch * (kMaxRelayBatches - 1);
+  return leased_ && unread_ && !is_stepping_back_ && in_flight_.size() <= options_.max_batch * (kMaxRelayBatches - 1);
 }
 
 // Polls for rows that no commit in this process has signalled.
@@ -139,6 +139,7 @@ Task<> OutboxRelay::take_lease() {
   leased_ = !left;
   lease_end_ = now + (left ? std::min(*left, kLeaseRequestInterval) : options_.lease);
   if (leased_) {
+    is_stepping_back_ = false;
     cursor_ = 0;
     co_return;
   }
@@ -157,6 +158,27 @@ Task<> OutboxRelay::give_back_lease() {
     note_contention();
     unread_ = true;
     cursor_ = 0;
+  }
+}
+
+Task<> OutboxRelay::step_back() {
+  // After an error, the lease may have been released all the same.
+  leased_ = false;
+  lease_end_ = {};
+  unread_ = true;
+  co_await store_.leave(shard_, acknowledged_, owner_);
+  forget_deleted();
+  next_round_ = steady_now() + 2 * kLeaseRequestInterval;
+}
+
+// A quick refusal concerns one record, and a failure amid successes one partition.
+void OutboxRelay::note_send(Moment begun, bool is_acknowledged) {
+  const Moment now = steady_now();
+  if (is_acknowledged) {
+    acknowledged_at_ = now;
+    is_stepping_back_ = false;
+  } else if (acknowledged_at_ <= begun && now - begun >= options_.lease && now < contended_until_) {
+    is_stepping_back_ = true;
   }
 }
 
@@ -208,7 +230,8 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
     if (is_cancelled) std::copy_n(end.ids.begin(), end.acknowledged, std::back_inserter(acknowledged_));
   });
   for (OutboxRow& row : rows) {
-    if (steady_now() >= lease_end_) {
+    const Moment begun = steady_now();
+    if (begun >= lease_end_) {
       // This process stalled long enough for another to have taken over.
       end.error = Error::aborted("the outbox lease has expired");
       break;
@@ -218,6 +241,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
       break;
     }
     Result<> sent = co_await send_(*std::move(row.record)).result();
+    note_send(begun, sent.has_value());
     if (!sent) {
       end.error = std::move(sent).error();
       break;

@@ -14,6 +14,9 @@
 // Taking the lease, deleting rows and releasing the lease are commits, behind which the service's own have to wait. So
 // the relay keeps its lease for kRelayLinger after its last send, and deletes the rows of that time together. While it
 // lingers, it does not notice the commits of other processes, so it stops doing so once another has wanted the lease.
+//
+// A relay that cannot reach Kafka must not keep the lease from one that can. It cannot give it up while the producer
+// may still deliver a record, so it stops reading, waits for its sends to fail, and then steps back.
 #pragma once
 
 #include <chrono>
@@ -83,6 +86,7 @@ class OutboxRelay {
   Task<> gather();
   Task<> take_lease();
   Task<> give_back_lease();
+  Task<> step_back();
   Task<> read_on(Scope& scope);
   Task<> settle();
   Task<> leave();
@@ -97,7 +101,9 @@ class OutboxRelay {
   void forget_deleted();
   void note_contention() { contended_until_ = steady_now() + kContentionMemory; }
   Moment linger_from(Moment now) const;
-  bool is_idle() const { return !unread_ && in_flight_.size() == acknowledged_.size(); }
+  bool is_sending() const { return in_flight_.size() > acknowledged_.size(); }
+  bool is_idle() const { return !unread_ && !is_sending(); }
+  void note_send(Moment begun, bool is_acknowledged);
   void wake_lanes(Moment now);
   void note_commit();
   void delay_next_round(Moment now, std::chrono::milliseconds delay);
@@ -129,6 +135,8 @@ class OutboxRelay {
   Moment delete_at_ = {};
   Moment release_at_ = {};
   Moment contended_until_ = {};
+  Moment acknowledged_at_ = {};
+  bool is_stepping_back_ = false;
   Moment next_sweep_ = {};
   Moment next_round_ = {};
 };
