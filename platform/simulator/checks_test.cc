@@ -118,6 +118,20 @@ TEST(Checks, a_steady_stream_is_at_rest_only_with_a_lag) {
   EXPECT_TRUE(passes(replay(system_that(publish_ping, stream, {.max_lag = 2s}))));
 }
 
+TEST(Checks, a_lag_does_not_excuse_the_work_of_the_users) {
+  const sim::SetUp stuck = [](Service& app) { app.subscribe<Ping>("pings", [](Ping) { return wait_for_ever(); }); };
+  EXPECT_TRUE(breaks(replay(system_that(publish_ping, stuck, {.max_lag = 10s})), "the system settles", "pings"));
+}
+
+TEST(Checks, a_clock_that_is_set_back_may_delay_the_rest) {
+  const auto publish = [](Service& app) {
+    return app.database().transaction([&app](sql::Transaction& tx) { return app.publish(tx, "pings", Ping()); });
+  };
+  EXPECT_TRUE(passes(replay(system_that(publish, handle_pings_with("delete from marks")),
+                            "1,crash:app:publish/pings:1:1000,clock-skew:app:time:2000:-60000"),
+                     "fault: clock-skew"));
+}
+
 TEST(Checks, a_loop_may_wait_for_the_clock_but_not_for_ever) {
   const auto spin_for = [](std::chrono::milliseconds time) {
     return system_that([time](Service&) -> Task<> {
@@ -160,8 +174,8 @@ TEST(Checks, a_saga_that_a_release_no_longer_knows_never_ends) {
 }
 
 TEST(Checks, a_detached_task_must_end) {
-  const auto leak = [](Service&) -> Task<> { co_return go_named("forgotten", wait_for_ever); };
-  EXPECT_TRUE(breaks(replay(system_that(leak)), "no task is left", "forgotten"));
+  const auto leak = [](Service&) -> Task<> { co_return go_named("maintenance", wait_for_ever); };
+  EXPECT_TRUE(breaks(replay(system_that(leak)), "no task is left", "maintenance"));
   const auto linger = [](Service&) -> Task<> { co_return go([]() -> Task<> { co_await sleep(10s); }); };
   EXPECT_TRUE(passes(replay(system_that(linger))));
 }

@@ -53,7 +53,7 @@ class World {
     std::vector<T> found;
     for (const sql::Row& row : rows(service, sql, sql::values(arguments...))) {
       Result<T> converted = row.as<T>();
-      if (!converted) give_up(std::move(converted).error().annotate(sql));
+      if (!converted) give_up(Error(converted.error()).annotate(sql));
       found.push_back(*std::move(converted));
     }
     return found;

@@ -98,7 +98,10 @@ class SimulatedAdmin final : public kafka::internal::ModelAdmin {
     return ask<void>([this, name, offsets]() -> Result<> {
       Group& group = broker_.groups()[name];
       if (!group.members.empty()) return fail(Error::failed_precondition("the group {} has members", name));
-      for (const kafka::PartitionOffset& offset : offsets) group.offsets[offset.partition] = offset;
+      for (const kafka::PartitionOffset& offset : offsets) {
+        if (const auto found = broker_.find(offset.partition); !found) return fail(found.error());
+        group.offsets[offset.partition] = offset;
+      }
       return {};
     });
   }

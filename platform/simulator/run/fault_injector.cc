@@ -78,6 +78,7 @@ void FaultInjector::strike(const Fault& fault, Node& node, const std::string& wh
   const bool is_instant = fault.kind == FaultKind::kReset || fault.kind == FaultKind::kRebalance ||
                           fault.kind == FaultKind::kClockSkew || is_release_step(fault.kind);
   calm_at_ = std::max(calm_at_, steady_now() + Millis(is_instant ? 0 : fault.ms + 1));
+  if (fault.kind == FaultKind::kClockSkew) clock_jumps_ += std::chrono::abs(Millis(fault.ms));
   stage_.tell(Weight::kFault, is_release_step(fault.kind) ? fault.service : node.name, what + when, trace);
   stage_.reach(fmt::format("{}{}", kFaultState, name_of(fault.kind)));
 }

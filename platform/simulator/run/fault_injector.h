@@ -23,6 +23,7 @@ class FaultInjector {
   void tick();
   /// When the last fault that has struck, or that waits for a time, is over.
   Instant calm_at() const;
+  Millis clock_jumps() const { return clock_jumps_; }
   /// No further fault strikes, and all clocks are right again.
   void stop();
 
@@ -40,6 +41,7 @@ class FaultInjector {
   std::vector<Fault> waiting_;
   std::map<std::string, int> active_;
   Instant calm_at_ = steady_now();
+  Millis clock_jumps_{0};
 };
 
 }  // namespace skerry::platform::simulator

@@ -19,7 +19,10 @@ constexpr const char* kOpenSagaQuery =
     "where state in ('running', 'compensating', 'stuck') and created_ms < ? limit 1";
 constexpr const char* kLagAdvice = "\nIf the system never stops publishing, set SystemOptions::max_lag.";
 // The library's own detached tasks, which live as long as their connections or the program.
-constexpr std::array<std::string_view, 6> kLibraryTasks{"main", "http ", "kafka ", "cache ", "redis ", "amqp "};
+constexpr auto kLibraryTasks =
+    std::to_array<std::string_view>({"main", "http server", "http connection", "http request", "http endpoints",
+                                     "http client connection", "cache invalidations", "redis connection",
+                                     "redis topology", "kafka producer", "kafka consumer", "amqp connection"});
 // A task for the next day must not keep a system from settling.
 constexpr std::array<std::string_view, 2> kDistantLanes{".delay-100s", ".delay-1000s"};
 
@@ -44,8 +47,7 @@ std::string consumer_backlog(const Stage& stage, Broker& broker) {
 
 std::optional<TaskInfo> task_left(const Instance& instance) {
   for (const TaskInfo& task : tasks_of(*instance.node)) {
-    const bool is_library =
-        std::ranges::any_of(kLibraryTasks, [&](auto start) { return task.name.starts_with(start); });
+    const bool is_library = std::ranges::count(kLibraryTasks, task.name) > 0;
     if (task.parent == 0 && !is_library && steady_now() - task.age > *instance.launch->ready_since) return task;
   }
   return std::nullopt;

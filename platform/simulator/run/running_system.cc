@@ -125,6 +125,8 @@ void RunningSystem::play(const Schedule& schedule) {
   stage_.outcome().busy_ms = stage_.elapsed_ms();
   stage_.listeners().on_moment = nullptr;
   faults_->stop();
+  // Younger work may stay open, so that of the users has to age.
+  if (options.max_lag.count() > 0) stage_.run_for(options.max_lag);
   settle(true);
   stop_services();
   stage_.end();
@@ -201,7 +203,9 @@ void RunningSystem::settle(bool with_rules) {
       open = find_broken_rule();
     }
     if (!open) return;
-    if (steady_now() >= calm + blueprint_.options.settle_timeout)
+    // Leases and timers in a database go by the wall clock.
+    const Millis jumps = faults_ ? faults_->clock_jumps() : Millis(0);
+    if (steady_now() >= calm + jumps + blueprint_.options.settle_timeout)
       stage_.end(faults_ ? open->check : kStarts, open->details);
   }
 }

@@ -110,7 +110,7 @@ std::optional<Fault> parse_fault(std::string_view text) {
   const std::optional<std::int64_t> count = parse_number(take_until(text, ':'));
   const std::optional<std::int64_t> ms = parse_number(text);
   if (kind == kKinds.end() || service.empty() || moment.empty() || count.value_or(-1) < 0 || !ms) return std::nullopt;
-  const Fault fault{static_cast<FaultKind>(kind - kKinds.begin()), service, moment, *count, *ms};
+  Fault fault{static_cast<FaultKind>(kind - kKinds.begin()), service, moment, *count, *ms};
   if (*ms > kLongestFaultMs || *ms < (fault.kind == FaultKind::kClockSkew ? -kLongestFaultMs : 0)) return std::nullopt;
   if (*count > kLongestFaultMs * 365) return std::nullopt;
   if (strikes_event(fault.kind) && !moment.starts_with(kPublishMoment)) return std::nullopt;

@@ -166,11 +166,13 @@ std::optional<Search::Played> Search::play_seeds() {
 }
 
 FirstFailing Search::failing_like(Played& failing) {
-  return [this, &failing](const std::vector<Schedule>& candidates) -> std::optional<Failing> {
+  const Instant deadline = real_now() + system_.stage().options().run_timeout;
+  return [this, &failing, deadline](const std::vector<Schedule>& candidates) -> std::optional<Failing> {
     // Each further hang would take run_timeout again.
     if (failing.outcome.details.contains(Fork::kTimedOut)) return std::nullopt;
     const auto is_same = [&](const Outcome& outcome) { return outcome.broken == failing.outcome.broken; };
-    std::optional<Played> smaller = find_first(each_of(candidates), is_same);
+    const auto next = each_of(candidates);
+    std::optional<Played> smaller = find_first([&] { return real_now() < deadline ? next() : std::nullopt; }, is_same);
     if (!smaller) return std::nullopt;
     failing = *std::move(smaller);
     return Failing{failing.schedule, failing.outcome.passages};
@@ -245,9 +247,11 @@ Result<sim::Report> Search::run() {
     return report;
   }
   if (std::optional<Played> failing = play_seeds()) {
-    if (settings_.shows_progress)
-      print_to(stdout, "Seed {} breaks \"{}\"; looking for what matters.\n", failing->schedule.seed,
-               failing->outcome.broken);
+    if (settings_.shows_progress) {
+      print_to(stdout, "Seed {} breaks \"{}\"; looking for what matters in\n  {}={}\n", failing->schedule.seed,
+               failing->outcome.broken, settings_.test.name, to_string(failing->schedule));
+      std::fflush(stdout);
+    }
     shrink_faults({failing->schedule}, failing_like(*failing));
     const Played smallest = with_fewer_users(*failing);
     Result<sim::Report> report = explain(smallest.schedule, &smallest.outcome);

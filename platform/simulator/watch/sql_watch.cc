@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/simulator/watch/sql_watch.h"
 
+#include <fmt/format.h>
 #include <sqlite3.h>
 
 #include <algorithm>

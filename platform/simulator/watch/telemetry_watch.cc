@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/simulator/watch/telemetry_watch.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
