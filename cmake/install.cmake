@@ -60,6 +60,8 @@ endfunction()
 # folder of the library's own where skerry_proto_library made them.
 function(skerry_install_generated_headers target)
   get_target_property(sources ${target} SOURCES)
+  # The platform's storage formats are private.
+  list(FILTER sources EXCLUDE REGEX "^${PROJECT_BINARY_DIR}/platform/")
   foreach(source IN LISTS sources)
     if(source MATCHES "^${PROJECT_BINARY_DIR}/(.*/generated/${target}/)?(.*)\\.(pb|skerry)\\.cc$")
       get_filename_component(folder "${CMAKE_MATCH_2}" DIRECTORY)
