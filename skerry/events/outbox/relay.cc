@@ -135,6 +135,7 @@ Task<> OutboxRelay::follow_retry_requests() {
 Task<> OutboxRelay::take_lease() {
   const Moment now = steady_now();
   if (now < lease_end_) co_return;  // another relay holds the lease and knows that work is pending
+  if (now < reserve_until_) co_return co_await watch_from_reserve();
   const auto left = co_await store_.acquire(shard_, owner_, options_.lease);
   leased_ = !left;
   lease_end_ = now + (left ? std::min(*left, kLeaseRequestInterval) : options_.lease);
@@ -162,13 +163,26 @@ Task<> OutboxRelay::give_back_lease() {
 }
 
 Task<> OutboxRelay::step_back() {
+  log::warning("the outbox relay cannot reach Kafka; leaving its events to the other instances", {{"shard", shard_}});
+  reserve_until_ = steady_now() + kReserveTime;
+  oldest_.reset();
   // After an error, the lease may have been released all the same.
   leased_ = false;
   lease_end_ = {};
   unread_ = true;
   co_await store_.leave(shard_, acknowledged_, owner_);
   forget_deleted();
-  next_round_ = steady_now() + 2 * kLeaseRequestInterval;
+}
+
+Task<> OutboxRelay::watch_from_reserve() {
+  const std::vector<OutboxRow> first = co_await store_.rows(shard_, {}, 1);
+  const Moment now = steady_now();
+  lease_end_ = now + kLeaseRequestInterval;
+  delay_next_round(now, kLeaseRequestInterval);
+  unread_ = !first.empty();
+  if (!unread_) co_return;
+  if (std::exchange(oldest_, first.front().id) != first.front().id) oldest_since_ = now;
+  if (now - oldest_since_ >= options_.lease) reserve_until_ = {};
 }
 
 // A quick refusal concerns one record, and a failure amid successes one partition.

@@ -16,7 +16,9 @@
 // lingers, it does not notice the commits of other processes, so it stops doing so once another has wanted the lease.
 //
 // A relay that cannot reach Kafka must not keep the lease from one that can. It cannot give it up while the producer
-// may still deliver a record, so it stops reading, waits for its sends to fail, and then steps back.
+// may still deliver a record, so it stops reading, waits for its sends to fail, and then steps back. It stays in
+// reserve for kReserveTime, or until the oldest row has waited for a whole lease, which shows that no other does
+// better.
 #pragma once
 
 #include <chrono>
@@ -47,6 +49,7 @@ inline constexpr std::chrono::milliseconds kMaxGatherDelay{30};
 inline constexpr std::chrono::milliseconds kRelayLinger{50};
 /// How long a relay does not linger after it has met another.
 inline constexpr std::chrono::minutes kContentionMemory{10};
+inline constexpr std::chrono::minutes kReserveTime{10};
 
 /// Returns how long the relay lets rows gather after a read that started this many lanes.
 std::chrono::milliseconds gather_delay(std::size_t lanes);
@@ -87,6 +90,7 @@ class OutboxRelay {
   Task<> take_lease();
   Task<> give_back_lease();
   Task<> step_back();
+  Task<> watch_from_reserve();
   Task<> read_on(Scope& scope);
   Task<> settle();
   Task<> leave();
@@ -137,6 +141,9 @@ class OutboxRelay {
   Moment contended_until_ = {};
   Moment acknowledged_at_ = {};
   bool is_stepping_back_ = false;
+  Moment reserve_until_ = {};
+  std::optional<OutboxRowId> oldest_;
+  Moment oldest_since_ = {};
   Moment next_sweep_ = {};
   Moment next_round_ = {};
 };
