@@ -44,6 +44,7 @@ class SimulateCommand(unittest.TestCase):
         code, again = simulate("--replay", report[1], env=WITHOUT_KEY)
         self.assertEqual(code, 1, again)
         self.assertIn(report[0], again)
+        self.assertIn(COMMAND[2], report[0].splitlines()[-1])
 
     def test_gdb_stops_at_a_breakpoint_and_at_the_failure(self):
         script = "break tickets::set_up_payment\nrun\ndelete\ncontinue\nkill\nquit\n"
@@ -65,6 +66,11 @@ class SimulateCommand(unittest.TestCase):
             command.wait_until("the trace", lambda: b"user 1" in read("traces?service=payment"))
             self.assertEqual(command.stop(signal.SIGINT), 1)
             self.assertEqual(os.listdir(scratch), [])
+
+    def test_the_dashboard_needs_a_temporary_folder(self):
+        code, output = simulate("--replay", DOUBLE_CHARGE, "--dashboard", env=WITHOUT_KEY | {"TMPDIR": "/nonesuch"})
+        self.assertEqual(code, 2, output)
+        self.assertIn("set TMPDIR", output)
 
     def test_no_run_outlives_the_command(self):
         with Process([*COMMAND, "--test", TEST, "--time", "5m", "--first-seed", "1"], limit=300) as command:

@@ -25,6 +25,8 @@ struct Request {
   std::optional<std::uint32_t> jobs = {};
   bool keeps_failures = false;
   bool is_verbose = false;
+  /// Followed by --replay, it repeats a run of this program.
+  std::string command = "skerry simulate";
   /// A schedule. The rest applies only with it.
   std::string replay = {};
   /// Runs in the test's own process, and raises SIGTRAP at the failure.
@@ -33,7 +35,7 @@ struct Request {
   std::string telemetry_folder = {};
 };
 BOOST_DESCRIBE_STRUCT(Request, (),
-                      (time_ms, seeds, first_seed, jobs, keeps_failures, is_verbose, replay, is_debugged,
+                      (time_ms, seeds, first_seed, jobs, keeps_failures, is_verbose, command, replay, is_debugged,
                        telemetry_folder))
 
 }  // namespace skerry::platform::simulator

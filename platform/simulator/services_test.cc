@@ -169,16 +169,45 @@ TEST(Services, a_release_replaces_one_instance_at_a_time_and_fails_no_request) {
                        "note: 1111111111"));
 }
 
-TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
-  sim::System system;
+TEST(Services, the_pauses_of_a_release_do_not_count_as_time_to_settle) {
+  sim::System system({.settle_timeout = 10s});
+  const sim::SetUp set_up = [](Service&) {};
+  system.service("app", set_up, {.instances = 2});
+  system.release("app", set_up);
+  system.users(1, [](World&, int) -> Task<> { co_return; });
+  EXPECT_TRUE(passes(replay(system, "1,release:app:time:1:20000"), "fault: release"));
+}
+
+TEST(Services, a_job_that_a_crash_cuts_short_is_repeated_before_the_rules_are_checked) {
+  const sim::SetUp tick = [](Service& app) {
+    app.schedule("tick", 2s, {.lease_timeout = 15s}, [&app](schedule::Run run) -> Task<> {
+      co_await app.database().execute("insert into marks values (?)", run.id);
+    });
+  };
+  sim::System system = system_that([](Service&) -> Task<> { co_await sleep(3s); }, tick);
+  system.eventually("once", [](World& world) {
+    EXPECT_EQ(world.number("app", "select count(*) - count(distinct mark) from marks"), 0);
+  });
+  EXPECT_TRUE(passes(replay(system)));
+  EXPECT_TRUE(breaks(replay(system, "1,crash:app:commit/marks:1:10"), "once", "was killed"));
+}
+
+TEST(Services, a_fault_that_finds_its_service_down_is_reported) {
+  const sim::Report report = replay(system_that(add_mark), "1,crash:app:time:100:900,clock-skew:app:time:500:10");
+  EXPECT_TRUE(report.text.contains("never struck")) << report.text;
+}
+
+// Both instances publish every three seconds. From the second `from` on, the reader must get events all the time.
+sim::System system_with_two_relays(std::chrono::seconds from) {
+  sim::System system({.max_lag = 10s});
   const sim::SetUp set_up = [](Service& app) {
     app.database({kMarks});
     app.events();
     app.background("pings", [&app]() -> Task<> {
-      for (int i = 0; i < 12; ++i) {
-        co_await sleep(7s);
+      for (;;) {
+        co_await sleep(3s);
         co_await app.database().transaction(
-            [&](sql::Transaction& tx) { return app.publish(tx, "pings", Ping{i}, random_id()); });
+            [&](sql::Transaction& tx) { return app.publish(tx, "pings", Ping{}, random_id()); });
       }
     });
   };
@@ -187,11 +216,25 @@ TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
     app.database({kMarks});
     app.subscribe<Ping>("pings", [&app](Ping) { return add_mark(app); });
   });
-  system.users(1, [](World& world, int) -> Task<> {
-    co_await sleep(75s);
-    EXPECT_GT(world.number("reader", "select count(*) from marks"), 10);
+  system.users(1, [from](World& world, int) -> Task<> {
+    co_await sleep(from);
+    for (int i = 0; i < 8; ++i) {
+      const std::int64_t before = world.number("reader", "select count(*) from marks");
+      co_await sleep(10s);
+      EXPECT_GT(world.number("reader", "select count(*) from marks"), before);
+    }
   });
-  EXPECT_TRUE(passes(replay(system, "1,partition:app:commit/skerry_outbox_lease:1:90000"), "fault: partition"));
+  return system;
+}
+
+TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
+  EXPECT_TRUE(
+      passes(replay(system_with_two_relays(65s), "1,partition:app:publish/pings:1:150000"), "fault: partition"));
+}
+
+TEST(Services, relays_that_have_all_stepped_back_resume_with_the_broker) {
+  EXPECT_TRUE(passes(replay(system_with_two_relays(150s), "1,crash:_broker:time:1:150000"),
+                     "app: logged \"the outbox relay cannot reach Kafka; leaving its events to the other instances\""));
 }
 
 }  // namespace

@@ -53,6 +53,8 @@ SimulateCommand::SimulateCommand(CLI::App& app)
 
 Result<> SimulateCommand::complete_request() {
   request_.keeps_failures = !keeps_nothing_;
+  if (!program_.empty()) request_.command += program_.contains(' ') ? " '" + program_ + "'" : " " + program_;
+  if (command_->count("--preset") > 0) request_.command += " --preset " + preset_;
   if (!request_.jobs) request_.jobs = usable_cores();
   if (command_->count("--replay") > 0) {
     std::string_view rest = trim(replay_);

@@ -8,9 +8,14 @@ namespace skerry::platform::simulator {
 namespace {
 
 class SimulatedAdmin final : public kafka::internal::ModelAdmin {
+  Result<> check_open() const {
+    if (is_closed_) return fail(Error::failed_precondition("the admin client is closed"));
+    return {};
+  }
+
   template <class T = void>
   Task<T> ask(std::function<Result<T>()> at_broker) {
-    if (is_closed_) co_await Error::failed_precondition("the admin client is closed");
+    co_await check_open();
     co_return co_await link_.call(timeout_, std::move(at_broker));
   }
 
@@ -68,6 +73,7 @@ class SimulatedAdmin final : public kafka::internal::ModelAdmin {
   }
 
   Task<std::vector<std::string>> group_clients(std::string group, Millis timeout) override {
+    co_await check_open();
     co_await link_.travel(steady_now() + timeout);
     std::vector<std::string> clients;
     for (const auto& member : broker_.groups()[group].members) clients.push_back(client_id_of(*member));

@@ -24,6 +24,13 @@ telemetry::TraceId trace_of(const kafka::Record& record) {
   return {};
 }
 
+// As in Kafka, the first readers take the partitions that are left over.
+std::size_t reader_by_range(std::size_t partition, std::size_t partitions, std::size_t readers) {
+  const std::size_t share = partitions / readers;
+  const std::size_t left_over = partitions % readers;
+  return partition < left_over * (share + 1) ? partition / (share + 1) : (partition - left_over) / share;
+}
+
 }  // namespace
 
 bool Member::reads(const std::string& topic) const {
@@ -156,7 +163,8 @@ void Broker::assign_when_all_joined(Group& group) {
     }
     for (std::size_t i = 0; i < partitions.size() && !readers.empty(); ++i) {
       const bool by_range = readers.front()->options.assignment == kafka::Assignment::kRange;
-      const std::size_t reader = by_range ? i * readers.size() / partitions.size() : turn++ % readers.size();
+      const std::size_t reader =
+          by_range ? reader_by_range(i, partitions.size(), readers.size()) : turn++ % readers.size();
       readers[reader]->partitions.push_back({topic, static_cast<std::int32_t>(i)});
     }
   }

@@ -54,7 +54,11 @@ void FaultInjector::tick() {
   for (const Fault& fault : take_faults(waiting_, is_due)) {
     std::vector<Node*> nodes = stage_.machine(fault.service)->nodes;
     if (!is_release_step(fault.kind)) std::erase_if(nodes, [](const Node* node) { return node->runtime == nullptr; });
-    if (!nodes.empty()) strike(fault, *nodes[random_below(nodes.size())], "", {});
+    if (nodes.empty()) {
+      stage_.outcome().missed.insert(place_of(fault));
+    } else {
+      strike(fault, *nodes[random_below(nodes.size())], "", {});
+    }
   }
 }
 
@@ -74,11 +78,17 @@ void FaultInjector::stop() {
 
 void FaultInjector::strike(const Fault& fault, Node& node, const std::string& when, const telemetry::TraceId& trace) {
   const std::string what = apply(fault, node);
-  if (what.empty()) return;
+  if (what.empty()) {
+    stage_.outcome().missed.insert(place_of(fault));
+    return;
+  }
   const bool is_instant = fault.kind == FaultKind::kReset || fault.kind == FaultKind::kRebalance ||
                           fault.kind == FaultKind::kClockSkew || is_release_step(fault.kind);
   calm_at_ = std::max(calm_at_, steady_now() + Millis(is_instant ? 0 : fault.ms + 1));
-  if (fault.kind == FaultKind::kClockSkew) clock_jumps_ += std::chrono::abs(Millis(fault.ms));
+  // Leases and timers in a database go by the wall clock.
+  if (fault.kind == FaultKind::kClockSkew) allowance_ += std::chrono::abs(Millis(fault.ms));
+  // A release pauses after each instance, and the machine has the nodes of both versions.
+  if (is_release_step(fault.kind)) allowance_ += Millis(fault.ms) * std::ssize(node.machine->nodes) / 2;
   stage_.tell(Weight::kFault, is_release_step(fault.kind) ? fault.service : node.name, what + when, trace);
   stage_.reach(fmt::format("{}{}", kFaultState, name_of(fault.kind)));
 }

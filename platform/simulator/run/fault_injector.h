@@ -23,7 +23,8 @@ class FaultInjector {
   void tick();
   /// When the last fault that has struck, or that waits for a time, is over.
   Instant calm_at() const;
-  Millis clock_jumps() const { return clock_jumps_; }
+  /// How much longer a correct system may need to settle because of the faults.
+  Millis allowance() const { return allowance_; }
   /// No further fault strikes, and all clocks are right again.
   void stop();
 
@@ -41,7 +42,7 @@ class FaultInjector {
   std::vector<Fault> waiting_;
   std::map<std::string, int> active_;
   Instant calm_at_ = steady_now();
-  Millis clock_jumps_{0};
+  Millis allowance_{0};
 };
 
 }  // namespace skerry::platform::simulator

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 namespace skerry::platform::simulator {
 namespace {
@@ -17,6 +18,10 @@ constexpr std::array kBacklogQueries{
 constexpr const char* kOpenSagaQuery =
     "select 'the saga ' || definition || ' ' || id || ' is ' || state || ': ' || progress from skerry_saga "
     "where state in ('running', 'compensating', 'stuck') and created_ms < ? limit 1";
+constexpr const char* kBegunJobsQuery =
+    "select name || json_extract(value, '$.view.id') from skerry_job, json_each(state, '$.runs') "
+    "where json_extract(value, '$.view.attempt') > 0";
+constexpr Millis kJobLookDelay{500};
 constexpr const char* kLagAdvice = "\nIf the system never stops publishing, set SystemOptions::max_lag.";
 // The library's own detached tasks, which live as long as their connections or the program.
 constexpr auto kLibraryTasks =
@@ -78,6 +83,22 @@ std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& b
     }
   }
   return std::nullopt;
+}
+
+void await_begun_jobs(Stage& stage, DatabaseReader& reader, const std::vector<std::string>& services) {
+  const Instant end = steady_now() + stage.options().settle_timeout;
+  const auto begun_runs = [&] {
+    std::set<std::string> runs;
+    for (const std::string& service : services) {
+      for (const std::string& run : reader.texts(*stage.machine(service), kBegunJobsQuery, {}))
+        runs.insert(service + run);
+    }
+    return runs;
+  };
+  for (std::set<std::string> awaited = begun_runs(); !awaited.empty() && steady_now() < end;) {
+    stage.run_for(kJobLookDelay);
+    std::erase_if(awaited, [open = begun_runs()](const std::string& run) { return !open.contains(run); });
+  }
 }
 
 }  // namespace skerry::platform::simulator

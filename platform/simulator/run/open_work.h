@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "platform/simulator/run/cluster.h"
 
@@ -17,5 +18,9 @@ struct OpenWork {
 };
 
 std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& broker, DatabaseReader& reader);
+
+/// Lets the runs of jobs end that have begun, so that one which a fault has cut short is repeated. A run may take long,
+/// so it is no failure if settle_timeout passes first.
+void await_begun_jobs(Stage& stage, DatabaseReader& reader, const std::vector<std::string>& services);
 
 }  // namespace skerry::platform::simulator

@@ -125,6 +125,7 @@ void RunningSystem::play(const Schedule& schedule) {
   stage_.outcome().busy_ms = stage_.elapsed_ms();
   stage_.listeners().on_moment = nullptr;
   faults_->stop();
+  await_begun_jobs(stage_, reader_, targets().services);
   // Younger work may stay open, so that of the users has to age.
   if (options.max_lag.count() > 0) stage_.run_for(options.max_lag);
   settle(true);
@@ -203,9 +204,8 @@ void RunningSystem::settle(bool with_rules) {
       open = find_broken_rule();
     }
     if (!open) return;
-    // Leases and timers in a database go by the wall clock.
-    const Millis jumps = faults_ ? faults_->clock_jumps() : Millis(0);
-    if (steady_now() >= calm + jumps + blueprint_.options.settle_timeout)
+    const Millis allowance = faults_ ? faults_->allowance() : Millis(0);
+    if (steady_now() >= calm + allowance + blueprint_.options.settle_timeout)
       stage_.end(faults_ ? open->check : kStarts, open->details);
   }
 }

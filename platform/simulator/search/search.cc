@@ -216,8 +216,8 @@ Result<sim::Report> Search::explain(const Schedule& schedule, const Outcome* exp
   if (!ended.printed.empty() && outcome.broken != kNoCrash) report_.text += "\nThe run printed:\n" + ended.printed;
   report_.text += fmt::format(
       "\nTrace hash {}. To repeat it, also with --verbose, --gdb or --dashboard:\n"
-      "  skerry simulate --replay {}={}\n",
-      report_.trace_hash, settings_.test.name, report_.schedule);
+      "  {} --replay {}={}\n",
+      report_.trace_hash, settings_.request.command, settings_.test.name, report_.schedule);
   return report_;
 }
 

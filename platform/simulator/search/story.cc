@@ -62,7 +62,8 @@ std::string outcome_text(const Outcome& outcome, bool whole) {
   for (std::string_view rest = trim_end(outcome.details, "\n"); !rest.empty();)
     text += fmt::format("  {}\n", take_until(rest, '\n'));
   for (const std::string& place : outcome.missed)
-    text += fmt::format("The fault at {} never struck: the run did not pass that moment often enough.\n", place);
+    text +=
+        fmt::format("The fault at {} never struck: its moment did not come, or it found nothing to act on.\n", place);
   if (outcome.story.empty()) return text;
   const auto faults = std::ranges::count(outcome.story, Weight::kFault, &StoryLine::weight);
   text += faults == 0 ? "\nWhat happened, without any fault:\n"
