@@ -28,7 +28,7 @@ def summarize(passed: list[Part], failed: list[Part], left_out: dict[Part, str])
     for part, lack in left_out.items():
         print(f"left out for lack of {lack}: {part}")
     for part in failed:
-        print(f"FAILED: {part}", *suites.failed_tests(part), sep="\n  ")
+        print(f"FAILED: {part}", *suites.failed_tests(Path("build", *part, "tests.xml")), sep="\n  ")
     print(f"check: {len(passed)} parts passed, {len(failed)} failed, {len(left_out)} left out")
     return not failed
 
@@ -127,6 +127,7 @@ def main() -> bool:
     commands.add_parser("clang-tidy", help="analyse changed files").add_argument("--all", action="store_true")
     commands.add_parser("conformance", help="run conformance tests; a skip fails").add_argument("regex")
     commands.add_parser("folders", help="list the folders of a suite").add_argument("suite", choices=suites.SUITES)
+    commands.add_parser("failures", help="summarise the failures in a JUnit file").add_argument("report", type=Path)
     lookup = commands.add_parser("needs", help="list the build targets that the matching tests need")
     lookup.add_argument("build", type=Path)
     lookup.add_argument("regex")
@@ -141,6 +142,9 @@ def main() -> bool:
         case "conformance":
             return suites.run_tests("release", "tests/conformance", "--no-tests=error", "-R", arguments.regex,
                                     allow_skips=False)
+        case "failures":
+            print(*suites.failed_tests(arguments.report), sep="\n")
+            return True
         case "needs":
             print(*sorted(needs.targets(arguments.build.absolute(), arguments.regex)), sep="\n")
             return True

@@ -28,6 +28,7 @@ TSAN_FOLDERS = (*(f"skerry/{module}" for module in TSAN_MODULES), "cmd/skerry", 
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")
 # The test presets do not build these.
 NOT_BUILT = ("bench",)
+LAST_LINES = 10
 
 
 def folders(group: str = ".") -> list[str]:
@@ -95,18 +96,19 @@ def passes_without_reports(command: list[str], starts_programs: bool) -> bool:
     return passed and not findings
 
 
-def failed_tests(part: Part) -> list[str]:
-    """From the last run of the part's tests, for a summary at the end of a long log."""
-    report = Path("build", part.suite, part.folder, "tests.xml")
+def failed_tests(report: Path) -> list[str]:
+    """Each with the last lines that it printed, for a summary at the end of a long log."""
     cases = ElementTree.parse(report).iter("testcase") if report.exists() else ()
-    return [f"{case.get('name')} (after {case.get('time')} s)" for case in cases if case.get("status") == "fail"]
+    return ["\n    ".join([f"{case.get('name')} (after {case.get('time')} s)",
+                          *re.findall(r"^.*\w.*$", case.findtext("system-out", ""), re.MULTILINE)[-LAST_LINES:]])
+            for case in cases if case.get("status") == "fail"]
 
 
 def run_tests(preset: str, folder: str, *options: str, allow_skips: bool) -> bool:
     report = configured(preset) / folder / "tests.xml"
     report.unlink(missing_ok=True)
     command = ["ctest", "--test-dir", str(configured(preset) / folder), f"-j{TEST_JOBS}", "--output-on-failure",
-               "--output-junit", str(report), "--no-tests=ignore", *options]
+               "--output-junit", str(report), "--test-output-truncation", "head", "--no-tests=ignore", *options]
     if not passes_without_reports(command, starts_programs=folder.startswith("tests/")):
         return False
     if allow_skips:

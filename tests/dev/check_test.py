@@ -55,7 +55,7 @@ class CheckTest(unittest.TestCase):
     def check(self, *arguments: str, status: int = 0) -> list[str]:
         """The parts that were started, in order."""
         command = ["sh", "-c", 'CHECK_PID=$$ exec "$@"', "sh", sys.executable, "-B", "-u", CHECK, *arguments]
-        done = subprocess.run(command, cwd=self.root, capture_output=True, text=True, timeout=120)
+        done = subprocess.run(command, cwd=self.root, capture_output=True, errors="replace", timeout=120)
         self.output = done.stdout + done.stderr
         self.assertEqual(done.returncode, status, self.output)
         return re.findall(r"^--- (\S+ \S+)", done.stdout, re.MULTILINE)
@@ -96,6 +96,12 @@ class CheckTest(unittest.TestCase):
             self.check("within", "3600", status=1)
             self.assertIn(f"FAILED: {BASE}", self.output)
             self.assertEqual("base_test (after " in self.output, test == "false")
+
+    def test_the_summary_has_the_last_lines_of_a_failed_test(self) -> None:
+        self.commit({"skerry/base/test.sh": r"seq 100000; printf '\033[31m\377\n'; echo the cause; false"})
+        self.check("record", "asan", status=1)
+        self.check("failures", "build/asan/skerry/base/tests.xml")
+        self.assertRegex(self.output, r"^base_test \(after .*\n(    .*\n){9}    the cause\n$")
 
     def test_a_skipped_test_fails_the_full_check_but_not_ci(self) -> None:
         self.commit({"skerry/sim/test.sh": "echo the server is missing; exit 77"})
