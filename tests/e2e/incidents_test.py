@@ -6,6 +6,7 @@ import contextlib
 import json
 import resource
 import sqlite3
+import time
 
 import chromium
 from dashboard_test import InChromium
@@ -23,11 +24,15 @@ PROJECT = {
                  for name in SHOP] + [{"name": "reviews", "program": "e2e-reviews"}],
     "telemetry": {"alerts": {"evaluation_interval": "500ms", "generated_rules": WINDOWS},
                   "profiles": {"enabled": True, "interval": "2s", "cpu_rate": 100}}}
-# Each payment now counts to a few millions.
+# Each payment now counts up to the number in `effort`.
 SLOW_TRIGGER = """
+    create table effort as select 50000 as steps;
     create view numbers as
-        with recursive n(i) as (select 1 union all select i + 1 from n where i < 4000000) select i from n;
+        with recursive n(i) as (select 1 union all select i + 1 from n limit (select steps from effort))
+        select i from n;
     create trigger audit after insert on payments begin select count(*) from numbers; end"""
+# Well above the objective, and well below the timeout of an order's calls, whose retries would pile up.
+SLOW_ORDER_SECONDS = 0.5
 MAX_CLICKS = 4
 
 
@@ -36,8 +41,8 @@ class Incidents(InChromium):
     def setUpClass(cls) -> None:
         resource.setrlimit(resource.RLIMIT_CORE, (0, resource.getrlimit(resource.RLIMIT_CORE)[1]))
         cls.start(PROJECT)
-        cls.order_until("an order in good times", lambda: cls.order().status == 201)
-        cls.good_trace = cls.order().headers["x-trace-id"]
+        cls.good_trace = wait_until("an order in good times",
+                                    lambda: (answer := cls.order()).status == 201 and answer.headers["x-trace-id"])
         cls.slow_down_a_query()
         cls.misconfigure()
         cls.burn_and_leak()
@@ -57,10 +62,6 @@ class Incidents(InChromium):
         return cls.dev.request("POST", "/api/orders", {"user_id": "u1", "items": [{"sku": "SKU-1929", "quantity": 1}]})
 
     @classmethod
-    def order_until(cls, what: str, condition) -> None:
-        wait_until(what, lambda: cls.order() and condition(), interval=0.2)
-
-    @classmethod
     def is_slow(cls, service: str) -> bool:
         return any(one["name"] == "ServiceSlow" and one["state"] not in ("pending", "resolved")
                    for one in cls.api(f"alerts?service={service}")["alerts"])
@@ -69,15 +70,24 @@ class Incidents(InChromium):
     def slow_down_a_query(cls) -> None:
         with contextlib.closing(sqlite3.connect(cls.dev.data / "services/payment/payment.db", timeout=60)) as database:
             database.executescript(SLOW_TRIGGER)
-            cls.order_until("payment is slow", lambda: cls.is_slow("payment") and "insert into payments"
-                            in str(cls.api("performance/statements?service=payment")))
-            cls.slow_trace = cls.order().headers["x-trace-id"]
+
+            def order_slowly() -> bool:
+                """Steers the effort, because machines and their load differ by far more than those margins."""
+                begun = time.monotonic()
+                answer = cls.order()
+                factor = 0.25 if answer.status != 201 else 2 if time.monotonic() - begun < SLOW_ORDER_SECONDS else 1.15
+                database.executescript(f"update effort set steps = max(cast(steps * {factor} as integer), 10000)")
+                cls.slow_trace = answer.headers["x-trace-id"]
+                return answer.status == 201
+
+            wait_until("payment is slow", lambda: order_slowly() and cls.is_slow("payment") and "insert into payments"
+                       in str(cls.api("performance/statements?service=payment")), interval=0.2)
             database.executescript("drop trigger audit")
 
     @classmethod
     def misconfigure(cls) -> None:
         cls.dev.configure("logistics", {"processing_time_ms": 600})
-        cls.order_until("logistics is slow", lambda: cls.is_slow("logistics"))
+        wait_until("logistics is slow", lambda: cls.order() and cls.is_slow("logistics"), interval=0.2)
         cls.dev.configure("logistics", {})
 
     @classmethod
