@@ -32,14 +32,18 @@ def address(path: str) -> str:
 
 
 def relinked(text: str, path: str, on_target: Callable[[str], None]) -> str:
-    """The page at `path` with links that work in the site. A link to a folder becomes plain text."""
+    """The page at `path` with links that work in the site. A link to a folder of the manual leads to its first
+    page, and one to any other folder becomes plain text."""
     def replace(link: re.Match[str]) -> str:
         if not link["target"] or re.match(r"[a-z]+:|#", link["target"]):
             return link[0]
         name, mark, anchor = link["target"].partition("#")
         target = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
         if (ROOT / target).is_dir():
-            return link["text"][1:-1]
+            pages = sorted((ROOT / target).glob("*.md")) if target.startswith("docs/") else []
+            if not pages:
+                return link["text"][1:-1]
+            target = f"{target}/{pages[0].name}"
         on_target(target)
         return f"{link['text']}({posixpath.relpath(address(target), posixpath.dirname(address(path)))}{mark}{anchor})"
 

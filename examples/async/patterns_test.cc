@@ -133,17 +133,18 @@ TEST(Patterns, locks) {
 }
 
 struct Bank {
-  Task<std::string> charge(int cents) {
+  Task<std::string> charge_once(std::string order_id, int cents) {
     if (++calls == 1) co_return Error::unavailable("the bank restarts");
-    co_return "receipt for " + std::to_string(cents);
+    co_return receipts.try_emplace(order_id, "receipt for " + std::to_string(cents)).first->second;
   }
+  std::map<std::string, std::string> receipts;
   int calls = 0;
 };
 
 struct Payment {
-  Task<std::string> charge(int cents) {
+  Task<std::string> charge(std::string order_id, int cents) {
     co_return co_await call_through(retry({.attempts = 4, .budget = &budget}), breaker, bulkhead, timeout(200ms),
-                                    [&] { return bank.charge(cents); });
+                                    [&] { return bank.charge_once(order_id, cents); });
   }
 
   Bank bank;
@@ -154,7 +155,7 @@ struct Payment {
 
 TEST(Patterns, calls_that_fail) {
   Payment payment;
-  EXPECT_EQ(run_without_leaks([&] { return payment.charge(250); }), "receipt for 250");
+  EXPECT_EQ(run_without_leaks([&] { return payment.charge("order-7", 250); }), "receipt for 250");
 }
 
 }  // namespace

@@ -114,5 +114,32 @@ TEST(TestService, calls_grpc_methods_and_a_missed_deadline_names_the_call) {
   EXPECT_EQ(by_http.message(), "deadline exceeded while calling GET /slow on " + service.address());
 }
 
+void set_up_front(Service& app) {
+  app.get("/echo", [&app]() -> Task<> { co_await app.client<EchoService>()->Echo({}); });
+  const std::string weather = app.flag("--weather", "http://weather", "The URL of the weather service");
+  app.get("/weather", [&app, weather]() -> Task<http::Response> {
+    const http::Response today = co_await app.http_client().get(weather + "/today");
+    co_return http::text(std::string(today.body.bytes()));
+  });
+}
+
+TEST(Front, passes_on_the_error_of_echo) {
+  const auto echo = std::make_shared<EchoServiceFake>();
+  echo->on_Echo = [](EchoRequest) -> Task<EchoResponse> { co_return Error::already_exists("said before"); };
+  TestService front("front", [echo](Service& app) {
+    app.serve<EchoService>(echo);
+    set_up_front(app);
+  });
+  EXPECT_EQ(front.get("/echo").status, 409);
+}
+
+TEST(Front, shows_the_weather) {
+  const TestService weather("weather", [](Service& app) {
+    app.get("/today", [](http::Request) -> Task<http::Response> { co_return http::text("rain"); });
+  });
+  TestService front("front", set_up_front, {.arguments = {"--weather", "http://" + weather.address()}});
+  EXPECT_EQ(front.get("/weather").body.bytes(), "rain");
+}
+
 }  // namespace
 }  // namespace skerry::testing
