@@ -34,6 +34,12 @@ class DevTest(unittest.TestCase):
             self.assertIn("usage: ./dev COMMAND", result.stderr)
             self.assertEqual(result.stdout, "")
 
+    def test_bench_offers_the_benchmarks_and_not_their_load_generators(self):
+        self.assertLessEqual({"build", "http", "service", "simulation"}, set(dev("bench").stdout.split()))
+        result = dev("bench", "http", "http1_load")
+        self.assertEqual(result.returncode, 2)
+        self.assertIn("unknown benchmark http1_load; choose from: async ", result.stderr)
+
     def test_every_group_is_in_order_without_doubles_and_used(self):
         groups = {}
         for line in (ROOT / "cmake/packages.txt").read_text(encoding="utf-8").splitlines():
