@@ -112,6 +112,23 @@ void add_embedded_collector(Environment& environment, const Endpoints& endpoints
   }
 }
 
+std::vector<std::filesystem::path> secret_files(const DevSettings& settings) {
+  std::vector<std::filesystem::path> files{settings.options.kafka_config,
+                                           variable_in(settings.inherited, skerry::kafka::kConfigVariable)};
+  for (const ServiceEntry& service : settings.project.services) {
+    files.emplace_back(variable_in(service.env, skerry::kafka::kConfigVariable));
+  }
+  std::erase(files, std::filesystem::path());
+  constexpr std::string_view kReference = "file:";
+  const std::filesystem::path folder = std::filesystem::path(settings.project_file).parent_path();
+  for (std::string_view rest = settings.project.text; rest.contains(kReference);) {
+    const std::string_view before = rest.substr(0, rest.find(kReference));
+    rest.remove_prefix(before.size() + kReference.size());
+    if (!before.ends_with("env_")) files.push_back(folder / rest.substr(0, rest.find_first_of("}],\"' \r\n")));
+  }
+  return files;
+}
+
 }  // namespace
 
 Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
@@ -186,20 +203,15 @@ Result<DevSettings> with_current_secrets(const DevSettings& settings) {
   return combine_settings(expand_again(settings.project, settings.project_file), settings.options, settings.inherited);
 }
 
+bool has_secret_files(const DevSettings& settings) {
+  const auto has_env_file = [](const ServiceEntry& service) { return !service.env_files.empty(); };
+  return !secret_files(settings).empty() || std::ranges::any_of(settings.project.services, has_env_file);
+}
+
 bool has_piped_secrets(const DevSettings& settings) {
-  std::vector<std::filesystem::path> files{settings.options.kafka_config,
-                                           variable_in(settings.inherited, skerry::kafka::kConfigVariable)};
-  for (const ServiceEntry& service : settings.project.services) {
-    files.emplace_back(variable_in(service.env, skerry::kafka::kConfigVariable));
-  }
-  constexpr std::string_view kReference = "file:";
-  const std::filesystem::path folder = std::filesystem::path(settings.project_file).parent_path();
-  for (std::string_view rest = settings.project.text; rest.contains(kReference);) {
-    rest.remove_prefix(rest.find(kReference) + kReference.size());
-    files.push_back(folder / rest.substr(0, rest.find_first_of("}],\"' \r\n")));
-  }
   std::error_code ignored;
-  return std::ranges::any_of(files, [&](const auto& file) { return std::filesystem::is_other(file, ignored); });
+  return std::ranges::any_of(secret_files(settings),
+                             [&](const auto& file) { return std::filesystem::is_other(file, ignored); });
 }
 
 bool exports_logs_to_platform(const ServiceEntry& service) {

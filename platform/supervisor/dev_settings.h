@@ -48,6 +48,9 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
 /// The same settings with the present contents of the secret files and of the files of Kafka properties.
 Result<DevSettings> with_current_secrets(const DevSettings& settings);
 
+/// Whether the project may have such a file. Much cheaper than with_current_secrets(), which parses the project again.
+bool has_secret_files(const DevSettings& settings);
+
 /// Whether one of those files is a pipe or a device, which cannot be read a second time.
 bool has_piped_secrets(const DevSettings& settings);
 

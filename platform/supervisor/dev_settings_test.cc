@@ -24,6 +24,22 @@ TEST(DevSettings, only_production_restarts_a_hung_service_by_default) {
   EXPECT_EQ(timeout(true, "service_defaults: {unresponsive_timeout: 0}"), 0);
 }
 
+TEST(DevSettings, knows_whether_a_file_can_change_the_environment_of_a_service) {
+  DevSettings plain;
+  plain.project.text = "env_file: {path: .env, required: false}\n";
+  plain.project.services.emplace_back();
+  EXPECT_FALSE(has_secret_files(plain));
+
+  std::vector<DevSettings> with_file(6, plain);
+  with_file[0].project.text += "platform: {redis: '${file:redis.url}'}";
+  with_file[1].project.text += "platform: {redis: 'file:redis.url'}";
+  with_file[2].options.kafka_config = "client.properties";
+  with_file[3].inherited["SKERRY_KAFKA_CONFIG"] = "client.properties";
+  with_file[4].project.services[0].env["SKERRY_KAFKA_CONFIG"] = "client.properties";
+  with_file[5].project.services[0].env_files.emplace_back();
+  for (std::size_t i = 0; i < with_file.size(); ++i) EXPECT_TRUE(has_secret_files(with_file[i])) << i;
+}
+
 }  // namespace
 
 }  // namespace skerry::platform

@@ -24,7 +24,8 @@ using dashboard::format_time;
 // From SIGTERM to SIGKILL, for a process that has no requests left.
 constexpr std::chrono::seconds kInstanceStopGrace{15};
 constexpr std::chrono::milliseconds kDirectCallPollInterval{50};
-constexpr std::chrono::milliseconds kHangPollInterval{250};
+constexpr std::chrono::milliseconds kMinHangPollInterval{250};
+constexpr int kHangPollsPerTimeout = 50;
 // The time for callers to notice that an entry has left the registry.
 constexpr std::chrono::milliseconds kWithdrawalDelay{100};
 constexpr std::chrono::milliseconds kDrainPollInterval{5};
@@ -220,7 +221,8 @@ bool MonitoredInstance::is_unresponsive() const {
 // A process that answers, if only that it is not ready, is not hung: restarting it would not bring its database back.
 Task<> MonitoredInstance::restart_when_hung() {
   const std::chrono::milliseconds timeout = options_.supervision.unresponsive_timeout;
-  for (answered_at_ = launched_at_; !is_retiring(); co_await sleep(kHangPollInterval)) {
+  const std::chrono::milliseconds interval = std::max(kMinHangPollInterval, timeout / kHangPollsPerTimeout);
+  for (answered_at_ = launched_at_; !is_retiring(); co_await sleep(interval)) {
     if (kernel_state_of(process_.pid()) == 't') answered_at_ = steady_now();
     const bool is_silent = steady_now() - answered_at_ >= timeout;
     const bool is_stuck = step_ != Step::kRunning && steady_now() - launched_at_ >= options_.start_timeout + timeout;

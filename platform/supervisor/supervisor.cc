@@ -362,6 +362,7 @@ Task<> Supervisor::follow_secrets() {
   for (std::string reported;;) {
     co_await sleep(kSecretsInterval);
     if (std::ranges::none_of(settings_->project.services, &ServiceEntry::restart_on_secret_change)) continue;
+    if (!has_secret_files(*settings_)) continue;
     const Result<> followed = co_await restart_for_new_secrets(&seen).result();
     const std::string problem = followed ? std::string() : followed.error().message();
     if (std::exchange(reported, problem) == problem || followed) continue;
