@@ -7,10 +7,12 @@
 //   bench_gateway [SECONDS_EACH [REPETITIONS]]
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <list>
 #include <sstream>
+#include <stdexcept>
 
 #include "bench/support/http_load.h"
 #include "bench/support/nginx.h"
@@ -22,6 +24,7 @@ namespace {
 
 constexpr int kConnections = 64;
 constexpr int kTokens = 1'000;
+constexpr int kMaxLoadsPerReload = 15;
 constexpr std::string_view kIssuer = "bench";
 
 std::string on_loopback(std::uint16_t port) { return fmt::format("127.0.0.1:{}", port); }
@@ -212,10 +215,15 @@ std::vector<double> delays_of_reloads(Proxies& proxies, int routes, int repetiti
   for (int i = 0; i < repetitions; ++i) {
     // The gateway notices the change no sooner than 250 ms from now.
     std::ofstream(proxies.project_file()) << start << fmt::format("{{path: /new{}, respond: true}}]}}\n", i);
-    const std::string output = run({"wrk", "-t1", "-c1", "-d4s", "-s", script, gateway.url}, kLoadProcessor);
-    delays.push_back(number_behind(output, "slowest ") / 1000);
-    // Fails unless the reload was among those requests.
-    run({"curl", "-fsS", fmt::format("http://{}/new{}", on_loopback(gateway.server->port()), i)}, kLoadProcessor);
+    const std::string added = fmt::format("http://{}/new{}", on_loopback(gateway.server->port()), i);
+    double slowest = 0;
+    int loads = 0;
+    do {
+      if (++loads > kMaxLoadsPerReload) throw std::runtime_error("the gateway has not applied the route " + added);
+      const std::string output = run({"wrk", "-t1", "-c1", "-d4s", "-s", script, gateway.url}, kLoadProcessor);
+      slowest = std::max(slowest, number_behind(output, "slowest ") / 1000);
+    } while (!run({"curl", "-sS", "-o", "/dev/null", "-w", "%{http_code}", added}, kLoadProcessor).starts_with('2'));
+    delays.push_back(slowest);
   }
   return delays;
 }
