@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
 """A service at five times its capacity, with --shed-load and, as the peer, without. The clients give up after five
-seconds. One route is limited by the worker, and one by the connections to the database.
+seconds. Two routes are limited by the worker, and one by the connections to the database.
 """
 
 import argparse
@@ -12,7 +12,8 @@ from service_rig import Rig, Route, compare, open_loop, p99
 from targets import Figure, write_figures
 
 # The path ends with the microseconds or milliseconds that a request takes. The load appends a 0.
-ROUTES = [Route("1 ms of the processor", "/burn/100"), Route("20 ms of the database", "/slow/2")]
+ROUTES = [Route("1 ms of the processor", "/burn/100"), Route("5 ms of the processor", "/burn/500"),
+          Route("20 ms of the database", "/slow/2")]
 HEALTH = Route("health checks", "/health?")
 HEALTH_CHECKS_PER_SECOND = 20
 OVERLOAD = 5
