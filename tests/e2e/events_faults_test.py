@@ -2,8 +2,10 @@
 """Orders on events when the broker is away, when instances die or stand still, and when answers come again, late and in
 the wrong order."""
 
+import contextlib
 import os
 import signal
+import sqlite3
 import tempfile
 import time
 
@@ -11,6 +13,7 @@ import books
 import on_events
 import running
 import standalone
+from processes import process_status
 from running import wait_until
 
 SKU = "SKU-0100"
@@ -87,6 +90,20 @@ class TwoInstances(on_events.WithShop):
         other = next(instance for name, instance in sorted(orders.items()) if name != victims["order"][0])
         return [pid for _, pid in victims.values()], other
 
+    @contextlib.contextmanager
+    def stopped_between_transactions(self, pids):
+        """Nobody can take over from a stopped process that has SQLite's write lock, so the test holds it meanwhile."""
+        with contextlib.ExitStack() as locks:
+            for service in CONSUMERS:
+                database = sqlite3.connect(f"{self.shop.data}/services/{service}/{service}.db", running.LIMIT_SECONDS)
+                locks.enter_context(contextlib.closing(database)).execute("begin immediate")
+            with on_events.stopped(pids):
+                wait_until("every thread has stopped", lambda: all(
+                    process_status(int(thread))[:1] == ["T"]
+                    for pid in pids for thread in os.listdir(f"/proc/{pid}/task")))
+                locks.close()
+                yield
+
     def test_the_rest_takes_over_from_instances_that_die_or_stand_still(self):
         wait_until("two instances of the order service", lambda: len(self.shop.instances("order")) == 2)
         _, other = self.chosen()
@@ -100,7 +117,7 @@ class TwoInstances(on_events.WithShop):
             len(self.shop.pids(service)) == 2 == len(self.shop.instances(service)) for service in CONSUMERS))
         self.complete_some(next(iter(self.shop.instances("order").values())))
         pids, other = self.chosen()
-        with on_events.stopped(pids):
+        with self.stopped_between_transactions(pids):
             paused = self.complete_some(other)
         print(f"\n{ORDERS} orders took {before:.1f} s with everybody, {killed:.1f} s after one instance each was "
               f"killed, {paused:.1f} s while one instance each stood still", flush=True)
