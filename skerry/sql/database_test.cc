@@ -5,11 +5,15 @@
 
 #include <filesystem>
 #include <fstream>
+#include <functional>
 #include <limits>
 #include <string>
 #include <vector>
 
+#include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
+#include "skerry/async/sleep.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql {
@@ -313,24 +317,58 @@ TEST_F(DatabaseTest, uses_wal_and_synchronous_full) {
   }));
 }
 
+/// Keeps a read open while meanwhile() runs. Unlike a costly query, it takes no longer on a slow machine.
+Task<> hold_snapshot(Database& db, const std::function<Task<>()>& meanwhile) {
+  const Error enough = Error::aborted("enough");
+  const auto at_first_row = [&](Row /*row*/) -> Task<> {
+    co_await meanwhile();
+    co_await Error(enough);
+  };
+  const Query endless(
+      "with recursive n(i) as (select count(*) from t union all select i + 1 from n) select zeroblob(100000) from n");
+  const Result<> ended = co_await db.stream(endless, at_first_row).result();
+  EXPECT_EQ(ended, Result<>(fail(enough)));
+}
+
+Task<> write_160_megabytes(Database& db) {
+  co_await db.execute("create table files as select x'' as bytes");
+  for (int i = 0; i < 40; ++i) co_await db.execute("update files set bytes = randomblob(4000000)");
+}
+
 TEST_F(DatabaseTest, reads_that_always_overlap_do_not_let_the_write_ahead_log_fill_the_disk) {
   expect_ran(with_table([this](Database& db) -> Task<> {
-    co_await db.execute("create table files as select x'' as bytes");
     bool done = false;
+    const Channel<bool> relief(0);
     co_await with_scope([&](Scope& scope) -> Task<> {
-      for (int i = 0; i < 4; ++i) {
+      // Each read lasts well into the next, so that one always predates SQLite's own checkpoint.
+      for (int i = 0; i < 2; ++i) {
         scope.go([&]() -> Task<> {
           while (!done) {
-            co_await db.query(
-                "with recursive n(i) as (select count(*) from t union all select i + 1 from n where i < 30000) "
-                "select max(i) from n");
+            co_await hold_snapshot(db, [&]() -> Task<> {
+              co_await sleep(std::chrono::milliseconds(50));
+              if (!done) (void)relief.try_send(true);
+              (void)co_await relief.receive();
+            });
           }
         });
       }
-      for (int i = 0; i < 40; ++i) co_await db.execute("update files set bytes = randomblob(4000000)");
+      co_await write_160_megabytes(db);
       done = true;
+      relief.close();
     });
     EXPECT_LT(std::filesystem::file_size(path() + "-wal"), 100'000'000U);
+  }));
+}
+
+TEST_F(DatabaseTest, a_long_read_that_keeps_the_write_ahead_log_growing_is_reported) {
+  CapturedLog log;
+  expect_ran(with_table([&](Database& db) -> Task<> {
+    const telemetry::AttachTelemetry attached(log.telemetry());
+    co_await hold_snapshot(db, [&] { return write_160_megabytes(db); });
+    const std::string logged = log.take();
+    EXPECT_TRUE(logged.contains("write-ahead log growing") && logged.contains(path())) << logged;
+    co_await db.execute("delete from files");
+    EXPECT_FALSE(log.take().contains("write-ahead log"));
   }));
 }
 

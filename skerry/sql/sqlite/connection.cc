@@ -22,6 +22,7 @@
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -297,9 +298,19 @@ void Connection::limit_wal() {
     const int code = sqlite3_wal_checkpoint_v2(handle_, "main", SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
     // A long read, such as a backup, must not cost every commit a pause.
     max_wal_bytes_ = kMaxWalBytes + (code == SQLITE_OK ? 0 : bytes);
-    if (code != SQLITE_BUSY || steady_now() >= end) return;
+    if (code != SQLITE_BUSY) return;
+    if (steady_now() >= end) break;
     std::this_thread::sleep_for(kBusyPause);
   }
+  if (bytes >= kMaxWalBytes) unreported_wal_bytes_ = bytes;
+}
+
+void Connection::log_wal_growth() {
+  if (unreported_wal_bytes_ == 0) return;
+  log::warning(
+      "long reads keep SQLite's write-ahead log growing; unless a backup is running, shorten them or leave gaps "
+      "between them before the disk fills",
+      {{"database", options_.path}, {"wal_bytes", std::exchange(unreported_wal_bytes_, 0)}});
 }
 
 Result<> Connection::note_hazard(std::string problem) {

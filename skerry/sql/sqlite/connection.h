@@ -131,6 +131,8 @@ class Connection {
   Result<> check_file();
   /// Empties a large write-ahead log, which takes waiting for the reads that use it. Call it between transactions.
   void limit_wal();
+  /// Warns once after each time that reads have outlasted limit_wal(). Call it from a task.
+  void log_wal_growth();
 
   ForeignKeys& foreign_keys() { return foreign_keys_; }
   /// Unlike the pragma, this works inside a transaction.
@@ -183,6 +185,7 @@ class Connection {
   Deadline busy_end_ = Deadline::max();
   Deadline out_of_space_at_ = Deadline::min();
   std::uintmax_t max_wal_bytes_ = kMaxWalBytes;
+  std::uintmax_t unreported_wal_bytes_ = 0;
   bool shares_commit_ = false;
   bool is_writing_ = false;
   bool controlling_ = false;

@@ -203,6 +203,7 @@ Task<> Writer::Turn::finish(bool succeeded) {
   finished_ = true;
   if (group_ == nullptr) co_return;
   writer_.connection_->log_hazards();
+  writer_.connection_->log_wal_growth();
   const bool alone = kind_ != TransactionKind::kShared || writer_.queued_.load(std::memory_order_relaxed) == 0;
   const bool commit_now = alone || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
   if (succeeded && !commit_now) {
