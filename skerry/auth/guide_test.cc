@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/async/leak_check.h"
+#include "skerry/auth/caller.h"
 #include "skerry/auth/guard.h"
 #include "skerry/auth/jwt_authenticator.h"
 #include "skerry/auth/password.h"
@@ -30,6 +31,19 @@ class AuthGuide : public ::testing::Test {
 
   const auth::Key key = *auth::Key::generate();
 };
+
+TEST_F(AuthGuide, requires_a_login_on_one_route) {
+  const auth::JwtOptions options{.rules = {.issuer = "https://id.example", .audience = "shop"}, .keys = {key}};
+  http::Routes routes;
+  const auth::Guard guard(std::make_shared<auth::JwtAuthenticator>(options));
+  routes.use(guard.identify());
+  routes.get("/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
+  routes.get("/news", []() -> Task<http::Response> { co_return http::text("for everyone"); });
+  using testing::send_request;
+  EXPECT_EQ(send_request(routes, "GET", "/me", {{"authorization", bearer("any")}}).body.bytes(), "user-1");
+  EXPECT_EQ(send_request(routes, "GET", "/me").status, 401);
+  EXPECT_EQ(send_request(routes, "GET", "/news").status, 200);
+}
 
 TEST_F(AuthGuide, guards_http_routes) {
   const auth::Guard guard = make_guard();
