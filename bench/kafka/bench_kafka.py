@@ -68,7 +68,9 @@ def load(broker, arguments, count):
                            "-c", str(count), *arguments], capture_output=True, text=True, timeout=LOAD_LIMIT_SECONDS)
     used = broker.process.processor_seconds() - before
     rates = RATE.findall(done.stdout + done.stderr)
-    if done.returncode != 0 or not rates:
+    # The program also exits with 1 if an event of its own is still queued, which it takes for an unsent record.
+    is_miscounted = done.returncode == 1 and re.search(rf", {count} delivered \(offset \d+, 0 failed\)", done.stdout)
+    if (done.returncode != 0 and not is_miscounted) or not rates:
         sys.exit(f"the load failed ({done.returncode}):\n{done.stdout}\n{done.stderr}")
     return int(rates[-1][1]), count / max(used, 1 / os.sysconf("SC_CLK_TCK"))
 
