@@ -33,6 +33,8 @@ WARM_UP_REQUESTS = 10
 COMPLETIONS = 20
 WARM_UP_SECONDS = 3
 MOST_ON_THEIR_WAY = 200
+# A subscriber spends a further commit on the first 1,000 events of each of a topic's four partitions.
+FIRST_ORDERS = 4_400
 # What a caller waits less by events, in percent.
 TARGETS = {"p50": 95, "p99": 90}
 
@@ -90,6 +92,7 @@ def measure_latencies(rounds, requests):
 def measure_orders(session, requests, seconds, samples):
     """Appends to samples[what]."""
     orders = shop_load.operations()[0]
+    samples["first"].append(shop_load.counted_orders(session, orders, FIRST_ORDERS, CALLERS, MOST_ON_THEIR_WAY))
     rate, processor_ms = shop_load.sustained_orders(session, orders, seconds, WARM_UP_SECONDS, CALLERS,
                                                     MOST_ON_THEIR_WAY)
     samples["rate"].append(rate)
@@ -99,7 +102,8 @@ def measure_orders(session, requests, seconds, samples):
 
 
 def measure_without_times(rounds, requests, seconds):
-    samples: dict[str, dict] = {mode: {"rate": [], "processor": [], "end to end": []} for mode in ("sync", "events")}
+    samples: dict[str, dict] = {mode: {"first": [], "rate": [], "processor": [], "end to end": []}
+                                for mode in ("sync", "events")}
     for _ in range(rounds):
         for mode, of_mode in samples.items():
             in_session(mode, NO_TIMES_MS,
@@ -133,8 +137,9 @@ def order_figures(samples):
         ours, peer = (percentile(samples[mode]["end to end"], percent) for mode in ("events", "sync"))
         figures.append(figure(f"order, end to end at {END_TO_END_ORDERS_PER_SECOND} per second: p{percent}", "ms",
                               ours, peer, peer / ours))
-    ours, peer = (statistics.median(samples[mode]["rate"]) for mode in ("events", "sync"))
-    figures.append(figure("orders completed, sustained", "per second", ours, peer, ours / peer))
+    for what, phase in (("first", f"the first {FIRST_ORDERS:,}"), ("rate", "sustained")):
+        ours, peer = (statistics.median(samples[mode][what]) for mode in ("events", "sync"))
+        figures.append(figure(f"orders completed, {phase}", "per second", ours, peer, ours / peer))
     ours, peer = (statistics.median(samples[mode]["processor"]) for mode in ("events", "sync"))
     figures.append(figure("processor time per order, sustained", "ms", ours, peer, peer / ours))
     return figures

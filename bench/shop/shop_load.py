@@ -13,6 +13,7 @@ import threading
 import time
 import urllib.parse
 
+from dev_session import Session
 from processes import wait_until
 
 LIMIT_SECONDS = 60
@@ -189,6 +190,30 @@ class Backlog:
             self.completed = completed
             self.changed.notify_all()
         return completed
+
+
+def counted_orders(session: Session, operation: Operation, orders: int, callers: int, most_on_their_way: int) -> float:
+    """Completes this many orders, and returns their rate per second."""
+    gateway = session.endpoints()["gateway"]
+    backlog = Backlog(session.data, most_on_their_way)
+    numbers = itertools.count()
+    begun = time.monotonic()
+
+    def work() -> None:
+        caller = Caller(gateway)
+        while next(numbers) < orders:
+            if not backlog.enter(time.monotonic() + LIMIT_SECONDS):
+                raise RuntimeError(f"the backlog of orders stayed full for {LIMIT_SECONDS} s")
+            operation.call(caller)
+
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        load = pool.submit(in_threads, callers, work)
+        while not load.done():
+            backlog.look()
+            let_pass(BETWEEN_COUNTS_SECONDS)
+        load.result()
+    wait_until("the accepted orders are completed", lambda: backlog.look() - backlog.before >= orders)
+    return orders / (time.monotonic() - begun)
 
 
 def sustained_orders(session, operation, seconds, warm_up, callers, most_on_their_way):
