@@ -318,15 +318,15 @@ TEST_F(DatabaseTest, uses_wal_and_synchronous_full) {
 }
 
 /// Keeps a read open while meanwhile() runs. Unlike a costly query, it takes no longer on a slow machine.
-Task<> hold_snapshot(Database& db, const std::function<Task<>()>& meanwhile) {
+Task<> hold_snapshot(Database& db, std::function<Task<>()> meanwhile) {
   const Error enough = Error::aborted("enough");
-  const auto at_first_row = [&](Row /*row*/) -> Task<> {
-    co_await meanwhile();
-    co_await Error(enough);
-  };
   const Query endless(
       "with recursive n(i) as (select count(*) from t union all select i + 1 from n) select zeroblob(100000) from n");
-  const Result<> ended = co_await db.stream(endless, at_first_row).result();
+  Task<> reading = db.stream(endless, [&](Row /*row*/) -> Task<> {
+    co_await meanwhile();
+    co_await Error(enough);
+  });
+  const Result<> ended = co_await std::move(reading).result();
   EXPECT_EQ(ended, Result<>(fail(enough)));
 }
 
