@@ -22,6 +22,8 @@ namespace {
 
 // The server ignores a cancel request that arrives between two statements, so it is repeated.
 constexpr std::chrono::milliseconds kCancelInterval{250};
+// Each read on a shared connection needs a request of its own, and the pool waits only a few seconds for all of them.
+constexpr std::chrono::milliseconds kNextReadCancelInterval{2};
 // The server's limit for one message.
 constexpr std::size_t kMaxArgumentBytes = (1U << 30U) - 1;
 constexpr std::size_t kMaxArguments = 65'535;
@@ -487,11 +489,14 @@ Task<> Session::recover(Timeout timeout) {
   if (busy_) {
     invalidate_statements();  // drain() does not track which statements were prepared
     Result<> drained = co_await with_timeout(kCancelDelay, drain()).result();
+    auto interval = open_syncs_ > 1 ? kNextReadCancelInterval : kCancelInterval;
     while (!drained) {
+      const std::size_t unanswered = open_syncs_;
       retire();
       co_await send_cancel_request(handle_);
       if (lost_) co_return;
-      drained = co_await with_timeout(kCancelInterval, drain()).result();
+      drained = co_await with_timeout(interval, drain()).result();
+      interval = open_syncs_ < unanswered ? kNextReadCancelInterval : std::min(2 * interval, kCancelInterval);
     }
   }
   if (!retired_ && in_transaction()) co_await run_simple("rollback", timeout);

@@ -172,16 +172,17 @@ TEST_F(SharedReads, each_take_a_place_in_the_queue_of_load_shedding) {
 }
 
 TEST_F(SharedReads, are_cancelled_on_the_server_when_all_callers_have_given_up) {
-  Database& db = open_sharing({.max_connections = 1, .statement_timeout = 1h});
+  Database& db = open({.postgres = {.max_connections = 1, .statement_timeout = 1h, .max_shared_reads = 16}});
   prove_quick(db, {kSleep});
   psql("insert into t values ('a', 600)");
   Event give_up;
-  auto reading = start(race(discard(together(db, Outcomes(2, kSleep))), give_up.wait()));
+  auto reading = start(race(discard(together(db, Outcomes(16, kSleep))), give_up.wait()));
   wait_for_sessions(1, "wait_event = 'PgSleep'");
   give_up.set();
   EXPECT_TRUE(reading.get());
-  wait_for_sessions(0, "wait_event = 'PgSleep'");
+  // This waits until the pool has finished with the old connection.
   EXPECT_EQ(await(db.one<int>("select 5")), 5);
+  wait_for_sessions(0, "wait_event = 'PgSleep'");
 }
 
 TEST_F(SharedReads, are_not_repeated_after_a_lost_connection) {
