@@ -38,6 +38,11 @@ void FaultProxy::drop_reply_to(std::string marker) {
   delivers_marker_ = true;
 }
 
+void FaultProxy::ignore_connections(std::size_t count) {
+  const std::lock_guard lock(mutex_);
+  last_ignored_ = accepted_ + count;
+}
+
 void FaultProxy::stall() {
   const std::lock_guard lock(mutex_);
   stalled_ = true;
@@ -68,6 +73,7 @@ void FaultProxy::accept_all(std::uint16_t server_port) {
     while (!links_.empty() && !links_.front().open) closed.splice(closed.end(), links_, links_.begin());
     if (!server) continue;
     Link& link = links_.emplace_back(std::move(client), std::move(server));
+    link.is_ignored = accepted_ <= last_ignored_;
     link.requests = std::jthread([this, &link] { forward(link, link.client.get(), link.server.get()); });
     link.replies = std::jthread([this, &link] { forward(link, link.server.get(), link.client.get()); });
   }
@@ -80,6 +86,7 @@ void FaultProxy::forward(Link& link, int from, int to) {
   for (;;) {
     const ssize_t size = recv(from, buffer.data(), buffer.size(), 0);
     if (size <= 0) break;
+    if (link.is_ignored) continue;
     const std::string_view bytes(buffer.data(), static_cast<std::size_t>(size));
     if (!admit(link, from == link.client.get(), bytes)) break;
     if (send(to, bytes.data(), bytes.size(), MSG_NOSIGNAL) != size) break;

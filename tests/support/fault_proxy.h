@@ -33,6 +33,8 @@ class FaultProxy {
   void drop_request(std::string marker);
   /// Like drop_request, but the server gets the write, and the connection is cut instead of delivering the response.
   void drop_reply_to(std::string marker);
+  /// Discards the bytes of the next `count` new connections, which stay open.
+  void ignore_connections(std::size_t count);
   /// Holds back all bytes in both directions, also on new connections, until resume().
   void stall();
   void resume();
@@ -47,6 +49,7 @@ class FaultProxy {
     UniqueFd server;
     bool open = true;
     bool drops_reply = false;
+    bool is_ignored = false;
     std::jthread requests = {};
     std::jthread replies = {};
   };
@@ -64,6 +67,7 @@ class FaultProxy {
   std::string marker_;
   bool delivers_marker_ = false;
   std::size_t accepted_ = 0;
+  std::size_t last_ignored_ = 0;
   std::list<Link> links_;
   std::jthread acceptor_;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cancel requests. libpq 15 has only a blocking call for them, which has no timeout: against a frozen server it would
-// hold a thread of the blocking pool and keep the runtime from stopping. Each request therefore has its own thread.
+// Cancel requests. PQcancel() is of no use for them: it blocks until the peer closes, which a frozen server or a proxy
+// may never do, and nothing interrupts it.
 #pragma once
 
 #include "skerry/async/task.h"
@@ -10,8 +10,8 @@ struct pg_conn;
 
 namespace skerry::sql::internal::postgres {
 
-/// Asks the server to cancel the connection's current statement, and waits until the request has been handled or has
-/// failed. If the task is cancelled, the request continues without it.
+/// The task asks the server to cancel the connection's current statement, and waits, without a timeout, until the
+/// request has been handled. It may outlive the connection. A request that fails or is cancelled may still take effect.
 Task<> send_cancel_request(pg_conn* connection);
 
 }  // namespace skerry::sql::internal::postgres

@@ -14,6 +14,12 @@ Result<Libpq> open_libpq() {
   SKERRY_LIBPQ_FUNCTIONS(SKERRY_LINK)
   SKERRY_LIBPQ_TLS_FUNCTIONS(SKERRY_LINK)
 #undef SKERRY_LINK
+#if defined(LIBPQ_HAS_ASYNC_CANCEL)
+// NOLINTNEXTLINE(bugprone-macro-parentheses): names a member
+#define SKERRY_LINK(member, name) functions.member = &::name;
+  SKERRY_LIBPQ_CANCEL_FUNCTIONS(SKERRY_LINK)
+#undef SKERRY_LINK
+#endif
   return functions;
 }
 #else
@@ -37,6 +43,10 @@ Result<Libpq> open_libpq() {
   SKERRY_FIND(gss_release_buffer)
   SKERRY_FIND(gss_unwrap)
   SKERRY_FIND(gss_wrap)
+#undef SKERRY_FIND
+  found = true;
+#define SKERRY_FIND(member, name) find(functions.member, #name);
+  SKERRY_LIBPQ_CANCEL_FUNCTIONS(SKERRY_FIND)
 #undef SKERRY_FIND
   return functions;
 }

@@ -16,7 +16,6 @@
 
 #define SKERRY_LIBPQ_FUNCTIONS(X) \
   X(PQbackendPID)                 \
-  X(PQcancel)                     \
   X(PQconnectPoll)                \
   X(PQconnectStartParams)         \
   X(PQconninfoFree)               \
@@ -46,6 +45,17 @@
   X(SSL_set_read_ahead)               \
   X(SSL_write)
 
+// Those of libpq 17 and later, which may be newer than the header that Skerry is compiled with.
+#define SKERRY_LIBPQ_CANCEL_FUNCTIONS(X) \
+  X(cancel_error, PQcancelErrorMessage)  \
+  X(cancel_finish, PQcancelFinish)       \
+  X(cancel_poll, PQcancelPoll)           \
+  X(cancel_socket, PQcancelSocket)       \
+  X(cancel_start, PQcancelStart)         \
+  X(cancel_create, PQcancelCreate)
+
+struct pg_cancel_conn;
+
 namespace skerry::sql::internal::postgres {
 
 /// gss_buffer_desc of RFC 2744.
@@ -54,13 +64,19 @@ struct GssBuffer {
   void* value = nullptr;
 };
 
-/// SSL_write or gss_wrap is null if libpq was built without that library.
+/// SSL_write or gss_wrap is null if libpq was built without that library, and cancel_create before libpq 17.
 struct Libpq {
 // NOLINTNEXTLINE(bugprone-macro-parentheses): declares a member
 #define SKERRY_DECLARE(name) decltype(&::name) name = nullptr;
   SKERRY_LIBPQ_FUNCTIONS(SKERRY_DECLARE)
   SKERRY_LIBPQ_TLS_FUNCTIONS(SKERRY_DECLARE)
 #undef SKERRY_DECLARE
+  pg_cancel_conn* (*cancel_create)(PGconn*) = nullptr;
+  int (*cancel_start)(pg_cancel_conn*) = nullptr;
+  int (*cancel_socket)(const pg_cancel_conn*) = nullptr;
+  PostgresPollingStatusType (*cancel_poll)(pg_cancel_conn*) = nullptr;
+  char* (*cancel_error)(const pg_cancel_conn*) = nullptr;
+  void (*cancel_finish)(pg_cancel_conn*) = nullptr;
   using Status = std::uint32_t;
   Status (*gss_wrap)(Status*, void*, int, std::uint32_t, GssBuffer*, int*, GssBuffer*) = nullptr;
   Status (*gss_unwrap)(Status*, void*, GssBuffer*, GssBuffer*, int*, std::uint32_t*) = nullptr;

@@ -24,6 +24,8 @@ namespace {
 constexpr std::chrono::milliseconds kCancelInterval{250};
 // Each read on a shared connection needs a request of its own, and the pool waits only a few seconds for all of them.
 constexpr std::chrono::milliseconds kNextReadCancelInterval{2};
+// Leaves time for another request before the pool gives the session up.
+constexpr std::chrono::seconds kCancelTimeout{2};
 // The server's limit for one message.
 constexpr std::size_t kMaxArgumentBytes = (1U << 30U) - 1;
 constexpr std::size_t kMaxArguments = 65'535;
@@ -199,7 +201,15 @@ Task<> Session::exchange(Timeout timeout) {
 
 Task<> Session::cancel_statement() {
   retire();
-  return send_cancel_request(handle_);
+  // The session may end during the wait.
+  const bool is_first = !std::exchange(has_cancelled_, true);
+  const std::string server = fmt::format("{}:{}", host_.name, host_.port);
+  const Result<> sent = co_await with_timeout(kCancelTimeout, send_cancel_request(handle_)).result();
+  if (sent || !is_first) co_return;
+  log::warning(
+      "PostgreSQL has not confirmed a cancel request, so an abandoned statement may still run; check the server and "
+      "any proxy in front of it",
+      {{"server", server}, {"error", sent.error().to_string()}});
 }
 
 Task<> Session::exchange_apart(Timeout timeout, Report report, std::function<void()> on_excess) {
@@ -492,8 +502,7 @@ Task<> Session::recover(Timeout timeout) {
     auto interval = open_syncs_ > 1 ? kNextReadCancelInterval : kCancelInterval;
     while (!drained) {
       const std::size_t unanswered = open_syncs_;
-      retire();
-      co_await send_cancel_request(handle_);
+      co_await cancel_statement();
       if (lost_) co_return;
       drained = co_await with_timeout(interval, drain()).result();
       interval = open_syncs_ < unanswered ? kNextReadCancelInterval : std::min(2 * interval, kCancelInterval);

@@ -78,6 +78,7 @@ class Session final : public PooledSession {
   /// `on_excess` is called when a result exceeds max_rows, after which its rows are dropped.
   Task<> exchange_apart(Timeout timeout, Report report, std::function<void()> on_excess);
   /// Asks the server to end the running statement. The request may hit a later one, so the session is not used again.
+  /// If the first request fails, that is logged; the caller repeats it while the statement runs.
   Task<> cancel_statement();
 
   /// Runs a script, or a COPY if `read` or `consume` is set, and returns the number of changed or copied rows. The
@@ -174,6 +175,7 @@ class Session final : public PooledSession {
   bool keeps_notifications_ = false;
   bool is_idle_ = true;
   bool is_copying_ = false;
+  bool has_cancelled_ = false;
   // The last read may have left input behind, for which the reactor will report no new edge.
   bool partly_read_ = false;
   bool stale_ = false;

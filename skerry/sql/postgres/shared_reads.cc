@@ -171,7 +171,7 @@ Task<> SharedReads::watch_for_trouble(Convoy* convoy) {
     read->statement->quick_runs = 0;
     convoy->has_cancelled = true;
     // If that fails, statement_timeout still ends the wait.
-    (void)co_await convoy->session->cancel_statement().result();
+    co_await convoy->session->cancel_statement();
   }
 }
 

@@ -310,4 +310,10 @@ void append_copy_fail(std::string& out, std::string_view reason) {
   put_message(out, 'f', [&] { put_text(out, reason); });
 }
 
+void append_cancel_request(std::string& out, std::int32_t process, std::int32_t key) {
+  constexpr std::int32_t kLength = 16;
+  constexpr std::int32_t kCancelCode = 80'877'102;
+  for (const std::int32_t field : {kLength, kCancelCode, process, key}) put(out, field);
+}
+
 }  // namespace skerry::sql::internal::postgres

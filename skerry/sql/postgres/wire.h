@@ -105,5 +105,7 @@ void append_query(std::string& out, std::string_view sql);
 void append_copy_data(std::string& out, std::string_view data);
 void append_copy_done(std::string& out);
 void append_copy_fail(std::string& out, std::string_view reason);
+/// The only message on a connection of its own.
+void append_cancel_request(std::string& out, std::int32_t process, std::int32_t key);
 
 }  // namespace skerry::sql::internal::postgres

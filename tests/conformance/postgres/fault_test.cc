@@ -7,6 +7,7 @@
 #include "tests/support/fault_proxy.h"
 #include "tests/support/ports.h"
 
+#include "skerry/async/race.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/testing/certificate_authority.h"
@@ -67,6 +68,21 @@ class PostgresFault : public PostgresTest {
     return db;
   }
   int port_of(Database& db) { return await(db.one<int>("select inet_server_port()")).value(); }
+
+  static void wait_for_sleepers(const std::string& url, std::size_t count) {
+    const std::string sql = "select count(*) from pg_stat_activity where wait_event = 'PgSleep'";
+    wait_until([&] { return PostgresServer::psql(url, sql) == std::to_string(count); });
+  }
+  // Gives up a long statement once it runs, and waits for its end on the server.
+  void expect_cancelling_to_work(const std::string& url) {
+    Database& db = open({.url = url, .postgres = {.statement_timeout = 1h}});
+    Event give_up;
+    auto sleeping = start(race(discard(db.query("select pg_sleep(600)")), give_up.wait()));
+    wait_for_sleepers(url, 1);
+    give_up.set();
+    EXPECT_TRUE(sleeping.get());
+    wait_for_sleepers(url, 0);
+  }
 
   void transfer_during(Database& db, int rounds, const std::function<void()>& fault) {
     await(db.batch({{"create table transfers (id int)"}, {"insert into t select generate_series(0, 99), 1000000"}}));
@@ -226,6 +242,37 @@ TEST_F(PostgresFault, a_frozen_server_delays_callers_only_until_their_timeouts) 
   insist([&] { return reader.query("select 1"); });
 }
 
+TEST_F(PostgresFault, cancel_requests_that_a_proxy_holds_are_closed_and_hinder_no_others) {
+  constexpr std::size_t kStatements = 70;
+  const PostgresServer server("authentication_timeout = 600");
+  conformance::FaultProxy proxy(server.port());
+  const std::string url = PostgresServer::url_at(fmt::format("127.0.0.1:{}", proxy.port()));
+  Database& db = open(
+      {.url = url,
+       .postgres = {
+           .max_connections = kStatements, .acquire_timeout = 1h, .connect_timeout = 1h, .statement_timeout = 1h}});
+  Event give_up;
+  std::vector<std::future<Result<>>> sleeping(kStatements);
+  for (auto& call : sleeping) call = start(race(discard(db.query("select pg_sleep(600)")), give_up.wait()));
+  wait_for_sleepers(server.url(), kStatements);
+  proxy.ignore_connections(10 * kStatements);
+  give_up.set();
+  for (auto& call : sleeping) EXPECT_TRUE(call.get());
+  wait_until([&] { return proxy.open_connections() == 0; });
+  wait_for_sleepers(server.url(), kStatements);
+
+  const PostgresServer other;
+  expect_cancelling_to_work(other.url());
+}
+
+TEST_F(PostgresFault, cancel_requests_reach_a_server_through_its_unix_socket) {
+  const disk::TemporaryDirectory sockets;
+  conformance::give_to_user(sockets.path(), "postgres");
+  const PostgresServer server(fmt::format("unix_socket_directories = '{}'", sockets.path().string()));
+  expect_cancelling_to_work(
+      fmt::format("{}?host={}&port={}", PostgresServer::url_at(""), sockets.path().string(), server.port()));
+}
+
 TEST_F(PostgresFault, health_checks_find_a_silent_host_and_move_to_the_next) {
   const PostgresServer& server = PostgresServer::shared();
   conformance::FaultProxy proxy(server.port());
@@ -345,6 +392,7 @@ TEST_F(PostgresFault, tls_verifies_both_sides_and_rejects_expired_certificates) 
     const std::string text(size, 'x');
     EXPECT_TRUE(await(db.query("select ?", text)).at(0).as<std::string>() == text);
   }
+  expect_cancelling_to_work(url("localhost", ca));
   // An endless source ends with its connection.
   int chunks = 0;
   expect_error(Code::kUnavailable, db.transaction([&](Transaction& tx) -> Task<> {

@@ -9,10 +9,12 @@
 #include <set>
 
 #include "tests/conformance/postgres/fixture.h"
+#include "tests/support/fault_proxy.h"
 
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/resilience/internal/shed_queue.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::sql {
@@ -156,6 +158,23 @@ TEST_F(SharedReads, do_not_wait_for_the_end_of_a_result_that_is_too_large) {
   prove_quick(db, reads);
   psql("insert into t values ('a', 1)");
   EXPECT_EQ(await(together(db, reads)), (Outcomes{"RESOURCE_EXHAUSTED", "3"}));
+}
+
+TEST_F(SharedReads, report_and_repeat_a_cancel_request_that_gets_no_answer) {
+  conformance::FaultProxy proxy(PostgresServer::shared().port());
+  Database& db = open({.url = url_through(proxy.port()), .postgres = {.max_connections = 1, .max_shared_reads = 8}});
+  prove_quick(db, {kSleep, "select 3"});
+  psql("insert into t values ('a', 600)");
+  proxy.ignore_connections(1);
+  static CapturedLog log;  // outlives the pool's tasks
+  run_all(1, [&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(log.telemetry());
+    std::vector<Task<Numbers>> reads;
+    reads.push_back(with_timeout(2s, db.query<std::int64_t>(kSleep)));
+    reads.push_back(db.query<std::int64_t>("select 3"));
+    EXPECT_EQ(co_await together(std::move(reads)), (Outcomes{"DEADLINE_EXCEEDED", "3"}));
+  });
+  EXPECT_TRUE(log.take().contains("has not confirmed a cancel request"));
 }
 
 TEST_F(SharedReads, each_take_a_place_in_the_queue_of_load_shedding) {
