@@ -15,32 +15,6 @@
 namespace skerry {
 namespace {
 
-Task<std::string> find_password_hash(std::string name) {
-  if (name != "user-1") co_return "";
-  auth::PasswordHasher hasher;
-  co_return co_await hasher.hash("a long passphrase");
-}
-
-struct Login {
-  std::string name;
-  std::string password;
-};
-BOOST_DESCRIBE_STRUCT(Login, (), (name, password))
-
-void add_login(http::Routes& routes, const auth::Key& key) {
-  const auth::JwtOptions options{.rules = {.issuer = "shop", .audience = "shop"}, .keys = {key}};
-  routes.use(auth::Guard(std::make_shared<auth::JwtAuthenticator>(options)).identify());
-
-  const auto hasher = std::make_shared<auth::PasswordHasher>();
-  routes.post("/login", [key, hasher](http::FromJson<Login> login) -> Task<http::Response> {
-    const std::string hash = co_await find_password_hash(login->name);
-    if (!co_await hasher->verify(hash, login->password)) co_return Error::unauthenticated("wrong name or password");
-    const auth::Identity user{.subject = login->name};
-    co_return http::text(co_await auth::sign_jwt(key, user, {.issuer = "shop", .audience = "shop"}));
-  });
-  routes.get("/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
-}
-
 class AuthGuide : public ::testing::Test {
  protected:
   auth::Guard make_guard() const {
@@ -69,20 +43,6 @@ TEST_F(AuthGuide, requires_a_login_on_one_route) {
   EXPECT_EQ(send_request(routes, "GET", "/me", {{"authorization", bearer("any")}}).body.bytes(), "user-1");
   EXPECT_EQ(send_request(routes, "GET", "/me").status, 401);
   EXPECT_EQ(send_request(routes, "GET", "/news").status, 200);
-}
-
-TEST_F(AuthGuide, issues_a_token_for_the_right_password_only) {
-  http::Routes routes;
-  add_login(routes, key);
-  const auto log_in = [&](const char* body) {
-    return testing::send_request(routes,
-                                 testing::make_request("POST", "/login", {{"content-type", "application/json"}}, body));
-  };
-  EXPECT_EQ(log_in(R"({"name":"user-1","password":"wrong"})").status, 401);
-  EXPECT_EQ(log_in(R"({"name":"user-2","password":""})").status, 401);
-  const std::string token(log_in(R"({"name":"user-1","password":"a long passphrase"})").body.bytes());
-  EXPECT_EQ(testing::send_request(routes, "GET", "/me", {{"authorization", "Bearer " + token}}).body.bytes(), "user-1");
-  EXPECT_EQ(testing::send_request(routes, "GET", "/me").status, 401);
 }
 
 TEST_F(AuthGuide, guards_http_routes) {

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The login of docs/build/auth.md, which needs a whole service.
+#include <gtest/gtest.h>
+
+#include "skerry/auth/caller.h"
+#include "skerry/auth/jwt_authenticator.h"
+#include "skerry/auth/password.h"
+#include "skerry/sql/database.h"
+#include "skerry/testing/test_service.h"
+
+namespace skerry {
+namespace {
+
+struct Login {
+  std::string name;
+  std::string password;
+};
+BOOST_DESCRIBE_STRUCT(Login, (), (name, password))
+
+void add_login(Service& app, sql::Database& db, const auth::Key& key) {
+  const auth::JwtOptions options{.rules = {.issuer = "shop", .audience = "shop"}, .keys = {key}};
+  app.routes().use(auth::Guard(std::make_shared<auth::JwtAuthenticator>(options)).identify());
+  const auto hasher = std::make_shared<auth::PasswordHasher>();
+
+  app.post("/account/sign-up", [&db, hasher](http::FromJson<Login> login) -> Task<> {
+    const std::string hash = co_await hasher->hash(login->password);
+    co_await db.execute("insert into users values (?, ?)", login->name, hash);
+  });
+  app.post("/account/login", [&db, hasher, key](http::FromJson<Login> login) -> Task<http::Response> {
+    const auto hash = co_await db.one<std::string>("select hash from users where name = ?", login->name);
+    const bool matches = co_await hasher->verify(hash.value_or(""), login->password);
+    if (!matches) co_return Error::unauthenticated("wrong name or password");
+    const auth::Identity user{.subject = login->name};
+    co_return http::text(co_await auth::sign_jwt(key, user, {.issuer = "shop", .audience = "shop"}));
+  });
+  app.get("/account/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
+}
+
+TEST(LoginGuide, issues_a_token_for_the_right_password_only) {
+  testing::TestService service("shop", [](Service& app) {
+    sql::Database& db = app.database({"create table users (name text primary key, hash text not null)"});
+    add_login(app, db, auth::Key::generate().value());
+  });
+  const std::string right = R"({"name":"user-1","password":"a long passphrase"})";
+  const std::string wrong = R"({"name":"user-1","password":"another passphrase"})";
+  EXPECT_EQ(service.post("/account/login", right).status, 401);
+  EXPECT_EQ(service.post("/account/sign-up", right).status, 204);
+  EXPECT_EQ(service.post("/account/sign-up", wrong).status, 409);
+  EXPECT_EQ(service.post("/account/login", wrong).status, 401);
+  const std::string token(service.post("/account/login", right).body.bytes());
+  EXPECT_EQ(service.get("/account/me", {{"authorization", "Bearer " + token}}).body.bytes(), "user-1");
+  EXPECT_EQ(service.get("/account/me").status, 401);
+}
+
+}  // namespace
+}  // namespace skerry
