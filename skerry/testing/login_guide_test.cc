@@ -38,10 +38,16 @@ void add_login(Service& app, sql::Database& db, const auth::Key& key) {
 }
 
 TEST(LoginGuide, issues_a_token_for_the_right_password_only) {
-  testing::TestService service("shop", [](Service& app) {
+  const auto set_up = [](Service& app) {
     sql::Database& db = app.database({"create table users (name text primary key, hash text not null)"});
-    add_login(app, db, auth::Key::generate().value());
-  });
+    const auto key = auth::Key::from_secret(app.flag("--login-secret", "", "Signs tokens", "LOGIN_SECRET"));
+    if (key) {
+      add_login(app, db, *key);
+    } else {
+      app.on_start([]() -> Task<> { co_await Error::invalid_argument("LOGIN_SECRET needs 32 or more random bytes"); });
+    }
+  };
+  testing::TestService service("shop", set_up, {.environment = {{"LOGIN_SECRET", std::string(32, 'x')}}});
   const std::string right = R"({"name":"user-1","password":"a long passphrase"})";
   const std::string wrong = R"({"name":"user-1","password":"another passphrase"})";
   EXPECT_EQ(service.post("/account/login", right).status, 401);
