@@ -52,6 +52,13 @@ TEST(Message, error_response_includes_reason) {
                                    R"("details":{"reason":"OUT_OF_STOCK"},"trace_id":""}})");
 }
 
+TEST(Message, error_response_is_valid_json_whatever_the_texts) {
+  const Error error = Error::invalid_argument("a\n\x01\xff").with_detail("field", "{").with_detail("reason", "\\");
+  EXPECT_EQ(error_response(error).body.bytes(), R"({"error":{"code":"INVALID_ARGUMENT","message":"a\n\u0001)"
+                                                "\uFFFD"
+                                                R"(","details":{"field":"{","reason":"\\"},"trace_id":""}})");
+}
+
 TEST(Message, error_response_includes_retry_after) {
   const Response response = error_response(retry_after(std::chrono::seconds(7), Error::resource_exhausted("busy")));
   EXPECT_EQ(response.status, 429);

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/internal/error_responses.h"
 
-#include <boost/json/value.hpp>
-
 #include <utility>
 
 #include "skerry/async/panic.h"
 #include "skerry/base/internal/field_errors.h"
+#include "skerry/base/utf8.h"
 #include "skerry/http/error_format.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/task_local.h"
@@ -18,23 +17,39 @@
 namespace skerry::http::internal {
 namespace {
 
+constexpr std::size_t kUsualErrorBytes = 256;
+
+void append_error_member(std::string& object, std::string_view name, std::string_view value) {
+  object.append(object.ends_with('{') ? "\"" : ",\"").append(name).append("\":");
+  append_json_string(object, value);
+}
+
+// Written without a JSON tree, because an overloaded service sends little else.
 Response standard_error_response(const Error& error) {
-  boost::json::object object;
-  object["code"] = code_name(error.code());
-  object["message"] = error.message();
-  boost::json::object details;
-  for (const std::string_view name : {"field", "reason"}) {
-    if (const std::string_view value = error.detail(name); !value.empty()) details[name] = value;
+  std::string body;
+  body.reserve(kUsualErrorBytes);
+  body += R"({"error":{)";
+  append_error_member(body, "code", code_name(error.code()));
+  append_error_member(body, "message", error.message());
+  if (const auto field = error.detail("field"), reason = error.detail("reason"); !field.empty() || !reason.empty()) {
+    body += R"(,"details":{)";
+    if (!field.empty()) append_error_member(body, "field", field);
+    if (!reason.empty()) append_error_member(body, "reason", reason);
+    body += '}';
   }
-  if (!details.empty()) object["details"] = std::move(details);
   if (const auto fields = skerry::internal::field_errors(error); fields.size() > 1) {
-    boost::json::array& list = object["fields"].emplace_array();
+    body += R"(,"fields":[)";
     for (const auto& [field, message] : fields) {
-      list.push_back(boost::json::object{{"field", field}, {"message", message}});
+      body += body.ends_with('[') ? "{" : ",{";
+      append_error_member(body, "field", field);
+      append_error_member(body, "message", message);
+      body += '}';
     }
+    body += ']';
   }
-  object["trace_id"] = current_trace_id();
-  return json(json_text(boost::json::object{{"error", std::move(object)}}), status_of(error));
+  append_error_member(body, "trace_id", current_trace_id());
+  body += "}}";
+  return json(std::move(body), status_of(error));
 }
 
 Response formatted_error_response(const ErrorFormat& format, Error error) {
