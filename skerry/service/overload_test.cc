@@ -139,7 +139,8 @@ TEST_F(Overload, drops_a_request_whose_deadline_has_passed_in_the_queue) {
 }
 
 TEST(LoadShedder, paces_its_rejections_and_tells_grpc_clients_when_to_retry) {
-  constexpr int kRejections = 200;
+  constexpr int kPaced = 2'000;
+  constexpr int kRejections = internal::kRejectionBurst + kPaced;
   internal::LoadShedder shedder(1h, "", nullptr);
   const Result<> ran = Runtime({.workers = 1}).run([&]() -> Task<> {
     shedder.start(nullptr);
@@ -157,7 +158,7 @@ TEST(LoadShedder, paces_its_rejections_and_tells_grpc_clients_when_to_retry) {
       }
       co_return;
     });
-    EXPECT_GE(steady_now() - start, (kRejections - 1) * internal::kRejectionInterval);
+    EXPECT_GE(steady_now() - start, (kPaced - 1) * internal::kRejectionInterval);
   });
   EXPECT_TRUE(ran);
   EXPECT_EQ(shedder.refused_calls(), kRejections);

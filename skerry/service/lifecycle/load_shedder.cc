@@ -32,7 +32,20 @@ bool has_timed_out(const http::Headers& headers, std::chrono::nanoseconds waited
   return ms && std::chrono::milliseconds(*ms) <= waited;
 }
 
+Error overloaded_error() {
+  // The status is 429, because a gateway takes an instance that answers 503 out of service, which would overload the
+  // rest.
+  Error error = http::limit_error("shed_load", 429, "the service is overloaded; retry later");
+  return retry_after(kOverloadRetryDelay, std::move(error).with_detail("reason", "OVERLOADED"));
+}
+
 }  // namespace
+
+LoadShedder::LoadShedder(std::chrono::milliseconds target, std::string_view check_target, http::Handler next)
+    : target_(target),
+      check_path_(check_target.substr(0, check_target.find('?'))),
+      next_(std::move(next)),
+      overloaded_(overloaded_error()) {}
 
 void LoadShedder::start(const http::Routes* routes) {
   routes_ = routes;
@@ -50,10 +63,13 @@ void LoadShedder::note_arrival(http::Request& request) {
 
 Task<http::Response> LoadShedder::handle(http::Request request) {
   const auto* arrival = request.attached<Arrival>();
-  if (arrival == nullptr) co_return co_await next_(std::move(request));
-  const std::chrono::nanoseconds waited = arrival->place.leave();
+  if (arrival == nullptr) return next_(std::move(request));
+  if (arrival->is_refused) return shed(is_grpc_call(request), "a worker");
+  return admit(std::move(request), arrival->place.leave());
+}
+
+Task<http::Response> LoadShedder::admit(http::Request request, std::chrono::nanoseconds waited) {
   co_await EndIfCancelled();  // the client has given up
-  if (arrival->is_refused) co_return co_await shed(is_grpc_call(request), "a worker");
   if (has_timed_out(request.headers, waited)) {
     co_return co_await refuse(is_grpc_call(request),
                               http::limit_error("deadline", 504, "the deadline passed before the request could start"));
@@ -67,9 +83,8 @@ Task<http::Response> LoadShedder::handle(http::Request request) {
   co_return co_await next_(std::move(request));
 }
 
-// The status is 429, because a gateway takes an instance that answers 503 out of service, which would overload the
-// rest.
 Task<http::Response> LoadShedder::shed(bool is_grpc, std::string_view resource) {
+  co_await EndIfCancelled();
   const auto now = steady_now();
   auto due = next_warning_.load(std::memory_order_relaxed);
   if (now >= due && next_warning_.compare_exchange_strong(due, now + kOverloadWarningInterval)) {
@@ -77,11 +92,9 @@ Task<http::Response> LoadShedder::shed(bool is_grpc, std::string_view resource) 
                  {{"waiting_for", resource}, {"target_ms", target_.count()}});
   }
   auto& turn = workers_[Worker::current()->index()]->next_rejection;
-  turn = std::clamp(turn + kRejectionInterval, now, now + kOverloadRetryDelay);
+  turn = std::clamp(turn + kRejectionInterval, now - kRejectionBurst * kRejectionInterval, now + kOverloadRetryDelay);
   if (turn > now) co_await sleep_until(turn);
-  Error error = http::limit_error("shed_load", 429, "the service is overloaded; retry later");
-  co_return co_await refuse(is_grpc,
-                            retry_after(kOverloadRetryDelay, std::move(error).with_detail("reason", "OVERLOADED")));
+  co_return co_await refuse(is_grpc, overloaded_);
 }
 
 Task<http::Response> LoadShedder::refuse(bool is_grpc, Error error) {

@@ -20,6 +20,8 @@ namespace skerry::internal {
 
 /// At this rate, rejections take about a tenth of a worker's time.
 inline constexpr std::chrono::microseconds kRejectionInterval{200};
+/// A busy worker reads requests in batches. This many rejections need not wait, which would make each cost more.
+inline constexpr int kRejectionBurst = 1'000;
 /// What a rejected client is asked to wait, and the longest that its answer is held back.
 inline constexpr std::chrono::seconds kOverloadRetryDelay{1};
 
@@ -27,8 +29,7 @@ inline constexpr std::chrono::seconds kOverloadRetryDelay{1};
 class LoadShedder {
  public:
   /// `check_target` is the instance's own health check, or empty. `next` gets the requests that are admitted.
-  LoadShedder(std::chrono::milliseconds target, std::string_view check_target, http::Handler next)
-      : target_(target), check_path_(check_target.substr(0, check_target.find('?'))), next_(std::move(next)) {}
+  LoadShedder(std::chrono::milliseconds target, std::string_view check_target, http::Handler next);
 
   /// Call it in the runtime, before the first request. `routes` is null if the service has no database, and otherwise
   /// must not change any more.
@@ -47,12 +48,14 @@ class LoadShedder {
     std::chrono::steady_clock::time_point next_rejection;
   };
 
+  Task<http::Response> admit(http::Request request, std::chrono::nanoseconds waited);
   Task<http::Response> shed(bool is_grpc, std::string_view resource);
   Task<http::Response> refuse(bool is_grpc, Error error);
 
   const std::chrono::milliseconds target_;
   const std::string check_path_;
   const http::Handler next_;
+  const Error overloaded_;
   const http::Routes* routes_ = nullptr;
   std::vector<std::unique_ptr<OfWorker>> workers_;
   std::vector<std::shared_ptr<ShedQueue>> database_queues_;  // by route
