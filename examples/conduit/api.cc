@@ -20,7 +20,7 @@ Result<auth::Key> set_up_api(Service& app) {
   if (key) {
     tokens.keys = {*key};
   } else {
-    app.on_start([]() -> Task<> { co_await Error::invalid_argument("set CONDUIT_SECRET to 32 or more random bytes"); });
+    app.refuse_to_start(Error::invalid_argument("set CONDUIT_SECRET to 32 or more random bytes"));
   }
   app.routes().use(auth::Guard(std::make_shared<auth::JwtAuthenticator>(tokens)).identify());
   return key;

@@ -125,6 +125,6 @@ Live<std::string> Service::config_text(config::ConfigKey key, std::string fallba
 }
 
 void Service::refuse_config(Error error) { state_->refuse_every_mode(std::move(error).annotate("configuration")); }
-void Service::refuse(Error error) { state_->refuse(std::move(error)); }
+void Service::refuse_to_start(Error error) { state_->refuse(std::move(error)); }
 
 }  // namespace skerry

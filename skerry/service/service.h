@@ -302,6 +302,9 @@ class Service {
   /// Returns the live text of a document in the registry, such as a template, or `fallback` while there is none.
   Live<std::string> config_text(config::ConfigKey key, std::string fallback = {});
 
+  /// Makes run() report `error` and return an exit code without serving, for example because a setting is missing.
+  /// The first error is kept. Call it before run() or in on_start; later, the error is only logged.
+  void refuse_to_start(Error error);
   /// Adds a hook that runs before the service listens. Hooks run in order; if one fails, the service does not start.
   void on_start(std::function<Task<>()> hook);
   /// Adds a hook that runs after the last request has completed. Errors are logged.
@@ -334,13 +337,12 @@ class Service {
                       config::Reporter& reporter);
   void follow_config(config::ConfigKey key, internal::ConfigurationApply apply, std::string schema);
   void refuse_config(Error error);
-  void refuse(Error error);
   friend std::shared_ptr<queue::Broker> internal::queue_broker_of(Service& app);
   // Inline, so that only its callers need skerry::service_queue.
   std::shared_ptr<queue::Broker> queue_broker() {
     if (queue_broker_) return queue_broker_;
     auto made = internal::make_queue_broker(*this, *state_);
-    if (!made) refuse(made.error());
+    if (!made) refuse_to_start(made.error());
     return queue_broker_ = made.value_or(nullptr);
   }
 

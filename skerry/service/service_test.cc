@@ -179,6 +179,24 @@ TEST(Service, failed_startup_serves_nothing) {
   EXPECT_TRUE(stopped);
 }
 
+TEST(Service, that_refuses_to_start_reports_the_first_reason_and_runs_no_hook) {
+  Arguments arguments;
+  Service app("test", arguments.count(), arguments.values());
+  app.on_start([]() -> Task<> { co_await Error::internal("the hook ran"); });
+  app.refuse_to_start(Error::invalid_argument("set SECRET"));
+  app.refuse_to_start(Error::invalid_argument("set REGION"));
+  ::testing::internal::CaptureStderr();
+  EXPECT_EQ(app.run(), 2);
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "test: cannot start: set SECRET\n");
+}
+
+TEST(Service, that_refuses_to_start_still_has_its_help) {
+  Arguments arguments({"--help"});
+  Service app("test", arguments.count(), arguments.values());
+  app.refuse_to_start(Error::invalid_argument("set SECRET"));
+  EXPECT_EQ(app.run(), 0);
+}
+
 TEST(Service, a_background_task_that_fails_stops_the_service) {
   Arguments arguments;
   Service app("test", arguments.count(), arguments.values());

@@ -18,8 +18,12 @@ struct Login {
 };
 BOOST_DESCRIBE_STRUCT(Login, (), (name, password))
 
-void add_login(Service& app, sql::Database& db, const auth::Key& key) {
-  const auth::JwtOptions options{.rules = {.issuer = "shop", .audience = "shop"}, .keys = {key}};
+void add_login(Service& app, sql::Database& db) {
+  const std::string secret = app.flag("--login-secret", "", "The secret that signs tokens", "LOGIN_SECRET");
+  const Result<auth::Key> key = auth::Key::from_secret(secret);
+  if (!key) return app.refuse_to_start(Error::invalid_argument("LOGIN_SECRET needs 32 or more random bytes"));
+
+  const auth::JwtOptions options{.rules = {.issuer = "shop", .audience = "shop"}, .keys = {*key}};
   app.routes().use(auth::Guard(std::make_shared<auth::JwtAuthenticator>(options)).identify());
   const auto hasher = std::make_shared<auth::PasswordHasher>();
 
@@ -32,7 +36,7 @@ void add_login(Service& app, sql::Database& db, const auth::Key& key) {
     const bool matches = co_await hasher->verify(hash.value_or(""), login->password);
     if (!matches) co_return Error::unauthenticated("wrong name or password");
     const auth::Identity user{.subject = login->name};
-    co_return http::text(co_await auth::sign_jwt(key, user, {.issuer = "shop", .audience = "shop"}));
+    co_return http::text(co_await auth::sign_jwt(*key, user, {.issuer = "shop", .audience = "shop"}));
   });
   app.get("/account/me", [](auth::Caller user) -> Task<http::Response> { co_return http::text(user.subject()); });
 }
@@ -40,12 +44,7 @@ void add_login(Service& app, sql::Database& db, const auth::Key& key) {
 TEST(LoginGuide, issues_a_token_for_the_right_password_only) {
   const auto set_up = [](Service& app) {
     sql::Database& db = app.database({"create table users (name text primary key, hash text not null)"});
-    const auto key = auth::Key::from_secret(app.flag("--login-secret", "", "Signs tokens", "LOGIN_SECRET"));
-    if (key) {
-      add_login(app, db, *key);
-    } else {
-      app.on_start([]() -> Task<> { co_await Error::invalid_argument("LOGIN_SECRET needs 32 or more random bytes"); });
-    }
+    add_login(app, db);
   };
   testing::TestService service("shop", set_up, {.environment = {{"LOGIN_SECRET", std::string(32, 'x')}}});
   const std::string right = R"({"name":"user-1","password":"a long passphrase"})";

@@ -10,7 +10,7 @@ void add_service_job(Service& app, JobDefinition job) { ServiceJobs::add_to(app,
 
 void ServiceJobs::add_to(Service& app, JobDefinition job) {
   if (!app.address().empty()) {
-    return app.refuse(Error::failed_precondition("job \"{}\": call schedule() before run()", job.name));
+    return app.refuse_to_start(Error::failed_precondition("job \"{}\": call schedule() before run()", job.name));
   }
   if (app.jobs_ == nullptr) {
     app.jobs_ = std::make_shared<ServiceJobs>(app.database(), app.telemetry().metrics(), app.name(),
@@ -19,7 +19,7 @@ void ServiceJobs::add_to(Service& app, JobDefinition job) {
     app.on_start([&app] { return app.jobs_->open(); });
     app.background("jobs", [&app] { return app.jobs_->run(); });
   }
-  if (Result<> added = app.jobs_->add(std::move(job)); !added) app.refuse(std::move(added).error());
+  if (Result<> added = app.jobs_->add(std::move(job)); !added) app.refuse_to_start(std::move(added).error());
 }
 
 }  // namespace skerry::internal
