@@ -37,9 +37,10 @@ def main() -> None:
                 with (open_loop(services, route, OVERLOAD * peak, options.seconds) as answers,
                       open_loop(services, HEALTH, HEALTH_CHECKS_PER_SECOND, options.seconds) as checks):
                     pass
-                # The first second fills the queues, which are still being emptied when the last has ended.
-                steady = [answer for answer in answers if answer.second > 0]
-                completed = [answer for answer in steady if answer.status == 204]
+                # The first second fills the queues. What is answered after the load has ended does not count.
+                steady = [answer for answer in answers if answer.started >= 1]
+                completed = [answer for answer in answers
+                             if answer.status == 204 and 1 <= answer.ended < options.seconds]
                 goodput[services.name].append(100 * len(completed) / (options.seconds - 1) / peak)
                 latency[services.name].append(p99([answer for answer in steady if answer.status != 429]))
                 healthy[services.name].append(100 * sum(check.status == 200 for check in checks) / len(checks))

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Starts requests at a fixed rate, whether or not the earlier ones have been answered, and opens connections as it
-// needs them. It asks for URL0, URL1 and so on, and prints a line for each answer: the second in which the request
+// needs them. It asks for URL0, URL1 and so on, and prints a line for each answer: the second at which the request
 // started, its status (0 if it failed) and its microseconds.
 //
 //   service_bench_load METHOD URL IDS RATE SECONDS
@@ -47,11 +47,11 @@ Task<> offer(const Plan* plan, std::string* lines) {
     for (long i = 0; static_cast<double>(i) < plan->rate * plan->seconds; ++i) {
       const std::chrono::duration<double> due(static_cast<double>(i) / plan->rate);
       if (start + due > steady_now()) co_await sleep_until(start + std::chrono::ceil<std::chrono::nanoseconds>(due));
-      scope.go([&, i, due, began = steady_now()]() -> Task<> {
+      scope.go([&, i, began = steady_now()]() -> Task<> {
         Task<int> asking = status_of(&client, plan->method, plan->url + std::to_string(i * kIdStep % plan->ids));
         const Result<int> status = co_await with_timeout(kPatience, std::move(asking)).result();
-        *lines += fmt::format("{} {} {}\n", static_cast<int>(due.count()), status.value_or(0),
-                              (steady_now() - began) / std::chrono::microseconds(1));
+        *lines += fmt::format("{:.3f} {} {}\n", std::chrono::duration<double>(began - start).count(),
+                              status.value_or(0), (steady_now() - began) / std::chrono::microseconds(1));
       });
     }
   });

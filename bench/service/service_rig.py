@@ -81,9 +81,14 @@ class Services:
 
 @dataclasses.dataclass(frozen=True)
 class Answer:
-    second: int
+    started: float
     status: int
     milliseconds: float
+
+    @property
+    def ended(self) -> float:
+        """Like `started`, in seconds since the load began."""
+        return self.started + self.milliseconds / 1000
 
 
 class Rig:
@@ -186,7 +191,7 @@ def open_loop(services: Services, route: Route, rate: float, seconds: int) -> It
             raise RuntimeError(load.report())
         lines = load.output()
     for second, status, microseconds in map(str.split, lines.splitlines()):
-        answers.append(Answer(int(second), int(status), int(microseconds) / 1000))
+        answers.append(Answer(float(second), int(status), int(microseconds) / 1000))
 
 
 def p99(answers: Sequence[Answer]) -> float:
