@@ -44,7 +44,9 @@ def main() -> None:
                 goodput[services.name].append(100 * len(completed) / (options.seconds - 1) / peak)
                 latency[services.name].append(p99([answer for answer in steady if answer.status != 429]))
                 healthy[services.name].append(100 * sum(check.status == 200 for check in checks) / len(checks))
-                services.answer(f"{route.prefix}0")  # waits until the queue is empty
+                # Waits until the queue is empty. Without shedding, it can hold most of the load.
+                backlog = 0 if services is programs[0] else OVERLOAD * options.seconds
+                services.answer(f"{route.prefix}0", timeout=10 + backlog)
             title = f"{route.title}, peak {peak:.0f} per second"
             figures += compare(f"{title}: completed", "% of peak", goodput)
             figures += compare(f"{title}: p99", "ms", latency, lower_is_better=True)

@@ -74,8 +74,8 @@ class Services:
         statuses = "".join(Path(f"/proc/{process.pid}/status").read_text() for process in self.processes)
         return sum(map(int, re.findall(r"RssAnon:\s*(\d+) kB", statuses))) * 1024 / 1e6
 
-    def answer(self, path: str, method: str = "GET") -> bytes:
-        with urllib.request.urlopen(urllib.request.Request(self.url(path), method=method), timeout=10) as response:
+    def answer(self, path: str, method: str = "GET", timeout: int = 10) -> bytes:
+        with urllib.request.urlopen(urllib.request.Request(self.url(path), method=method), timeout=timeout) as response:
             return bytes(response.read())
 
 
