@@ -5,7 +5,7 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/base/internal/field_errors.h"
-#include "skerry/base/utf8.h"
+#include "skerry/base/json_writer.h"
 #include "skerry/http/error_format.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/task_local.h"
@@ -17,39 +17,26 @@
 namespace skerry::http::internal {
 namespace {
 
-constexpr std::size_t kUsualErrorBytes = 256;
-
-void append_error_member(std::string& object, std::string_view name, std::string_view value) {
-  object.append(object.ends_with('{') ? "\"" : ",\"").append(name).append("\":");
-  append_json_string(object, value);
-}
-
 // Written without a JSON tree, because an overloaded service sends little else.
 Response standard_error_response(const Error& error) {
-  std::string body;
-  body.reserve(kUsualErrorBytes);
-  body += R"({"error":{)";
-  append_error_member(body, "code", code_name(error.code()));
-  append_error_member(body, "message", error.message());
+  JsonWriter body;
+  body.begin_object().key("error").begin_object();
+  body.key("code").value(code_name(error.code())).key("message").value(error.message());
   if (const auto field = error.detail("field"), reason = error.detail("reason"); !field.empty() || !reason.empty()) {
-    body += R"(,"details":{)";
-    if (!field.empty()) append_error_member(body, "field", field);
-    if (!reason.empty()) append_error_member(body, "reason", reason);
-    body += '}';
+    body.key("details").begin_object();
+    if (!field.empty()) body.key("field").value(field);
+    if (!reason.empty()) body.key("reason").value(reason);
+    body.end_object();
   }
   if (const auto fields = skerry::internal::field_errors(error); fields.size() > 1) {
-    body += R"(,"fields":[)";
+    body.key("fields").begin_array();
     for (const auto& [field, message] : fields) {
-      body += body.ends_with('[') ? "{" : ",{";
-      append_error_member(body, "field", field);
-      append_error_member(body, "message", message);
-      body += '}';
+      body.begin_object().key("field").value(field).key("message").value(message).end_object();
     }
-    body += ']';
+    body.end_array();
   }
-  append_error_member(body, "trace_id", current_trace_id());
-  body += "}}";
-  return json(std::move(body), status_of(error));
+  body.key("trace_id").value(current_trace_id()).end_object().end_object();
+  return json(std::move(body).text(), status_of(error));
 }
 
 Response formatted_error_response(const ErrorFormat& format, Error error) {
