@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "platform/collector/profiles/allocation_totals.h"
 #include "platform/collector/profiles/profile_store.h"
 #include "platform/collector/profiles_settings.h"
 #include "skerry/async/scope.h"
@@ -41,6 +42,9 @@ class ProfileRecorder {
   void update_targets(Scope& scope, http::Client& client);
   Task<> keep_recording(Target target, profile::ProfileKind kind, int turn, http::Client* client);
   Task<> record(const Target* target, profile::ProfileKind kind, http::Client* client);
+  Task<> record_allocations(const Target* target, AllocationTotals* totals, http::Client* client);
+  Task<> store(const Target* target, profile::ProfileKind kind, profile::Profile taken,
+               std::chrono::milliseconds interval);
 
   ProfileStore& store_;
   const ProfilesSettings settings_;

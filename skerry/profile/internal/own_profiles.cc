@@ -105,13 +105,7 @@ Task<Profile> heap_changes(Profile before, std::chrono::nanoseconds duration) {
   co_return co_await blocking([&before, duration]() -> Result<Profile> {
     Result<Profile> after = take_heap_profile();
     if (!after) return after;
-    after->merge(before, -1);
-    // Leaves out the stacks that have not changed.
-    Profile changes(before.types());
-    changes.merge(*after);
-    changes.start = before.start;
-    changes.duration = duration;
-    return changes;
+    return changes_between(before, *std::move(after), duration);
   });
 }
 

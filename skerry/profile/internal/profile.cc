@@ -84,4 +84,13 @@ void Profile::merge(const Profile& other, double factor, std::string_view route)
   }
 }
 
+Profile changes_between(const Profile& before, Profile after, std::chrono::nanoseconds duration) {
+  after.merge(before, -1);
+  Profile changes(before.types());
+  changes.merge(after);
+  changes.start = before.start;
+  changes.duration = duration;
+  return changes;
+}
+
 }  // namespace skerry::profile

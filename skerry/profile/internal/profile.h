@@ -92,4 +92,7 @@ class Profile {
   std::size_t bytes_ = 0;
 };
 
+/// Subtracts two snapshots that are `duration` apart, and leaves out the stacks that have not changed.
+Profile changes_between(const Profile& before, Profile after, std::chrono::nanoseconds duration);
+
 }  // namespace skerry::profile

@@ -106,7 +106,7 @@ Task<Profile> fetch_profile(http::Client* client, std::string admin_address, Pro
   const bool is_cpu = kind.name == kCpuKind.name;
   if (kind.is_snapshot) duration = {};
   std::string url = fmt::format("http://{}/debug/pprof/{}", admin_address, is_cpu ? "profile" : kind.name);
-  if (!kind.is_snapshot) url += fmt::format("?seconds={}", duration.count());
+  if (duration.count() > 0) url += fmt::format("?seconds={}", duration.count());
   if (is_cpu) url += fmt::format("&hz={}", rate);
   const std::string file = co_await with_timeout(duration + kProfileGrace, read_profile_file(client, std::move(url)));
   if (file.empty()) co_return Error::unavailable("the program stopped before the profile was complete");

@@ -23,7 +23,8 @@ inline constexpr std::chrono::seconds kProfileGrace{15};
 void add_profile_routes(http::Routes& routes);
 
 /// Asks the admin listener at host:port for a profile, and keeps the types of `kind`. A snapshot ignores `duration`,
-/// and only a CPU profile has a rate. Fails with UNIMPLEMENTED if the program has no such routes.
+/// and with a zero one, allocations count from the program's start. Only a CPU profile has a rate. Fails with
+/// UNIMPLEMENTED if the program has no such routes.
 Task<Profile> fetch_profile(http::Client* client, std::string admin_address, ProfileKind kind,
                             std::chrono::seconds duration, int rate);
 
