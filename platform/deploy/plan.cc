@@ -15,6 +15,7 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/settings/settings_document.h"
 #include "platform/supervisor/program_jobs.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::deploy {
@@ -144,6 +145,8 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);
   plan.shared_env.merge(pairs_of(plan.at("/kubernetes/env")));
+  if (edition::current() != edition::Edition::kNone)
+    plan.shared_env.emplace(edition::kVariable, edition::name_of(edition::current()));
   const SettingsDocument document(plan.written);
   const SettingValue root = document.root({}, {.references = References::kExpanded});
   plan.kubernetes = read_kubernetes(root["kubernetes"], plan.project.services);

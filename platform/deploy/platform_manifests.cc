@@ -6,6 +6,7 @@
 
 #include "platform/deploy/manifests.h"
 #include "platform/deploy/stop_times.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::deploy {
 namespace {
@@ -166,7 +167,9 @@ void adapt_route(Plan& plan, const json::object& defaults, json::value& route) {
   // All Knative services share one proxy, which picks among them by Host. The client must not make that choice.
   const json::value* preserves = (keys.contains("preserve_host") ? keys : defaults).if_contains("preserve_host");
   const auto knative = std::ranges::find_if(reached, [&](const ServiceEntry* one) { return plan.is_knative(*one); });
-  if (knative != reached.end() && preserves != nullptr && !preserves->is_null() && *preserves != json::value("false")) {
+  const bool is_preserved = preserves != nullptr ? !preserves->is_null() && *preserves != json::value("false")
+                                                 : edition::has("gateway.defaults.preserve_host");
+  if (knative != reached.end() && is_preserved) {
     keys["preserve_host"] = "false";
     plan.warnings.insert(fmt::format(
         "the routes to {} ignore preserve_host, because Knative routes by Host; read X-Forwarded-Host instead",

@@ -84,8 +84,9 @@ Result<DevSettings> read_next_version(const DevSettings& applied) {
     return fail(Error::failed_precondition(
         "the project or a secret comes from a pipe, which can be read only once; restart skerry"));
   }
-  return needed_to_start(combine_settings(read_checked_project(applied.project_file, {.flags = &applied.options}),
-                                          applied.options, applied.inherited));
+  return needed_to_start(combine_settings(
+      read_checked_project(applied.project_file, {.use = ProjectUse::kReload, .flags = &applied.options}),
+      applied.options, applied.inherited));
 }
 
 // Fails if the services cannot be applied without the rest.

@@ -19,6 +19,7 @@
 #include "platform/settings/fields.h"
 #include "platform/settings/json_schema.h"
 #include "platform/settings/nearest_key.h"
+#include "platform/settings/project_edition.h"
 #include "platform/settings/project_sections.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/config/yaml.h"
@@ -42,6 +43,7 @@ struct ProjectSections {
         {" metrics logs traces alerts ", "indent it under telemetry"}};
     fields.advise(kAdvice);
     fields.ignore_prefix(kFreeSectionPrefix);
+    fields.custom<std::string>("edition", "`2027` selects today's best defaults, and `none` those of release 0.2.");
     fields.custom<PlatformEntry>("platform", "The engines that replace the embedded ones.");
     fields.custom<gateway::GatewayOptions>("gateway", "The routes and the other settings of the gateway.");
     if (SettingShape* shape = fields.described()) shape->guards_access = true;
@@ -230,6 +232,12 @@ Result<ExaminedProject> examine(const ProjectSource& source, const std::filesyst
   const Result<SettingsDocument> document = SettingsDocument::from_yaml(text);
   if (!document) return fail(document.error());
   const SettingValue root = document->root({}, {.folder = folder, .references = References::kExpanded});
+  if (use == ProjectUse::kReload) {
+    expect_same_edition(root);
+    use = ProjectUse::kEverything;
+  } else {
+    adopt_edition(root);
+  }
   ProjectFile project = read_sections(root, *typed, use, source.variables);
   warn_of_unread_variables(root, source, use);
   project.source = source;
@@ -291,7 +299,7 @@ Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
 
 Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path) {
   const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-  return without_mistakes(examine(project.source, folder, ProjectUse::kEverything));
+  return without_mistakes(examine(project.source, folder, ProjectUse::kReload));
 }
 
 }  // namespace skerry::platform

@@ -59,8 +59,9 @@ Result<ProjectFile> parse_project_file(const std::string& text);
 
 /// A standalone server skips the sections and the platform entries that it does not use, and so needs none of their
 /// secrets. kManifests checks the whole file without resolving what the pods resolve for themselves, and so leaves
-/// `platform`, `gateway`, `telemetry` and the headers of triggers empty.
-enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTriggers, kManifests };
+/// `platform`, `gateway`, `telemetry` and the headers of triggers empty. kReload is kEverything in a running system.
+/// It refuses another edition, where the other uses make the file's edition that of this process.
+enum class ProjectUse : std::uint8_t { kEverything, kGateway, kCollector, kTriggers, kManifests, kReload };
 
 struct ExaminedProject {
   /// What could be read. `gateway` is null if it has a mistake.

@@ -8,9 +8,9 @@
 
 namespace skerry::platform {
 
-inline constexpr std::array<std::string_view, 10> kProjectSections = {
-    "platform", "gateway",          "services", "telemetry", "triggers",
-    "policies", "service_defaults", "backup",   "env_file",  "kubernetes"};
+inline constexpr std::array<std::string_view, 11> kProjectSections = {
+    "platform",         "gateway", "services", "telemetry",  "triggers", "policies",
+    "service_defaults", "backup",  "env_file", "kubernetes", "edition"};
 /// Keys with this prefix are the user's own, such as for YAML anchors.
 inline constexpr std::string_view kFreeSectionPrefix = "x-";
 

@@ -12,6 +12,7 @@
 #include "platform/hosting/registry_access.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/project/sidecar_entry.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
 #include "skerry/process/internal/identity.h"
@@ -232,6 +233,8 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const auto set_default = [&options](const char* name, const std::string& value) {
     if (!value.empty()) options.environment.try_emplace(name, value);
   };
+  if (edition::current() != edition::Edition::kNone || settings.inherited.contains(edition::kVariable))
+    set_default(edition::kVariable, std::string(edition::name_of(edition::current())));
   const bool is_release = !service.release_of.empty();
   if (is_release) set_default("SKERRY_REGISTER_AS", service.name);
   // All instances and releases of a service share its directory.

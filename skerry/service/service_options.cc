@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
@@ -127,14 +128,14 @@ Result<unsigned> workers_option(const std::string& text) {
 }
 
 Result<bool> require_config_option(const OptionTexts& texts) {
-  const std::string& text = texts.require_config;
+  const bool has_centre = texts.etcd != kNone || config::internal::is_other_centre(texts.config_centre);
+  std::string_view text = texts.require_config;
+  if (text.empty() && has_centre) text = edition::default_of("SKERRY_REQUIRE_CONFIG").value_or("");
   if (text.empty() || text == "false" || text == "0") return false;
   if (text != "true" && text != "1") {
     return fail(Error::invalid_argument("--require-config: expected true or false, got '{}'", text));
   }
-  if (texts.etcd == kNone && !config::internal::is_other_centre(texts.config_centre)) {
-    return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
-  }
+  if (!has_centre) return fail(Error::invalid_argument("--require-config: needs a registry; set --etcd"));
   return true;
 }
 
@@ -153,6 +154,7 @@ std::string url_option(const std::string& text) { return text == kNone ? std::st
 // address. Nothing else listens on the pod's loopback interface. Whoever chooses the address keeps the usual defaults.
 OptionTexts default_texts(std::span<const char* const> arguments, const ReadEnvironment& environment) {
   OptionTexts texts;
+  texts.shed_load = edition::default_of("SKERRY_SHED_LOAD").value_or("");
   const auto is_listen = [](std::string_view word) { return word == "--listen" || word.starts_with("--listen="); };
   if (std::ranges::any_of(arguments, is_listen) || !environment("SKERRY_LISTEN").value_or("").empty()) return texts;
   const std::string port = environment("PORT").value_or("");

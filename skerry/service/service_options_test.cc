@@ -8,6 +8,7 @@
 #include <map>
 #include <vector>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/disk/temporary_directory.h"
 
 namespace skerry {
@@ -155,6 +156,15 @@ TEST(ServiceOptions, kafka_properties_come_from_the_file_the_environment_and_fla
   EXPECT_EQ(read.options.value().kafka_properties,
             (Variables{{"a", "file"}, {"b", "variable"}, {"c", "flag"}, {"d", "x,y=z"}}));
   EXPECT_TRUE(refusal_of({"--kafka-property", "no-value"}).contains("--kafka-property"));
+}
+
+TEST(ServiceOptions, the_edition_sheds_load_and_requires_the_configuration_unless_told_otherwise) {
+  const edition::Scoped edition;
+  EXPECT_TRUE(read_options({}).options->require_config);
+  EXPECT_EQ(read_options({}).options->shed_load, std::chrono::milliseconds(100));
+  EXPECT_FALSE(read_options({"--etcd", "none"}).options.value().require_config);
+  EXPECT_FALSE(read_options({}, {{"SKERRY_REQUIRE_CONFIG", "false"}}).options->require_config);
+  EXPECT_FALSE(read_options({"--shed-load", "none"}).options->shed_load);
 }
 
 }  // namespace

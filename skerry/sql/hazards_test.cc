@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/sql/testing/helpers.h"
@@ -132,6 +133,14 @@ TEST_F(HazardsTest, dropping_a_table_outside_a_migration_when_that_changes_other
     co_await db.execute("drop table orders");
     co_await db.execute("drop table users");
   });
+}
+
+TEST(SqlEdition, makes_strict_and_utc_the_defaults) {
+  EXPECT_FALSE(DatabaseOptions().strict);
+  EXPECT_EQ(DatabaseOptions().postgres.time_zone, "");
+  const edition::Scoped edition;
+  EXPECT_TRUE(DatabaseOptions().strict);
+  EXPECT_EQ(DatabaseOptions().postgres.time_zone, "UTC");
 }
 
 }  // namespace

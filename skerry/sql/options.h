@@ -13,6 +13,12 @@
 
 namespace skerry::sql {
 
+namespace internal {
+/// The defaults that depend on the edition (docs/reference/editions.md).
+bool is_strict_by_default();
+std::string default_time_zone();
+}  // namespace internal
+
 /// kMysql also stands for MariaDB. Its attribute lets a program without MySQL leave it out of a switch.
 enum class Engine : std::uint8_t { kSqlite, kPostgres, kMysql [[maybe_unused]] };
 
@@ -49,8 +55,8 @@ struct PostgresOptions {
   /// assumed to unless a pooler such as PgBouncer is detected. Set it to true for a pooler in session mode.
   std::optional<bool> session_state = std::nullopt;
   /// The time zone of each new connection; if empty, the server's. Only with "UTC" do current_timestamp and now() put
-  /// the same time into a `timestamp` column as a Timestamp argument does.
-  std::string time_zone = {};
+  /// the same time into a `timestamp` column as a Timestamp argument does. "UTC" in edition 2027.
+  std::string time_zone = internal::default_time_zone();
   /// Schemas that are searched after DatabaseOptions::schema, such as "public" for extensions that services share.
   std::vector<std::string> shared_schemas = {};
   /// How many reads of different callers may travel over one connection together. That saves system calls, but a slow
@@ -74,9 +80,10 @@ struct DatabaseOptions {
   /// MySQL: the database, created if it is missing. Ignored if the URL names one.
   std::string schema = {};
   PostgresOptions postgres = {};
-  /// Refuses SQL that is valid but seldom meant, where the default is a warning; see "Hazards" in the SQL guide.
+  /// Refuses SQL that is valid but seldom meant, instead of logging a warning; see "Hazards" in the SQL guide.
   /// On SQLite, it also gives current_timestamp the text of a Timestamp, so that the two can be compared.
-  bool strict = false;
+  /// On in edition 2027.
+  bool strict = internal::is_strict_by_default();
   /// If positive, a call that takes at least this long is logged as a warning, with its SQL but without any values.
   std::chrono::milliseconds slow_query_threshold{0};
 };

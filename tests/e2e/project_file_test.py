@@ -296,7 +296,7 @@ class Check(unittest.TestCase):
             self.assert_refused_keys(done, "etcd registry otlp")
         for keys in ("etcd: none, registry: 'kubernetes://', otlp: ''",
                      "etcd: ['a.invalid:1', 'b.invalid:1'], registry: 'consul://a.invalid', otlp: 'http://a.invalid'"):
-            done = self.skerry(f"platform: {{{keys}}}", "check")
+            done = self.skerry(f"edition: 2027\nplatform: {{{keys}}}", "check")
             self.assertEqual((done.returncode, done.stderr), (0, ""))
 
     def test_likely_slips_get_a_warning_or_advice(self) -> None:

@@ -3,6 +3,7 @@
 
 #include <cstdio>
 
+#include "platform/check/edition_advice.h"
 #include "platform/check/project_check.h"
 #include "platform/settings/settings_document.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -17,7 +18,10 @@ int run_check(const std::string& project_file) {
   }
   const auto& [project, mistakes] = *examined;
   for (const std::string& warning : project.warnings) print_to(stderr, "warning: {}\n", warning);
-  if (mistakes.empty()) return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
+  if (mistakes.empty()) {
+    print_to(stderr, "{}", platform::edition_advice(project));
+    return print_to(stdout, "{} is valid\n", project_file) ? 0 : 1;
+  }
   print_to(stderr, "{}\n{} has {}{} mistake{}\n", project.source.located_lines(mistakes), project_file,
            mistakes.size() < platform::kMaxMistakes ? "" : "at least ", mistakes.size(),
            mistakes.size() == 1 ? "" : "s");

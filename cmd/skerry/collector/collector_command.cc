@@ -23,8 +23,11 @@ using platform::collector::CollectorOptions;
 // Uses no network: the registry client connects with its first call.
 Task<CollectorOptions> collector_options(CollectorCommand command) {
   platform::ProjectFile project;
-  if (!command.project_file.empty())
+  if (command.project_file.empty()) {
+    project.telemetry = co_await platform::collector::read_telemetry_settings(nullptr, {});
+  } else {
     project = co_await platform::read_project_file(command.project_file, platform::ProjectUse::kCollector);
+  }
   for (const std::string& warning : project.warnings) log::warning(warning, {{"file", command.project_file}});
   CollectorOptions options{.tls = co_await make_tls_server(command.tls), .data = command.data};
   options.otlp_grpc = co_await platform::address_of(command.listen);

@@ -7,6 +7,8 @@
 #include "platform/gateway/protection/protection_settings.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/settings/project_edition.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -98,6 +100,9 @@ void Route::declare(Fields& fields) {
   add_condition(fields, "match_query_regex", match_query_regex,
                 "Query parameters whose whole value must match an RE2 expression.");
   declare_upstream(fields, *this);
+  // An https URL is usually another company's server, which expects its own name.
+  if (!lower_case(url).starts_with("https:") && !fields.lookup("preserve_host").is_written())
+    use_edition_default("gateway.defaults.preserve_host", preserve_host);
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");

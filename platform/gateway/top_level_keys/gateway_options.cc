@@ -12,6 +12,7 @@
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/stage/features.h"
 #include "platform/gateway/stage/range_checks.h"
+#include "platform/settings/project_edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
@@ -82,13 +83,14 @@ void declare_trust(Fields& fields, GatewayOptions& options) {
       fields.check(fail(invalid_field("trusted_proxies", parsed.error().message())));
     }
   }
-  if (fields.add(
-          "trusted_headers", options.trusted_headers,
-          "The headers that those load balancers set. By default, all `X-Forwarded-*`, `Forwarded` and `X-Real-IP`.")) {
+  if (!options.trusted_headers) use_edition_default("gateway.trusted_headers", options.trusted_headers);
+  if (fields.add("trusted_headers", options.trusted_headers,
+                 "The headers that those load balancers set. Without an edition, all `X-Forwarded-*`, `Forwarded` and "
+                 "`X-Real-IP`.")) {
     fields.check(normalize_trusted_headers(*options.trusted_headers));
     if (!proxies.empty() && std::ranges::none_of(*options.trusted_headers, names_the_client))
       fields.warn("all clients of a load balancer count as one; add x-forwarded-for or x-real-ip to trusted_headers");
-  } else if (!proxies.empty()) {
+  } else if (!proxies.empty() && !options.trusted_headers) {
     fields.warn(
         "without trusted_headers, a client can set every X-Forwarded-* header that the load balancer leaves alone; "
         "list those that it sets, as in trusted_headers: [x-forwarded-for, x-forwarded-proto]");

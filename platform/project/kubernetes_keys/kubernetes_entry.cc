@@ -6,6 +6,7 @@
 #include "platform/project/name_pairs.h"
 #include "platform/project/service_entry.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/project_edition.h"
 
 namespace skerry::platform {
 namespace {
@@ -94,6 +95,7 @@ void KubernetesEntry::declare(Fields& fields) {
 
 std::optional<KubernetesEntry> read_kubernetes(const SettingValue& section, const std::vector<ServiceEntry>& services) {
   std::optional<KubernetesEntry> entry;
+  use_edition_default("kubernetes", entry);
   if (section.is_written() && !section.is_set()) section.refuse("expected true, false or a mapping");
   if (section.is_set()) read_setting(section, entry);
   if (!entry || entry->pods.empty()) return entry;

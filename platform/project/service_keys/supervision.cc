@@ -7,6 +7,7 @@
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/project_edition.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::platform {
@@ -42,13 +43,13 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
     value.refuse("expected 0 or a duration with a unit, up to 1h, such as 30s");
   };
   add_timeout("unresponsive_timeout", service.unresponsive_timeout,
-              "Restarts a process that has not answered for this long. By default, it is left alone.");
+              "Restarts a process that has not answered for this long. 0 leaves it alone.");
   add_timeout("drain_timeout", service.drain_timeout,
               "How long an instance may finish its requests. Defaults to what their deadlines need.");
-  const SettingValue follows = choose(
-      "restart_on_secret_change",
-      fields.custom<bool>("restart_on_secret_change",
-                          "Restarts the service when a file that its environment comes from changes. Off by default."));
+  const SettingValue follows =
+      choose("restart_on_secret_change",
+             fields.custom<bool>("restart_on_secret_change",
+                                 "Restarts the service when a file that its environment comes from changes."));
   if (follows.is_written()) follows.read(service.restart_on_secret_change);
 }
 
@@ -73,6 +74,9 @@ void ServiceDefaults::declare(Fields& fields) {
 
 void declare_supervision(Fields& fields, ServiceEntry& service) {
   const bool names_port = fields.lookup("port").is_set() || !sidecar_option(service, "--api-port").empty();
+  if (!names_port) use_edition_default("service_defaults.restart_order", service.restart_order);
+  use_edition_default("service_defaults.unresponsive_timeout", service.unresponsive_timeout);
+  use_edition_default("service_defaults.restart_on_secret_change", service.restart_on_secret_change);
   declare_supervision_keys(fields, service, [&](std::string_view key, const SettingValue& own) {
     const SettingValue* defaults = fields.rules().defaults;
     return own.is_written() || defaults == nullptr || (key == "restart_order" && names_port) ? own : (*defaults)[key];

@@ -20,6 +20,7 @@ namespace {
 
 constexpr int kUndecided = -1;
 constinit std::atomic<int> selected_edition{kUndecided};
+constinit std::atomic<int> scoped_edition{kUndecided};
 
 const Change& change_named(std::string_view name) {
   // Never destroyed, because threads may still ask while the process exits.
@@ -54,6 +55,7 @@ Result<Edition> parse(std::string_view text) {
 std::string_view name_of(Edition edition) { return edition == Edition::k2027 ? "2027" : "none"; }
 
 Result<Edition> of_program() {
+  if (const int scoped = scoped_edition.load(); scoped != kUndecided) return static_cast<Edition>(scoped);
   if (skerry_built_edition != nullptr) return parse(skerry_built_edition);
   const char* text = std::getenv(kVariable);  // NOLINT(concurrency-mt-unsafe): nothing sets it once threads run
   Result<Edition> edition = parse(text != nullptr ? text : "");
@@ -75,5 +77,14 @@ Edition current() {
 }
 
 void select(Edition edition) { selected_edition.store(std::to_underlying(edition)); }
+
+Scoped::Scoped(Edition edition)
+    : previous_selected_(selected_edition.exchange(std::to_underlying(edition))),
+      previous_scoped_(scoped_edition.exchange(std::to_underlying(edition))) {}
+
+Scoped::~Scoped() {
+  scoped_edition.store(previous_scoped_);
+  selected_edition.store(previous_selected_);
+}
 
 }  // namespace skerry::edition

@@ -31,7 +31,7 @@ struct Change {
   std::string_view name;
   /// The new behaviour in a sentence or two, for `skerry check` and the manual.
   std::string_view effect;
-  /// The new default of the key, as JSON, or of the variable.
+  /// The new default of the key, as YAML, or of the variable.
   std::string_view value = {};
 };
 
@@ -54,16 +54,17 @@ Result<Edition> of_program();
 /// Replaces the edition of this process. Call it before anything that depends on the edition is created.
 void select(Edition edition);
 
-/// Selects an edition until the end of a test.
+/// Until the end of a test, the process behaves as if it had been built with this edition.
 class Scoped {
  public:
-  explicit Scoped(Edition edition = kLatest) { select(edition); }
-  ~Scoped() { select(previous_); }
+  explicit Scoped(Edition edition = kLatest);
+  ~Scoped();
   Scoped(const Scoped&) = delete;
   Scoped& operator=(const Scoped&) = delete;
 
  private:
-  Edition previous_ = current();
+  int previous_selected_;
+  int previous_scoped_;
 };
 
 }  // namespace skerry::edition

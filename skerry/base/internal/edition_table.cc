@@ -14,6 +14,8 @@ constexpr Change kChanges[] = {
     // Compiling and mapping.
 
     // SQL.
+    {k2027, kService, "sql.utc",
+     "PostgreSQL sessions use UTC instead of the server's time zone (`PostgresOptions::time_zone`)."},
     {k2027, kService, "sql.strict",
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
 
@@ -22,16 +24,46 @@ constexpr Change kChanges[] = {
     // Events and queues.
 
     // Starting and running a service.
+    {k2027, kService, "service.reject_broken_routes",
+     "A route that cannot work stops the start instead of logging a warning (`Routes::reject_broken_routes`)."},
+    {k2027, kService, "SKERRY_REQUIRE_CONFIG",
+     "A service with a registry waits for its published configuration instead of starting with the defaults.", "true"},
+    {k2027, kService, "SKERRY_SHED_LOAD",
+     "An overloaded service rejects the requests that would wait longer than this.", "100ms"},
 
     // The gateway.
+    {k2027, kGateway, "gateway.trusted_headers",
+     "The gateway accepts only these forwarding headers from a load balancer, and removes the others.",
+     "[x-forwarded-for, x-forwarded-proto]"},
+    {k2027, kGateway, "gateway.defaults.preserve_host",
+     "Upstreams get the client's `Host`, except on routes to an `https` URL.", "true"},
 
     // Telemetry.
+    {k2027, kTelemetry, "telemetry.min_free_space", "The telemetry stores stop growing on a nearly full disk.",
+     "512MiB"},
+    {k2027, kTelemetry, "telemetry.metrics.otlp.derive_instance",
+     "Each sender without an instance ID gets series of its own.", "true"},
+    {k2027, kTelemetry, "telemetry.metrics.otlp.zero_at_start", "The first count of a short-lived sender is not lost.",
+     "true"},
+    {k2027, kTelemetry, "telemetry.metrics.otlp.keep_clashing_attributes",
+     "Attributes named `job` or `instance` are kept, with the prefix `exported_`.", "true"},
+    {k2027, kTelemetry, "telemetry.alerts.generated_rules.platform",
+     "Alerts fire for dropped data, stuck outboxes and expiring certificates.", "true"},
 
     // Ports.
 
     // Data and releases.
 
     // Supervision and deployment.
+    {k2027, kPlatform, "service_defaults.restart_order",
+     "A restart stops the old instance only when the new one is ready, unless the service has a fixed port.",
+     "start_first"},
+    {k2027, kPlatform, "service_defaults.unresponsive_timeout", "A process that hangs for this long is restarted.",
+     "2m"},
+    {k2027, kPlatform, "service_defaults.restart_on_secret_change",
+     "A service restarts when the file of one of its secrets changes.", "true"},
+    {k2027, kPlatform, "kubernetes",
+     "`skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.", "true"},
 };
 
 }  // namespace

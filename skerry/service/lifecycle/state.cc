@@ -13,9 +13,11 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/policy_balancer.h"
 #include "skerry/discovery/rest_paths.h"
@@ -127,6 +129,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       admin_server_(http::wrap(http::internal::show_private_messages(),
                                refuse_rebinding(admin_is_local_, admin_routes_.handler()))) {
   read_options(arguments);
+  routes_.reject_broken_routes(edition::has("service.reject_broken_routes"));
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
   telemetry.sampling_rule = otlp_.sampling;
@@ -136,6 +139,8 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
                            : make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
+  // A zone in the URL's options wins over the edition's.
+  if (lower_case(options_.database).contains("timezone%3d")) database_options_.postgres.time_zone.clear();
   if (const std::string text = variable("SKERRY_SLOW_QUERY").value_or(""); !text.empty()) {
     const std::optional<std::chrono::milliseconds> threshold = parse_flag_duration(text);
     if (!threshold)

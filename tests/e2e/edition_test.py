@@ -1,0 +1,63 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How the edition gets from the project file or the environment to the programs."""
+
+import subprocess
+
+from projects import Project
+from running import LIMIT_SECONDS, EndToEnd, clean_environment, main, wait_until
+from supervision import app
+
+
+class Editions(Project):
+    def command(self, program, *words, **variables):
+        return subprocess.run([EndToEnd.binaries.resolve() / program, *words], cwd=self.folder, text=True, check=False,
+                              env=clean_environment() | variables, capture_output=True, timeout=LIMIT_SECONDS)
+
+    def test_check_lists_the_changes_until_the_edition_is_chosen(self):
+        self.save(app("web"))
+        self.assertIn("(service_defaults.restart_order: start_first)", self.command("skerry", "check").stderr)
+        self.assertNotIn("edition", self.command("skerry", "check", SKERRY_EDITION="2027").stderr)
+        self.write("skerry.new.yaml", "edition: 2027")
+        self.assertNotIn("edition", self.command("skerry", "check", "--overlay", "new").stderr)
+
+    def test_an_unknown_edition_stops_every_program(self):
+        self.save(app("web"))
+        for words in (("skerry", "check"), ("hello", "--etcd", "none", "--otlp", "none")):
+            done = self.command(*words, SKERRY_EDITION="2072")
+            self.assertEqual(done.returncode, 2, done.stderr)
+            self.assertIn('SKERRY_EDITION: unknown edition "2072"', done.stderr)
+
+    def test_a_service_of_the_edition_refuses_a_route_that_cannot_work(self):
+        done = self.command("e2e-patterns", "--etcd", "none", "--otlp", "none", SKERRY_EDITION="2027")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn("/odd/:id", done.stdout + done.stderr)
+
+    def test_pods_get_the_edition_and_the_settings_for_production(self):
+        for keys, expected in (("edition: 2027", (True, True)), ("edition: 2027\nkubernetes: false", (True, False)),
+                               ("", (False, False))):
+            self.write("skerry.yaml", keys + "\nservices: [{name: hello, program: hello}]")
+            done = self.command("skerry", "deploy", "skerry.yaml", "--image", "example/{name}:1")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(("SKERRY_EDITION" in done.stdout, "NetworkPolicy" in done.stdout), expected, keys)
+
+    def test_a_running_system_refuses_a_file_with_another_edition(self):
+        self.save(app("web"), edition=2027)
+        self.start("run")
+        self.assertEqual(self.variables()["SKERRY_EDITION"], "2027")
+        self.save(app("web"), app("extra"))
+        self.wait_for_cause("project/refused", "from 2027 to none; restart skerry")
+        self.assertNotIn("extra", self.ctl("ps"))
+        self.save(app("web"), app("extra"), edition=2027)
+        wait_until("the added service answers", lambda: self.dev.request("GET", "/extra").status == 200)
+        self.assertEqual(self.variables("extra")["SKERRY_EDITION"], "2027")
+
+
+class Shop(EndToEnd):
+    def test_starts_without_a_warning_and_takes_an_order(self):
+        self.assertEqual(self.order().status, 201)
+        # The watchdog reports a worker that a busy machine keeps waiting.
+        self.assertEqual([line for line in self.shop.lines if "warn" in line.lower() and "worker" not in line], [])
+
+
+if __name__ == "__main__":
+    main()
