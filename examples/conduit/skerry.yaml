@@ -1,10 +1,9 @@
 # CONDUIT_SECRET=$(openssl rand -hex 32) skerry dev examples/conduit/skerry.yaml
+edition: 2027
 platform:
   database: ${DATABASE_URL:-}
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
   defaults:
-    preserve_host: true
     cors: {origins: ["*"], methods: [GET, POST, PUT, DELETE], allowed_headers: [authorization, content-type]}
   openapi: true
   routes:

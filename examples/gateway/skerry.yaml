@@ -1,3 +1,4 @@
+edition: 2027
 gateway:
   routes:
     - path_prefix: /api

@@ -1,7 +1,6 @@
 # Step 2 of docs/learn/tutorial.md: skerry dev examples/greeter/skerry.yaml
+edition: 2027
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
-  defaults: {preserve_host: true}
   openapi: true
   routes:
     - {path_prefix: /todos, service: todo}

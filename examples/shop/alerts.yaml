@@ -1,8 +1,8 @@
 # The shop with objectives and alerts, for the walk-through in docs/operate/observability/alerts.md. The windows
 # are seconds long, so that a fault shows at once. A real project keeps the defaults, and needs only the `slo` lines
 # and a receiver.
+edition: 2027
 telemetry:
-  min_free_space: 512MiB
   metrics:
     scrape: {interval: 500ms}
   analysis:
@@ -10,7 +10,6 @@ telemetry:
   alerts:
     evaluation_interval: 500ms
     generated_rules:
-      platform: true
       down_for: 2s
       rate_window: 3s
       min_requests: 10
@@ -20,8 +19,6 @@ telemetry:
     # receivers: [{name: team, webhook_configs: [{url: "http://127.0.0.1:9000/alerts"}]}]
 
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
-  defaults: {preserve_host: true}
   routes:
     - {path_prefix: /api/orders, methods: [GET, POST], service: order}
     - {path_prefix: /api/products, methods: [GET], service: inventory}

@@ -1,12 +1,6 @@
 # The shop in events mode, with services that it can also do without: `skerry dev examples/shop/extended.yaml`.
-telemetry:
-  min_free_space: 512MiB
-  metrics: {otlp: {derive_instance: true}}
-  alerts: {generated_rules: {platform: true}}
-
+edition: 2027
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
-  defaults: {preserve_host: true}
   openapi: true
   routes:
     - {path_prefix: /api/users, methods: [GET, PUT], service: user}
@@ -20,10 +14,6 @@ gateway:
     - {path_prefix: /api/reviews, methods: [GET], service: risk}
     - {path_prefix: /api/reports, methods: [GET], service: reports}
 
-# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
-# `skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.
-kubernetes: true
 services:
   - {name: user, program: shop-user}
   - {name: inventory, program: shop-inventory}

@@ -1,13 +1,7 @@
 # The shop with logins, limits and a canary release; docs/learn/shop.md shows how to sign in.
 #   SHOP_ADMIN_PASSWORD=... skerry dev examples/shop/secured.yaml
-telemetry:
-  min_free_space: 512MiB
-  metrics: {otlp: {derive_instance: true}}
-  alerts: {generated_rules: {platform: true}}
-
+edition: 2027
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
-  defaults: {preserve_host: true}
   default_access: deny
   auth:
     users:
@@ -58,10 +52,6 @@ gateway:
       auth: {any_of: [users, partners]}
       allow: [{roles: [admin]}, {scopes: ["products:write"]}]
 
-# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
-# `skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.
-kubernetes: true
 services:
   - name: user
     program: shop-user

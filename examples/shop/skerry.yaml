@@ -1,12 +1,11 @@
 # The shop: `skerry dev examples/shop/skerry.yaml` starts it together with the platform.
+edition: 2027
 
 # Each service keeps its data in an SQLite file. This line moves them to PostgreSQL, with a schema for each:
 # platform: {database: "postgres://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1/shop"}
 # And this one to MySQL or MariaDB, with a database for each:
 # platform: {database: "mysql://shop:${SHOP_DATABASE_PASSWORD}@127.0.0.1?database-prefix=shop_"}
 gateway:
-  trusted_headers: [x-forwarded-for, x-forwarded-proto]
-  defaults: {preserve_host: true}
   # GET /openapi.json describes the APIs behind these routes.
   openapi: true
   routes:
@@ -19,23 +18,17 @@ gateway:
     - {path_prefix: /api/points, methods: [GET, POST], service: points}
     - {path_prefix: /api/shipments, methods: [GET, POST], service: logistics}
 
-# A restart starts the new instance before it stops the old one, and a process that hangs is restarted.
-service_defaults: {restart_order: start_first, unresponsive_timeout: 2m, restart_on_secret_change: true}
-# `skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.
-kubernetes: true
 services:
   - {name: user, program: shop-user}
   # Both instances share one database.
   - {name: inventory, program: shop-inventory, instances: 2}
   - {name: payment, program: shop-payment}
   - {name: points, program: shop-points}
-  # This service and the next never start with their defaults in place of a published configuration.
-  - {name: logistics, program: shop-logistics, env: {SKERRY_REQUIRE_CONFIG: true}}
+  - {name: logistics, program: shop-logistics}
   # This configuration can be changed at run time, as can the other services' processing_time_ms:
   #   etcdctl put /skerry/config/public/shop/order '{"max_items": 5}'
   # Switch to events mode, which accepts orders immediately:
   #   etcdctl put /skerry/config/public/shop/order '{"mode": "events"}'
   - name: order
     program: shop-order
-    env: {SKERRY_REQUIRE_CONFIG: true}
     config: {mode: sync, downstream_timeout_ms: 2000, max_items: 50}

@@ -1,4 +1,5 @@
 # On Nacos: skerry dev examples/spring/nacos.yaml
+edition: 2027
 platform:
   registry: nacos://${NACOS_ADDRESS:-127.0.0.1:8848}
   config: nacos://${NACOS_ADDRESS:-127.0.0.1:8848}?syntax=spring&shared=application
@@ -6,4 +7,4 @@ gateway:
   routes:
     - {path_prefix: /orders, service: orders, protocol: http1}
 services:
-  - {name: pricing, program: spring-pricing, env: {SKERRY_REQUIRE_CONFIG: true}}
+  - {name: pricing, program: spring-pricing}

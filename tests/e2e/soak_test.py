@@ -41,12 +41,13 @@ HISTORY_KEY = re.compile("/skerry/config-(history|timeline|content)/")
 ROUTES = "  routes:\n"
 # The stores index what they keep, and by default take hours to fill. With these times they are full after a few
 # minutes, and from then on must give back as much as they take.
-METRICS = "  metrics: {"
 SHORT_RETENTION = """\
+telemetry:
   traces: {retention: 3m}
   logs: {retention: 3m}
   analysis: {span_metrics: {idle_timeout: 1m}}
-  metrics: {retention: 3m, """
+  metrics: {retention: 3m}
+"""
 
 
 class Soak(on_events.WithShop):
@@ -56,8 +57,7 @@ class Soak(on_events.WithShop):
         example = running.ROOT / "examples/shop"
         (folder / "reports").symlink_to(example / "reports")
         cls.text = (example / "extended.yaml").read_text().replace("idle_timeout: 5s", "idle_timeout: 1s")
-        assert cls.text.count(METRICS) == 1
-        cls.text = cls.text.replace(METRICS, SHORT_RETENTION)
+        cls.text = SHORT_RETENTION + cls.text
         (folder / "skerry.yaml").write_text(cls.text)
         cls.shop = cls.enterClassContext(Running(folder / "skerry.yaml", running.EndToEnd.binaries))
         on_events.wait_for_copies(cls.shop)

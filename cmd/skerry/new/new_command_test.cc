@@ -41,14 +41,13 @@ TEST(NewCommand, pins_the_version_and_the_repository) {
   EXPECT_TRUE(build.contains(R"(set(SKERRY_GIT_TAG "v1")"));
 }
 
-TEST(NewCommand, turns_on_the_protections_that_are_off_by_default) {
+TEST(NewCommand, the_edition_is_the_only_safety_switch) {
   const disk::TemporaryDirectory parent;
   ASSERT_TRUE(create_project({.name = "a"}, parent.path()));
   const std::string project = text_of(parent.path("a/skerry.yaml"));
-  for (const char* setting :
-       {"preserve_host: true", "trusted_headers: [", "min_free_space: ", "platform: true", "restart_order: start_first",
-        "unresponsive_timeout: ", "SKERRY_REQUIRE_CONFIG: true", "SKERRY_SHED_LOAD: 100ms"}) {
-    EXPECT_TRUE(project.contains(setting)) << setting;
+  EXPECT_TRUE(project.contains("\nedition: 2027\n"));
+  for (const char* setting : {"defaults", "trusted_headers", "telemetry", "kubernetes", "SKERRY_"}) {
+    EXPECT_FALSE(project.contains(setting)) << setting;
   }
 }
 

@@ -112,10 +112,11 @@ Result<std::string> project_file_with(const std::string& text, const ServicePlan
   }
   const std::string build =
       "(test -f build/debug/build.ninja || cmake --preset debug) && cmake --build --preset debug --target " + plan.name;
-  return append_to_yaml(*edited,
-                        {.path = {"services"},
-                         .fields = {"name: " + name, "program: build/debug/" + plan.name,
-                                    "env: {SKERRY_REQUIRE_CONFIG: true, SKERRY_SHED_LOAD: 100ms}", "build: " + build}});
+  std::vector<std::string> fields{"name: " + name, "program: build/debug/" + plan.name};
+  const bool has_edition = text.starts_with("edition:") || text.contains("\nedition:");
+  if (!has_edition) fields.emplace_back("env: {SKERRY_REQUIRE_CONFIG: true, SKERRY_SHED_LOAD: 100ms}");
+  fields.push_back("build: " + build);
+  return append_to_yaml(*edited, {.path = {"services"}, .fields = std::move(fields)});
 }
 
 }  // namespace skerry::cmd
