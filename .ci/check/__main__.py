@@ -57,10 +57,16 @@ def select(names: list[str]) -> list[Part]:
     return [part for part in parts if f"{part.folder}/".startswith(prefixes or "")]
 
 
-def run_and_record(names: list[str], everything: bool) -> bool:
+def run_and_record(names: list[str], everything: bool, with_dependencies: bool) -> bool:
     record = Record()
-    due = filter(record.code_changed if everything else record.folder_changed, select(names))
-    parts = sorted(due, key=lambda part: not record.folder_changed(part))
+
+    def is_due(part: Part) -> bool:
+        if everything:
+            return record.code_changed(part)
+        return record.folder_changed(part) or (
+            with_dependencies and record.dependency_changed(part, suites.dependencies(part)))
+
+    parts = sorted(filter(is_due, select(names)), key=lambda part: not record.folder_changed(part))
     passed: list[Part] = []
     failed: list[Part] = []
     for number, part in enumerate(parts, 1):
@@ -122,6 +128,7 @@ def main() -> bool:
     commands = parser.add_subparsers(dest="command", required=True)
     check = commands.add_parser("record", help="run the parts that are due and record each pass")
     check.add_argument("--all", action="store_true")
+    check.add_argument("--deps", action="store_true")
     check.add_argument("names", nargs="*", metavar="SUITE|FOLDER")
     commands.add_parser("within", help="run the sanitizer parts that fit").add_argument("seconds", type=int)
     commands.add_parser("clang-tidy", help="analyse changed files").add_argument("--all", action="store_true")
@@ -134,7 +141,7 @@ def main() -> bool:
     arguments = parser.parse_args()
     match arguments.command:
         case "record":
-            return run_and_record(arguments.names, arguments.all)
+            return run_and_record(arguments.names, arguments.all, arguments.deps)
         case "within":
             return run_sanitizers_within(arguments.seconds)
         case "clang-tidy":

@@ -9,6 +9,7 @@ PATH = Path(".ci/passed.tsv")
 HEADER = "# Written by ./dev check. Columns: suite, folder, commit that passed, seconds that its tests took.\n"
 # Everything that can change the result of a build or of a test, as git pathspecs.
 CODE = [".", f":!{PATH}", ":!*.md"]
+BUILD_RULES = ["cmake", "CMakeLists.txt", "CMakePresets.json"]
 # What a folder tests besides its own files.
 OTHER_INPUTS = {"tests/compat": ["cmake", "skerry/*.h"], "tests/dev": ["dev", ".ci", "cmake", "packaging"],
                 "tests/install": ["cmake"],
@@ -70,6 +71,10 @@ class Record:
         """Whether the part has never passed, or its own folder has changed since."""
         harness = [HARNESS] if part.folder.startswith(HARNESS_USERS) else []
         return self._changed(part, [part.folder, *OTHER_INPUTS.get(part.folder, []), *harness, f":!{PATH}"])
+
+    def dependency_changed(self, part: Part, folders: list[str]) -> bool:
+        """Whether the part has never passed, or the build's rules or the code of these folders have changed since."""
+        return self._changed(part, [*folders, *BUILD_RULES, ":!*_test.cc", ":!*.md"])
 
     def code_changed(self, part: Part) -> bool:
         """Whether the part has never passed, or its folder or any code has changed since."""

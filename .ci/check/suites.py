@@ -70,6 +70,13 @@ def target(part: Part) -> str:
     return "all" if part.folder.startswith("tests/") and part.folder not in SELF_CONTAINED else f"{part.folder}/all"
 
 
+def dependencies(part: Part) -> list[str]:
+    """The folders whose libraries and programs the part builds on."""
+    preset = "release" if part.suite == "clang-tidy" else part.suite
+    inputs = "\n" + subprocess.check_output(ninja(preset, "-t", "inputs", target(part)), text=True)
+    return [folder for folder in folders() if f"\n{folder}/" in inputs]
+
+
 def pending_steps(part: Part) -> tuple[int, int]:
     """How many objects and how many programs the part has yet to build."""
     plan = subprocess.run(ninja(part.suite, "-n", target(part)), stdout=subprocess.PIPE, text=True, check=True)

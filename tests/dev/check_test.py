@@ -82,6 +82,15 @@ class CheckTest(unittest.TestCase):
         self.assertEqual(self.recorded(), {BASE: self.first, SIM: second})
         self.assertEqual(self.check("record", "--all", "asan"), [SIM, BASE])
 
+    def test_deps_adds_the_folders_that_build_on_a_changed_one(self) -> None:
+        listing = FOLDER.replace("@", "sim") + "add_dependencies(sim_target base_target)"
+        self.commit({"skerry/sim/CMakeLists.txt": listing})
+        self.check("record", "asan")
+        for file, expected in (("skerry/base/a.h", [BASE, SIM]), ("skerry/sim/a.h", [SIM]),
+                               ("skerry/base/a_test.cc", [BASE]), ("cmake/flags.cmake", [BASE, SIM])):
+            self.commit({file: ""})
+            self.assertEqual(self.check("record", "--deps", "asan"), expected, file)
+
     def test_resumes_at_the_folder_that_was_interrupted(self) -> None:
         self.commit({"skerry/sim/test.sh": "[ -e killed ] || { touch killed; kill -9 $CHECK_PID; }"})
         self.assertEqual(self.check("record", "--all", "asan", status=-9), [BASE, SIM])
