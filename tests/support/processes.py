@@ -45,6 +45,8 @@ END_WITH_PARENT = (shutil.which("setpriv") or "setpriv", "--pdeathsig=KILL")
 # This thread lives as long as the script, so a process survives the thread that asked for it.
 _parent = concurrent.futures.ThreadPoolExecutor(1)
 _untried_ports = list(PORTS)
+# ./dev derives this from the commit. Ports do not follow it, because tests run side by side.
+random.seed(os.environ.get("SKERRY_FUZZ_SEED"))
 _reservations: collections.deque[socket.socket] = collections.deque()
 
 
@@ -81,7 +83,7 @@ def free_ports(count: int) -> list[int]:
     """Loopback ports that no earlier call has returned. They are free for UDP too, with which ports.cc reserves one."""
     found: list[int] = []
     while len(found) < count:
-        port = _untried_ports.pop(random.randrange(len(_untried_ports)))
+        port = _untried_ports.pop(random.SystemRandom().randrange(len(_untried_ports)))
         if _claim(port):
             found.append(port)
     return found

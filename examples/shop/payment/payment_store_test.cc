@@ -186,8 +186,8 @@ struct PaymentModel {
 };
 
 TEST_F(PaymentStoreTest, random_charges_and_refunds_match_model) {
-  const std::uint64_t seed = std::random_device()();
-  SCOPED_TRACE(fmt::format("seed {}", seed));
+  const auto seed = static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed());
+  SCOPED_TRACE(fmt::format("GTEST_RANDOM_SEED={}", seed));
   run([this, seed]() -> Task<> {
     auto store = co_await open_store();
     PaymentModel model;

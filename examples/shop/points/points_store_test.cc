@@ -92,8 +92,8 @@ TEST_F(PointsStoreTest, rejects_grant_after_revocation) {
 }
 
 TEST_F(PointsStoreTest, balance_is_sum_of_unrevoked_grants_in_any_order) {
-  const std::uint64_t seed = std::random_device()();
-  SCOPED_TRACE(fmt::format("seed {}", seed));
+  const auto seed = static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed());
+  SCOPED_TRACE(fmt::format("GTEST_RANDOM_SEED={}", seed));
   run([this, seed]() -> Task<> {
     std::vector<std::shared_ptr<PointsStore>> instances;
     instances.push_back(co_await open_store());

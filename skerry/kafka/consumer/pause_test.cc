@@ -60,8 +60,8 @@ TEST(ConsumerPause, resume_wakes_waiting_receiver) {
 TEST(ConsumerPause, returns_each_record_once_and_in_order_under_random_pauses) {
   testing::Cluster cluster;
   const std::string topic = cluster.new_topic("random", kPartitions);
-  const unsigned seed = std::random_device()();
-  SCOPED_TRACE(::testing::Message() << "seed " << seed);
+  const auto seed = static_cast<unsigned>(::testing::UnitTest::GetInstance()->random_seed());
+  SCOPED_TRACE(::testing::Message() << "GTEST_RANDOM_SEED=" << seed);
   run([&]() -> Task<> {
     constexpr int kRecords = 2'000;
     std::mt19937 random(seed);
