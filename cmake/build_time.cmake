@@ -3,7 +3,7 @@
 #
 # skerry_use_pch(TARGET) gives a target both. skerry_share_headers(TARGET) gives it only the headers.
 
-# Each set of headers contains the one before it. A change to a header rebuilds every target that has it.
+# Each set of headers extends an earlier one. A change to a header rebuilds every target that has it.
 set(SKERRY_HEADERS_standard
   <algorithm> <atomic> <charconv> <chrono> <cmath> <coroutine> <cstdint> <deque> <expected> <filesystem> <functional>
   <map> <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <unordered_map> <utility> <variant>
@@ -16,6 +16,17 @@ set(SKERRY_HEADERS_network ${SKERRY_HEADERS_standard}
   <cmake/common_templates.h>)
 set(SKERRY_HEADERS_service ${SKERRY_HEADERS_network}
   <skerry/events/service_bus.h> <skerry/service/service.h> <skerry/sql/database.h>)
+set(SKERRY_HEADERS_platform ${SKERRY_HEADERS_network}
+  <list> <skerry/async/blocking.h> <skerry/async/channel.h> <skerry/async/finally.h> <skerry/async/sleep.h>
+  <skerry/discovery/directory.h> <skerry/discovery/registry.h> <skerry/disk/posix_disk.h> <skerry/etcd/client.h>
+  <platform/settings/fields.h>)
+
+# The folders whose code no request, event or sample passes through. An optimised build compiles them for size, which
+# takes a quarter less time.
+set(SKERRY_RARELY_RUN cmd/skerry skerry/config skerry/nacos skerry/schedule skerry/testing "skerry/[a-z]+/testing"
+  "platform/(backup|check|dashboard|deploy|dev|hosting|identity|image|mcp|migration|operations|project|release)"
+  "platform/(scaling|settings|supervisor|collector/alerts|collector/profiles)" "tests/(conformance|e2e)")
+list(JOIN SKERRY_RARELY_RUN "|" SKERRY_RARELY_RUN)
 
 # The set for the current folder.
 function(skerry_choose_headers result)
@@ -26,6 +37,8 @@ function(skerry_choose_headers result)
   elseif(folder MATCHES "^(skerry/(events|saga|queue|schedule|service|testing)|examples|tests/e2e)"
     OR folder MATCHES "^platform/(operations|simulator)")
     set(${result} service PARENT_SCOPE)
+  elseif(folder MATCHES "^(platform|cmd/skerry)")
+    set(${result} platform PARENT_SCOPE)
   else()
     set(${result} network PARENT_SCOPE)
   endif()
@@ -68,11 +81,15 @@ function(skerry_sum_pch target)
   file(WRITE ${folder}/cmake_pch.hxx${CMAKE_PCH_EXTENSION}.sum "${sums}")
 endfunction()
 
-# Makes skerry_SET_pch, and skerry_SET_test_pch for test programs. The other arguments are the headers' libraries.
+# Makes skerry_SET_pch, skerry_SET_test_pch for test programs, and skerry_SET_small_pch for rarely run code, because
+# Clang refuses a header that was optimised otherwise. The other arguments are the headers' libraries.
 function(skerry_precompile set)
   set(targets skerry_${set}_pch)
   if(SKERRY_BUILD_TESTS)
     list(APPEND targets skerry_${set}_test_pch)
+  endif()
+  if(CMAKE_BUILD_TYPE MATCHES "^Rel" AND NOT SKERRY_SANITIZE AND NOT set STREQUAL "standard")
+    list(APPEND targets skerry_${set}_small_pch)
   endif()
   foreach(target IN LISTS targets)
     set(headers ${SKERRY_HEADERS_${set}})
@@ -82,6 +99,8 @@ function(skerry_precompile set)
       list(APPEND headers <gtest/gtest.h>)
       target_link_libraries(${target} PRIVATE GTest::gtest)
       target_compile_options(${target} PRIVATE ${SKERRY_TEST_OPTIONS})
+    elseif(target MATCHES "_small_")
+      target_compile_options(${target} PRIVATE -Oz)
     endif()
     if(NOT set STREQUAL "standard")
       target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR})
@@ -99,8 +118,12 @@ endfunction()
 function(skerry_share_headers target)
   cmake_parse_arguments(arg "TEST" "" "" ${ARGN})
   skerry_choose_headers(set)
+  cmake_path(RELATIVE_PATH CMAKE_CURRENT_SOURCE_DIR BASE_DIRECTORY ${PROJECT_SOURCE_DIR} OUTPUT_VARIABLE folder)
   if(arg_TEST)
     string(APPEND set _test)
+  elseif(TARGET skerry_${set}_small_pch AND folder MATCHES "^(${SKERRY_RARELY_RUN})")
+    string(APPEND set _small)
+    target_compile_options(${target} PRIVATE -Oz)
   endif()
   target_precompile_headers(${target} REUSE_FROM skerry_${set}_pch)
 endfunction()
@@ -139,6 +162,9 @@ endfunction()
 
 # The tests themselves are not optimised: what they test is, and optimising them would be much of what a build does.
 set(SKERRY_TEST_OPTIONS -O0)
+if(CMAKE_BUILD_TYPE MATCHES "^Rel" AND NOT SKERRY_SANITIZE)
+  list(APPEND SKERRY_TEST_OPTIONS -g0)
+endif()
 # CMake would mark the headers as the system's, and so hide the warnings in Skerry's own.
 set(CMAKE_PCH_PROLOGUE "")
 
@@ -147,4 +173,5 @@ skerry_precompile(standard)
 if(PROJECT_NAME STREQUAL "skerry" AND SKERRY_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   skerry_precompile(network Boost::json protobuf::libprotobuf)
   skerry_precompile(service Boost::json protobuf::libprotobuf)
+  skerry_precompile(platform Boost::json protobuf::libprotobuf)
 endif()

@@ -89,9 +89,10 @@ function(skerry_test_on_old_kernel name filter)
   endforeach()
 endfunction()
 
-# For tests that expect a file and line of the target in a report, which a build without a type leaves out.
+# For tests that expect a file and line of the target in a report, which the tests of an optimised build and
+# a build without a type leave out.
 function(skerry_keep_lines_for_tests target)
-  if(SKERRY_BUILD_TESTS AND NOT CMAKE_BUILD_TYPE)
+  if(SKERRY_BUILD_TESTS AND (NOT CMAKE_BUILD_TYPE OR ("-g0" IN_LIST SKERRY_TEST_OPTIONS AND target MATCHES "_test$")))
     # GCC then reads the headers themselves, since the precompiled ones have no debug information.
     target_compile_options(${target} PRIVATE -g1)
     set_target_properties(${target} PROPERTIES PCH_WARN_INVALID OFF)
