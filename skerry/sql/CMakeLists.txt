@@ -5,7 +5,7 @@ skerry_library(sql
     postgres/cancel.cc pool/connector.cc postgres/error.cc postgres/hosts.cc postgres/postgres_backend.cc
     postgres/postgres_listener.cc postgres/postgres_turn.cc postgres/session.cc pool/session_pool.cc
     pool/pool_metrics.cc pool/socket_watch.cc postgres/statement_text.cc backend/text_format.cc
-    postgres/libpq.cc sqlite/wal_reset_watch.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
+    postgres/libpq.cc sqlite/wal_reset_guard.cc backend/error_marks.cc backend/lists.cc backend/tokens.cc
     sqlite/adapted_text.cc sqlite/decimals.cc sqlite/foreign_keys.cc sqlite/rollback_watch.cc
     backend/hazard.cc sqlite/migration_script.cc postgres/migration_script.cc postgres/timelines.cc
     query.cc backend/binding.cc backend/slow_query.cc migration_set.cc migration/file_name.cc migration/folder.cc
@@ -16,7 +16,7 @@ skerry_library(sql
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc
-    sqlite/wal_reset_watch_test.cc arguments_test.cc errors_test.cc hazards_test.cc query_test.cc migration_set_test.cc
+    sqlite/wal_reset_guard_test.cc arguments_test.cc errors_test.cc hazards_test.cc query_test.cc migration_set_test.cc
     differential_test.cc postgres/wire_test.cc
   TEST_DEPS skerry::disk skerry::sql_testing skerry::telemetry skerry_sqlite
   ON_POSTGRES QueryTest.*:MigrationSetTest.*)

@@ -119,8 +119,6 @@ void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& reco
   const bool is_trouble = record.level >= telemetry::LogLevel::kWarning;
   std::string text = record.message;
   for (const auto& attribute : record.attributes) text += fmt::format(" {}={}", attribute.key, text_of(attribute));
-  // A simulated disk has no such race.
-  if (record.message.starts_with("several processes write to one SQLite file")) return;
   stage_.tell(is_trouble ? Weight::kTrouble : Weight::kDetail, node.name, "logged: " + text, record.trace_id);
   if (is_trouble) stage_.reach(fmt::format("{}: logged \"{}\"", node.machine->name, record.message));
   check_error(node, text);

@@ -22,6 +22,7 @@
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
+#include "skerry/sql/sqlite/wal_reset_guard.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
@@ -139,6 +140,7 @@ Result<> Connection::open_file() {
                     (options_.read_only ? 0 : SQLITE_OPEN_CREATE);
   const int code = sqlite3_open_v2(options_.path.c_str(), &handle_, flags, nullptr);
   if (code != SQLITE_OK) return fail(sqlite_error(handle_, code, fmt::format("open {}", options_.path)));
+  guard_wal_resets(handle_);
   install_handlers();
   add_collations(handle_);
   if (options_.strict) replace_current_timestamp();

@@ -214,7 +214,6 @@ Task<> Writer::Turn::finish(bool succeeded) {
   if (own_failure_) co_await *own_failure_;
   if (!succeeded) co_return;
   if (!group_->outcome) co_await wait_for_commit();
-  if (guard_) writer_.wal_reset_watch_.report();
   if (const Result<>& outcome = *group_->outcome; !outcome && group_->members > 1) {
     failed_with_group_ = outcome.error() == lost_error() || outcome.error().code() == Code::kResourceExhausted;
   }
@@ -305,7 +304,6 @@ void Writer::commit() {
   transactions_.fetch_add(open_group_->succeeded, std::memory_order_relaxed);
   end_group({});
   rollback_watch_.look(*connection_);
-  wal_reset_watch_.look(*connection_);
   connection_->limit_wal();
 }
 

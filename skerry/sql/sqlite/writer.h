@@ -26,7 +26,6 @@
 #include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/sqlite/connection.h"
 #include "skerry/sql/sqlite/rollback_watch.h"
-#include "skerry/sql/sqlite/wal_reset_watch.h"
 
 namespace skerry::sql::internal {
 
@@ -133,7 +132,6 @@ class Writer {
   std::atomic<std::size_t> queued_{0};
   std::shared_ptr<Group> open_group_;
   RollbackWatch rollback_watch_;
-  WalResetWatch wal_reset_watch_;
   std::atomic<std::uint64_t> transactions_{0};
   std::atomic<std::uint64_t> commits_{0};
   std::atomic<std::uint64_t> at_once_{0};
