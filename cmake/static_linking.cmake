@@ -36,9 +36,21 @@ function(skerry_use_archive target name)
   endforeach()
 endfunction()
 
+# No update of the system reaches a static program, and Skerry guards only its own connections. The headers may be
+# older than the archive, so the version is read from the archive.
+function(skerry_require_fixed_sqlite)
+  skerry_find_archive(sqlite sqlite3)
+  file(STRINGS ${sqlite} version REGEX "^3\\.[0-9]+\\.[0-9]+$" LIMIT_COUNT 1)
+  if(NOT version VERSION_GREATER_EQUAL 3.51.3)
+    message(FATAL_ERROR " ${sqlite} has SQLite '${version}', and versions before 3.51.3 can lose commits; "
+      "run packaging/static_libraries.py ${SKERRY_STATIC_LIBRARIES}")
+  endif()
+endfunction()
+
 if(TARGET skerry_libpq)
   return()
 endif()
+skerry_require_fixed_sqlite()
 add_library(skerry_libpq INTERFACE IMPORTED GLOBAL)
 
 skerry_use_archive(Boost::container boost_container)

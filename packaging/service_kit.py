@@ -8,8 +8,8 @@ from pathlib import Path
 
 from commands import ROOT, run
 
-# The archives of these need shared libraries, or no service links them.
-LEFT_OUT = {"librdkafka.a", "librdkafka++.a", "libprotobuf-lite.a"}
+# The archives of these need shared libraries, or no service links them, or the package has a newer one.
+LEFT_OUT = {"librdkafka.a", "librdkafka++.a", "libprotobuf-lite.a", "libsqlite3.a"}
 # The packages that find_package() finds only by their package files.
 VERSION_FILE = re.compile(r"(boost|cli11|fmt|gtest|simdjson|spdlog|yaml-cpp)-?config-?version\.cmake")
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the static libraries that Debian does not ship, from Debian's source packages.
+"""Builds the static libraries that Debian does not ship, or ships with faults, from Debian's source packages.
 
     static_libraries.py FOLDER
 
@@ -39,6 +39,11 @@ def with_cmake(target: str, *options: str) -> tuple[str, ...]:
 
 
 LIBPQ_ARCHIVES = ("src/port/libpgport_shlib.a", "src/common/libpgcommon_shlib.a", "src/interfaces/libpq/libpq.a")
+# Debian 12's options, so that a statement means the same in a static program.
+SQLITE_FLAGS = " ".join(f"-DSQLITE_{option}" for option in (
+    "ENABLE_COLUMN_METADATA", "ENABLE_FTS3_PARENTHESIS", "ENABLE_STMTVTAB", "ENABLE_UNLOCK_NOTIFY",
+    "LIKE_DOESNT_MATCH_BLOBS", "MAX_SCHEMA_RETRY=25", "MAX_VARIABLE_NUMBER=250000", "SECURE_DELETE", "SOUNDEX",
+    "USE_URI"))
 LIBRARIES = (
     Library("fmt", "libfmt-dev", with_cmake("fmt", "FMT_TEST=OFF", "FMT_DOC=OFF"), ("out/libfmt.a",)),
     Library("spdlog", "libspdlog-dev", with_cmake("spdlog", "SPDLOG_FMT_EXTERNAL=ON"), ("out/libspdlog.a",)),
@@ -55,12 +60,38 @@ LIBRARIES = (
     Library("librdkafka", "librdkafka-dev",
             ("./configure --no-download --enable-ssl --enable-zlib --enable-zstd --enable-lz4-ext --disable-gssapi"
              " --disable-curl --disable-debug-symbols", "make $JOBS -C src librdkafka.a"), ("src/librdkafka.a",)),
+    Library("sqlite3", "libsqlite3-dev",
+            (f'CC_FOR_BUILD=$CC CFLAGS="$CFLAGS {SQLITE_FLAGS}" ./configure --disable-tcl --disable-shared --fts3'
+             " --fts4 --fts5 --rtree --session --dbstat --update-limit", "make $JOBS libsqlite3.a"), ("libsqlite3.a",)),
 )
-# Debian 12's librdkafka 2.0.2 has faults (docs/operate/kafka.md), so this is the source of Debian 13's.
-# Its ABI is the same.
-RDKAFKA_VERSION = "2.8.0"
-RDKAFKA_SOURCE = f"pool/main/libr/librdkafka/librdkafka_{RDKAFKA_VERSION}.orig.tar.gz"
-RDKAFKA_SHA256 = "5bd1c46f63265f31c6bfcedcde78703f77d28238eadf23821c2b43fc30be3e25"
+
+
+@dataclasses.dataclass(frozen=True)
+class Pin:
+    """A source from a later Debian, with the same ABI as the installed version."""
+
+    version: str
+    path: str
+    sha256: str
+    licence: str
+
+    def download(self, mirror: str, target: Path) -> None:
+        url = f"{os.environ.get('SKERRY_SOURCE_MIRROR', mirror).rstrip('/')}/{self.path}"
+        try:
+            run("/usr/lib/apt/apt-helper", "download-file", url, target, f"SHA256:{self.sha256}")
+        except SystemExit as failure:
+            raise SystemExit(f"{failure}\nSet SKERRY_SOURCE_MIRROR to the URL of a mirror that has {self.path}. "
+                             "Debian's snapshot archive keeps the files that its mirrors drop.") from None
+
+
+PINS = {
+    # Debian 12's 2.0.2 has faults (docs/operate/kafka.md).
+    "librdkafka": Pin("2.8.0", "pool/main/libr/librdkafka/librdkafka_2.8.0.orig.tar.gz",
+                      "5bd1c46f63265f31c6bfcedcde78703f77d28238eadf23821c2b43fc30be3e25", "LICENSES.txt"),
+    # Debian 12's 3.40.1 can lose commits (skerry/sql/sqlite/wal_reset_guard.h).
+    "sqlite3": Pin("3.53.4", "pool/main/s/sqlite3/sqlite3_3.53.4.orig.tar.xz",
+                   "05366adc8ee80c6b1faa71285b49d133c2121238ca58934b077fdeb95934abd4", "LICENSE.md"),
+}
 
 
 def fitting_versions(name: str, installed: str, offered: list[str]) -> list[str]:
@@ -108,10 +139,9 @@ class Sources:
         """The source directory, and its version."""
         folder = self.folder / name
         folder.mkdir()
-        if name == "librdkafka":
-            run("/usr/lib/apt/apt-helper", "download-file", self.repositories[0][0] + RDKAFKA_SOURCE,
-                folder / "source.tar.gz", f"SHA256:{RDKAFKA_SHA256}")
-            run("tar", "xf", "source.tar.gz", cwd=folder)
+        if name in PINS:
+            PINS[name].download(self.repositories[0][0], folder / "source.tar")
+            run("tar", "xf", "source.tar", cwd=folder)
         else:
             version = self.download(name, version, folder)
         return next(path for path in folder.iterdir() if path.is_dir()), version
@@ -123,7 +153,7 @@ def main(folder: Path) -> None:
         sources = None
         for library in LIBRARIES:
             name, version = source_package(library.package)
-            version = RDKAFKA_VERSION if name == "librdkafka" else version
+            version = PINS[name].version if name in PINS else version
             record = folder / f"{library.name}.json"
             wanted = {"source": name, "wanted": version, "commands": list(library.commands),
                       "archives": [Path(archive).name for archive in library.archives]}
@@ -136,7 +166,7 @@ def main(folder: Path) -> None:
                 run("sh", "-c", command, cwd=source, env=ENVIRONMENT)
             for archive in library.archives:
                 shutil.copy(source / archive, folder)
-            licence = source / ("LICENSES.txt" if name == "librdkafka" else "debian/copyright")
+            licence = source / (PINS[name].licence if name in PINS else "debian/copyright")
             shutil.copy(licence, folder / f"{library.name}.copyright")
             record.write_text(json.dumps(wanted | {"version": version}), encoding="utf-8")
 

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The static libraries' sources come from a mirror that may lack the installed version."""
+"""The static libraries' sources come from a mirror that may lack the installed version, and SQLite is fixed."""
 
 import contextlib
 import io
+import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
 from unittest import mock
 
-sys.path.insert(0, str(Path(sys.argv.pop(1)) / "packaging"))
+ROOT = Path(sys.argv.pop(1)).resolve()
+sys.path.insert(0, str(ROOT / "packaging"))
 import static_libraries  # noqa: E402
 
 
@@ -41,6 +43,26 @@ class DownloadTest(unittest.TestCase):
         self.assertEqual(self.download("fmtlib", "9.1.0-2", listed, ["10.1.1-1", "9.1.0-3"]), "9.1.0-3")
         with self.assertRaisesRegex(SystemExit, "no source that fits the installed fmtlib 9.1.0-2"):
             self.download("fmtlib", "9.1.0-2", listed, ["10.1.1-1"])
+
+
+class SqliteTest(unittest.TestCase):
+    def configure(self, version):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name in ("sqlite3", "fmt", "pq", "pgcommon_shlib", "pgport_shlib", "ssl"):
+            (folder / f"lib{name}.a").write_text(f"!<arch>\n\0{version}\0")
+        (folder / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.25)\nproject(demo NONE)\nadd_library(fmt::fmt INTERFACE IMPORTED)\n"
+            f'add_library(OpenSSL::SSL INTERFACE IMPORTED)\ninclude("{ROOT}/cmake/static_linking.cmake")\n')
+        return subprocess.run(["cmake", "-GNinja", "-B", "out", f"-DSKERRY_STATIC_LIBRARIES={folder}"], cwd=folder,
+                              capture_output=True, text=True)
+
+    def test_the_static_build_accepts_the_pinned_version(self):
+        done = self.configure(static_libraries.PINS["sqlite3"].version)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    def test_the_static_build_refuses_an_unfixed_or_unknown_version(self):
+        for version in ("3.40.1", "3.51.2", ""):
+            self.assertIn(f"has SQLite '{version}'", self.configure(version).stderr)
 
 
 if __name__ == "__main__":
