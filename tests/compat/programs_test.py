@@ -11,10 +11,11 @@ from pathlib import Path
 import books
 import on_events
 import running
-from released import FIRST, SECOND, Programs, run
+from released import FIRST, SECOND, THIRD, Programs, run
 
 SHA256 = {FIRST: "bb2fd593f706d76f0201953565ae68d5db74aae63236491679b186599c0641b5",
-          SECOND: "d7af9787d7ef0eb2753361912bc837a095175defd3f3550f4a372d7c5ced5425"}
+          SECOND: "d7af9787d7ef0eb2753361912bc837a095175defd3f3550f4a372d7c5ced5425",
+          THIRD: "434f0ddcac7613c0280e5477b99de6a89448a7d60e828934689b8bf49864517d"}
 SKERRY_BUILD, COMPILER = Path(sys.argv[1]).resolve(), sys.argv[2]
 PROGRAMS = Programs(FIRST, SKERRY_BUILD / "tests/compat")
 PREFIX, BUILD = PROGRAMS.prefix, PROGRAMS.build
@@ -48,8 +49,9 @@ class ReleasedPrograms(on_events.WithShop):
     def test_the_guide_samples_and_hello_pass_their_tests(self) -> None:
         self.assertNotIn("Skipped", PROGRAMS.run_tests())
 
-    def test_the_headers_of_the_second_release_are_installed(self) -> None:
-        headers = re.findall(r'#include "(.+)"', (SECOND / "public_headers.cc").read_text())
+    def test_the_headers_of_the_later_releases_are_installed(self) -> None:
+        includes = "".join((release / "public_headers.cc").read_text() for release in (SECOND, THIRD))
+        headers = re.findall(r'#include "(.+)"', includes)
         self.assertEqual([header for header in headers if not (PREFIX / "include" / header).is_file()], [])
 
     def test_the_outside_consumer_runs(self) -> None:

@@ -10,7 +10,7 @@ import textwrap
 from pathlib import Path
 
 import running
-from released import FIRST, SECOND
+from released import FIRST, SECOND, THIRD
 from standalone import Standalone, binary, environment
 
 SAMPLES = SECOND / "guide_samples.yaml"
@@ -68,7 +68,7 @@ class ProjectFiles(Standalone):
             self.assertRegex(manifests, rf"SKERRY_KAFKA\W+value: .*{broker}")
 
     def test_whole_files_are_accepted(self) -> None:
-        for path in sorted({*FIRST.rglob("*.yaml"), *SECOND.rglob("*.yaml")} - {SAMPLES}):
+        for path in sorted({*FIRST.rglob("*.yaml"), *SECOND.rglob("*.yaml"), *THIRD.glob("new/*/*.yaml")} - {SAMPLES}):
             with self.subTest(str(path)):
                 self.read(path.read_text())
 

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-FIRST, SECOND = HERE / "9174211", HERE / "13b4c32"
+FIRST, SECOND, THIRD = HERE / "9174211", HERE / "13b4c32", HERE / "2f632e69"
 JOBS = f"-j{len(os.sched_getaffinity(0))}"
 
 

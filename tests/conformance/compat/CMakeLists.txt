@@ -1,7 +1,7 @@
 # The part of tests/compat that takes minutes to build. An outside project cannot link sanitized libraries.
 if(NOT SKERRY_SANITIZE)
   set(tests ${PROJECT_SOURCE_DIR}/tests)
-  foreach(suite IN ITEMS GuidesAndExamples NewProjects)
+  foreach(suite IN ITEMS GuidesAndExamples NewProjects ThirdHeaders ThirdProject)
     add_test(NAME conformance.compat.${suite}
       COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/builds_test.py
         ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER} ${SKERRY_POSTGRES_BIN} ${suite})

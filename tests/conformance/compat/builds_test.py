@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Builds the programs of 13b4c32 against today's package and runs them: builds_test.py BUILD CXX POSTGRES_BIN SUITE."""
+"""Builds released programs against today's package and runs them: builds_test.py BUILD CXX POSTGRES_BIN SUITE."""
 
 import os
 import shutil
@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 import new_test
-from released import SECOND, Programs
+from released import SECOND, THIRD, Programs
 from running import SKIPPED, Running, wait_until
 
 SKERRY_BUILD, COMPILER, POSTGRES_BIN = Path(sys.argv[1]).resolve(), sys.argv[2], sys.argv[3]
@@ -36,6 +36,31 @@ class NewProjects(new_test.Projects):
     @classmethod
     def create(cls, kind: str) -> None:
         shutil.copytree(SECOND / f"new/my-{kind}", cls.folder / f"my-{kind}")
+
+
+class ThirdHeaders(unittest.TestCase):
+    def test_the_headers_their_samples_and_a_service_compile(self) -> None:
+        programs = Programs(THIRD, SKERRY_BUILD / "tests/conformance/compat" / THIRD.name)
+        programs.configure(SKERRY_BUILD, COMPILER)
+        programs.compile("header_samples", "compat-desk")
+
+
+class ThirdProject(new_test.Projects):
+    """Of this release, only the project with events is kept."""
+
+    test_grpc_answers = test_http_answers_and_follows_an_edit = None
+
+    @classmethod
+    def create(cls, kind: str) -> None:
+        shutil.copytree(THIRD / f"new/my-{kind}", cls.folder / f"my-{kind}")
+
+    @classmethod
+    def create_and_build(cls, kind: str) -> None:
+        if kind == "events":
+            super().create_and_build(kind)
+
+    def test_the_kept_faults_are_played_before_the_seeds(self) -> None:
+        self.assertIn("6 runs passed", self.command(self.folder / "my-events", "skerry", "simulate", "--seeds", "1"))
 
 
 if __name__ == "__main__":

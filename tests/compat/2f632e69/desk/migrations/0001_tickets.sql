@@ -1,0 +1,1 @@
+create table tickets (id integer primary key, title text not null);

@@ -1,0 +1,1 @@
+alter table tickets add column state text not null default 'open';
