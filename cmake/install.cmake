@@ -91,8 +91,8 @@ function(skerry_write_version_file path)
   write_basic_package_version_file(${path} COMPATIBILITY AnyNewerVersion)
   file(READ ${path} standard_checks)
   file(WRITE ${path} [[
-# The projects that `skerry new` 0.1.0 wrote ask for exactly that version, and would otherwise fetch it.
-if(NOT PACKAGE_FIND_VERSION_RANGE AND PACKAGE_FIND_VERSION VERSION_EQUAL 0.1.0 AND PACKAGE_FIND_VERSION_COUNT EQUAL 3)
+# A project may ask for exactly a released version, as those of `skerry new` 0.1.0 do, and would otherwise fetch it.
+if(NOT PACKAGE_FIND_VERSION_RANGE AND PACKAGE_FIND_VERSION MATCHES "^0[.][12][.]0$")
   set(PACKAGE_VERSION_EXACT TRUE)
 endif()
 

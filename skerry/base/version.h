@@ -7,6 +7,6 @@
 
 namespace skerry {
 
-inline constexpr std::string_view kVersion = "0.2.0";
+inline constexpr std::string_view kVersion = "0.3.0";
 
 }  // namespace skerry

@@ -50,6 +50,7 @@ class PackageVersionTest(unittest.TestCase):
 
     def test_it_accepts_earlier_versions_and_refuses_later_ones(self) -> None:
         for request, is_found in (("0.1", True), ("0.1.0 EXACT", True), (f"{VERSION} EXACT", True), ("0.1...99", True),
+                                  ("0.2", True), ("0.2.0", True), ("0.2.0 EXACT", True), ("0.2.1 EXACT", False),
                                   ("0.1.1 EXACT", False), ("0.1.0...<0.2", False), ("99", False)):
             output = self.configure("cmake_minimum_required(VERSION 3.25)\nproject(demo NONE)\n"
                                     f"find_package(skerry {request} CONFIG QUIET NO_DEFAULT_PATH)\n")
