@@ -2,7 +2,8 @@
 //
 // Converts between JSON and structs, for request bodies, configuration and registry values. Each struct needs one
 // BOOST_DESCRIBE_STRUCT line. If a document does not match the struct, the error names the field. A missing key leaves
-// the member's default, unless the struct lists the field as required.
+// the member's default, unless the struct lists the field as required. In edition 2027, a member without a default is
+// required too; see docs/build/models.md.
 //
 //   struct Item {
 //     std::string sku;
@@ -74,6 +75,9 @@ struct JsonOptions {
   std::size_t max_field_errors = 20;
   /// Set it to false for stored data, which may be older than the rules. validate() runs in any case.
   bool check_rules = true;
+  /// In edition 2027, a member without a default is required. Set this or `check_rules` to false for data that may be
+  /// older than the member.
+  bool require_members = true;
 };
 
 /// Parses one JSON document (RFC 8259, no extensions, UTF-8 only). Duplicate keys are rejected, because parsers

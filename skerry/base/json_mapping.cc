@@ -248,6 +248,7 @@ bool add_error(const JsonPlace& place, Result<>& all, const Error& error) {
 }
 
 bool checks_rules(const JsonPlace& place) { return place.options.check_rules; }
+bool checks_members(const JsonPlace& place) { return place.options.check_rules && place.options.require_members; }
 
 Result<> read_constrained(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern,
                           JsonVisitor read) {

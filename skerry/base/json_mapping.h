@@ -14,6 +14,7 @@
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <optional>
@@ -99,6 +100,7 @@ Error invalid_at(const JsonPlace& place, std::string_view problem);
 bool add_error(const JsonPlace& place, Result<>& all, const Error& error);
 void handle_unknown_fields(const JsonPlace& place, std::span<const std::string_view> known, Result<>& all);
 bool checks_rules(const JsonPlace& place);
+bool checks_members(const JsonPlace& place);
 /// Calls `read` with the value, and checks the constraints.
 Result<> read_constrained(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern,
                           JsonVisitor read);
@@ -179,6 +181,14 @@ Result<> read_json(const JsonPlace& place, T& out);
 template <class T>
 void write_json(const T& source, JsonWriter& out);
 
+/// Writes even what could not be read back, as a default may be.
+template <class T>
+std::string unchecked_json(const T& source, BrokenUtf8 broken = BrokenUtf8::kKeep) {
+  JsonWriter out(broken);
+  internal::write_json(source, out);
+  return std::move(out).text();
+}
+
 template <class T, class D>
 const TextPattern* pattern_of() {
   if constexpr (kRuleOf<T, D>.constraints.pattern.empty()) {
@@ -201,6 +211,14 @@ std::optional<std::string_view> failed_check(const MemberRule<M>& rule, const M&
   }
   return std::nullopt;
 }
+
+/// A struct that is only written may have a validate() of another kind.
+template <class T>
+concept Validated = requires(const T& value) {
+  { value.validate() } -> std::convertible_to<Result<>>;
+} || requires(const T& value) {
+  { value.validate() } -> std::same_as<std::optional<Error>>;
+};
 
 template <class T>
 Result<> run_validate(const T& value) {
@@ -252,7 +270,7 @@ bool may_keep_member(const T& defaults) {
   }
 }
 
-/// Whether a missing key is an error. The reader and the schemas both ask here.
+/// Whether a missing key is an error in every edition, and also in an event.
 template <class T, class D>
 bool is_required_member() {
   if constexpr (CheckedStruct<T> && std::default_initializable<T>) {
@@ -261,6 +279,89 @@ bool is_required_member() {
   } else {
     return IsDeclaredRequired<T, D>;
   }
+}
+
+/// False for the types whose empty value says "none".
+template <class M>
+constexpr bool needs_value() {
+  if constexpr (std::same_as<M, boost::json::value> || !maps_to_json<M>(true)) {
+    return false;
+  } else if constexpr (Converted<M>) {
+    return std::default_initializable<M> && needs_value<Encoded<M>>();
+  } else if constexpr (Nullable<M> || Sequence<M> || kIsStringMap<M>) {
+    return false;
+  } else {
+    return std::default_initializable<M>;
+  }
+}
+
+/// A struct with kRequiredFields has already said which of its strings may stay empty.
+template <class T, class D>
+concept NeedsDefault =
+    !kIsSkerrys<decltype(D::pointer)> && needs_value<MemberType<T, D>>() && std::default_initializable<T> && !requires {
+      requires HasRule<T, D> && kRuleOf<T, D>.is_defaulted;
+    } && !(std::same_as<MemberType<T, D>, std::string> && requires { T::kRequiredFields; });
+
+template <class T, class D>
+bool lacks_default();
+
+/// Whether `value` is no more than the `blank` value of its type; for a struct, in a member that it needs.
+template <class M>
+bool is_left_blank(const M& value, const M& blank) {
+  if constexpr (std::same_as<M, boost::json::value> || !maps_to_json<M>(true)) {
+    return true;
+  } else if constexpr (Converted<M>) {
+    return internal::is_left_blank<Encoded<M>>(MappingOf<M>::encode(value), MappingOf<M>::encode(blank));
+  } else if constexpr (Nullable<M>) {
+    return value.has_value() == blank.has_value();
+  } else if constexpr (Sequence<M> || kIsStringMap<M>) {
+    return value.size() == blank.size();
+  } else if constexpr (DescribedStruct<M>) {
+    bool found = false;
+    boost::mp11::mp_for_each<JsonMembers<M>>([&](auto descriptor) {
+      using D = decltype(descriptor);
+      using Member = MemberType<M, D>;
+      if (found || !(IsDeclaredRequired<M, D> || lacks_default<M, D>())) return;
+      // A required struct that needs none of its members gives nothing to compare.
+      found = (IsDeclaredRequired<M, D> && DescribedStruct<Member>) ||
+              internal::is_left_blank<Member>(value.*D::pointer, blank.*D::pointer);
+    });
+    if constexpr (Validated<M>) found = found || !internal::run_validate(value);
+    return found;
+  } else {
+    return std::equal_to<M>()(value, blank);
+  }
+}
+
+/// Whether a missing key would leave a value that nobody chose.
+template <class T, class D>
+bool lacks_default() {
+  using M = MemberType<T, D>;
+  if constexpr (!NeedsDefault<T, D>) {
+    return false;
+  } else if constexpr (std::is_trivially_default_constructible_v<M> && !std::is_empty_v<M>) {
+    static const bool kLacks = !has_initializer<T, D::pointer>();
+    return kLacks;
+  } else {
+    static const bool kLacks = internal::is_left_blank<M>(T{}.*D::pointer, M{});
+    return kLacks;
+  }
+}
+
+/// For the schemas of requests and configurations, which must agree with refuses_absence().
+template <class T, class D>
+bool is_required_input() {
+  if constexpr (NeedsDefault<T, D>) {
+    if (requires_members() && lacks_default<T, D>()) return true;
+  }
+  return is_required_member<T, D>();
+}
+
+template <class T, class D>
+bool refuses_absence(const JsonPlace& place) {
+  static constinit std::atomic<bool> has_warned{false};
+  return checks_members(place) && lacks_default<T, D>() &&
+         refuses_missing_member(kNameOfType<T>, kJsonKey<T, D>, has_warned);
 }
 
 /// Moves a leaf's value into the field.
@@ -349,6 +450,7 @@ Result<> read_struct(const JsonPlace& place, T& out) {
     if (!member) {
       bool is_missing = std::bool_constant<is_required<T>(kJsonKey<T, D>)>::value;
       if constexpr (CheckedStruct<T>) is_missing = is_missing || (checks_rules(place) && is_required_member<T, D>());
+      if constexpr (NeedsDefault<T, D>) is_missing = is_missing || refuses_absence<T, D>(place);
       if (is_missing) goes_on = add_error(place, result, missing_field(place, kJsonKey<T, D>));
     } else if constexpr (!maps_to_json<MemberType<T, D>>(true)) {
       refuse_member<D::pointer>();

@@ -33,7 +33,7 @@ struct DefaultCodec {
       if (!message.ParseFromString(bytes)) return fail(Error::data_loss("the cached message is malformed"));
       return message;
     } else {
-      return parse_json<T>(bytes);
+      return parse_json<T>(bytes, {.require_members = false});
     }
   }
 };

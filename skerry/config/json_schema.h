@@ -72,7 +72,7 @@ void write_struct_schema(JsonWriter& out, const SchemaPlace& place) {
   boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
     using D = decltype(descriptor);
     const std::string_view key = skerry::internal::kJsonKey<T, D>;
-    if (skerry::internal::is_required_member<T, D>() && !skerry::internal::is_required<T>(key)) required.push_back(key);
+    if (skerry::internal::is_required_input<T, D>() && !skerry::internal::is_required<T>(key)) required.push_back(key);
     SchemaPlace member{.depth = place.depth + 1, .in_array = place.in_array};
     if constexpr (skerry::internal::HasRule<T, D>) member.constraints = skerry::internal::kRuleOf<T, D>.constraints;
     write_schema<skerry::internal::MemberType<T, D>>(out.key(key).begin_object(), member);

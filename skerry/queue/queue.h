@@ -110,7 +110,7 @@ class Queue {
       return task;
     } else {
       if (Result<> fits = internal::check_struct_fits<T>(body); !fits) return fail(std::move(fits));
-      return parse_json<T>(body);
+      return parse_json<T>(body, {.require_members = false});
     }
   }
 

@@ -114,7 +114,7 @@ struct AnyDefinition {
 
 template <class T>
 Result<T> read_data(const std::string& data) {
-  Result<T> read = parse_json<T>(data);
+  Result<T> read = parse_json<T>(data, {.require_members = false});
   if (!read) return fail(std::move(read).error().annotate("the saga's data"));
   return read;
 }

@@ -10,6 +10,7 @@
 #include <iterator>
 
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/utf8.h"
 #include "skerry/telemetry/telemetry.h"
@@ -113,7 +114,10 @@ Logger::Logger(LogOptions options, std::string service, ExportQueue<LogRecord>& 
       sink_(options.sink != nullptr ? std::move(options.sink) : make_stream_sink(options.target)),
       records_(records),
       max_message_bytes_(options.max_message_bytes),
-      max_field_bytes_(options.max_field_bytes) {}
+      max_field_bytes_(options.max_field_bytes) {
+  skerry::internal::set_mapping_log(
+      [](std::string_view message, std::string_view problem) { log::warning(message, {{"problem", problem}}); });
+}
 
 void Logger::write(LogLevel level, std::string_view message, std::initializer_list<Field> fields) {
   if (!enabled(level) || level == LogLevel::kOff) return;

@@ -35,7 +35,8 @@ struct Login {
 BOOST_DESCRIBE_STRUCT(Login, (), (user_id, password))
 
 struct PasswordChange {
-  std::string password, current_password;
+  std::string password;
+  std::optional<std::string> current_password;
 };
 BOOST_DESCRIBE_STRUCT(PasswordChange, (), (password, current_password))
 
@@ -99,7 +100,7 @@ Task<http::Response> SignIn::set_password(http::Request request) {
   }
   if (!caller->has_role(kAdmin)) {
     if (caller->subject != user_id) co_return Error::permission_denied("you can only change your own password");
-    co_await check_password(user_id, change->current_password);
+    co_await check_password(user_id, change->current_password.value_or(""));
   }
   const std::optional<User> user = co_await store_->find(user_id);
   if (!user) co_return Error::not_found("no user {}", user_id);

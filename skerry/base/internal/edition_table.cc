@@ -12,6 +12,9 @@ using enum Part;
 
 constexpr Change kChanges[] = {
     // Compiling and mapping.
+    {k2027, kService, "mapping.missing_members",
+     "In JSON and parameters, a member that is neither optional nor a collection is required unless it has a default. "
+     "Events, tasks, saga data, cache entries and `sql::Json` are read as before."},
 
     // SQL.
     {k2027, kService, "sql.strict",

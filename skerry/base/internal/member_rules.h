@@ -14,6 +14,7 @@
 #include <type_traits>
 
 #include "skerry/base/internal/constraints.h"
+#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/type_mapping.h"
 
 namespace skerry::internal {
@@ -41,6 +42,7 @@ struct MemberRule {
   bool is_declared = false;
   bool is_required = false;
   bool writes_null = false;
+  bool is_defaulted = false;
 };
 
 template <class Pointer, class M>

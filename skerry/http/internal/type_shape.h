@@ -68,7 +68,7 @@ FieldShape field_shape() {
   using M = mapping::MemberType<T, D>;
   FieldShape field{.key = mapping::kJsonKey<T, D>,
                    .shape = &shape_of<M>,
-                   .is_required = mapping::is_required_member<T, D>(),
+                   .is_required = mapping::is_required_input<T, D>(),
                    .is_always_written = !mapping::kIsPatch<M>,
                    .constraints = mapping::constraints_of<T, D>()};
   if constexpr (mapping::kIsOptional<M>) field.is_always_written = field.writes_null = mapping::writes_null<T, D>();

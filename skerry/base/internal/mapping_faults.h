@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What mapping refuses in edition 2027, and warns of outside it. Only a program's own types are held to these rules:
+// Skerry's structs have to read old files and other products' answers in every edition.
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <new>
+#include <string>
+#include <string_view>
+
+namespace skerry::internal {
+
+// A namespace without types, because GCC leaves the function's own namespace out of their names.
+namespace naming {
+template <class T>
+constexpr const char* signature_of() {
+  return __PRETTY_FUNCTION__;
+}
+}  // namespace naming
+
+constexpr std::string_view type_in_signature(std::string_view signature) {
+  signature.remove_prefix(signature.find('=') + 2);
+  signature.remove_suffix(1);
+  return signature;
+}
+
+template <class T>
+inline constexpr std::string_view kNameOfType = type_in_signature(naming::signature_of<T>());
+/// For a pointer to a member, whether the class that declares the member is Skerry's.
+template <class T>
+inline constexpr bool kIsSkerrys = kNameOfType<T>.starts_with("skerry::");
+template <class M, class T>
+inline constexpr bool kIsSkerrys<M T::* const> = kIsSkerrys<T>;
+
+/// Logs the problem, unless the process has logged it or too many others. Thread-safe.
+void warn_of_mapping(std::string problem);
+/// Connects warn_of_mapping to the log, which lies above this module. Until then, it prints to standard error.
+void set_mapping_log(void (*write)(std::string_view message, std::string_view problem));
+
+/// Whether a member without a default is required.
+bool requires_members();
+/// Like requires_members(), for one that is missing. Warns if it is not required.
+bool refuses_missing_member(std::string_view type, std::string_view key, std::atomic<bool>& has_warned);
+
+struct MemberProbe {
+  std::size_t size;
+  std::size_t alignment;
+  /// Default-initializes the struct in `memory`, and returns the address of the member.
+  const void* (*construct)(void* memory);
+  void (*destroy)(void* memory);
+};
+bool is_written_by_constructor(const MemberProbe& probe);
+
+/// Tells `int count = 0;` from `int count;`, which C++ cannot ask, by whether a constructor writes to the member.
+template <class T, auto kMember>
+bool has_initializer() {
+  return is_written_by_constructor(
+      {.size = sizeof(T),
+       .alignment = alignof(T),
+       .construct = [](void* memory) -> const void* { return std::addressof((::new (memory) T)->*kMember); },
+       .destroy = [](void* memory) { std::destroy_at(std::launder(static_cast<T*>(memory))); }});
+}
+
+}  // namespace skerry::internal

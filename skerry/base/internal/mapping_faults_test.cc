@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/base/internal/mapping_faults.h"
+
+#include <gtest/gtest.h>
+
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/model.h"
+
+namespace skerry::mapping_faults_test {
+struct OwnRecord {
+  std::string note;
+};
+BOOST_DESCRIBE_STRUCT(OwnRecord, (), (note))
+}  // namespace skerry::mapping_faults_test
+
+// Outside the namespace skerry, as a program's types are.
+namespace travel {
+
+using namespace skerry;
+
+enum class Seat : std::uint8_t { kAisle, kWindow, kUndescribed };
+BOOST_DESCRIBE_ENUM(Seat, kAisle, kWindow)
+
+template <class T>
+struct Bare {
+  int before = 0;
+  T v;
+  std::map<std::string, int> after;
+  BOOST_DESCRIBE_CLASS(Bare, (), (before, v, after), (), ())
+};
+
+struct Card {
+  int number = 0;
+  static constexpr std::array<std::string_view, 1> kRequiredFields{"number"};
+  std::string holder;
+};
+BOOST_DESCRIBE_STRUCT(Card, (), (number, holder))
+
+struct Stay {
+  int nights = 0;
+  Result<> validate() const { return nights > 0 ? Result<>() : fail(invalid_field("nights", "expected at least 1")); }
+};
+BOOST_DESCRIBE_STRUCT(Stay, (), (nights))
+
+struct Defaults : mapping_faults_test::OwnRecord {
+  int zero = 0, one = 1;
+  bool flag = false;
+  Seat seat = Seat::kAisle;
+  std::chrono::seconds wait{0};
+  Uuid id = Uuid::random();
+  std::string currency = "EUR", remark;
+  Card card{.number = 4};
+  Stay stay{.nights = 1};
+  static constexpr auto kRules = rules(field(&Defaults::remark).defaulted());
+};
+BOOST_DESCRIBE_STRUCT(Defaults, (mapping_faults_test::OwnRecord),
+                      (zero, one, flag, seat, wait, id, currency, remark, card, stay))
+
+class MappingFaults : public ::testing::Test {
+ protected:
+  MappingFaults() {
+    warnings().clear();
+    internal::set_mapping_log([](std::string_view, std::string_view problem) { warnings().emplace_back(problem); });
+  }
+  static std::vector<std::string>& warnings() {
+    static std::vector<std::string> all;
+    return all;
+  }
+
+  template <class T>
+  static void expect_member(bool is_required) {
+    SCOPED_TRACE(internal::kNameOfType<T>);
+    const auto read = parse_json<Bare<T>>("{}");
+    EXPECT_EQ(read ? "" : read.error().message(), is_required ? "v: this field is required" : "");
+    using Member = boost::mp11::mp_second<internal::JsonMembers<Bare<T>>>;
+    EXPECT_EQ((internal::is_required_input<Bare<T>, Member>()), is_required);
+  }
+  template <class... T>
+  static void expect_required(bool is_required) {
+    (expect_member<T>(is_required), ...);
+  }
+
+  const edition::Scoped edition_;
+};
+
+TEST_F(MappingFaults, a_member_without_a_default_is_required) {
+  expect_required<int, bool, double, Seat, std::string, Timestamp, Uuid, Blob, std::chrono::seconds>(true);
+}
+
+TEST_F(MappingFaults, a_struct_that_needs_a_field_is_required) {
+  expect_required<Card, Stay, Bare<Card>, Bare<Uuid>>(true);
+}
+
+TEST_F(MappingFaults, what_is_optional_or_has_a_default_may_be_missing) {
+  expect_required<std::optional<Card>, Patch<int>, std::vector<Card>, Defaults>(false);
+  EXPECT_TRUE(parse_json<Defaults>("{}"));
+  EXPECT_TRUE(parse_json<Card>(R"({"number":1})"));
+}
+
+TEST_F(MappingFaults, stored_data_and_skerrys_own_structs_may_lack_members) {
+  EXPECT_TRUE(parse_json<Bare<Uuid>>("{}", {.require_members = false}));
+  EXPECT_TRUE(parse_json<Bare<Card>>("{}", {.check_rules = false}));
+  EXPECT_TRUE(parse_json<mapping_faults_test::OwnRecord>("{}"));
+  EXPECT_TRUE(warnings().empty());
+}
+
+TEST_F(MappingFaults, without_the_edition_a_missing_member_is_logged_once) {
+  const edition::Scoped released(edition::Edition::kNone);
+  expect_required<int, int>(false);
+  ASSERT_EQ(warnings().size(), 1U);
+  EXPECT_TRUE(warnings()[0].starts_with("the field \"v\" of travel::Bare<int> is missing")) << warnings()[0];
+}
+
+}  // namespace travel
