@@ -108,12 +108,13 @@ Result<T> parse_json(std::string_view text, const JsonOptions& options = {}) {
 }
 
 /// Serializes a T on one line, with fields in the order of the struct's description. NaN and infinity become null.
-/// Strings must be UTF-8: invalid bytes are copied unchanged, and parsers will reject the result.
+/// In edition 2027, invalid UTF-8 becomes U+FFFD, and an unset Date or Decimal or an undescribed enumerator is a panic.
+/// Without it, they are written as they are, with a warning, and parsers will reject the result.
 template <class T>
 std::string to_json(const T& source) {
   JsonWriter out(BrokenUtf8::kKeep);
   internal::write_json(source, out);
-  return std::move(out).text();
+  return internal::WrittenJson::take(out, internal::kNameOfType<T>);
 }
 
 /// Serializes a document on one line.

@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <cmath>
+#include <stdexcept>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/error_list.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/json.h"
@@ -23,6 +25,8 @@ namespace dom = simdjson::dom;
 constexpr std::size_t kMaxShownBytes = 64;
 // A list of errors ends at a longer path, because it would repeat a huge key for each field below it.
 constexpr std::size_t kMaxListedPathBytes = 512;
+
+constinit thread_local JsonPurpose::Kind json_purpose = JsonPurpose::kUnknown;
 
 bool is_plain_key(std::string_view key) {
   return !key.empty() && std::all_of(key.begin(), key.end(), [](unsigned char c) {
@@ -313,6 +317,27 @@ Error at_place(const JsonPlace& place, Error error) {
   }
   if (error.is_server_fault()) return std::move(placed).as_server_fault();
   return error.has_private_message() ? std::move(placed).with_private_message() : placed;
+}
+
+JsonPurpose::JsonPurpose(Kind kind) : previous_(std::exchange(json_purpose, kind)) {}
+JsonPurpose::~JsonPurpose() { json_purpose = previous_; }
+
+std::string WrittenJson::take(JsonWriter& out, std::string_view type) {
+  const char* const unreadable = out.unreadable_;
+  std::string text = std::move(out).text();
+  if (json_purpose == JsonPurpose::kUnchecked) return text;
+  if (unreadable != nullptr) {
+    const std::string problem = fmt::format("the JSON of {} could not be read back: it has {}", type, unreadable);
+    if (refuses_unreadable(problem)) throw std::logic_error(problem);  // tidy: allow(throw) panic() is a layer above
+  }
+  if (json_purpose == JsonPurpose::kStorage || simdjson::validate_utf8(text.data(), text.size())) return text;
+  if (json_purpose != JsonPurpose::kResponse && !edition::has("mapping.invalid_utf8")) {
+    warn_of_mapping(fmt::format("the JSON of {} has invalid UTF-8; convert the text, or use a Blob", type));
+    return text;
+  }
+  std::string valid;
+  append_valid_utf8(valid, text);
+  return valid;
 }
 
 void write_double(JsonWriter& out, double value) {

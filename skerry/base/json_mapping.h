@@ -119,6 +119,36 @@ void write_double(JsonWriter& out, double value);
 void write_document(JsonWriter& out, const boost::json::value& value);
 void write_enumerator(JsonWriter& out, const char* name);
 
+/// While it lives, tells to_json on this thread what its text is for. It is no parameter, because programs specialize
+/// to_json. Must not live across a co_await.
+class JsonPurpose {
+ public:
+  enum Kind : std::uint8_t {
+    kUnknown,
+    kResponse,   // invalid UTF-8 is replaced in every edition
+    kStorage,    // invalid UTF-8 is kept, so that the store refuses it rather than hold changed data
+    kUnchecked,  // the reader copes with any fault
+  };
+  explicit JsonPurpose(Kind kind);
+  ~JsonPurpose();
+  JsonPurpose(const JsonPurpose&) = delete;
+  JsonPurpose& operator=(const JsonPurpose&) = delete;
+
+ private:
+  Kind previous_;
+};
+
+/// Checks that what a writer holds could be read back.
+class WrittenJson {
+ public:
+  /// `what` is a literal, or null for a value that is fine.
+  static void note_unreadable(JsonWriter& out, const char* what) {
+    if (what != nullptr) out.unreadable_ = what;
+  }
+  /// Takes the text, and treats its faults as the edition and the JsonPurpose say.
+  static std::string take(JsonWriter& out, std::string_view type);
+};
+
 template <class T>
 constexpr bool kIsUnmapped = false;
 
@@ -180,14 +210,6 @@ template <class T>
 Result<> read_json(const JsonPlace& place, T& out);
 template <class T>
 void write_json(const T& source, JsonWriter& out);
-
-/// Writes even what could not be read back, as a default may be.
-template <class T>
-std::string unchecked_json(const T& source, BrokenUtf8 broken = BrokenUtf8::kKeep) {
-  JsonWriter out(broken);
-  internal::write_json(source, out);
-  return std::move(out).text();
-}
 
 template <class T, class D>
 const TextPattern* pattern_of() {
@@ -570,6 +592,7 @@ void write_enum(const T& source, JsonWriter& out) {
   for (std::size_t i = 0; i < kValues.size(); ++i) {
     if (kValues[i] == source) return write_enumerator(out, kNames[i]);
   }
+  if constexpr (!kIsSkerrys<T>) WrittenJson::note_unreadable(out, kUndescribedEnumerator);
   out.value(static_cast<std::int64_t>(source));
 }
 
@@ -578,6 +601,9 @@ void write_json(const T& source, JsonWriter& out) {
   if constexpr (std::same_as<T, boost::json::value>) {
     write_document(out, source);
   } else if constexpr (Converted<T>) {
+    if constexpr (!HasOwnMapping<T> && requires { StandardMapping<T>::unreadable(source); }) {
+      WrittenJson::note_unreadable(out, StandardMapping<T>::unreadable(source));
+    }
     write_json(MappingOf<T>::encode(source), out);
   } else if constexpr (std::same_as<T, bool> || JsonInteger<T>) {
     out.value(source);

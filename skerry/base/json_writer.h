@@ -17,6 +17,9 @@
 #include "skerry/base/utf8.h"
 
 namespace skerry {
+namespace internal {
+class WrittenJson;
+}
 
 /// The caller must alternate keys and values in objects, and close every object and array. Not thread-safe.
 class JsonWriter {
@@ -51,6 +54,8 @@ class JsonWriter {
   std::size_t size() const { return size_; }
 
  private:
+  friend class internal::WrittenJson;
+
   JsonWriter& open(char bracket);
   JsonWriter& close(char bracket);
   /// Returns the end of the text, with room for `bytes` behind it.
@@ -69,6 +74,7 @@ class JsonWriter {
   std::string buffer_;
   std::size_t size_ = 0;
   const BrokenUtf8 broken_;
+  const char* unreadable_ = nullptr;
 };
 
 }  // namespace skerry

@@ -21,6 +21,7 @@ struct DefaultCodec {
     } else if constexpr (kIsMessage) {
       return value.SerializeAsString();
     } else {
+      const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kUnchecked);
       return to_json(value);
     }
   }

@@ -88,6 +88,13 @@ class LayerStack {
   std::unique_ptr<Documents> documents_;
 };
 
+/// A default may be unreadable, such as an unset Date that a layer has to supply.
+template <class T>
+std::string json_of_defaults(const T& defaults) {
+  const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kUnchecked);
+  return to_json(defaults);
+}
+
 }  // namespace internal
 
 template <class T>
@@ -95,7 +102,7 @@ class Layers {
  public:
   explicit Layers(T defaults = T{})
       : value_(std::make_unique<T>(std::move(defaults))),
-        stack_(to_json(*value_),
+        stack_(internal::json_of_defaults(*value_),
                [target = value_.get()](const boost::json::value& merged, std::vector<std::string>& unknown,
                                        bool keep) -> Result<> {
                  const JsonOptions options{.unknown_fields = UnknownFields::kCollect, .unknown = &unknown};

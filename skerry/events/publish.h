@@ -130,6 +130,7 @@ template <EventMessage M>
 Result<OutgoingEvent> make_event(const M& message, std::string source, std::string key, PublishOptions options = {}) {
   std::string data;
   if constexpr (!ProtobufMessage<M>) {
+    const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
     data = to_json(message);
   } else if (!message.SerializeToString(&data)) {
     return fail(Error::invalid_argument("cannot serialize {}: a required field is missing", message.GetTypeName()));

@@ -121,6 +121,7 @@ class Queue {
     if constexpr (kIsProtobuf) {
       return task.SerializeAsString();
     } else {
+      const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
       return skerry::to_json(task);
     }
   }

@@ -126,6 +126,7 @@ Change make_change(std::function<void(T&)> change) {
     Result<T> read = read_data<T>(data);
     if (!read) return fail(std::move(read));
     change(*read);
+    const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
     return to_json(*read);
   };
 }

@@ -92,6 +92,7 @@ class Runner {
   /// the first commands.
   template <class T>
   SKERRY_COPIES_ARGUMENTS Task<> start(sql::Transaction& tx, std::string definition, std::string id, const T& data) {
+    const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
     return start_erased(tx, std::move(definition), std::move(id), to_json(data), internal::type_of<T>());
   }
 

@@ -19,7 +19,10 @@ struct Json {
 
 template <class T>
 struct Codec<Json<T>> {
-  static Value encode(const Json<T>& json) { return to_json(json.value); }
+  static Value encode(const Json<T>& json) {
+    const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
+    return to_json(json.value);
+  }
   static Result<Json<T>> decode(const Value& value) {
     auto text = internal::value_as_text(value);
     if (!text) return fail(std::move(text));

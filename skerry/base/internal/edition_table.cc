@@ -15,6 +15,11 @@ constexpr Change kChanges[] = {
     {k2027, kService, "mapping.missing_members",
      "In JSON and parameters, a member that is neither optional nor a collection is required unless it has a default. "
      "Events, tasks, saga data, cache entries and `sql::Json` are read as before."},
+    {k2027, kService, "mapping.unreadable_values",
+     "An unset `Date` or `Decimal`, or an enumerator that its description lacks, is an error as an SQL argument and a "
+     "panic in JSON, because it could not be read back."},
+    {k2027, kService, "mapping.invalid_utf8",
+     "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
 
     // SQL.
     {k2027, kService, "sql.strict",

@@ -47,6 +47,12 @@ bool refuses_missing_member(std::string_view type, std::string_view key, std::at
   return false;
 }
 
+bool refuses_unreadable(const std::string& problem) {
+  if (edition::has("mapping.unreadable_values")) return true;
+  warn_of_mapping(problem);
+  return false;
+}
+
 // The memory is zero but for one bit of the member, because the initializer of another member may read it.
 bool is_written_by_constructor(const MemberProbe& probe) {
   // An optimizer that saw the constructor could drop what is stored before it.

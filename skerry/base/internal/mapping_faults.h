@@ -45,6 +45,10 @@ bool requires_members();
 /// Like requires_members(), for one that is missing. Warns if it is not required.
 bool refuses_missing_member(std::string_view type, std::string_view key, std::atomic<bool>& has_warned);
 
+inline constexpr const char* kUndescribedEnumerator = "an enumerator that BOOST_DESCRIBE_ENUM does not list; add it";
+/// Whether writing a value that could not be read back fails. Warns of the problem if it does not.
+bool refuses_unreadable(const std::string& problem);
+
 struct MemberProbe {
   std::size_t size;
   std::size_t alignment;

@@ -111,4 +111,37 @@ TEST_F(MappingFaults, without_the_edition_a_missing_member_is_logged_once) {
   EXPECT_TRUE(warnings()[0].starts_with("the field \"v\" of travel::Bare<int> is missing")) << warnings()[0];
 }
 
+TEST_F(MappingFaults, what_could_not_be_read_back_is_not_written) {
+  EXPECT_THROW(to_json(Bare<Date>{}), std::logic_error);
+  EXPECT_THROW(to_json(std::chrono::year(2027) / 2 / 31), std::logic_error);
+  EXPECT_THROW(to_json(Bare<Decimal>{}), std::logic_error);
+  EXPECT_THROW(to_json(std::vector{Seat::kUndescribed, Seat::kAisle}), std::logic_error);
+  EXPECT_EQ(to_json(std::chrono::sys_days::max()), R"("9999-12-31")");
+  const internal::JsonPurpose purpose(internal::JsonPurpose::kUnchecked);
+  EXPECT_EQ(to_json(Decimal{}), R"("")");
+}
+
+TEST_F(MappingFaults, without_the_edition_unreadable_json_is_logged_once) {
+  const edition::Scoped released(edition::Edition::kNone);
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_EQ(to_json(Seat::kUndescribed), "2");
+    EXPECT_FALSE(is_utf8(to_json(Card{.holder = "\xE9"})));
+  }
+  ASSERT_EQ(warnings().size(), 2U);
+  EXPECT_TRUE(warnings()[0].contains("BOOST_DESCRIBE_ENUM"));
+  EXPECT_TRUE(warnings()[1].contains("travel::Card has invalid UTF-8"));
+}
+
+TEST_F(MappingFaults, invalid_utf8_is_replaced_unless_it_is_to_be_stored) {
+  const std::string cut = "caf\xC3";
+  EXPECT_EQ(to_json(cut), "\"caf\uFFFD\"");
+  const internal::JsonPurpose storage(internal::JsonPurpose::kStorage);
+  {
+    const edition::Scoped released(edition::Edition::kNone);
+    const internal::JsonPurpose response(internal::JsonPurpose::kResponse);
+    EXPECT_EQ(to_json(cut), "\"caf\uFFFD\"");
+  }
+  EXPECT_EQ(to_json(cut), "\"caf\xC3\"");
+}
+
 }  // namespace travel

@@ -133,6 +133,12 @@ Result<std::int64_t> duration_from_text(std::string_view text, std::chrono::nano
   return static_cast<std::int64_t>((is_negative ? -total : total) / tick.count());
 }
 
+const char* StandardMapping<std::chrono::year_month_day>::unreadable(std::chrono::year_month_day date) {
+  if (date.ok() && std::chrono::sys_days(date) >= kFirstMappedDay && std::chrono::sys_days(date) <= kLastMappedDay)
+    return nullptr;
+  return "a Date that is unset or no day of the years 1 to 9999; set it, or make it a std::optional";
+}
+
 std::string StandardMapping<std::chrono::year_month_day>::encode(std::chrono::year_month_day date) {
   return fmt::format("{:04}-{:02}-{:02}", static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
                      static_cast<unsigned>(date.day()));

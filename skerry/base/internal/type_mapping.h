@@ -136,12 +136,15 @@ template <>
 struct StandardMapping<std::chrono::year_month_day> {
   static constexpr std::string_view kFormat = "date";
   using HasInvalidDefault = void;
+  /// Describes a value that decode() would refuse, and is null for any other.
+  static const char* unreadable(std::chrono::year_month_day date);
   static std::string encode(std::chrono::year_month_day date);
   static Result<std::chrono::year_month_day> decode(std::string_view text);
 };
 
 template <>
 struct StandardMapping<std::chrono::sys_days> : StandardMapping<std::chrono::year_month_day> {
+  static const char* unreadable(std::chrono::sys_days) { return nullptr; }
   static std::string encode(std::chrono::sys_days day);
 };
 

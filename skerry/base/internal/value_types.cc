@@ -64,6 +64,10 @@ Result<sql::Blob> StandardMapping<sql::Blob>::decode(std::string_view text) {
   return sql::Blob{*std::move(bytes)};
 }
 
+const char* StandardMapping<sql::Decimal>::unreadable(const sql::Decimal& number) {
+  return number.text.empty() ? "a Decimal that is unset; set it, or make it a std::optional" : nullptr;
+}
+
 Result<sql::Decimal> StandardMapping<sql::Decimal>::decode(std::string text) {
   // The limits of PostgreSQL's numeric.
   constexpr std::size_t kMaxWholeDigits = 131'072;

@@ -59,6 +59,7 @@ struct StandardMapping<sql::Decimal> {
   static constexpr std::string_view kFormat = "decimal";
   static constexpr std::string_view kPattern = R"(-?[0-9]+(\.[0-9]+)?)";
   using HasInvalidDefault = void;
+  static const char* unreadable(const sql::Decimal& number);
   static const std::string& encode(const sql::Decimal& number) { return number.text; }
   static Result<sql::Decimal> decode(std::string text);
 };
