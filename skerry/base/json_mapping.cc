@@ -330,7 +330,7 @@ std::string WrittenJson::take(JsonWriter& out, std::string_view type) {
     const std::string problem = fmt::format("the JSON of {} could not be read back: it has {}", type, unreadable);
     if (refuses_unreadable(problem)) throw std::logic_error(problem);  // tidy: allow(throw) panic() is a layer above
   }
-  if (json_purpose == JsonPurpose::kStorage || simdjson::validate_utf8(text.data(), text.size())) return text;
+  if (json_purpose == JsonPurpose::kStorage || is_utf8(text)) return text;
   if (json_purpose != JsonPurpose::kResponse && !edition::has("mapping.invalid_utf8")) {
     warn_of_mapping(fmt::format("the JSON of {} has invalid UTF-8; convert the text, or use a Blob", type));
     return text;

@@ -2,6 +2,7 @@
 #include "skerry/base/utf8.h"
 
 #include "skerry/base/json/plain_bytes.h"
+#include "skerry/base/json/tape.h"
 
 namespace skerry {
 namespace {
@@ -75,14 +76,7 @@ std::size_t utf8_sequence_bytes(std::string_view text) {
   return count;
 }
 
-bool is_utf8(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t count = utf8_sequence_bytes(text);
-    if (count == 0) return false;
-    text.remove_prefix(count);
-  }
-  return true;
-}
+bool is_utf8(std::string_view text) { return text.empty() || simdjson::validate_utf8(text.data(), text.size()); }
 
 void append_valid_utf8(std::string& out, std::string_view text) {
   while (!text.empty()) {

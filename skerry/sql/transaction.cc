@@ -10,6 +10,7 @@
 #include "skerry/sql/backend/slow_query.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/transaction_turn.h"
+#include "skerry/sql/backend/unreadable.h"
 
 namespace skerry::sql {
 namespace {
@@ -30,6 +31,8 @@ Task<std::int64_t> run_each_with_lists(internal::TransactionTurn& turn, Engine e
   for (auto& run : runs) changes += co_await turn.run_each(std::move(run.first), std::move(run.second));
   co_return changes;
 }
+
+Task<std::int64_t> refuse_each(Error error) { co_return error; }
 
 }  // namespace
 
@@ -62,6 +65,9 @@ Task<std::vector<StatementResult>> Transaction::batch(std::vector<Statement> sta
 }
 
 Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<std::vector<Value>> lists) {
+  for (const std::vector<Value>& arguments : lists) {
+    if (Result<> readable = internal::check_readable(arguments); !readable) return refuse_each(readable.error());
+  }
   Task<std::int64_t> each = std::ranges::any_of(lists, internal::has_list)
                                 ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
                                 : turn_.run_each(std::string(sql), std::move(lists));
@@ -90,6 +96,7 @@ Task<std::int64_t> Transaction::copy_rows(std::string table, std::vector<std::st
                                           std::vector<std::vector<Value>> rows) {
   if (rows.empty()) co_return 0;
   for (auto& row : rows) {
+    co_await internal::check_readable(row);
     internal::remove_list_marks(row);
     if (row.size() != columns.size()) {
       co_return Error::internal("got a row of {} values for {} columns of {}", row.size(), columns.size(), table)

@@ -5,9 +5,11 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/unreadable.h"
 
 namespace skerry::sql {
 namespace {
@@ -117,6 +119,10 @@ Result<Uuid> Codec<Uuid>::decode(const Value& value) {
   return id;
 }
 
+Value Codec<Decimal>::encode(const Decimal& number) {
+  return internal::unless_unreadable(skerry::internal::StandardMapping<Decimal>::unreadable(number), number.text);
+}
+
 Result<Decimal> Codec<Decimal>::decode(const Value& value) {
   if (std::holds_alternative<std::monostate>(value) || std::holds_alternative<Blob>(value)) {
     return fail(Error::internal("expected a decimal number, found NULL or bytes"));
@@ -151,7 +157,8 @@ Result<Timestamp> Codec<Timestamp>::decode(const Value& value) {
 }
 
 Value internal::DefaultCodec<std::chrono::year_month_day>::encode(std::chrono::year_month_day date) {
-  return skerry::internal::StandardMapping<std::chrono::year_month_day>::encode(date);
+  using Text = skerry::internal::StandardMapping<std::chrono::year_month_day>;
+  return unless_unreadable(Text::unreadable(date), Text::encode(date));
 }
 
 Result<std::chrono::year_month_day> internal::DefaultCodec<std::chrono::year_month_day>::decode(const Value& value) {
@@ -174,7 +181,7 @@ Result<float> internal::DefaultCodec<float>::decode(const Value& value) {
 
 Value internal::encode_enum(std::span<const Enumerator> enumerators, std::int64_t number) {
   const auto found = std::ranges::find(enumerators, number, &Enumerator::number);
-  if (found == enumerators.end()) return number;
+  if (found == enumerators.end()) return unless_unreadable(skerry::internal::kUndescribedEnumerator, number);
   return skerry::internal::enumerator_text(found->name);
 }
 

@@ -19,7 +19,7 @@ namespace skerry::sql {
 
 template <>
 struct Codec<Decimal> {
-  static Value encode(const Decimal& number) { return number.text; }
+  static Value encode(const Decimal& number);
   static Result<Decimal> decode(const Value& value);
 };
 

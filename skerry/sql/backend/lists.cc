@@ -10,6 +10,7 @@
 #include "skerry/base/check.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/sql/backend/unreadable.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -178,6 +179,7 @@ void remove_list_marks(std::vector<Value>& arguments) {
 bool has_list(const std::vector<Value>& arguments) { return std::ranges::any_of(arguments, is_list); }
 
 Result<> bind_lists(Engine engine, std::string& sql, std::vector<Value>& arguments) {
+  if (Result<> readable = check_readable(arguments); !readable) return readable;
   if (!has_list(arguments)) return {};
   if (Result<> rewritten = rewrite_in(engine, sql, arguments); !rewritten) {
     return fail(std::move(rewritten).error().as_server_fault());

@@ -18,6 +18,7 @@
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/unique_key.h"
+#include "skerry/sql/backend/unreadable.h"
 #include "skerry/sql/internal/sqlite_values.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
@@ -415,7 +416,7 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
       return fail(last_error("bind"));
     }
   }
-  return {};
+  return sqlite3_stmt_readonly(statement) != 0 ? Result<>() : check_utf8(parameters, options_.strict);
 }
 
 Row Connection::read_row(sqlite3_stmt* statement, const Columns& columns) const {

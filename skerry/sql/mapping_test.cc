@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What edition 2027 refuses to write to a row, or to read from one.
+#include "skerry/base/internal/edition.h"
+#include "skerry/sql/database.h"
+#include "skerry/sql/json.h"
+#include "skerry/sql/testing/captured_log.h"
+#include "skerry/sql/testing/helpers.h"
+
+namespace skerry::sql::mapping_test {
+
+enum class Species : std::uint8_t { kCat, kUndescribed };
+BOOST_DESCRIBE_ENUM(Species, kCat)
+
+struct Animal {
+  int id = 0;
+  std::chrono::year_month_day born = {};
+};
+BOOST_DESCRIBE_STRUCT(Animal, (), (id, born))
+
+constexpr const char* kInsert = "insert into notes values (?)";
+
+class SqlMapping : public SqlTest {
+ protected:
+  /// Runs body(db) on a new strict database, and returns the log.
+  std::string log_of(edition::Edition selected, const std::function<Task<>(Database&)>& body) {
+    const edition::Scoped edition(selected);
+    CapturedLog log;
+    const Result<> done = run([&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(log.telemetry());
+      auto db = co_await Database::open({.path = path("mapping"), .strict = true});
+      co_await db->execute("create table notes (v text)");
+      co_await body(*db);
+    });
+    EXPECT_TRUE(done) << done.error().to_string();
+    return log.take();
+  }
+};
+
+TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
+  log_of(edition::kLatest, [](Database& db) -> Task<> {
+    co_await expect_error(db.execute(kInsert, Species::kUndescribed), Code::kInternal, "BOOST_DESCRIBE_ENUM");
+    co_await expect_error(db.execute(kInsert, Animal().born), Code::kInternal, "argument 1 has a Date");
+    co_await expect_error(db.execute(kInsert, std::vector<Decimal>(1)), Code::kInternal, "a Decimal");
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      const std::vector<std::vector<Value>> rows{values(Decimal())};
+      const std::vector<std::string> columns{"v"};
+      co_await expect_error(tx.execute_each(kInsert, rows), Code::kInternal, "a Decimal");
+      co_await expect_error(tx.copy_rows("notes", columns, rows), Code::kInternal, "a Decimal");
+    });
+    co_await expect_error(db.execute(kInsert, "caf\xE9"), Code::kInvalidArgument, "UTF-8");
+    co_await expect_error(db.execute(kInsert, Json<std::string>("\xE9")), Code::kInvalidArgument, "UTF-8");
+    co_await expect_equal(db.one<int>("select count(*) from notes where v <> ?", "caf\xE9"), 0);
+    co_await db.execute("insert into notes values (:id)", named(Animal()));
+  });
+}
+
+TEST_F(SqlMapping, without_the_edition_it_is_stored_with_a_warning) {
+  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    co_await db.execute(kInsert, Species::kUndescribed);
+    co_await expect_equal(db.one<std::string>("select v from notes"), "1");
+    co_await db.execute(kInsert, "caf\xE9");
+  });
+  EXPECT_TRUE(log.contains("BOOST_DESCRIBE_ENUM")) << log;
+}
+
+}  // namespace skerry::sql::mapping_test
