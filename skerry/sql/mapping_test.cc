@@ -64,4 +64,23 @@ TEST_F(SqlMapping, without_the_edition_it_is_stored_with_a_warning) {
   EXPECT_TRUE(log.contains("BOOST_DESCRIBE_ENUM")) << log;
 }
 
+constexpr const char* kJoin = "select * from (select 1 as id) owners, (select 2 as id, '2020-01-31' as born) pets";
+
+TEST_F(SqlMapping, a_member_that_matches_two_columns_is_an_error) {
+  log_of(edition::kLatest, [](Database& db) -> Task<> {
+    co_await expect_error(db.query<Animal>(kJoin), Code::kInternal, "several columns \"id\"");
+    co_await expect_error(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
+    const auto exact = co_await db.exactly_one<Animal>("select 1 as ID, 2 as id, '2020-01-31' as born, 0 as x, 0 as x");
+    EXPECT_EQ(exact.id, 2);
+  });
+}
+
+TEST_F(SqlMapping, without_the_edition_the_first_column_wins_with_a_warning) {
+  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    const auto first = co_await db.exactly_one<Animal>(kJoin);
+    EXPECT_EQ(first.id, 1);
+  });
+  EXPECT_TRUE(log.contains("several columns")) << log;
+}
+
 }  // namespace skerry::sql::mapping_test

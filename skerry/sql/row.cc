@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/row.h"
 
+#include <algorithm>
 #include <array>
+#include <span>
 
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
@@ -10,6 +14,12 @@
 namespace skerry::sql {
 namespace internal {
 namespace {
+
+constexpr std::size_t kAmbiguousColumn = std::numeric_limits<std::size_t>::max();
+
+std::string ambiguous_column(std::string_view column) {
+  return fmt::format("the result has several columns \"{}\"; select only one, or rename the others with AS", column);
+}
 
 std::string_view kind_of(const Value& value) {
   constexpr std::array<std::string_view, 5> kKinds{"NULL", "an integer", "a real", "text", "bytes"};
@@ -65,12 +75,19 @@ Error undecodable(const Error& error) { return {Code::kInternal, error.message()
 }  // namespace internal
 
 std::size_t Row::position_of(std::string_view column) const {
-  for (std::size_t i = 0; i < values_.size(); ++i) {
-    if ((*columns_)[i] == column) return i;
-  }
   // PostgreSQL turns an unquoted name into lower case.
-  for (std::size_t i = 0; i < values_.size(); ++i) {
-    if (equals_ignoring_case((*columns_)[i], column)) return i;
+  for (const bool ignores_case : {false, true}) {
+    const auto matches = [&](const std::string& name) {
+      return ignores_case ? equals_ignoring_case(name, column) : name == column;
+    };
+    const std::span<const std::string> names(columns_->data(), values_.size());
+    const auto found = std::ranges::find_if(names, matches);
+    if (found == names.end()) continue;
+    if (std::any_of(found + 1, names.end(), matches)) {
+      if (edition::has("mapping.ambiguous_columns")) return internal::kAmbiguousColumn;
+      skerry::internal::warn_of_mapping(internal::ambiguous_column(column));
+    }
+    return static_cast<std::size_t>(found - names.begin());
   }
   // The member namespace_ also reads the column "namespace".
   return column.ends_with('_') ? position_of(skerry::internal::json_key(column)) : values_.size();
@@ -79,6 +96,11 @@ std::size_t Row::position_of(std::string_view column) const {
 const Value* Row::find(std::string_view column) const {
   const std::size_t position = position_of(column);
   return position < values_.size() ? &values_[position] : nullptr;
+}
+
+Error Row::not_found(std::string_view column) const {
+  if (position_of(column) != internal::kAmbiguousColumn) return internal::no_column(column);
+  return Error(Code::kInternal, internal::ambiguous_column(column)).as_server_fault();
 }
 
 std::string Row::nested_prefix(const std::string& prefix, std::string_view member) {

@@ -136,11 +136,12 @@ class Row {
 
   /// Returns the named column as a T: an integer (except unsigned 64-bit), bool, double, std::string, Blob, Value, a
   /// type of skerry/sql/types.h or with a Codec, or a std::optional of these for a nullable column. Case matters only
-  /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch.
+  /// if it tells two columns apart. Errors: INTERNAL for an unknown column or a type mismatch, and in edition 2027 for
+  /// a name that several columns have.
   template <class T>
   Result<T> get(std::string_view column) const {
     const Value* value = find(column);
-    if (value == nullptr) return fail(internal::no_column(column));
+    if (value == nullptr) return fail(not_found(column));
     auto converted = internal::value_as<T>(*value);
     if (!converted) return fail(internal::in_column(column, std::move(converted).error()));
     return converted;
@@ -166,9 +167,10 @@ class Row {
   template <class T>
   friend class internal::RowConverter;
 
-  /// Returns the number of values if there is no such column.
+  /// Returns a position beyond the values if there is no such column, or in edition 2027 several.
   std::size_t position_of(std::string_view column) const;
   const Value* find(std::string_view column) const;
+  Error not_found(std::string_view column) const;
 
   /// The start of the column names of a nested struct.
   static std::string nested_prefix(const std::string& prefix, std::string_view member);

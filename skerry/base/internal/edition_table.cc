@@ -20,6 +20,8 @@ constexpr Change kChanges[] = {
      "panic in JSON, because it could not be read back."},
     {k2027, kService, "mapping.invalid_utf8",
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
+    {k2027, kService, "mapping.ambiguous_columns",
+     "Reading a column by a name that the result has twice, as after `select *` with a join, fails."},
 
     // SQL.
     {k2027, kService, "sql.strict",
