@@ -56,12 +56,17 @@ int http_status(Code code);
 /// 429 and 502 to 504 follow gRPC's HTTP mapping, and anything else is kUnknown.
 Code code_from_http_status(int status);
 
+// Without an edition, a program may ignore the Error that a function of its own returns.
+#if defined(SKERRY_EDITION)
+class [[nodiscard]] Error;
+#endif
+
 class Error {
  public:
   /// One structured detail: a name and a value, such as {"field", "items[2].quantity"}.
   using Detail = std::pair<std::string, std::string>;
 
-  Error(Code code, std::string message);
+  [[nodiscard]] Error(Code code, std::string message);
   // Not inline, because every co_await has a path that passes an error on.
   Error(const Error& other) noexcept;
   Error(Error&& other) noexcept = default;
@@ -70,14 +75,15 @@ class Error {
   ~Error();
 
   template <class... Args>
-  static Error make(Code code, fmt::format_string<Args...> format, Args&&... args) {
+  [[nodiscard]] static Error make(Code code, fmt::format_string<Args...> format, Args&&... args) {
     return Error(code, fmt::format(format, std::forward<Args>(args)...));
   }
 
-#define SKERRY_ERROR_FACTORY(name, code)                                  \
-  template <class... Args>                                                \
-  static Error name(fmt::format_string<Args...> format, Args&&... args) { \
-    return Error(code, fmt::format(format, std::forward<Args>(args)...)); \
+#define SKERRY_ERROR_FACTORY(name, code)                                                            \
+  template <class... Args>                                                                          \
+  [[nodiscard("has no effect unless returned or awaited: co_await Error::...")]] static Error name( \
+      fmt::format_string<Args...> format, Args&&... args) {                                         \
+    return Error(code, fmt::format(format, std::forward<Args>(args)...));                           \
   }
   SKERRY_ERROR_FACTORY(cancelled, Code::kCancelled)
   SKERRY_ERROR_FACTORY(unknown, Code::kUnknown)
@@ -106,18 +112,18 @@ class Error {
   const Error* cause() const { return rep_->cause.get(); }
 
   /// Returns this error with an additional detail.
-  Error with_detail(std::string name, std::string value) &&;
+  [[nodiscard]] Error with_detail(std::string name, std::string value) &&;
   /// Returns this error with its cause set.
-  Error caused_by(Error cause) &&;
+  [[nodiscard]] Error caused_by(Error cause) &&;
   /// Returns this error with "context: " prepended to its message.
-  Error annotate(std::string_view context) &&;
+  [[nodiscard]] Error annotate(std::string_view context) &&;
 
   /// Returns this error with a message that is only for the operator, such as one that names a table. If a handler
   /// fails with it, the server logs it, and the client gets the code, a general message and the trace id.
-  Error with_private_message() &&;
+  [[nodiscard]] Error with_private_message() &&;
   /// Returns this error marked as the server's own trouble, such as a full disk or a wrong database password. Its
   /// message is private, and a client gets a 5xx status even if the code would blame it. code() does not change.
-  Error as_server_fault() &&;
+  [[nodiscard]] Error as_server_fault() &&;
   bool has_private_message() const { return rep_->has_private_message; }
   bool is_server_fault() const { return rep_->is_server_fault; }
 
@@ -145,6 +151,6 @@ class Error {
 /// Returns the Error for a failed system call. The message is `what` followed by strerror's text. ENOENT maps to
 /// kNotFound, EACCES to kPermissionDenied, ECONNREFUSED and similar errors to kUnavailable, ENOSPC to
 /// kResourceExhausted, and anything else to kInternal.
-Error system_error(int errno_value, std::string_view what);
+[[nodiscard]] Error system_error(int errno_value, std::string_view what);
 
 }  // namespace skerry

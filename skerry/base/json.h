@@ -126,6 +126,6 @@ void merge_json(boost::json::value& target, const boost::json::value& layer);
 
 /// Creates the error that `validate` returns for a field with the right type but an invalid value: `return
 /// fail(invalid_field("max_items", "expected 1 to 1000"))`. The parser prepends the struct's path.
-Error invalid_field(std::string_view field, std::string_view problem);
+[[nodiscard]] Error invalid_field(std::string_view field, std::string_view problem);
 
 }  // namespace skerry

@@ -171,6 +171,6 @@ using FieldError = internal::FieldError;
 using internal::field_errors;
 
 /// Like invalid_field, for several fields. Precondition: there is at least one.
-Error invalid_fields(const std::vector<FieldError>& fields);
+[[nodiscard]] Error invalid_fields(const std::vector<FieldError>& fields);
 
 }  // namespace skerry

@@ -66,6 +66,7 @@ template <class T = void, skerry::internal::DescribedStruct Change, class... Arg
 SKERRY_COPIES_ARGUMENTS Task<internal::Patched<T>> patch(Executor& db, std::string_view sql, const Change& change,
                                                          const Args&... arguments) {
   using Members = skerry::internal::JsonMembers<Change>;
+  static_assert(skerry::internal::WholeDescription<Change>::value);
   static_assert(!boost::mp11::mp_empty<Members>::value, "the struct of changes needs a member");
   std::vector<internal::ColumnChange> changes;
   boost::mp11::mp_for_each<Members>([&](auto member) {

@@ -208,6 +208,7 @@ class Row {
 
   template <class T>
   Result<T> as_struct(const std::string& prefix) const {
+    static_assert(skerry::internal::WholeDescription<T>::value);
     T out{};
     Result<> result;
     boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto member) {

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Compiles small programs with mapped structs. Usage: compile_test.py COMPILER [FLAG...]"""
+import re
 import subprocess
 import sys
 import unittest
@@ -12,6 +13,36 @@ struct Line { int count; std::vector<std::deque<int>> history; };
 BOOST_DESCRIBE_STRUCT(Line, (), (count, history))
 struct Order { std::optional<Line> line; };
 BOOST_DESCRIBE_STRUCT(Order, (), (line))
+"""
+# Each struct named Bad... has one mistake.
+DESCRIPTIONS = """
+#include <boost/json/value.hpp>
+using namespace skerry;
+#define MEMBERS std::string a; std::optional<int> b; Patch<std::string> c; std::vector<int> d; Timestamp e; Uuid f; \\
+  std::optional<std::string> g; std::map<std::string, int> h; boost::json::value i; Date j; Patch<int> k; \\
+  std::chrono::seconds l; std::optional<Uuid> m; std::set<int> n; sql::Json<int> o;
+struct Whole { MEMBERS };
+BOOST_DESCRIBE_STRUCT(Whole, (), (a, b, c, d, e, f, g, h, i, j, k, l, m, n, o))
+struct BadMember { MEMBERS };
+BOOST_DESCRIBE_STRUCT(BadMember, (), (b, c, d, e, f, g, h, i, j, k, l, m, n, o))
+struct BadBase : Whole { int x; };
+BOOST_DESCRIBE_STRUCT(BadBase, (), (x))
+struct BadParent { int x; };
+BOOST_DESCRIBE_STRUCT(BadParent, (), ())
+struct Child : BadParent { int y; };
+BOOST_DESCRIBE_STRUCT(Child, (BadParent), (y))
+struct Counted { int x, secret; static constexpr int kUnmappedMembers = 1; };
+BOOST_DESCRIBE_STRUCT(Counted, (), (x))
+struct BadRules { int x; static constexpr auto kRule = rules(field(&BadRules::x).min(1)); };
+BOOST_DESCRIBE_STRUCT(BadRules, (), (x))
+struct BadList { int x; static constexpr std::array kRequiredField{"x"}; };
+BOOST_DESCRIBE_STRUCT(BadList, (), (x))
+struct BadRow { int x, y; };
+BOOST_DESCRIBE_STRUCT(BadRow, (), (x))
+template <class... T> bool reads() { return (parse_json<T>("") && ...); }
+bool f(sql::Row row) {
+  return row.as<BadRow>() && reads<Whole, BadMember, BadBase, Child, Counted, BadRules, BadList>();
+}
 """
 
 
@@ -45,6 +76,20 @@ class Compile(unittest.TestCase):
     def test_a_row_names_the_member(self) -> None:
         self.expect_short_error("sql/database.h", 'auto f(sql::Database& db) { return db.one<Order>(""); }',
                                 "no SQL mapping")
+
+    def test_the_edition_refuses_what_a_description_would_ignore(self) -> None:
+        headers = ["base/model.h", "sql/json.h"]
+        self.assertEqual(compile_program(headers, DESCRIPTIONS, "-Wall", "-Wextra").stderr, "")
+        errors = compile_program(headers, DESCRIPTIONS, "-DSKERRY_EDITION=2027").stderr
+        mistakes = set(re.findall(r"Bad\w+", DESCRIPTIONS))
+        self.assertEqual(errors.count("error: static assertion failed"), len(mistakes), errors)
+        for name in mistakes:
+            self.assertIn(f"WholeDescription<{name}>", errors)
+
+    def test_a_dropped_error_is_a_warning(self) -> None:
+        text = 'skerry::Error own(); void f() { skerry::Error::permission_denied("no"); own(); }'
+        for flags, count in (((), 1), (("-DSKERRY_EDITION=2027",), 2)):
+            self.assertEqual(compile_program(["base/error.h"], text, *flags).stderr.count("[-Wunused-result]"), count)
 
     def test_without_the_model_header_its_names_belong_to_the_program(self) -> None:
         names = ("Uuid", "Date", "Timestamp", "Decimal", "Blob", "Patch", "Mapping", "FieldError", "FieldRules",

@@ -198,7 +198,7 @@ consteval bool keys_are_distinct() {
 }
 
 template <class T>
-struct SoundDeclarations : std::true_type {
+struct SoundDeclarations : WholeDescription<T> {
   static_assert(rules_have_members<T>(JsonMembers<T>{}),
                 "kRules names a member twice, or one that BOOST_DESCRIBE_STRUCT does not list");
   static_assert(keys_are_distinct<T>(), "two members have the same JSON key");

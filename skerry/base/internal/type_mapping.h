@@ -24,6 +24,7 @@
 #include <utility>
 #include <vector>
 
+#include "skerry/base/internal/whole_description.h"
 #include "skerry/base/result.h"
 
 namespace skerry::internal {
