@@ -1,5 +1,5 @@
 # skerry_add_service(NAME MAIN file SOURCES file ... [TESTS file ...] [DIRECTORY dir] [DEPS target ...]
-#   [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER])
+#   [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER] [EDITION year])
 #
 # One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test and,
 # with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with skerry_check_lifetimes().
@@ -8,10 +8,10 @@
 #   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
 
 function(skerry_add_service name)
-  cmake_parse_arguments(arg "NO_PRECOMPILED_HEADER" "MAIN;DIRECTORY" "SOURCES;TESTS;DEPS;TEST_DEPS" ${ARGN})
+  cmake_parse_arguments(arg "NO_PRECOMPILED_HEADER" "MAIN;DIRECTORY;EDITION" "SOURCES;TESTS;DEPS;TEST_DEPS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_MAIN OR NOT arg_SOURCES)
     message(FATAL_ERROR "skerry_add_service(${name}): expected MAIN with one file, SOURCES, and optionally TESTS, "
-      "DIRECTORY, DEPS, TEST_DEPS and NO_PRECOMPILED_HEADER")
+      "DIRECTORY, DEPS, TEST_DEPS, EDITION and NO_PRECOMPILED_HEADER")
   endif()
   if(DEFINED arg_DIRECTORY)
     foreach(files arg_MAIN arg_SOURCES arg_TESTS)
@@ -42,6 +42,12 @@ function(skerry_add_service name)
     list(APPEND targets ${name}_test)
   endif()
 
+  if(DEFINED arg_EDITION OR "EDITION" IN_LIST arg_KEYWORDS_MISSING_VALUES)
+    foreach(target ${name}_lib ${targets})
+      skerry_set_edition(${target} "${arg_EDITION}")
+    endforeach()
+  endif()
+
   # These calls wait for the end of the directory, so that they see what the project adds to the targets.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
     if(BUILD_TESTING)
@@ -55,14 +61,14 @@ function(skerry_add_service name)
   endif()
 endfunction()
 
-# skerry_add_simulation(SOURCES file ... [DEPS target ...])
+# skerry_add_simulation(SOURCES file ... [DEPS target ...] [EDITION year])
 #
 # With BUILD_TESTING, adds to the test program system_simulation, which `skerry simulate` runs. Call it once or several
 # times. docs/build/simulation.md explains such tests.
 function(skerry_add_simulation)
-  cmake_parse_arguments(arg "" "" "SOURCES;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "" "EDITION" "SOURCES;DEPS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
-    message(FATAL_ERROR "skerry_add_simulation: expected SOURCES, and optionally DEPS")
+    message(FATAL_ERROR "skerry_add_simulation: expected SOURCES, and optionally DEPS and EDITION")
   endif()
   if(NOT BUILD_TESTING)
     return()
@@ -81,6 +87,41 @@ function(skerry_add_simulation)
   endif()
   target_sources(system_simulation PRIVATE ${arg_SOURCES})
   target_link_libraries(system_simulation PRIVATE ${arg_DEPS})
+  if(DEFINED arg_EDITION OR "EDITION" IN_LIST arg_KEYWORDS_MISSING_VALUES)
+    skerry_set_edition(system_simulation "${arg_EDITION}")
+  endif()
+endfunction()
+
+# skerry_set_edition(TARGET year)
+#
+# Compiles the target's own sources with the edition's errors. The target, or every program that links it, runs in the
+# edition whatever SKERRY_EDITION says.
+function(skerry_set_edition target edition)
+  if(NOT edition STREQUAL "2027")
+    message(FATAL_ERROR "${target}: unknown edition '${edition}'; write 2027, or upgrade Skerry for a later one")
+  endif()
+  get_property(has_edition TARGET ${target} PROPERTY SKERRY_EDITION SET)
+  if(has_edition)
+    return()
+  endif()
+  set_property(TARGET ${target} PROPERTY SKERRY_EDITION ${edition})
+
+  # The linker takes a definition from an archive once, however many libraries of a program ask for it.
+  set(library skerry_edition_${edition})
+  if(NOT TARGET ${library})
+    set(source ${CMAKE_BINARY_DIR}/generated/${library}.cc)
+    file(CONFIGURE OUTPUT ${source} CONTENT "extern \"C\" const char skerry_built_edition[] = \"${edition}\";\n")
+    add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
+    set_target_properties(${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF POSITION_INDEPENDENT_CODE ON)
+    # Skerry's own reference is weak, which takes nothing from an archive.
+    target_link_options(${library} INTERFACE LINKER:--undefined=skerry_built_edition)
+  endif()
+  # target_link_libraries would bind the project to one of its two signatures.
+  set_property(TARGET ${target} APPEND PROPERTY LINK_LIBRARIES ${library})
+  set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${library})
+  target_compile_definitions(${target} PRIVATE SKERRY_EDITION=${edition})
+  target_compile_options(${target} PRIVATE
+    "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>")
 endfunction()
 
 function(_skerry_find_gtest)
@@ -128,12 +169,17 @@ function(_skerry_share_precompiled_header target)
     return()
   endif()
 
-  set(shared skerry_service_headers)
+  get_property(edition TARGET ${target} PROPERTY SKERRY_EDITION)
+  # Skerry's headers hold some of the edition's errors.
+  set(shared skerry_service_headers${edition})
   if(NOT TARGET ${shared})
     set(source ${CMAKE_CURRENT_BINARY_DIR}/generated/${shared}.cc)
     file(CONFIGURE OUTPUT ${source} CONTENT "")
     add_library(${shared} OBJECT EXCLUDE_FROM_ALL ${source})
     target_link_libraries(${shared} PRIVATE skerry::service)
+    if(edition)
+      skerry_set_edition(${shared} ${edition})
+    endif()
     # Not skerry/base/model.h, whose short names a program gets only by asking for them.
     target_precompile_headers(${shared} PRIVATE
       <skerry/service/service.h> <skerry/sql/database.h> <skerry/events/service_bus.h> <google/protobuf/message.h>)

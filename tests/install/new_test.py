@@ -55,6 +55,15 @@ TEST(Mailer, calls_the_greeter) {
   EXPECT_FALSE(service.deliver(board_events::kNotesTopic, board_events::NoteSubmitted{""}));
 }
 """
+MISTAKES = """
+Task<int> without_co_return() { co_await Result<>(); }
+int without_return() {}
+void without_co_await() { without_co_return(); }
+void dropped() { Error::permission_denied("no"); }
+struct Half { int a, b; };
+BOOST_DESCRIBE_STRUCT(Half, (), (a))
+std::string half() { return to_json(Half{}); }
+"""
 
 
 def replace_in(file: Path, old: str, new: str) -> None:
@@ -214,6 +223,19 @@ class NewTest(Projects):
         dangles = "error: .*stack memory associated with parameter"
         with self.assertRaisesRegex(AssertionError, f"(?s){dangles} 'person'.*{dangles} 'other'"):
             self.command(project, "ctest", "--preset", "debug", "-R", "lifetimes")
+
+    def test_the_edition_is_linked_and_stops_the_build_at_everyday_mistakes(self) -> None:
+        project = self.folder / "my-http"
+        for program in ("my-http", "my-http_test", "system_simulation"):
+            self.assertIn(" R skerry_built_edition\n", self.command(project / "build/debug", "nm", "-g", program))
+        source = project / "src/service.cc"
+        self.addCleanup(source.write_text, source.read_text())
+        source.write_text(source.read_text() + MISTAKES)
+        with self.assertRaises(AssertionError) as failure:
+            self.command(project, "cmake", "--build", "--preset", "debug", "--target", "my-http_lib")
+        self.assertEqual(str(failure.exception).count("error: ignoring return"), 2, failure.exception)
+        self.assertRegex(str(failure.exception), "error: .*return-type")
+        self.assertRegex(str(failure.exception), "error: .*lacks a member")
 
     def test_the_optimised_library_reports_a_blocking_call_of_a_debug_build(self) -> None:
         if "CMAKE_BUILD_TYPE:STRING=Debug" in (Path(BUILD) / "CMakeCache.txt").read_text():

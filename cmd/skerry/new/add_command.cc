@@ -107,6 +107,13 @@ Result<FileChange> edit_build_file(const fs::path& root, const ServicePlan& plan
   return FileChange{kBuildFile, *text + with_line_endings_of(*text, lines), *text};
 }
 
+/// The edition that the project names, in its build or, as one without services does, only in its project file.
+edition::Edition edition_of_build(const fs::path& root) {
+  const bool has_it = has_match(read_text(root / kBuildFile).value_or(""), R"((?m)^[^#\n]*\bEDITION\s+"?2027\b)") ||
+                      has_match(read_text(root / kProjectFile).value_or(""), R"((?m)^edition:\s*["']?2027\b)");
+  return has_it ? edition::Edition::k2027 : edition::Edition::kNone;
+}
+
 std::string lines_to_add(const ServicePlan& plan) {
   return fmt::format("Add this to the end of CMakeLists.txt:\n\n{}\nAdd these entries to skerry.yaml:\n\n{}",
                      plan.cmake_lines, project_file_with("", plan).value());
@@ -156,9 +163,10 @@ std::string next_steps(const AddOptions& options, const fs::path& root, const Se
 }  // namespace
 
 Result<std::string> add_service(const AddOptions& options, const fs::path& directory) {
-  const Result<ServicePlan> plan = plan_service(options.name, options.kind, ServicePlace::kOwnFolder);
-  if (!plan) return fail(plan.error());
   const Result<fs::path> root = find_project(directory);
+  const Result<ServicePlan> plan = plan_service(options.name, options.kind, ServicePlace::kOwnFolder,
+                                                root ? edition_of_build(*root) : edition::Edition::kNone);
+  if (!plan) return fail(plan.error());
   if (!root) return fail(root.error());
   // Of two commands at once, one would otherwise lose its edits. A file system without locks is no reason to refuse.
   const UniqueFd lock(::open(root->c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));

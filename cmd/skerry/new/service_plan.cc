@@ -65,7 +65,8 @@ Placeholders placeholders_of(const std::string& name, bool is_at_root) {
 
 }  // namespace
 
-Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place) {
+Result<ServicePlan> plan_service(const std::string& name, const std::string& kind, ServicePlace place,
+                                 edition::Edition built_in) {
   if (Result<> named = check_name(name); !named) return fail(std::move(named));
   if (kind != "http" && kind != "grpc" && kind != "events") {
     return fail(Error::invalid_argument("--kind: expected http, grpc or events, got '{}'", kind));
@@ -97,8 +98,12 @@ Result<ServicePlan> plan_service(const std::string& name, const std::string& kin
   const std::string sources =
       filled(is_at_root ? "\n  MAIN src/main.cc SOURCES src/service.cc TESTS tests/service_test.cc"
                         : " DIRECTORY @SOURCES@\n  MAIN main.cc SOURCES service.cc TESTS service_test.cc");
-  plan.cmake_lines += fmt::format("skerry_add_service({}{}\n  DEPS {})\n", name, sources, dependency);
-  plan.cmake_lines += filled("skerry_add_simulation(SOURCES @TESTS@/simulation_test.cc DEPS @NAME@_lib)\n");
+  const std::string edition_argument =
+      built_in == edition::Edition::kNone ? "" : fmt::format(" EDITION {}", edition::name_of(built_in));
+  plan.cmake_lines +=
+      fmt::format("skerry_add_service({}{}{}\n  DEPS {})\n", name, edition_argument, sources, dependency);
+  plan.cmake_lines +=
+      filled("skerry_add_simulation(SOURCES @TESTS@/simulation_test.cc DEPS @NAME@_lib") + edition_argument + ")\n";
   return plan;
 }
 
