@@ -27,7 +27,7 @@ OLDEST_GLIBC = 28
 SUMMARY = "microservices platform in one program"
 DESCRIPTION = " API gateway, registry and configuration centre, event broker,\n telemetry store and dashboard."
 # Of the packages that building Skerry needs, a service does not need these.
-NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git", "libclang-rt-19-dev",
+NOT_FOR_SERVICES = {"ca-certificates", "ccache", "clang-tools-19", "curl", "git",
                     "libjemalloc-dev", "libpq-dev", "libprotoc-dev", "libtomlplusplus-dev", "lld-19", "llvm-19"}
 
 

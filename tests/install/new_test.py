@@ -64,6 +64,18 @@ struct Half { int a, b; };
 BOOST_DESCRIBE_STRUCT(Half, (), (a))
 std::string half() { return to_json(Half{}); }
 """
+FINISHED_TASK_TEST = """
+#include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
+
+skerry::Task<> lend(int** lent) { int own = 1; *lent = &own; co_await skerry::yield(); }
+skerry::Task<> borrow() {
+  int* lent = nullptr;
+  for (int i = 0; i < 3; ++i) co_await lend(&lent);
+  ++*lent;
+}
+TEST(SanitizerDeathTest, sees_frames) { EXPECT_DEATH((void)skerry::run(borrow), "heap-use-after-free"); }
+"""
 
 
 def replace_in(file: Path, old: str, new: str) -> None:
@@ -236,6 +248,14 @@ class NewTest(Projects):
         self.assertEqual(str(failure.exception).count("error: ignoring return"), 2, failure.exception)
         self.assertRegex(str(failure.exception), "error: .*return-type")
         self.assertRegex(str(failure.exception), "error: .*lacks a member")
+
+    def test_the_test_preset_passes_and_finds_the_use_of_a_finished_task(self) -> None:
+        self.command(self.folder, "skerry", "new", "sanitized")
+        project = self.folder / "sanitized"
+        test = project / "tests/service_test.cc"
+        test.write_text(test.read_text() + FINISHED_TASK_TEST)
+        self.command(project, "cmake", "--preset", "test", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
+        self.assertIn("100% tests passed", self.command(project, "cmake", "--workflow", "--preset", "test"))
 
     def test_the_optimised_library_reports_a_blocking_call_of_a_debug_build(self) -> None:
         if "CMAKE_BUILD_TYPE:STRING=Debug" in (Path(BUILD) / "CMakeCache.txt").read_text():

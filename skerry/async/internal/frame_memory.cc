@@ -5,6 +5,9 @@
 
 #if !defined(SKERRY_SANITIZED)
 
+// Null unless the program is built with AddressSanitizer, as it may be although this library is not.
+extern "C" [[gnu::weak]] void __asan_init();  // NOLINT
+
 namespace skerry::internal {
 namespace {
 
@@ -12,6 +15,8 @@ constexpr std::size_t kMaxKeptPerClass = 512;
 
 struct ThreadFrames {
   ThreadFrames() {
+    // The sanitizer would not see the use of a finished task's variable in a frame that is kept.
+    if (__asan_init != nullptr) return;
     for (FreeFrames& frames : free_frames) frames.room = kMaxKeptPerClass;
   }
   ThreadFrames(const ThreadFrames&) = delete;
