@@ -310,10 +310,8 @@ constexpr bool needs_value() {
     return false;
   } else if constexpr (Converted<M>) {
     return std::default_initializable<M> && needs_value<Encoded<M>>();
-  } else if constexpr (Nullable<M> || Sequence<M> || kIsStringMap<M>) {
-    return false;
   } else {
-    return std::default_initializable<M>;
+    return std::default_initializable<M> && !Nullable<M> && !Sequence<M> && !kIsStringMap<M>;
   }
 }
 

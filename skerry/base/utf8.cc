@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/base/utf8.h"
 
+#include <simdjson.h>
+
 #include "skerry/base/json/plain_bytes.h"
-#include "skerry/base/json/tape.h"
 
 namespace skerry {
 namespace {

@@ -26,7 +26,7 @@ void set_mapping_log(void (*write)(std::string_view message, std::string_view pr
 void warn_of_mapping(std::string problem) {
   static std::mutex mutex;
   // Never destroyed, because threads may still map while the process exits.
-  static auto* const logged = new std::set<std::string>();
+  static auto* const logged = new std::set<std::string>();  // tidy: allow(new) outlives all threads
   std::unique_lock lock(mutex);
   if (logged->size() == kMaxMappingWarnings) return;
   const auto [entry, is_new] = logged->insert(std::move(problem));

@@ -7,7 +7,6 @@
 #include <atomic>
 #include <cstddef>
 #include <memory>
-#include <new>
 #include <string>
 #include <string_view>
 
@@ -64,7 +63,10 @@ bool has_initializer() {
   return is_written_by_constructor(
       {.size = sizeof(T),
        .alignment = alignof(T),
-       .construct = [](void* memory) -> const void* { return std::addressof((::new (memory) T)->*kMember); },
+       .construct = [](void* memory) -> const void* {
+         const T* object = ::new (memory) T;  // tidy: allow(new) construct_at would zero the members
+         return std::addressof(object->*kMember);
+       },
        .destroy = [](void* memory) { std::destroy_at(std::launder(static_cast<T*>(memory))); }});
 }
 
