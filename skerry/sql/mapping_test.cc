@@ -20,6 +20,13 @@ BOOST_DESCRIBE_STRUCT(Animal, (), (id, born))
 
 constexpr const char* kInsert = "insert into notes values (?)";
 
+template <class T>
+Task<> expect_refused(Task<T> task, Code code, std::string words) {
+  const Result<T> done = co_await std::move(task).result();
+  EXPECT_TRUE(!done && done.error().code() == code && done.error().message().contains(words))
+      << words << ": " << (done ? "no error" : done.error().to_string());
+}
+
 class SqlMapping : public SqlTest {
  protected:
   /// Runs body(db) on a new strict database, and returns the log.
@@ -39,17 +46,17 @@ class SqlMapping : public SqlTest {
 
 TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
   log_of(edition::kLatest, [](Database& db) -> Task<> {
-    co_await expect_error(db.execute(kInsert, Species::kUndescribed), Code::kInternal, "BOOST_DESCRIBE_ENUM");
-    co_await expect_error(db.execute(kInsert, Animal().born), Code::kInternal, "argument 1 has a Date");
-    co_await expect_error(db.execute(kInsert, std::vector<Decimal>(1)), Code::kInternal, "a Decimal");
+    co_await expect_refused(db.execute(kInsert, Species::kUndescribed), Code::kInternal, "BOOST_DESCRIBE_ENUM");
+    co_await expect_refused(db.execute(kInsert, Animal().born), Code::kInternal, "argument 1 has a Date");
+    co_await expect_refused(db.execute(kInsert, std::vector<Decimal>(1)), Code::kInternal, "a Decimal");
     co_await db.transaction([](Transaction& tx) -> Task<> {
       const std::vector<std::vector<Value>> rows{values(Decimal())};
       const std::vector<std::string> columns{"v"};
-      co_await expect_error(tx.execute_each(kInsert, rows), Code::kInternal, "a Decimal");
-      co_await expect_error(tx.copy_rows("notes", columns, rows), Code::kInternal, "a Decimal");
+      co_await expect_refused(tx.execute_each(kInsert, rows), Code::kInternal, "a Decimal");
+      co_await expect_refused(tx.copy_rows("notes", columns, rows), Code::kInternal, "a Decimal");
     });
-    co_await expect_error(db.execute(kInsert, "caf\xE9"), Code::kInvalidArgument, "UTF-8");
-    co_await expect_error(db.execute(kInsert, Json<std::string>("\xE9")), Code::kInvalidArgument, "UTF-8");
+    co_await expect_refused(db.execute(kInsert, "caf\xE9"), Code::kInvalidArgument, "UTF-8");
+    co_await expect_refused(db.execute(kInsert, Json<std::string>("\xE9")), Code::kInvalidArgument, "UTF-8");
     co_await expect_equal(db.one<int>("select count(*) from notes where v <> ?", "caf\xE9"), 0);
     co_await db.execute("insert into notes values (:id)", named(Animal()));
   });
@@ -68,8 +75,8 @@ constexpr const char* kJoin = "select * from (select 1 as id) owners, (select 2 
 
 TEST_F(SqlMapping, a_member_that_matches_two_columns_is_an_error) {
   log_of(edition::kLatest, [](Database& db) -> Task<> {
-    co_await expect_error(db.query<Animal>(kJoin), Code::kInternal, "several columns \"id\"");
-    co_await expect_error(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
+    co_await expect_refused(db.query<Animal>(kJoin), Code::kInternal, "several columns \"id\"");
+    co_await expect_refused(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
     const auto exact = co_await db.exactly_one<Animal>("select 1 as ID, 2 as id, '2020-01-31' as born, 0 as x, 0 as x");
     EXPECT_EQ(exact.id, 2);
   });

@@ -74,7 +74,7 @@ skerry::Task<> borrow() {
   for (int i = 0; i < 3; ++i) co_await lend(&lent);
   ++*lent;
 }
-TEST(SanitizerDeathTest, sees_frames) { EXPECT_DEATH((void)skerry::run(borrow), "heap-use-after-free"); }
+TEST(SanitizerDeathTest, sees_frames) { EXPECT_DEATH((void)skerry::Runtime().run(borrow), "heap-use-after-free"); }
 """
 
 

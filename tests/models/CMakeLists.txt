@@ -4,3 +4,6 @@ if(NOT SKERRY_SANITIZE)
     COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/compile_test.py ${CMAKE_CXX_COMPILER}
       "-I$<JOIN:$<TARGET_PROPERTY:skerry_base,INCLUDE_DIRECTORIES>,;-I>")
 endif()
+
+skerry_test(models_edition_test SRCS edition_test.cc
+  DEPS skerry::cache skerry::config skerry::events skerry::http skerry::queue skerry::saga skerry::sql)
