@@ -2,7 +2,8 @@
 //
 // Converts between JSON and structs, for request bodies, configuration and registry values. Each struct needs one
 // BOOST_DESCRIBE_STRUCT line. If a document does not match the struct, the error names the field. A missing key leaves
-// the member's default, unless the struct lists the field as required.
+// the member's default, unless the struct lists the field as required. In edition 2027, a member without a default is
+// required too; see docs/build/models.md.
 //
 //   struct Item {
 //     std::string sku;
@@ -74,6 +75,9 @@ struct JsonOptions {
   std::size_t max_field_errors = 20;
   /// Set it to false for stored data, which may be older than the rules. validate() runs in any case.
   bool check_rules = true;
+  /// In edition 2027, a member without a default is required. Set this or `check_rules` to false for data that may be
+  /// older than the member.
+  bool require_members = true;
 };
 
 /// Parses one JSON document (RFC 8259, no extensions, UTF-8 only). Duplicate keys are rejected, because parsers
@@ -104,12 +108,13 @@ Result<T> parse_json(std::string_view text, const JsonOptions& options = {}) {
 }
 
 /// Serializes a T on one line, with fields in the order of the struct's description. NaN and infinity become null.
-/// Strings must be UTF-8: invalid bytes are copied unchanged, and parsers will reject the result.
+/// In edition 2027, invalid UTF-8 becomes U+FFFD, and an unset Date or Decimal or an undescribed enumerator is a panic.
+/// Without it, they are written as they are, with a warning, and parsers will reject the result.
 template <class T>
 std::string to_json(const T& source) {
   JsonWriter out(BrokenUtf8::kKeep);
   internal::write_json(source, out);
-  return std::move(out).text();
+  return internal::WrittenJson::take(out, internal::kNameOfType<T>);
 }
 
 /// Serializes a document on one line.
@@ -121,6 +126,6 @@ void merge_json(boost::json::value& target, const boost::json::value& layer);
 
 /// Creates the error that `validate` returns for a field with the right type but an invalid value: `return
 /// fail(invalid_field("max_items", "expected 1 to 1000"))`. The parser prepends the struct's path.
-Error invalid_field(std::string_view field, std::string_view problem);
+[[nodiscard]] Error invalid_field(std::string_view field, std::string_view problem);
 
 }  // namespace skerry

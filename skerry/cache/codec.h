@@ -21,6 +21,7 @@ struct DefaultCodec {
     } else if constexpr (kIsMessage) {
       return value.SerializeAsString();
     } else {
+      const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kUnchecked);
       return to_json(value);
     }
   }
@@ -33,7 +34,7 @@ struct DefaultCodec {
       if (!message.ParseFromString(bytes)) return fail(Error::data_loss("the cached message is malformed"));
       return message;
     } else {
-      return parse_json<T>(bytes);
+      return parse_json<T>(bytes, {.require_members = false});
     }
   }
 };

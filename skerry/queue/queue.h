@@ -110,7 +110,7 @@ class Queue {
       return task;
     } else {
       if (Result<> fits = internal::check_struct_fits<T>(body); !fits) return fail(std::move(fits));
-      return parse_json<T>(body);
+      return parse_json<T>(body, {.require_members = false});
     }
   }
 
@@ -121,6 +121,7 @@ class Queue {
     if constexpr (kIsProtobuf) {
       return task.SerializeAsString();
     } else {
+      const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
       return skerry::to_json(task);
     }
   }

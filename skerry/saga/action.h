@@ -114,7 +114,7 @@ struct AnyDefinition {
 
 template <class T>
 Result<T> read_data(const std::string& data) {
-  Result<T> read = parse_json<T>(data);
+  Result<T> read = parse_json<T>(data, {.require_members = false});
   if (!read) return fail(std::move(read).error().annotate("the saga's data"));
   return read;
 }
@@ -126,6 +126,7 @@ Change make_change(std::function<void(T&)> change) {
     Result<T> read = read_data<T>(data);
     if (!read) return fail(std::move(read));
     change(*read);
+    const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kStorage);
     return to_json(*read);
   };
 }

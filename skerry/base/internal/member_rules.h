@@ -14,6 +14,7 @@
 #include <type_traits>
 
 #include "skerry/base/internal/constraints.h"
+#include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/type_mapping.h"
 
 namespace skerry::internal {
@@ -41,6 +42,7 @@ struct MemberRule {
   bool is_declared = false;
   bool is_required = false;
   bool writes_null = false;
+  bool is_defaulted = false;
 };
 
 template <class Pointer, class M>
@@ -196,7 +198,7 @@ consteval bool keys_are_distinct() {
 }
 
 template <class T>
-struct SoundDeclarations : std::true_type {
+struct SoundDeclarations : WholeDescription<T> {
   static_assert(rules_have_members<T>(JsonMembers<T>{}),
                 "kRules names a member twice, or one that BOOST_DESCRIBE_STRUCT does not list");
   static_assert(keys_are_distinct<T>(), "two members have the same JSON key");

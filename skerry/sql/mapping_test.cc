@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What edition 2027 refuses to write to a row, or to read from one.
+#include "skerry/base/internal/edition.h"
+#include "skerry/sql/database.h"
+#include "skerry/sql/json.h"
+#include "skerry/sql/testing/captured_log.h"
+#include "skerry/sql/testing/helpers.h"
+
+namespace skerry::sql::mapping_test {
+
+enum class Species : std::uint8_t { kCat, kUndescribed };
+BOOST_DESCRIBE_ENUM(Species, kCat)
+
+struct Animal {
+  int id = 0;
+  std::chrono::year_month_day born = {};
+};
+BOOST_DESCRIBE_STRUCT(Animal, (), (id, born))
+
+constexpr const char* kInsert = "insert into notes values (?)";
+
+template <class T>
+Task<> expect_refused(Task<T> task, Code code, std::string words) {
+  const Result<T> done = co_await std::move(task).result();
+  EXPECT_TRUE(!done && done.error().code() == code && done.error().message().contains(words))
+      << words << ": " << (done ? "no error" : done.error().to_string());
+}
+
+class SqlMapping : public SqlTest {
+ protected:
+  /// Runs body(db) on a new strict database, and returns the log.
+  std::string log_of(edition::Edition selected, const std::function<Task<>(Database&)>& body) {
+    const edition::Scoped edition(selected);
+    CapturedLog log;
+    const Result<> done = run([&]() -> Task<> {
+      const telemetry::AttachTelemetry attached(log.telemetry());
+      auto db = co_await Database::open({.path = path("mapping"), .strict = true});
+      co_await db->execute("create table notes (v text)");
+      co_await body(*db);
+    });
+    EXPECT_TRUE(done) << done.error().to_string();
+    return log.take();
+  }
+};
+
+TEST_F(SqlMapping, what_could_not_be_read_back_is_not_stored) {
+  log_of(edition::kLatest, [](Database& db) -> Task<> {
+    co_await expect_refused(db.execute(kInsert, Species::kUndescribed), Code::kInternal, "BOOST_DESCRIBE_ENUM");
+    co_await expect_refused(db.execute(kInsert, Animal().born), Code::kInternal, "argument 1 has a Date");
+    co_await expect_refused(db.execute(kInsert, std::vector<Decimal>(1)), Code::kInternal, "a Decimal");
+    co_await db.transaction([](Transaction& tx) -> Task<> {
+      const std::vector<std::vector<Value>> rows{values(Decimal())};
+      const std::vector<std::string> columns{"v"};
+      co_await expect_refused(tx.execute_each(kInsert, rows), Code::kInternal, "a Decimal");
+      co_await expect_refused(tx.copy_rows("notes", columns, rows), Code::kInternal, "a Decimal");
+    });
+    co_await expect_refused(db.execute(kInsert, "caf\xE9"), Code::kInvalidArgument, "UTF-8");
+    co_await expect_refused(db.execute(kInsert, Json<std::string>("\xE9")), Code::kInvalidArgument, "UTF-8");
+    co_await expect_equal(db.one<int>("select count(*) from notes where v <> ?", "caf\xE9"), 0);
+    co_await db.execute("insert into notes values (:id)", named(Animal()));
+  });
+}
+
+TEST_F(SqlMapping, without_the_edition_it_is_stored_with_a_warning) {
+  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    co_await db.execute(kInsert, Species::kUndescribed);
+    co_await expect_equal(db.one<std::string>("select v from notes"), "1");
+    co_await db.execute(kInsert, "caf\xE9");
+  });
+  EXPECT_TRUE(log.contains("BOOST_DESCRIBE_ENUM")) << log;
+}
+
+constexpr const char* kJoin = "select * from (select 1 as id) owners, (select 2 as id, '2020-01-31' as born) pets";
+
+TEST_F(SqlMapping, a_member_that_matches_two_columns_is_an_error) {
+  log_of(edition::kLatest, [](Database& db) -> Task<> {
+    co_await expect_refused(db.query<Animal>(kJoin), Code::kInternal, "several columns \"id\"");
+    co_await expect_refused(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
+    const auto exact = co_await db.exactly_one<Animal>("select 1 as ID, 2 as id, '2020-01-31' as born, 0 as x, 0 as x");
+    EXPECT_EQ(exact.id, 2);
+  });
+}
+
+TEST_F(SqlMapping, without_the_edition_the_first_column_wins_with_a_warning) {
+  const std::string log = log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    const auto first = co_await db.exactly_one<Animal>(kJoin);
+    EXPECT_EQ(first.id, 1);
+  });
+  EXPECT_TRUE(log.contains("several columns")) << log;
+}
+
+}  // namespace skerry::sql::mapping_test
