@@ -14,6 +14,7 @@ skerry_library(http
        internal/route_signature.cc internal/security_scheme.cc internal/error_schema.cc
        files/open_beneath.cc
        internal/server_url.cc
+       internal/outside_hosts.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS skerry::disk OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc

@@ -20,7 +20,10 @@ Task<std::string> read_json_answer(Response& response, std::size_t max_bytes) {
   if (!is_json(type))
     co_return Error::internal("expected a JSON response, got {}", type.empty() ? "no Content-Type" : type)
         .as_server_fault();
-  co_return co_await response.body.read_all(max_bytes);
+  Result<std::string> text = co_await response.body.read_all(max_bytes).result();
+  if (text) co_return *std::move(text);
+  // Unmarked, a 413 would say that the request of the handler's own client is too large.
+  co_return std::move(text).error().as_server_fault();
 }
 
 Error unfit_answer(Error error) {

@@ -9,6 +9,7 @@
 #include "skerry/base/json.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::http {
@@ -82,6 +83,9 @@ Task<Response> error_for_status(Response response) {
   if (response.status < kMinErrorStatus) co_return std::move(response);
   const Result<std::string> body = co_await response.body.read_all(kMaxErrorBodyBytes).result();
   Error error = with_status(error_in(response.status, body.value_or(std::string())), response.status);
+  if (const auto host = response.headers.get(internal::kOutsideHeader)) {
+    error = internal::as_outside_error(std::move(error), *host);
+  }
   const std::optional<std::chrono::nanoseconds> pause = internal::wanted_pause(response.headers);
   co_return pause ? retry_after(*pause, std::move(error)) : std::move(error);
 }

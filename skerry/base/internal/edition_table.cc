@@ -18,6 +18,9 @@ constexpr Change kChanges[] = {
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
 
     // HTTP and gRPC.
+    {k2027, kService, "http.outside_errors",
+     "When a handler passes on the HTTP or gRPC error of an outside host, its client gets a general 500 or 503, and "
+     "the log gets the error. List your own domains and addresses in `SKERRY_INTERNAL_HOSTS`."},
 
     // Events and queues.
 

@@ -11,6 +11,7 @@
 #include "skerry/grpc/timeout.h"
 #include "skerry/grpc/wire/http_call.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/telemetry/ambient.h"
 
 namespace skerry::grpc {
@@ -101,6 +102,14 @@ Error local_view(Error error) {
   return error;
 }
 
+/// A failed connection is the server's fault already, and an expired deadline is the caller's own.
+Error with_origin(Error error, std::string_view target) {
+  const auto left = time_left();
+  if (error.is_server_fault() || (left && left->count() <= 0)) return error;
+  if (!http::internal::SystemBoundary::hides_errors_of(target)) return error;
+  return http::internal::as_outside_error(std::move(error), target);
+}
+
 void write_span(http::Headers& headers, const telemetry::SpanContext& span) {
   if (span.valid()) {
     char buffer[telemetry::kTraceparentBytes];
@@ -170,7 +179,8 @@ Task<> HttpChannel::transmit(ClientCall& call) {
   Result<>& outcome = ended.result;
   if (!outcome) {
     Error error = ended.by_cancellation ? std::move(outcome).error() : local_view(std::move(outcome).error());
-    outcome = fail(skerry::internal::name_deadline(std::move(error), call.method.path, target_));
+    error = skerry::internal::name_deadline(std::move(error), call.method.path, target_);
+    outcome = fail(ended.by_cancellation ? std::move(error) : with_origin(std::move(error), target_));
   }
   if (!ended.by_cancellation) record.finish(outcome);
   if (!outcome) co_await skerry::internal::PassFailureOn{std::move(outcome).error(), ended.by_cancellation};

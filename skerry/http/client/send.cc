@@ -7,6 +7,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/transport/trace.h"
 
 namespace skerry::http::internal {
@@ -82,6 +83,11 @@ void set_content_length(Headers& headers, std::optional<std::uint64_t> size) {
   if (size && *size > 0) headers.add_validated("content-length", std::to_string(*size));
 }
 
+void note_error_response(std::string_view authority, Response& response) {
+  response.headers.remove(kOutsideHeader);
+  if (SystemBoundary::hides_errors_of(authority)) response.headers.add_validated(kOutsideHeader, authority);
+}
+
 }  // namespace
 
 Task<std::shared_ptr<ClientExchange>> ClientCall::start(const RequestHead* head, bool end) const {
@@ -152,6 +158,7 @@ Task<Response> send_once(ClientCall call, Request request) {
       if (restores) request.headers.remove("accept-encoding");
       co_return co_await follow_redirects(std::move(call), std::move(request), !stream, std::move(response));
     }
+    if (response.status >= 400) note_error_response(request.authority, response);
     if (restores) restore_compressed(response, options.decompress_bytes_max);
     co_return std::move(response);
   }

@@ -11,6 +11,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/field_errors.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/resilience/internal/token_bucket.h"
 #include "skerry/telemetry/log.h"
 
@@ -25,6 +26,11 @@ constexpr std::uint32_t kFailureLinesPerSecond = 10;
 // A server's fault must not tell the client to change its request, to sign in or to slow down.
 Code code_for_client(const Error& error) {
   const Code code = error.code();
+  if (is_outside_error(error)) {
+    const bool is_temporary =
+        code == Code::kUnavailable || code == Code::kResourceExhausted || code == Code::kDeadlineExceeded;
+    return is_temporary ? Code::kUnavailable : Code::kInternal;
+  }
   if (!error.is_server_fault() || http_status(code) >= 500 || code == Code::kCancelled) return code;
   return code == Code::kResourceExhausted || code == Code::kAborted ? Code::kUnavailable : Code::kInternal;
 }
@@ -62,7 +68,7 @@ std::string_view general_message(Code code) {
 // Returns nullopt for an error that the client sees whole and that is no bug.
 std::optional<LogLevel> failure_level(const Error& error) {
   const Code code = error.code();
-  if (code == Code::kCancelled) return std::nullopt;
+  if (code == Code::kCancelled && !is_outside_error(error)) return std::nullopt;
   if (error.is_server_fault() || code == Code::kInternal || code == Code::kUnknown || code == Code::kDataLoss) {
     return LogLevel::kError;
   }
@@ -93,6 +99,7 @@ class FailureLines {
 // Returns a public error with this message. The status that a server's fault carries is another server's.
 Error restated(const Error& error, std::string message) {
   Error result(code_for_client(error), std::move(message));
+  if (is_outside_error(error)) return result;
   for (const auto& [name, value] : error.details()) {
     // These repeat parts of the original message.
     if (name.starts_with(skerry::internal::kListedFieldPrefix)) continue;

@@ -13,6 +13,7 @@
 #include "skerry/http/http1_serializer.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/transport/upgrade.h"
 
 namespace skerry::http::internal {
@@ -275,6 +276,7 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
     response = panic_response(panic_format);
   }
   if (response.upgrade && worker->draining) response = stopping_response();
+  if (response.status >= 400) response.headers.remove(kOutsideHeader);
   record.set_response(response);
   if (response.upgrade) {
     co_await run_upgrade(worker, exchange, &record, &response);

@@ -148,6 +148,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
         std::make_unique<LoadShedder>(*options_.shed_load, check.kind == discovery::CheckKind::kHttp ? check.path : "",
                                       [this](http::Request&& request) { return handle(std::move(request)); });
   }
+  read_internal_hosts();
   load_certificates();
   connect_registry();
   connect_configuration();
@@ -236,6 +237,13 @@ void ServiceState::add_start_hook(Hook hook) {
 void ServiceState::add_stop_hook(Hook hook) {
   std::lock_guard lock(mutex_);
   stop_hooks_.push_back(std::move(hook));
+}
+
+void ServiceState::read_internal_hosts() {
+  auto hosts = http::internal::InternalHosts::parse(variable(http::internal::kInternalHostsVariable).value_or(""));
+  if (!hosts) return refuse(std::move(hosts).error());
+  internal_hosts_ = *std::move(hosts);
+  if (!is_platform_command()) boundary_.emplace(*telemetry_, internal_hosts_);
 }
 
 Result<> ServiceState::load_identity(const std::string& directory) {

@@ -20,6 +20,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/discovery/instance.h"
 #include "skerry/grpc/health.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
@@ -90,6 +91,9 @@ class ServiceState {
   int report_failure(const Error& error, int exit_code, std::string_view text) const;
   /// Ends a startup that is still in progress when the service is asked to stop.
   Task<> watch_for_stop(Scope& scope);
+  /// Whether a command of `skerry`, such as the sidecar, runs this service. It has no handlers of a user.
+  bool is_platform_command() const { return embedding_ && embedding_->owns_process; }
+  void read_internal_hosts();
   void load_certificates();
   Result<> load_identity(const std::string& directory);
   void connect_registry();
@@ -139,6 +143,8 @@ class ServiceState {
   Flags flags_;
   std::optional<CommandLineAnswer> answer_;
   std::unique_ptr<telemetry::Telemetry> telemetry_;
+  http::internal::InternalHosts internal_hosts_;
+  std::optional<http::internal::SystemBoundary> boundary_;
   Readiness readiness_;
   Live<bool> started_;
 

@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a service lets through between its clients, its handlers and the hosts that it calls.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <fstream>
+#include <mutex>
+
+#include "skerry/async/race.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/disk/temporary_directory.h"
+#include "skerry/grpc/testing/echo_service.h"
+#include "skerry/http/http_error.h"
+#include "skerry/http/internal/outside_hosts.h"
+#include "skerry/http/json_client.h"
+#include "skerry/service/internal/embedding.h"
+#include "skerry/service/service.h"
+#include "skerry/testing/certificate_authority.h"
+#include "skerry/testing/eventually.h"
+
+namespace skerry {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// One service on one worker, which calls itself by its address. The parameter says whether it has the edition.
+class Boundaries : public ::testing::TestWithParam<bool> {
+ protected:
+  struct Log final : telemetry::LogSink {
+    void write(std::string_view line) override {
+      const std::lock_guard lock(mutex);
+      text += line;
+    }
+    std::mutex mutex;
+    std::string text;
+  };
+
+  void create(std::map<std::string, std::string> environment = {}, http::Handler proxy = nullptr) {
+    app.reset();
+    internal::Embedding embedding;
+    embedding.arguments = {"--etcd", "none", "--otlp", "none", "--workers", "1", "--listen", "127.0.0.1:0"};
+    embedding.environment = std::move(environment);
+    embedding.on_failure = [](const Error& error) { ADD_FAILURE() << error.to_string(); };
+    embedding.proxy = std::move(proxy);
+    embedding.make_log_sink = [this] {
+      auto sink = std::make_unique<Log>();
+      lines = sink.get();
+      return sink;
+    };
+    app = std::make_unique<Service>("test", std::move(embedding));
+    app->serve<testing::EchoService>(echo);
+  }
+  void run(const std::function<Task<>()>& body) {
+    app->background("test", [&]() -> Task<> {
+      co_await with_timeout(60s, body());
+      app->stop();
+    });
+    EXPECT_EQ(app->run(), 0);
+  }
+  bool has_logged(std::string_view text) const {
+    const std::lock_guard lock(lines->mutex);
+    return lines->text.contains(text);
+  }
+  std::string url(const std::string& path) const { return "http://" + app->address() + path; }
+  std::unique_ptr<testing::EchoService> remote() const {
+    return grpc::make_client<testing::EchoService>(grpc::Channel::create(app->address()));
+  }
+  /// The status and the body.
+  Task<std::string> fetch(std::string path) const {
+    http::Client client;
+    http::Response response = co_await client.get(url(path));
+    co_return fmt::format("{} {}", response.status, co_await response.body.read_all(1000));
+  }
+  void add_partner() {
+    app->get("/partner/{status}", [](http::Request request) -> Task<http::Response> {
+      const int status = std::stoi(request.param("status"));
+      if (status == 200) co_return http::json(std::string(2 << 20, ' '));
+      co_return http::http_error(status, "our-key is bad").with_detail("reason", "our-key");
+    });
+    app->get("/front/{status}", [this](http::Request request) -> Task<http::Response> {
+      http::Client own;
+      co_return http::text(co_await http::get_json<std::string>(own, url("/partner/" + request.param("status"))));
+    });
+  }
+
+  const bool in_edition = GetParam();
+  const edition::Scoped selected{in_edition ? edition::kLatest : edition::Edition::kNone};
+  const std::shared_ptr<testing::EchoImplementation> echo = std::make_shared<testing::EchoImplementation>();
+  std::unique_ptr<Service> app;
+  Log* lines = nullptr;
+};
+INSTANTIATE_TEST_SUITE_P(Edition, Boundaries, ::testing::Bool());
+
+TEST(InternalHosts, are_service_names_and_the_listed_ones) {
+  const auto hosts = http::internal::InternalHosts::parse("*.Corp.test, ::1,pay.test").value();
+  for (const char* host : {"order", "order.shop.svc", "a.corp.test", "::1", "PAY.test"}) {
+    EXPECT_TRUE(hosts.contains(host)) << host;
+  }
+  for (const char* host : {"localhost", "127.0.0.1", "acorp.test", "a.pay.test"}) {
+    EXPECT_FALSE(hosts.contains(host)) << host;
+  }
+  EXPECT_FALSE(http::internal::InternalHosts::parse("pay.test:443"));
+}
+
+TEST_P(Boundaries, outside_http_error_goes_to_the_log_and_not_to_the_client) {
+  create();
+  add_partner();
+  run([this]() -> Task<> {
+    for (const int status : {400, 401, 403, 404, 409, 429, 499, 500, 501, 503}) {
+      const std::string seen = co_await fetch(fmt::format("/front/{}", status));
+      const int general = status == 429 || status == 503 ? 503 : 500;
+      EXPECT_EQ(std::stoi(seen), in_edition ? general : status) << status;
+      EXPECT_EQ(seen.contains("our-key"), !in_edition) << seen;
+    }
+    const auto missing = co_await http::get_json<std::string>(app->http_client(), url("/partner/404")).result();
+    EXPECT_EQ(missing.error().code(), Code::kNotFound);
+    EXPECT_EQ(missing.error().message(), "our-key is bad");
+  });
+  EXPECT_EQ(has_logged("UNAUTHENTICATED: our-key is bad"), in_edition);
+  EXPECT_EQ(has_logged("CANCELLED: our-key is bad"), in_edition);
+  EXPECT_EQ(has_logged("SKERRY_INTERNAL_HOSTS"), !in_edition);
+}
+
+TEST_P(Boundaries, internal_error_is_passed_on_but_an_oversized_answer_never_blames_the_client) {
+  create({{"SKERRY_INTERNAL_HOSTS", "127.0.0.1"}});
+  add_partner();
+  run([this]() -> Task<> {
+    EXPECT_EQ(std::stoi(co_await fetch("/front/404")), 404);
+    EXPECT_EQ(std::stoi(co_await fetch("/front/200")), 503);
+  });
+  EXPECT_FALSE(has_logged("SKERRY_INTERNAL_HOSTS"));
+}
+
+TEST_P(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
+  create();
+  app->get("/front", [this]() -> Task<> {
+    testing::EchoRequest request;
+    request.set_text("our-key is bad");
+    request.set_fail_code(static_cast<int>(Code::kPermissionDenied));
+    co_await remote()->Echo(request);
+  });
+  run([this]() -> Task<> {
+    const std::string seen = co_await fetch("/front");
+    EXPECT_EQ(std::stoi(seen), in_edition ? 500 : 403);
+    EXPECT_EQ(seen.contains("our-key"), !in_edition) << seen;
+  });
+  EXPECT_EQ(has_logged("our-key is bad"), in_edition);
+}
+
+}  // namespace
+}  // namespace skerry
