@@ -151,5 +151,31 @@ TEST_P(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {
   EXPECT_EQ(has_logged("our-key is bad"), in_edition);
 }
 
+TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_for_the_others) {
+  const testing::CertificateAuthority known("public");
+  const testing::CertificateAuthority own("own");
+  const disk::TemporaryDirectory directory;
+  const std::string bundle = directory.path("bundle.pem");
+  std::ofstream(bundle) << known.certificate();
+  // NOLINTBEGIN(concurrency-mt-unsafe): no other thread runs
+  ::setenv("SSL_CERT_FILE", bundle.c_str(), 1);
+  const Defer unset([] { ::unsetenv("SSL_CERT_FILE"); });
+  // NOLINTEND(concurrency-mt-unsafe)
+  for (const bool is_listed : {false, true}) {
+    for (const testing::CertificateAuthority* issuer : {&known, &own}) {
+      create({{"SKERRY_TLS_CA", own.certificate()}, {"SKERRY_INTERNAL_HOSTS", is_listed ? "127.0.0.1" : ""}});
+      app->server_options().tls = net::TlsServer::make({.certificates = {issuer->issue({})}}).value();
+      const bool is_trusted = issuer == (in_edition && !is_listed ? &known : &own);
+      run([&]() -> Task<> {
+        const auto response = co_await app->http_client().get("https://" + app->address() + "/health").result();
+        EXPECT_EQ(response.has_value(), is_trusted);
+        EXPECT_EQ(!response && response.error().to_string().contains("--tls-ca"), !is_trusted && !is_listed);
+        const auto echoed = co_await app->client<testing::EchoService>(app->address())->Echo({}).result();
+        EXPECT_EQ(echoed.has_value(), is_trusted);
+      });
+    }
+  }
+}
+
 }  // namespace
 }  // namespace skerry

@@ -21,6 +21,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "http.outside_errors",
      "When a handler passes on the HTTP or gRPC error of an outside host, its client gets a general 500 or 503, and "
      "the log gets the error. List your own domains and addresses in `SKERRY_INTERNAL_HOSTS`."},
+    {k2027, kService, "tls.outside_hosts",
+     "`--tls-ca` and the client certificate apply only to service names and `SKERRY_INTERNAL_HOSTS`. Other hosts are "
+     "verified against the system's CAs."},
 
     // Events and queues.
 

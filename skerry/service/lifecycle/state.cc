@@ -34,6 +34,7 @@
 #include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
+#include "skerry/service/lifecycle/host_tls_client.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
@@ -278,7 +279,7 @@ void ServiceState::load_certificates() {
     refuse(std::move(tls).error());
   }
   if (Result<std::shared_ptr<net::TlsClient>> tls = make_tls_client(options_.tls)) {
-    tls_client_ = *std::move(tls);
+    if (*tls != nullptr) tls_client_ = std::make_shared<HostTlsClient>(*std::move(tls), internal_hosts_);
   } else {
     refuse(std::move(tls).error());
   }
