@@ -15,6 +15,7 @@ skerry_library(http
        files/open_beneath.cc
        internal/server_url.cc
        internal/outside_hosts.cc
+       internal/refused_calls.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS skerry::disk OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc

@@ -3,5 +3,5 @@ skerry_library(idempotency
   DEPS skerry::auth skerry::http skerry::sql
   TESTS idempotent_test.cc
   ON_POSTGRES Idempotent.*
-  TEST_DEPS skerry::disk skerry::testing_auth skerry_sql_testing)
+  TEST_DEPS skerry::disk skerry::testing_auth skerry_sql_testing skerry_grpc_testing)
 skerry_header_samples(idempotency SRC header_samples.cc)

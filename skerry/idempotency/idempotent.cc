@@ -20,6 +20,7 @@
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/limit.h"
 #include "skerry/idempotency/storage/key_table.h"
 #include "skerry/resilience/retry.h"
@@ -246,6 +247,7 @@ class IdempotentRequests {
     }
     if (!*claimed) co_return key_in_use();
 
+    internal::RefusedCalls refused_calls;
     Result<Response> handled;
     std::exception_ptr panicked;
     try {
@@ -258,7 +260,7 @@ class IdempotentRequests {
       std::rethrow_exception(panicked);
     }
     Response response = handled ? *std::move(handled) : internal::propagated_error_response(handled.error());
-    co_await record_outcome(store(attempt, response), lease_end);
+    co_await record_outcome(store(attempt, response, refused_calls.any()), lease_end);
     co_return std::move(response);
   }
 
@@ -270,11 +272,12 @@ class IdempotentRequests {
     return [this, attempt, status, stored = std::move(stored)] { return table_.finish(attempt, status, stored); };
   }
 
-  OutcomeWrite store(const Attempt* attempt, const Response& response) {
+  OutcomeWrite store(const Attempt* attempt, const Response& response, bool had_refused_call) {
     const int status = response.status;
     // Even a 429 or a 503 may come from a call that the handler made after it had changed something.
     const bool may_rerun = options_.rerun_after_failure && (status == 429 || status >= 500);
-    if (may_rerun || status == 401 || status == 403) return release(attempt);
+    const bool is_own_refusal = (status == 401 || status == 403) && !had_refused_call;
+    if (may_rerun || is_own_refusal) return release(attempt);
     std::optional<sql::Blob> stored = stored_form(response, options_.max_response_bytes);
     if (!stored) count_limit("max_response_bytes");
     return finish(attempt, status, std::move(stored));

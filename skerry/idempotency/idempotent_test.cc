@@ -8,8 +8,12 @@
 #include "skerry/async/sync.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/identity_headers.h"
+#include "skerry/grpc/client.h"
+#include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/compress.h"
+#include "skerry/http/json_client.h"
 #include "skerry/http/provide.h"
+#include "skerry/http/server.h"
 #include "skerry/idempotency/storage/key_table.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/sql/testing/test_databases.h"
@@ -47,6 +51,16 @@ class Idempotent : public ::testing::Test {
     if (order == "fail") co_return Error::unavailable("the bank did not answer");
     if (order == "busy") co_return retry_after(1s, Error::unavailable("the bank is closed"));
     if (order == "deny") co_return Error::permission_denied("not yours");
+    Client client;
+    if (order == "pass on") co_await get_json<std::string>(client, "http://" + partner);
+    if (order == "relay") co_return co_await client.get("http://" + partner);
+    if (order == "grpc in a child") {
+      const auto echo = grpc::make_client<testing::EchoService>(grpc::Channel::create(partner));
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&]() -> Task<> { co_await echo->Echo({}); });
+        co_return;
+      });
+    }
     if (order == "break") co_await db->execute("drop table skerry_idempotency");
     Response response = text(std::string("\n\0\xff", 3) + request.body.bytes(), 201);
     co_await response.headers.add("location", fmt::format("run:{}", number));
@@ -100,6 +114,7 @@ class Idempotent : public ::testing::Test {
   std::array<Routes, 2> instances;
   std::size_t sent = 0;
   int runs = 0;
+  std::string partner;
   Event started;
   Event proceed;
 };
@@ -200,6 +215,25 @@ TEST_F(Idempotent, error_is_replayed_unless_it_refuses_the_caller) {
       co_await expect({order, order}, first);
       co_await expect({order, order}, again);
     }
+  });
+}
+
+TEST_F(Idempotent, refusal_by_another_server_does_not_free_the_key) {
+  Server server([](Request request) -> Task<Response> {
+    if (request.method == "GET") co_return text("bad key", 401);
+    Response response(200);
+    co_await response.headers.set("grpc-status", "16");
+    co_return std::move(response);
+  });
+  run({}, [&]() -> Task<> {
+    partner = (co_await server.listen(net::Address::from_ip("127.0.0.1", 0).value())).to_string();
+    for (const char* order : {"pass on", "relay", "grpc in a child"}) {
+      runs = 0;
+      co_await expect({order, order}, 401);
+      co_await send({order, order});
+      EXPECT_EQ(runs, 1) << order;
+    }
+    co_await server.stop(0s);
   });
 }
 

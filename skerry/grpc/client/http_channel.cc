@@ -12,6 +12,7 @@
 #include "skerry/grpc/wire/http_call.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/outside_hosts.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/telemetry/ambient.h"
 
 namespace skerry::grpc {
@@ -179,6 +180,7 @@ Task<> HttpChannel::transmit(ClientCall& call) {
   Result<>& outcome = ended.result;
   if (!outcome) {
     Error error = ended.by_cancellation ? std::move(outcome).error() : local_view(std::move(outcome).error());
+    http::internal::RefusedCalls::note(http_status(error.code()));
     error = skerry::internal::name_deadline(std::move(error), call.method.path, target_);
     outcome = fail(ended.by_cancellation ? std::move(error) : with_origin(std::move(error), target_));
   }
