@@ -6,6 +6,7 @@
 #include "skerry/grpc/server/protocols.h"
 #include "skerry/grpc/server/stream.h"
 #include "skerry/grpc/wire/descriptors.h"
+#include "skerry/http/internal/hang_up.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/routes.h"
 
@@ -169,6 +170,7 @@ Task<http::Response> Server::serve(std::shared_ptr<HttpServerCall> call, Dispatc
   if (call->method().kind != MethodKind::kUnary) {
     return answer(stream_response(dispatcher_, entry, std::move(call), std::move(body)));
   }
+  if (has_no_side_effects(call->method())) http::internal::cancel_on_hang_up();
   return answer_unary(dispatcher_.get(), entry, std::move(call), std::move(body));
 }
 

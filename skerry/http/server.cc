@@ -15,7 +15,9 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/server/connection.h"
+#include "skerry/http/server/running_write.h"
 #include "skerry/net/listener.h"
 #include "skerry/net/proxy_protocol.h"
 #include "skerry/resilience/backoff.h"
@@ -89,6 +91,7 @@ void Server::Impl::make_workers() {
     workers_[i]->all = workers_;
     workers_[i]->handler = &handler_;
     workers_[i]->options = &options_;
+    workers_[i]->finishes_writes = edition::has("http.finish_writes");
     workers_[i]->screened = handler_.target<internal::ScreenedHandler>();
   }
 }
@@ -218,6 +221,8 @@ Task<> Server::Impl::drain(ServerWorker* worker) {
   const std::vector<Connection*> open(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : open) connection->protocol().drain();
   if (!worker->connections.empty()) (void)co_await with_deadline(stop_deadline_, worker->empty.wait()).result();
+  worker->has_stop_expired = true;
+  for (internal::RunningWrite* write : worker->abandoned_writes) write->cut_off("the service stopped");
   const std::vector<Connection*> left(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : left) connection->close_now();
   while (!worker->connections.empty()) co_await worker->empty.wait();

@@ -177,5 +177,101 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
   }
 }
 
+class HangUps : public Boundaries {
+ protected:
+  void create_waiting(std::string drain_timeout) {
+    create({{"SKERRY_DRAIN_TIMEOUT", std::move(drain_timeout)}});
+    app->routes().route("*", "/work", [this] { return work(); });
+    app->post("/limited", [this] { return work(); }, {http::limit_time(300ms)});
+    app->add_interceptor([this](grpc::ServerCall&, grpc::ServerNext next) -> Task<> {
+      co_await work();
+      co_await next();
+    });
+  }
+  Task<> work() {
+    task = internal::Fiber::current();
+    const Defer gone([this] { task = nullptr; });
+    started.set();
+    co_await proceed.wait();
+    has_finished = true;
+  }
+  /// Returns when the server has noticed the hang-up.
+  Task<> hang_up(http::Protocol protocol, std::string method, std::string path, std::string type = "application/json") {
+    started.reset();
+    proceed.reset();
+    has_finished = false;
+    {
+      http::Client client({.protocol = protocol});
+      std::string body = type == "application/grpc" ? std::string(5, '\0') : "{}";
+      http::Request request = co_await http::request_to(std::move(method), url(path), std::move(body));
+      co_await request.headers.set("content-type", type);
+      const auto send = [&]() -> Task<> { co_await client.send(std::move(request)); };
+      co_await race(send(), started.wait());
+    }
+    EXPECT_TRUE(started.is_set());
+    co_await testing::eventually(
+        [this] { return task == nullptr || task->scope()->state() != internal::CancelState::kLive; });
+  }
+  Task<> ended() {
+    return testing::eventually([this] { return task == nullptr; });
+  }
+
+  const internal::Fiber* task = nullptr;
+  Event started;
+  Event proceed;
+  bool has_finished = false;
+};
+INSTANTIATE_TEST_SUITE_P(Edition, HangUps, ::testing::Bool());
+
+TEST_P(HangUps, write_finishes_and_read_is_cancelled) {
+  create_waiting("5m");
+  run([this]() -> Task<> {
+    for (const http::Protocol protocol : {http::Protocol::kHttp1, http::Protocol::kHttp2}) {
+      const std::string type = protocol == http::Protocol::kHttp2 ? "application/grpc" : "application/json";
+      for (const auto& [method, path, writes] : {std::tuple("POST", "/work", true),
+                                                 {"DELETE", "/work", true},
+                                                 {"GET", "/work", false},
+                                                 {"POST", "/skerry.testing.EchoService/Echo", true},
+                                                 {"POST", "/skerry.testing.EchoService/Look", false},
+                                                 {"POST", "/skerry.testing.EchoService/Expand", false}}) {
+        co_await hang_up(protocol, method, path, std::string_view(path) == "/work" ? "text/plain" : type);
+        if (writes && in_edition) {
+          co_await fetch("/health");
+          proceed.set();
+        }
+        co_await ended();
+        EXPECT_EQ(has_finished, writes && in_edition) << method << path << type;
+      }
+    }
+  });
+  EXPECT_EQ(has_logged("a client hung up"), !in_edition);
+}
+
+TEST_P(HangUps, write_ends_at_its_deadline) {
+  create_waiting("5m");
+  run([this]() -> Task<> {
+    co_await hang_up(http::Protocol::kHttp2, "POST", "/limited");
+    co_await ended();
+  });
+}
+
+TEST_P(HangUps, write_without_a_deadline_ends_after_the_drain_timeout) {
+  create_waiting("10ms");
+  run([this]() -> Task<> {
+    co_await hang_up(http::Protocol::kHttp2, "POST", "/work");
+    co_await ended();
+  });
+  EXPECT_EQ(has_logged("outlasted the drain timeout"), in_edition);
+}
+
+TEST_P(HangUps, stop_waits_for_a_write_only_once) {
+  create_waiting("10ms");
+  app->background("client", [this]() -> Task<> {
+    (void)co_await app->http_client().post(url("/work"), "", "text/plain").result();
+  });
+  run([this]() -> Task<> { co_await started.wait(); });
+  EXPECT_EQ(has_logged("because the service stopped"), in_edition);
+}
+
 }  // namespace
 }  // namespace skerry

@@ -24,6 +24,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "tls.outside_hosts",
      "`--tls-ca` and the client certificate apply only to service names and `SKERRY_INTERNAL_HOSTS`. Other hosts are "
      "verified against the system's CAs."},
+    {k2027, kService, "http.finish_writes",
+     "A client that hangs up does not cancel the handler of a POST, PUT, PATCH, DELETE or unary gRPC call. The handler "
+     "goes on until its deadline, and at most for the service's drain timeout."},
 
     // Events and queues.
 

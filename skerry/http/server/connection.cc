@@ -262,7 +262,7 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
   Response response;
   const ErrorFormat* panic_format = nullptr;
   try {
-    TaskLocal<RunningHandler> running({.exchange = exchange, .panic_format = &panic_format});
+    TaskLocal<RunningHandler> running({.worker = worker, .exchange = exchange, .panic_format = &panic_format});
     skerry::internal::ResultInPlace<Response> handled(start_handling(*worker->handler, *request));
     const bool answered = co_await handled;
     if (answered) {

@@ -11,6 +11,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "skerry/async/sync.h"
 #include "skerry/http/internal/error_responses.h"
@@ -36,6 +37,8 @@ class WorkerCounter {
   std::atomic<std::uint64_t> value_{0};
 };
 
+class RunningWrite;
+
 /// State shared by a server's connections on one worker.
 struct alignas(64) ServerWorker final : MemoryBudget {
   void change(std::int64_t difference) override;
@@ -60,6 +63,12 @@ struct alignas(64) ServerWorker final : MemoryBudget {
   bool draining = false;
   /// Set together with `draining`.
   Event stopping;
+  /// The stop has waited long enough, and cancels what is left.
+  bool has_stop_expired = false;
+  /// See skerry/http/internal/hang_up.h.
+  bool finishes_writes = false;
+  bool has_warned_of_hang_up = false;
+  std::vector<RunningWrite*> abandoned_writes;
   WorkerCounter connection_count;
   WorkerCounter refused_connections;
   WorkerCounter open_connections;
@@ -104,10 +113,13 @@ class ServerExchange {
 
   /// The sink of a streaming response. Notify it when there is room and when the exchange ends.
   std::shared_ptr<ServerSink> sink;
+  /// Set while a writing handler runs. Notify it when the client is gone.
+  RunningWrite* running_write = nullptr;
 };
 
 /// The task-local state of a request until its handler returns.
 struct RunningHandler {
+  ServerWorker* worker;
   ServerExchange* exchange;
   /// Receives the routes' error format while a panic passes through them.
   const ErrorFormat** panic_format;

@@ -3,6 +3,7 @@
 
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/server/running_write.h"
 #include "skerry/http/transport/upgrade.h"
 
 namespace skerry::http::internal {
@@ -246,6 +247,7 @@ bool Http1Server::has_successor() const {
 }
 
 void Http1Server::on_closed() {
+  if (running_write != nullptr) running_write->on_hang_up();
   end_sink();
   if (inbound_) std::exchange(inbound_, nullptr)->detach(Error::unavailable("the client disconnected"));
 }

@@ -2,6 +2,7 @@
 #include "skerry/http/server/http2.h"
 
 #include "skerry/http/http1/framing.h"
+#include "skerry/http/server/running_write.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -146,6 +147,7 @@ void Http2Server::on_stream_closed(Http2Stream& stream, Http2Error) {
   exchange.close();
   // A task whose response is complete finishes by itself; any other task is no longer needed.
   if (exchange.fiber_ != nullptr && !stream.local_ended()) {
+    if (exchange.running_write != nullptr) exchange.running_write->on_hang_up();
     exchange.fiber_->cancel(skerry::internal::CancelState::kCancelled);
   }
 }

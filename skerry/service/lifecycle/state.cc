@@ -25,6 +25,7 @@
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/hang_up.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
@@ -463,6 +464,14 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
   if (embedding_ && embedding_->proxy && request.path() != "/health" && request.path() != "/ready") {
     return embedding_->proxy(std::move(request));
   }
+  const std::string_view method = request.method;
+  if (method == "GET" || method == "HEAD" || method == "OPTIONS" || is_platform_command())
+    return route(std::move(request));
+  return http::internal::finish_write(
+      drain_timeout_, [this](http::Request&& write) { return route(std::move(write)); }, std::move(request));
+}
+
+Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
   if (is_grpc_call(request)) return grpc_.handle(std::move(request));
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());

@@ -122,6 +122,7 @@ class ServiceState {
   http::Handler server_handler();
   Task<http::Response> handle(http::Request request);
   Task<http::Response> dispatch(http::Request&& request);
+  Task<http::Response> route(http::Request&& request);
   /// Runs the task until shutdown. If the task fails, the service stops.
   void run_beside(Scope& scope, std::string what, Hook task);
   /// Starts the queue's tasks with run_beside as they arrive, until cancelled.

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A server cancels the handler of a client that hangs up. That suits reads, long polls and proxies, but it stops a
+// writing handler between two of its effects. A service therefore runs its writing handlers through finish_write.
+#pragma once
+
+#include <chrono>
+
+#include "skerry/http/message.h"
+
+namespace skerry::http::internal {
+
+/// Lets the handler go on for `grace` after a hang-up. Deadlines and the end of the server's stop still cancel it.
+/// Without the edition, only warns of the first handler that a hang-up cancels.
+Task<Response> finish_write(std::chrono::milliseconds grace, Handler handler, Request request);
+
+/// Undoes finish_write for the running task, whose request has turned out to be a read.
+void cancel_on_hang_up();
+
+}  // namespace skerry::http::internal
