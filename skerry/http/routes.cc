@@ -9,6 +9,7 @@
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/transport/error_fields.h"
 #include "skerry/http/uri.h"
@@ -65,6 +66,17 @@ Error broken_route(std::string_view method, std::string_view pattern, std::strin
   return Error::invalid_argument("the route {} {} cannot work: {}", method, pattern, problem);
 }
 
+std::vector<Middleware> guards_in(const std::vector<Middleware>& chain) {
+  std::vector<Middleware> guards;
+  for (const Middleware& middleware : chain) {
+    internal::RouteSignature signature;
+    Middleware run = internal::apply_description(middleware, signature);
+    if (!signature.authentications.empty() && signature.authentications.back().is_required)
+      guards.push_back(std::move(run));
+  }
+  return guards;
+}
+
 }  // namespace
 
 void internal::log_route_warnings(const Routes& routes) {
@@ -83,6 +95,10 @@ Result<> RouteGroup::add(std::string_view method, std::string_view pattern, Rout
                          const std::vector<Middleware>& around) {
   std::vector<Middleware> chain = chain_;
   chain.insert(chain.end(), around.begin(), around.end());
+  if (const auto* collector = chain.empty() ? nullptr : chain.back().target<internal::GuardCollector>()) {
+    *collector->guards = guards_in(chain);
+    chain.pop_back();
+  }
   internal::DescribedHandler& described = handler.described_;
   if (!is_strict_) described.make_strict = nullptr;
   return routes_->add_route(method, prefix_ + std::string(pattern), std::move(described), chain);

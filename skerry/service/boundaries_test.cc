@@ -10,6 +10,8 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/timeout.h"
+#include "skerry/auth/guard.h"
+#include "skerry/auth/identity_headers.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/disk/temporary_directory.h"
@@ -271,6 +273,34 @@ TEST_P(HangUps, stop_waits_for_a_write_only_once) {
   });
   run([this]() -> Task<> { co_await started.wait(); });
   EXPECT_EQ(has_logged("because the service stopped"), in_edition);
+}
+
+TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interceptors_there_are) {
+  create();
+  const auto users = std::make_shared<auth::GatewayAuthenticator>();
+  app->routes().use(auth::Guard(users).middleware());
+  app->routes().use(auth::Guard(users, {.subjects = {"admin"}}).middleware());
+  app->add_interceptor([](grpc::ServerCall&, grpc::ServerNext next) -> Task<> { co_await next(); });
+  const auto status = [this](std::string path, std::string user) -> Task<std::string> {
+    http::Client client({.protocol = http::Protocol::kHttp2});
+    http::Request request = co_await http::request_to("POST", url(path), std::string(5, '\0'));
+    co_await request.headers.set("content-type", "application/grpc");
+    auth::add_identity_headers(request.headers, {.subject = std::move(user)});
+    http::Response response = co_await client.send(std::move(request));
+    co_await response.body.read_all(1000);
+    co_return std::string(
+        response.headers.get("grpc-status").value_or(response.body.trailers().get("grpc-status").value_or("")));
+  };
+  run([&]() -> Task<> {
+    for (const char* path : {"/skerry.testing.EchoService/Echo", "/skerry.testing.EchoService/Chat"}) {
+      EXPECT_EQ(co_await status(path, ""), in_edition ? "16" : "0");
+      EXPECT_EQ(co_await status(path, "ada"), in_edition ? "7" : "0");
+      EXPECT_EQ(co_await status(path, "admin"), "0");
+    }
+    EXPECT_EQ(co_await status("/grpc.health.v1.Health/Check", ""), "0");
+  });
+  EXPECT_EQ(echo->started(), in_edition ? 2 : 6);
+  EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition);
 }
 
 }  // namespace

@@ -27,6 +27,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "http.finish_writes",
      "A client that hangs up does not cancel the handler of a POST, PUT, PATCH, DELETE or unary gRPC call. The handler "
      "goes on until its deadline, and at most for the service's drain timeout."},
+    {k2027, kService, "grpc.guarded",
+     "A `guard.middleware()` of the whole service also checks native gRPC calls, except health checks and reflection."},
 
     // Events and queues.
 

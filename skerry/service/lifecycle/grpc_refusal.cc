@@ -7,6 +7,19 @@
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::internal {
+namespace {
+
+http::Response status_only_response(const Error& error) {
+  http::Response response(200);
+  response.headers.add_validated("content-type", "application/grpc");
+  response.headers.add_validated("grpc-status", grpc::status_text(error.code()));
+  (void)response.headers.set("grpc-message", grpc::encode_status_message(error.message()));
+  if (const auto delay = retry_after(error))
+    response.headers.add_validated("grpc-retry-pushback-ms", std::to_string(*delay / std::chrono::milliseconds(1)));
+  return response;
+}
+
+}  // namespace
 
 bool is_grpc_call(const http::Request& request) {
   return grpc::parse_content_type(request.headers.get("content-type").value_or("")).protocol == grpc::Protocol::kGrpc;
@@ -14,13 +27,12 @@ bool is_grpc_call(const http::Request& request) {
 
 Task<http::Response> grpc_refusal(Error error) {
   http::count_limit_of(error);
-  http::Response response(200);
-  co_await response.headers.set("content-type", "application/grpc");
-  co_await response.headers.set("grpc-status", std::string(grpc::status_text(error.code())));
-  co_await response.headers.set("grpc-message", grpc::encode_status_message(error.message()));
-  if (const auto delay = retry_after(error))
-    co_await response.headers.set("grpc-retry-pushback-ms", std::to_string(*delay / std::chrono::milliseconds(1)));
-  co_return std::move(response);
+  co_return status_only_response(error);
+}
+
+http::Handler behind_guards(const std::vector<http::Middleware>& guards, http::Handler calls) {
+  for (auto guard = guards.rbegin(); guard != guards.rend(); ++guard) calls = http::wrap(*guard, std::move(calls));
+  return http::wrap(http::map_errors(status_only_response), std::move(calls));
 }
 
 }  // namespace skerry::internal

@@ -12,7 +12,9 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -25,6 +27,7 @@
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/hang_up.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/internal/screened_handler.h"
@@ -86,17 +89,9 @@ Task<http::Response> identified(Task<http::Response> handled, std::string servic
   co_return std::move(response);
 }
 
-/// Whether the routes from `first` on require a caller for a method of the service that native gRPC reaches without
-/// one.
-bool has_unguarded_grpc(const grpc::Dispatcher& dispatcher, const http::Routes& routes, std::size_t first) {
-  if (dispatcher.has_interceptors()) return false;
-  for (std::size_t i = first; i < routes.names().size(); ++i) {
-    if (routes.names()[i].pattern.starts_with("/grpc.")) continue;  // health checks and reflection
-    if (std::ranges::any_of(routes.signatures()[i].authentications,
-                            [](const auto& guard) { return guard.is_required; }))
-      return true;
-  }
-  return false;
+/// Health checks and reflection, which the platform calls without a user's credentials.
+bool is_standard_method(std::string_view path) {
+  return path.starts_with("/grpc.health.") || path.starts_with("/grpc.reflection.");
 }
 
 Task<http::Response> refuse_host() {
@@ -473,7 +468,10 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
 
 Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
-  if (is_grpc_call(request)) return grpc_.handle(std::move(request));
+  if (is_grpc_call(request)) {
+    if (guarded_grpc_ && !is_standard_method(request.path())) return guarded_grpc_(std::move(request));
+    return grpc_.handle(std::move(request));
+  }
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
   return routes_.handle(std::move(request));
 }
@@ -493,18 +491,30 @@ discovery::Instance ServiceState::instance() const {
   return entry;
 }
 
+void ServiceState::guard_native_grpc(const std::vector<http::Middleware>& guards) {
+  const auto is_own = [](const auto& entry) { return !is_standard_method(entry.definition->method.path); };
+  if (guards.empty() || std::ranges::none_of(grpc_.dispatcher()->methods(), is_own)) return;
+  if (edition::has("grpc.guarded")) {
+    guarded_grpc_ = behind_guards(guards, [this](http::Request&& call) { return grpc_.handle(std::move(call)); });
+    return;
+  }
+  const bool has_interceptors = grpc_.dispatcher()->has_interceptors();
+  if (has_interceptors && auth::internal::process_has_guard_interceptor()) return;
+  constexpr std::string_view kProblem =
+      "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor()), or use "
+      "edition 2027";
+  // The program's own interceptor may check the caller.
+  if (routes_.rejects_broken_routes() && !has_interceptors) return refuse(Error::invalid_argument("{}", kProblem));
+  telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
+}
+
 void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
-  grpc_.add_routes(routes_);
-  if (has_unguarded_grpc(*grpc_.dispatcher(), routes_, own)) {
-    constexpr std::string_view kProblem =
-        "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor())";
-    if (routes_.rejects_broken_routes()) {
-      refuse(Error::invalid_argument("{}", kProblem));
-    } else {
-      telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
-    }
-  }
+  std::vector<http::Middleware> guards;
+  http::RouteGroup methods = routes_.group("");
+  methods.use(http::internal::GuardCollector{&guards});
+  grpc_.add_routes(methods);
+  guard_native_grpc(guards);
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
     // Skip the gRPC methods' own paths.
     if (grpc_.dispatcher()->find(route.pattern).definition != nullptr) continue;

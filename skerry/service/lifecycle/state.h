@@ -136,6 +136,7 @@ class ServiceState {
   std::string registered_name() const;
   discovery::Instance instance() const;
   void add_grpc_routes();
+  void guard_native_grpc(const std::vector<http::Middleware>& guards);
 
   std::unique_ptr<SignalSet> signals_;  // declared first: must be constructed before any thread starts
   const std::optional<Embedding> embedding_;
@@ -157,6 +158,7 @@ class ServiceState {
   http::Routes routes_;
   http::Routes admin_routes_;
   grpc::Server grpc_;
+  http::Handler guarded_grpc_;  // null unless the guards of the routes apply to native calls
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
   std::unique_ptr<LoadShedder> shedder_;  // null without --shed-load
