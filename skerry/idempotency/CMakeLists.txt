@@ -1,5 +1,5 @@
 skerry_library(idempotency
-  SRCS idempotent.cc internal/key_schema.cc storage/key_table.cc
+  SRCS idempotent.cc internal/key_schema.cc storage/key_table.cc storage/tenant_marks.cc
   DEPS skerry::auth skerry::http skerry::sql
   TESTS idempotent_test.cc
   ON_POSTGRES Idempotent.*

@@ -2,6 +2,7 @@
 #include "skerry/idempotency/idempotent.h"
 
 #include <algorithm>
+#include <atomic>
 #include <exception>
 #include <functional>
 #include <limits>
@@ -16,6 +17,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/counted_body.h"
@@ -23,14 +25,17 @@
 #include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/limit.h"
 #include "skerry/idempotency/storage/key_table.h"
+#include "skerry/idempotency/storage/tenant_marks.h"
 #include "skerry/resilience/retry.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 namespace {
 
 using idempotency::Attempt;
 using idempotency::KeyRow;
+using idempotency::TenantMarks;
 
 constexpr std::string_view kKeyHeader = "Idempotency-Key";
 constexpr std::string_view kBodyWasRead =
@@ -162,12 +167,13 @@ class IdempotentRequests {
     }
     attempt.fingerprint = fingerprint_of(request, body, attempt.caller);
     attempt.id = random_id();
+    if (!options_.scope) attempt.id += TenantMarks::of(request).attempt_suffix();
     request.body = Body(std::move(body), request.body.take_trailers());
 
     const std::optional<KeyRow> row = co_await table_.find(&attempt);
     if (!row) {
       co_await check_room(attempt.caller);
-    } else if (row->fingerprint != attempt.fingerprint) {
+    } else if (row->fingerprint != attempt.fingerprint || is_for_another_tenant(*row, attempt)) {
       co_return key_error(Code::kInvalidArgument, 422, "IDEMPOTENCY_KEY_REUSED",
                           "this Idempotency-Key was used for a different request; use a new key");
     } else if (row->is_leased || row->status != 0 || !options_.rerun_after_failure) {
@@ -225,6 +231,21 @@ class IdempotentRequests {
         fingerprint = digest_of({fingerprint, other});
     }
     return fingerprint;
+  }
+
+  bool is_for_another_tenant(const KeyRow& row, const Attempt& attempt) {
+    const std::optional<TenantMarks> first = TenantMarks::in_attempt(row.attempt);
+    const std::optional<TenantMarks> again = TenantMarks::in_attempt(attempt.id);
+    if (!first || !again) return false;
+    if (first->fields != again->fields) return true;
+    if (first->host == again->host || first->host.empty() || again->host.empty()) return false;
+    if (edition::has("idempotency.host")) return true;
+    if (!has_warned_of_hosts_.exchange(true)) {
+      log::warning(
+          "an Idempotency-Key was repeated under another host name; if the host selects a tenant, set "
+          "IdempotencyOptions::scope or use edition 2027");
+    }
+    return false;
   }
 
   Task<> check_room(std::string caller) {
@@ -286,6 +307,7 @@ class IdempotentRequests {
   const IdempotencyOptions options_;
   const std::chrono::milliseconds lease_;
   idempotency::KeyTable table_;
+  std::atomic<bool> has_warned_of_hosts_ = false;
 };
 
 }  // namespace

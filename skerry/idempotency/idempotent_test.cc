@@ -8,6 +8,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/identity_headers.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/grpc/client.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/compress.h"
@@ -356,6 +357,33 @@ TEST_F(Idempotent, scope_separates_the_tenants_of_one_caller) {
     co_await expect({.caller = "u2"}, 201, "run:3");
     co_await expect({}, 201, "run:1");
   });
+}
+
+TEST_F(Idempotent, response_is_not_replayed_for_another_tenant) {
+  const auto post = [this](std::string name, std::string value) -> Task<int> {
+    Request request = testing::make_request(
+        "POST", "/payments", {{"idempotency-key", name}, {"x-skerry-auth-subject", "u1"}, {name, value}});
+    co_return (co_await testing::call_handler(instances[0].handler(), std::move(request))).status;
+  };
+  run({}, [&]() -> Task<> {
+    const edition::Scoped released(edition::Edition::kNone);
+    EXPECT_EQ(co_await post("x-tenant-id", "a"), 201);
+    EXPECT_EQ(co_await post("x-tenant-id", "b"), 422);
+    EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=a&exp=1"), 201);
+    EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=a&exp=2"), 201);
+    EXPECT_EQ(co_await post("x-skerry-auth-claims", "orgId=b&exp=1"), 422);
+    for (const char* name : {"x-request-id", "x-forwarded-host"}) {
+      EXPECT_EQ(co_await post(name, "a.test"), 201);
+      EXPECT_EQ(co_await post(name, "b.test"), 201);
+    }
+    const edition::Scoped latest;
+    EXPECT_EQ(co_await post("x-forwarded-host", "b.test"), 422);
+    EXPECT_EQ(co_await post("x-forwarded-host", "A.test:443"), 201);
+    // As release 0.2 stores it.
+    co_await db->execute("update skerry_idempotency set attempt = 'f00d'");
+    EXPECT_EQ(co_await post("x-tenant-id", "a"), 201);
+  });
+  EXPECT_EQ(runs, 4);
 }
 
 TEST_F(Idempotent, claim_can_be_repeated_only_by_its_attempt) {

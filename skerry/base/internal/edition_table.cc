@@ -29,6 +29,9 @@ constexpr Change kChanges[] = {
      "goes on until its deadline, and at most for the service's drain timeout."},
     {k2027, kService, "grpc.guarded",
      "A `guard.middleware()` of the whole service also checks native gRPC calls, except health checks and reflection."},
+    {k2027, kService, "idempotency.host",
+     "Without a `scope`, an `Idempotency-Key` that is repeated under another host name gets 422 instead of the first "
+     "response, which may be another tenant's."},
 
     // Events and queues.
 
