@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/sidecar/caller_headers.h"
 
-#include <algorithm>
-
 #include "skerry/auth/identity_headers.h"
 #include "skerry/http/internal/header_spelling.h"
 #include "skerry/http/internal/trailer_filter.h"
@@ -41,11 +39,7 @@ void name_caller(http::Request& request) {
 }
 
 bool remove_untrusted_auth_headers(http::Request& request, const std::vector<std::string>& trusted) {
-  const std::optional<std::string_view> id = internal::spiffe_id_of(tls_of(request));
-  const auto names_caller = [&id](std::string_view entry) {
-    return entry == "*" || entry == *id || entry == id->substr(id->rfind('/') + 1);
-  };
-  if (!id || std::ranges::any_of(trusted, names_caller)) return false;
+  if (!internal::is_unlisted_caller(tls_of(request), trusted)) return false;
   return remove_headers_if(request.headers, is_auth_header);
 }
 

@@ -3,6 +3,7 @@ skerry_library(service
        lifecycle/configuration.cc lifecycle/request_counts.cc lifecycle/runtime_settings.cc lifecycle/discovery.cc
        lifecycle/grpc_refusal.cc internal/service_jobs.cc lifecycle/migrations.cc lifecycle/load_shedder.cc
        lifecycle/host_tls_client.cc
+       lifecycle/identity_screen.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc overload_test.cc boundaries_test.cc

@@ -303,5 +303,45 @@ TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interce
   EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition);
 }
 
+class Peers : public Boundaries {
+ protected:
+  std::map<std::string, std::string> mutual_tls_and(const std::string& name, const std::string& value) const {
+    const net::TlsCertificate own = authority.issue({});
+    return {{"SKERRY_TLS_CERT", own.chain},
+            {"SKERRY_TLS_KEY", own.key},
+            {"SKERRY_TLS_CLIENT_CA", authority.certificate()},
+            {name, value}};
+  }
+  /// Returns the body, or the status of an error.
+  Task<std::string> post_as(std::string peer, std::string target, std::string body = {}) const {
+    const net::TlsCertificate certificate = authority.issue({.names = {"spiffe://test/service/" + peer}});
+    http::Client client(
+        {.tls = net::TlsClient::make({.ca = authority.certificate(), .certificate = certificate}).value()});
+    http::Request request = co_await http::request_to("POST", "https://" + app->address() + target, std::move(body));
+    auth::add_identity_headers(request.headers, {.subject = "ada"});
+    http::Response response = co_await client.send(std::move(request));
+    if (response.status != 200) co_return std::to_string(response.status);
+    co_return co_await response.body.read_all(1000);
+  }
+
+  const testing::CertificateAuthority authority;
+};
+INSTANTIATE_TEST_SUITE_P(Edition, Peers, ::testing::Bool());
+
+TEST_P(Peers, only_the_gateway_and_listed_services_name_the_user) {
+  for (const bool has_list : {false, true}) {
+    create(mutual_tls_and("SKERRY_AUTH_HEADERS_FROM", has_list ? "gateway, order" : ""));
+    app->post("/who", [](http::Request request) -> Task<http::Response> {
+      co_return http::text(auth::read_identity_headers(request.headers).subject);
+    });
+    run([&]() -> Task<> {
+      EXPECT_EQ(co_await post_as("gateway", "/who"), "ada");
+      EXPECT_EQ(co_await post_as("order", "/who"), has_list || !in_edition ? "ada" : "");
+      EXPECT_EQ(co_await post_as("mailer", "/who"), has_list || in_edition ? "" : "ada");
+    });
+    EXPECT_TRUE(has_logged("SKERRY_AUTH_HEADERS_FROM"));
+  }
+}
+
 }  // namespace
 }  // namespace skerry

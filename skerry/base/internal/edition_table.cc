@@ -32,6 +32,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "idempotency.host",
      "Without a `scope`, an `Idempotency-Key` that is repeated under another host name gets 422 instead of the first "
      "response, which may be another tenant's."},
+    {k2027, kService, "auth.headers_from_gateway",
+     "Under mutual TLS, a service takes the user's `x-skerry-auth-*` headers only from the gateway, or from the "
+     "callers in `SKERRY_AUTH_HEADERS_FROM`."},
 
     // Events and queues.
 

@@ -70,6 +70,12 @@ Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* 
                                        is_overridden ? " with a header that overrides the method or the path" : ""));
 }
 
+bool is_unlisted_caller(const net::TlsInfo* tls, const std::vector<std::string>& trusted) {
+  const std::optional<std::string_view> id = spiffe_id_of(tls);
+  return id && !is_listed(trusted, "*") && !is_listed(trusted, *id) &&
+         !is_listed(trusted, id->substr(id->rfind('/') + 1));
+}
+
 std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls) {
   if (tls == nullptr || !tls->peer || tls->peer->uris.size() != 1 || !tls->peer->uris[0].starts_with("spiffe://")) {
     return std::nullopt;

@@ -32,6 +32,9 @@ BOOST_DESCRIBE_STRUCT(CallerRule, (), (from, path_prefix, methods))
 Result<> check_caller(const std::vector<CallerRule>& rules, const net::TlsInfo* tls, std::string_view method,
                       std::string_view path, const http::Headers& headers = {});
 
+/// Whether the peer has a SPIFFE ID that is not among `trusted`, which has IDs, last segments of IDs, or "*".
+bool is_unlisted_caller(const net::TlsInfo* tls, const std::vector<std::string>& trusted);
+
 /// The peer's SPIFFE ID, if its certificate has exactly one URI and that is one. `tls` may be null.
 std::optional<std::string_view> spiffe_id_of(const net::TlsInfo* tls);
 

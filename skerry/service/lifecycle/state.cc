@@ -459,6 +459,7 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
   if (embedding_ && embedding_->proxy && request.path() != "/health" && request.path() != "/ready") {
     return embedding_->proxy(std::move(request));
   }
+  identity_screen_.screen(request);
   const std::string_view method = request.method;
   if (method == "GET" || method == "HEAD" || method == "OPTIONS" || is_platform_command())
     return route(std::move(request));

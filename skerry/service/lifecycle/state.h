@@ -29,6 +29,7 @@
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
+#include "skerry/service/lifecycle/identity_screen.h"
 #include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/lifecycle/migrations.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
@@ -172,6 +173,7 @@ class ServiceState {
   std::string admin_address_;
 
   std::optional<std::vector<CallerRule>> callers_;  // without rules, anybody may call
+  IdentityScreen identity_screen_{variable(kAuthHeadersFromVariable).value_or("")};
   bool has_identity_ = false;
   std::shared_ptr<net::TlsClient> tls_client_;   // null without --tls-ca or an identity
   std::shared_ptr<etcd::Client> registry_;       // null without a registry

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/service/lifecycle/identity_screen.h"
+
+#include "skerry/auth/identity_headers.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/text.h"
+#include "skerry/http/internal/header_spelling.h"
+#include "skerry/process/internal/caller_rules.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::internal {
+
+IdentityScreen::IdentityScreen(std::string_view trusted)
+    : removes_(!trusted.empty() || edition::has("auth.headers_from_gateway")) {
+  if (trusted.empty()) trusted = "gateway";
+  while (!trusted.empty()) trusted_.emplace_back(trim(take_until(trusted, ',')));
+}
+
+void IdentityScreen::screen(http::Request& request) {
+  const net::TlsInfo* tls = request.connection ? request.connection->tls.get() : nullptr;
+  if (!is_unlisted_caller(tls, trusted_)) return;
+  bool names_user = false;
+  http::internal::remove_headers_if(request.headers, [&](std::string_view name) {
+    if (!name.starts_with(auth::kIdentityHeaderPrefix)) return false;
+    names_user = true;
+    return removes_;
+  });
+  if (!names_user || has_warned_.exchange(true)) return;
+  log::warning(removes_ ? "removing x-skerry-auth-* headers from a caller that SKERRY_AUTH_HEADERS_FROM does not list"
+                        : "believing x-skerry-auth-* headers from a caller that is not the gateway; set "
+                          "SKERRY_AUTH_HEADERS_FROM, or use edition 2027",
+               {{"caller", spiffe_id_of(tls).value_or("")}});
+}
+
+}  // namespace skerry::internal
