@@ -17,6 +17,7 @@
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/method_field.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/json_client.h"
 #include "skerry/service/internal/embedding.h"
@@ -341,6 +342,39 @@ TEST_P(Peers, only_the_gateway_and_listed_services_name_the_user) {
     });
     EXPECT_TRUE(has_logged("SKERRY_AUTH_HEADERS_FROM"));
   }
+}
+
+TEST_P(Peers, method_field_does_not_get_a_proxied_request_around_a_policy) {
+  create(
+      mutual_tls_and("SKERRY_ALLOWED_CALLERS",
+                     R"([{"from":["*"],"methods":["POST","PUT"]},{"from":["spiffe://test/service/admin"]}])"),
+      [](http::Request request) -> Task<http::Response> { co_return http::text(co_await request.body.read_all(100)); });
+  run([this]() -> Task<> {
+    EXPECT_EQ(co_await post_as("order", "/?_method=DELETE"), "403");
+    EXPECT_EQ(co_await post_as("order", "/", std::string(200'000, 'a') + "&_method=delete"), "403");
+    EXPECT_EQ(co_await post_as("order", "/", "_method=put"), "_method=put");
+    EXPECT_EQ(co_await post_as("admin", "/", "_method=delete"), "_method=delete");
+  });
+}
+
+TEST(MethodField, is_found_in_forms_and_json_however_it_is_spelled) {
+  const auto named = [](std::string_view type, std::string_view body) {
+    http::RequestHead head;
+    head.headers.add_validated("content-type", type);
+    const auto methods = http::internal::methods_in_fields(head, body);
+    return methods.empty() ? "" : *methods.begin();
+  };
+  for (const char* form : {"a=%&%5Fmethod=%50ut", "a;+.method=put", "_method[]=put", "_method%00%=put"}) {
+    EXPECT_EQ(named("application/x-www-form-urlencoded", form), "PUT") << form;
+  }
+  EXPECT_EQ(named("application/x-www-form-urlencoded", "payment_method=put&_method=card"), "");
+  EXPECT_EQ(
+      named("multipart/form-data", "--b\r\nContent-Disposition: form-data;\r\n name=\"_method\"\r\n\r\nput\r\n--b--"),
+      "PUT");
+  EXPECT_EQ(named("application/json", R"({"\u005fmethod": "put"})"), "PUT");
+  EXPECT_EQ(named("application/json", R"({"_method": "post", "_method": "put"})"), "*");
+  EXPECT_EQ(named("application/json", R"({"a": {"_method": "put"}})"), "");
+  EXPECT_EQ(named("text/plain", "_method=put"), "");
 }
 
 }  // namespace

@@ -29,6 +29,7 @@
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/hang_up.h"
+#include "skerry/http/internal/method_field.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
@@ -457,6 +458,7 @@ Task<http::Response> ServiceState::handle(http::Request request) {
 
 Task<http::Response> ServiceState::dispatch(http::Request&& request) {
   if (embedding_ && embedding_->proxy && request.path() != "/health" && request.path() != "/ready") {
+    if (callers_ && request.method == "POST") return proxy_post(std::move(request));
     return embedding_->proxy(std::move(request));
   }
   identity_screen_.screen(request);
@@ -465,6 +467,24 @@ Task<http::Response> ServiceState::dispatch(http::Request&& request) {
     return route(std::move(request));
   return http::internal::finish_write(
       drain_timeout_, [this](http::Request&& write) { return route(std::move(write)); }, std::move(request));
+}
+
+Task<http::Response> ServiceState::proxy_post(http::Request request) {
+  const auto check_as = [this, &request](std::string_view method) {
+    return check_caller(*callers_, request.connection->tls.get(), method, request.path(), request.headers);
+  };
+  if (check_as(http::internal::kAnyMethod)) co_return co_await embedding_->proxy(std::move(request));
+  std::string_view body;
+  if (http::internal::body_may_name_method(request.headers)) {
+    std::string bytes = co_await request.body.read_all(server_options_.max_body_bytes);
+    request.body = http::Body(std::move(bytes), request.body.take_trailers());
+    body = request.body.bytes();
+  }
+  for (const std::string& method : http::internal::methods_in_fields(request, body)) {
+    if (Result<> allowed = check_as(method); !allowed)
+      co_return std::move(allowed).error().annotate("the field _method");
+  }
+  co_return co_await embedding_->proxy(std::move(request));
 }
 
 Task<http::Response> ServiceState::route(http::Request&& request) {

@@ -123,6 +123,8 @@ class ServiceState {
   http::Handler server_handler();
   Task<http::Response> handle(http::Request request);
   Task<http::Response> dispatch(http::Request&& request);
+  /// The program behind a sidecar may obey a `_method` field, so the caller rules must allow that method too.
+  Task<http::Response> proxy_post(http::Request request);
   Task<http::Response> route(http::Request&& request);
   /// Runs the task until shutdown. If the task fails, the service stops.
   void run_beside(Scope& scope, std::string what, Hook task);
