@@ -35,6 +35,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "auth.headers_from_gateway",
      "Under mutual TLS, a service takes the user's `x-skerry-auth-*` headers only from the gateway, or from the "
      "callers in `SKERRY_AUTH_HEADERS_FROM`."},
+    {k2027, kService, "config.placeholder_variables",
+     "The placeholders of a Spring document read only the environment variables in `SKERRY_PLACEHOLDER_VARIABLES`."},
 
     // Events and queues.
 

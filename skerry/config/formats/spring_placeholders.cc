@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 #include "skerry/config/formats/spring_name.h"
@@ -56,7 +57,8 @@ std::optional<Placeholders::Value> Placeholders::find(const std::string& name) c
   std::erase(joined, '-');
   std::ranges::replace(underscored, '-', '_');
   for (const std::string& variable : {name, joined, underscored}) {
-    if (std::optional<std::string> value = reader_.environment(variable)) return Value{*std::move(value), false};
+    if (std::optional<std::string> value = reader_.environment(variable))
+      return Value{*std::move(value), false, variable};
   }
   const bool is_relaxed = is_canonical_name(name);
   const std::map<std::string, Value>& values = is_relaxed ? by_uniform_name_ : by_name_;
@@ -64,11 +66,28 @@ std::optional<Placeholders::Value> Placeholders::find(const std::string& name) c
   return found == values.end() ? std::nullopt : std::optional(found->second);
 }
 
+Result<> Placeholders::check_variable(const std::string& variable) {
+  if (variable.empty()) return {};
+  const std::string list = reader_.environment(kPlaceholderVariables).value_or("");
+  for (std::string_view rest = list; !rest.empty();) {
+    const std::string_view entry = trim(take_until(rest, ','));
+    if (entry.ends_with('*') ? variable.starts_with(entry.substr(0, entry.size() - 1)) : variable == entry) return {};
+  }
+  if (!list.empty() || edition::has("config.placeholder_variables")) {
+    return fail(
+        Error::invalid_argument("documents may not read the environment variable {}; add it to the service's {}",
+                                variable, kPlaceholderVariables));
+  }
+  unlisted_variables_.insert(variable);
+  return {};
+}
+
 Result<std::string> Placeholders::replace(std::string_view placeholder, int depth) {
   const std::size_t colon = find_outside_braces(placeholder, ':');
   Result<std::string> name = resolve(placeholder.substr(0, colon), depth);
   if (!name) return name;
   if (const std::optional<Value> value = find(*name)) {
+    if (Result<> allowed = check_variable(value->variable); !allowed) return fail(std::move(allowed));
     if (!is_utf8(value->text)) return fail(Error::invalid_argument("the value of ${{{}}} is not UTF-8", *name));
     if (!value->is_literal) return resolve(value->text, depth);
     bytes_read_ += value->text.size();

@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,9 @@
 #include "skerry/config/internal/reader.h"
 
 namespace skerry::config::internal {
+
+/// Lists the variables that documents may read. Their writers need not be trusted with the others.
+inline constexpr const char* kPlaceholderVariables = "SKERRY_PLACEHOLDER_VARIABLES";
 
 /// For a ${secret:...} that has reached a service.
 Error unencrypted_reference();
@@ -27,18 +31,24 @@ class Placeholders {
   void add(const boost::json::object& section, bool is_literal);
   /// Fails for a name without a value, for a cycle, and for a secret that the config server has not decrypted.
   Result<std::string> resolve(std::string_view text, int depth = 0);
+  /// The variables that were read although the service does not offer them to documents.
+  const std::set<std::string>& unlisted_variables() const { return unlisted_variables_; }
 
  private:
   struct Value {
     std::string text;
     bool is_literal = false;
+    /// Empty for a property.
+    std::string variable = {};
   };
   Result<std::string> replace(std::string_view placeholder, int depth);
   std::optional<Value> find(const std::string& name) const;
+  Result<> check_variable(const std::string& variable);
 
   const Reader& reader_;
   std::map<std::string, Value> by_name_;
   std::map<std::string, Value> by_uniform_name_;
+  std::set<std::string> unlisted_variables_;
   std::size_t bytes_read_ = 0;
 };
 
