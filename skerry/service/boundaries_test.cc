@@ -55,7 +55,7 @@ class Boundaries : public ::testing::TestWithParam<bool> {
       return sink;
     };
     app = std::make_unique<Service>("test", std::move(embedding));
-    app->serve<testing::EchoService>(echo);
+    if (echo != nullptr) app->serve<testing::EchoService>(echo);
   }
   void run(const std::function<Task<>()>& body) {
     app->background("test", [&]() -> Task<> {
@@ -92,7 +92,7 @@ class Boundaries : public ::testing::TestWithParam<bool> {
 
   const bool in_edition = GetParam();
   const edition::Scoped selected{in_edition ? edition::kLatest : edition::Edition::kNone};
-  const std::shared_ptr<testing::EchoImplementation> echo = std::make_shared<testing::EchoImplementation>();
+  std::shared_ptr<testing::EchoImplementation> echo = std::make_shared<testing::EchoImplementation>();
   std::unique_ptr<Service> app;
   Log* lines = nullptr;
 };
@@ -164,6 +164,7 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
   ::setenv("SSL_CERT_FILE", bundle.c_str(), 1);
   const Defer unset([] { ::unsetenv("SSL_CERT_FILE"); });
   // NOLINTEND(concurrency-mt-unsafe)
+  echo = nullptr;  // or its client would stay in the process
   for (const bool is_listed : {false, true}) {
     for (const testing::CertificateAuthority* issuer : {&known, &own}) {
       create({{"SKERRY_TLS_CA", own.certificate()}, {"SKERRY_INTERNAL_HOSTS", is_listed ? "127.0.0.1" : ""}});
@@ -174,7 +175,7 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
         EXPECT_EQ(response.has_value(), is_trusted);
         EXPECT_EQ(!response && response.error().to_string().contains("--tls-ca"), !is_trusted && !is_listed);
         const auto echoed = co_await app->client<testing::EchoService>(app->address())->Echo({}).result();
-        EXPECT_EQ(echoed.has_value(), is_trusted);
+        EXPECT_EQ(echoed.error().code() == Code::kUnimplemented, is_trusted);
       });
     }
   }
