@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/body.h"
 
+#include "skerry/http/client/response_reader.h"
 #include "skerry/http/limit.h"
 
 namespace skerry::http {
@@ -28,8 +29,10 @@ Task<std::optional<std::string>> Body::read() {
 }
 
 Task<std::string> Body::read_all(std::size_t max_bytes) {
-  const auto too_large = [max_bytes] {
-    return limit_error("read_all", 413, "the body is larger than {} bytes", max_bytes);
+  const auto too_large = [this, max_bytes] {
+    Error error = limit_error("read_all", 413, "the body is larger than {} bytes", max_bytes);
+    if (dynamic_cast<const internal::ResponseReader*>(reader_.get()) == nullptr) return error;
+    return std::move(error).as_server_fault();
   };
   if (size() && *size() > max_bytes) co_return too_large();
   if (is_complete()) co_return std::exchange(bytes_, std::string());

@@ -12,6 +12,8 @@
 #include "skerry/http/client/upgrade.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
+#include "skerry/http/internal/outside_hosts.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/resolver.h"
 #include "skerry/http/transport/trace.h"
 #include "skerry/http/transport/upgrade.h"
@@ -57,7 +59,12 @@ Task<WebSocket> open_client_socket(Uri url, WebSocketClientOptions options) {
   head.headers = std::move(options.headers);
   co_await internal::add_opening(head.headers, key, options);
   internal::UpgradeAnswer answer = co_await ask_to_upgrade(std::move(head), &options);
-  internal::WebSocketAgreement agreement = co_await internal::read_answer(answer.response, key, options);
+  internal::RefusedCalls::note(answer.response.status);
+  Result<internal::WebSocketAgreement> agreed = internal::read_answer(answer.response, key, options);
+  if (!agreed && internal::SystemBoundary::hides_errors_of(url.authority())) {
+    co_return internal::as_outside_error(std::move(agreed).error(), url.authority());
+  }
+  internal::WebSocketAgreement agreement = co_await std::move(agreed);
   auto connection = std::make_unique<internal::Connection>(std::move(answer.stream), kWriteTimeout);
   auto session = std::make_shared<internal::WebSocketSession>(
       *connection, internal::WebSocketSession::Setup{.is_server = false,

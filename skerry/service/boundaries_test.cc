@@ -16,10 +16,12 @@
 #include "skerry/base/internal/edition.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/http/compress.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/method_field.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/json_client.h"
+#include "skerry/http/websocket.h"
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/service.h"
 #include "skerry/testing/certificate_authority.h"
@@ -136,6 +138,24 @@ TEST_P(Boundaries, internal_error_is_passed_on_but_an_oversized_answer_never_bla
     EXPECT_EQ(std::stoi(co_await fetch("/front/200")), 503);
   });
   EXPECT_FALSE(has_logged("SKERRY_INTERNAL_HOSTS"));
+}
+
+TEST_P(Boundaries, refused_websocket_and_oversized_download_do_not_blame_the_client) {
+  create();
+  app->routes().use(http::compress());
+  add_partner();
+  app->get("/socket",
+           [this]() -> Task<> { co_await http::WebSocket::connect("ws://" + app->address() + "/partner/401"); });
+  app->get("/download/{inflated}", [this](http::Request request) -> Task<http::Response> {
+    http::Client client({.decompress_bytes_max = std::stoul(request.param("inflated"))});
+    http::Response response = co_await client.get(url("/partner/200"));
+    co_return http::text(co_await response.body.read_all(1 << 20));
+  });
+  run([this]() -> Task<> {
+    EXPECT_EQ(std::stoi(co_await fetch("/socket")), in_edition ? 500 : 401);
+    EXPECT_EQ(std::stoi(co_await fetch("/download/0")), 503);
+    EXPECT_EQ(std::stoi(co_await fetch("/download/1000")), 503);
+  });
 }
 
 TEST_P(Boundaries, outside_grpc_error_goes_to_the_log_and_not_to_the_client) {

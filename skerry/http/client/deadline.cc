@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/http/client/response_reader.h"
 #include "skerry/http/client/send.h"
 
 namespace skerry::http::internal {
@@ -28,7 +29,7 @@ struct TotalDeadline {
 };
 
 /// A body that has to be read before the deadline.
-class TimedReader final : public BodyReader {
+class TimedReader final : public ResponseReader {
  public:
   TimedReader(Body body, TotalDeadline deadline) : body_(std::move(body)), deadline_(std::move(deadline)) {}
   Task<std::optional<std::string>> read() override {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "skerry/http/client/response_reader.h"
 #include "skerry/http/client/send.h"
 #include "skerry/http/compression/content_coding.h"
 
@@ -6,7 +7,7 @@ namespace skerry::http::internal {
 namespace {
 
 /// A decompressed response body. Invalid compressed data is the server's fault, not the caller's.
-class RestoringReader final : public BodyReader {
+class RestoringReader final : public ResponseReader {
  public:
   explicit RestoringReader(Body decoded) : body_(std::move(decoded)) {}
 
@@ -15,6 +16,8 @@ class RestoringReader final : public BodyReader {
     if (!chunk && chunk.error().code() == Code::kInvalidArgument) {
       co_return Error::unavailable("the server's response is malformed").caused_by(std::move(chunk).error());
     }
+    if (!chunk && chunk.error().code() == Code::kResourceExhausted)
+      co_return std::move(chunk).error().as_server_fault();
     if (chunk && !*chunk) trailers_ = body_.take_trailers();
     co_return co_await std::move(chunk);
   }

@@ -5,6 +5,7 @@
 
 #include "skerry/async/go.h"
 #include "skerry/base/defer.h"
+#include "skerry/http/client/response_reader.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
 #include "skerry/http/internal/outside_hosts.h"
@@ -15,7 +16,7 @@ namespace skerry::http::internal {
 namespace {
 
 /// Reads the response of an exchange that it owns.
-class ExchangeReader final : public BodyReader {
+class ExchangeReader final : public ResponseReader {
  public:
   explicit ExchangeReader(std::shared_ptr<ClientExchange> exchange) : exchange_(std::move(exchange)) {}
   ~ExchangeReader() override { exchange_->abandon(abandoned()); }
