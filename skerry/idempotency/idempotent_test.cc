@@ -360,11 +360,12 @@ TEST_F(Idempotent, scope_separates_the_tenants_of_one_caller) {
 }
 
 TEST_F(Idempotent, response_is_not_replayed_for_another_tenant) {
-  const auto post = [this](std::string name, std::string value) -> Task<int> {
-    Request request = testing::make_request(
-        "POST", "/payments", {{"idempotency-key", name}, {"x-skerry-auth-subject", "u1"}, {name, value}});
-    co_return (co_await testing::call_handler(instances[0].handler(), std::move(request))).status;
-  };
+  const std::function<Task<int>(std::string, std::string)> post(
+      [this](std::string name, std::string value) -> Task<int> {
+        Request request = testing::make_request(
+            "POST", "/payments", {{"idempotency-key", name}, {"x-skerry-auth-subject", "u1"}, {name, value}});
+        co_return (co_await testing::call_handler(instances[0].handler(), std::move(request))).status;
+      });
   run({}, [&]() -> Task<> {
     const edition::Scoped released(edition::Edition::kNone);
     EXPECT_EQ(co_await post("x-tenant-id", "a"), 201);

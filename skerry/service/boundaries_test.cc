@@ -229,8 +229,8 @@ class HangUps : public Boundaries {
       std::string body = type == "application/grpc" ? std::string(5, '\0') : "{}";
       http::Request request = co_await http::request_to(std::move(method), url(path), std::move(body));
       co_await request.headers.set("content-type", type);
-      const auto send = [&]() -> Task<> { co_await client.send(std::move(request)); };
-      co_await race(send(), started.wait());
+      const auto send = [](Task<http::Response> sending) -> Task<> { co_await std::move(sending); };
+      co_await race(send(client.send(std::move(request))), started.wait());
     }
     EXPECT_TRUE(started.is_set());
     co_await testing::eventually(
@@ -303,9 +303,9 @@ TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interce
   app->routes().use(auth::Guard(users).middleware());
   app->routes().use(auth::Guard(users, {.subjects = {"admin"}}).middleware());
   app->add_interceptor([](grpc::ServerCall&, grpc::ServerNext next) -> Task<> { co_await next(); });
-  const auto status = [this](std::string path, std::string user) -> Task<std::string> {
+  const auto status = [](std::string target, std::string user) -> Task<std::string> {
     http::Client client({.protocol = http::Protocol::kHttp2});
-    http::Request request = co_await http::request_to("POST", url(path), std::string(5, '\0'));
+    http::Request request = co_await http::request_to("POST", target, std::string(5, '\0'));
     co_await request.headers.set("content-type", "application/grpc");
     auth::add_identity_headers(request.headers, {.subject = std::move(user)});
     http::Response response = co_await client.send(std::move(request));
@@ -315,11 +315,11 @@ TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interce
   };
   run([&]() -> Task<> {
     for (const char* path : {"/skerry.testing.EchoService/Echo", "/skerry.testing.EchoService/Chat"}) {
-      EXPECT_EQ(co_await status(path, ""), in_edition ? "16" : "0");
-      EXPECT_EQ(co_await status(path, "ada"), in_edition ? "7" : "0");
-      EXPECT_EQ(co_await status(path, "admin"), "0");
+      EXPECT_EQ(co_await status(url(path), ""), in_edition ? "16" : "0");
+      EXPECT_EQ(co_await status(url(path), "ada"), in_edition ? "7" : "0");
+      EXPECT_EQ(co_await status(url(path), "admin"), "0");
     }
-    EXPECT_EQ(co_await status("/grpc.health.v1.Health/Check", ""), "0");
+    EXPECT_EQ(co_await status(url("/grpc.health.v1.Health/Check"), ""), "0");
   });
   EXPECT_EQ(echo->started(), in_edition ? 2 : 6);
   EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition);

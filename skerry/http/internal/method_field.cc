@@ -18,7 +18,7 @@ using NamedMethods = std::set<std::string>;
 
 // PHP drops leading blanks, ends a name at a NUL, and reads a dot as an underscore. Brackets make a list.
 bool is_method_field(std::string_view name) {
-  name.remove_prefix(std::min(name.find_first_not_of(" \t+[]"), name.size()));
+  name = trim_start(name, " \t+[]");
   name = name.substr(0, name.find_first_of(std::string_view(" \t[]\0", 5)));
   return name == "_method" || name == ".method";
 }
