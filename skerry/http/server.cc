@@ -15,6 +15,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/http/server/connection.h"
 #include "skerry/http/server/running_write.h"
@@ -42,6 +43,11 @@ void allow_descriptors(std::size_t connections) {
   if (::getrlimit(RLIMIT_NOFILE, &files) != 0 || files.rlim_cur >= 2 * connections) return;
   files.rlim_cur = std::min<rlim_t>(files.rlim_max, 2 * connections);
   ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
+void cut_off_writes(ServerWorker& worker) {
+  worker.has_stop_expired = true;
+  for (internal::RunningWrite* write : worker.abandoned_writes) write->cut_off("the service stopped");
 }
 
 }  // namespace
@@ -135,6 +141,8 @@ Task<> Server::Impl::serve_worker(std::shared_ptr<Impl> self, ServerWorker* work
   const bool open = listener.has_value();
   opened.try_send(open ? Result<>() : skerry::fail(Error(listener.error())));
   if (!open) co_return;
+  // A runtime that ends without a stop, as in a simulated crash, cancels this task but no shielded one.
+  const Defer last([worker] { cut_off_writes(*worker); });
   (void)co_await self->accept_until_stopped(worker, listener->get()).result();
   while (auto stream = (*listener)->accept_waiting()) self->start_connection(worker, std::move(stream));
   listener->reset();
@@ -221,8 +229,7 @@ Task<> Server::Impl::drain(ServerWorker* worker) {
   const std::vector<Connection*> open(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : open) connection->protocol().drain();
   if (!worker->connections.empty()) (void)co_await with_deadline(stop_deadline_, worker->empty.wait()).result();
-  worker->has_stop_expired = true;
-  for (internal::RunningWrite* write : worker->abandoned_writes) write->cut_off("the service stopped");
+  cut_off_writes(*worker);
   const std::vector<Connection*> left(worker->connections.begin(), worker->connections.end());
   for (Connection* connection : left) connection->close_now();
   while (!worker->connections.empty()) co_await worker->empty.wait();

@@ -8,7 +8,9 @@
 #include <fstream>
 #include <mutex>
 
+#include "skerry/async/go.h"
 #include "skerry/async/race.h"
+#include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/auth/guard.h"
 #include "skerry/auth/identity_headers.h"
@@ -18,9 +20,11 @@
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/compress.h"
 #include "skerry/http/http_error.h"
+#include "skerry/http/internal/hang_up.h"
 #include "skerry/http/internal/method_field.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/json_client.h"
+#include "skerry/http/server.h"
 #include "skerry/http/websocket.h"
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/service.h"
@@ -286,6 +290,26 @@ TEST_P(HangUps, write_without_a_deadline_ends_after_the_drain_timeout) {
     co_await ended();
   });
   EXPECT_EQ(has_logged("outlasted the drain timeout"), in_edition);
+}
+
+TEST_P(HangUps, write_does_not_outlive_its_runtime) {
+  const http::Handler write([this](http::Request) -> Task<http::Response> {
+    (void)co_await with_timeout(20s, work()).result();
+    has_finished = true;
+    co_return http::text("");
+  });
+  http::Server server(
+      [&](http::Request&& request) { return http::internal::finish_write(1h, write, std::move(request)); });
+  const auto post = [](std::string address) -> Task<> {
+    http::Client client;
+    (void)co_await client.post("http://" + address, "", "text/plain").result();
+  };
+  const Result<> ran = Runtime({.workers = 1}).run([&]() -> Task<> {
+    go(post, (co_await server.listen(net::Address::from_ip("127.0.0.1", 0).value())).to_string());
+    co_await started.wait();
+  });
+  EXPECT_TRUE(ran);
+  EXPECT_FALSE(has_finished);
 }
 
 TEST_P(HangUps, stop_waits_for_a_write_only_once) {
