@@ -1,7 +1,7 @@
 skerry_library(idempotency
-  SRCS idempotent.cc internal/key_schema.cc storage/key_table.cc
+  SRCS idempotent.cc internal/key_schema.cc storage/key_table.cc storage/tenant_marks.cc
   DEPS skerry::auth skerry::http skerry::sql
   TESTS idempotent_test.cc
   ON_POSTGRES Idempotent.*
-  TEST_DEPS skerry::disk skerry::testing_auth skerry_sql_testing)
+  TEST_DEPS skerry::disk skerry::testing_auth skerry_sql_testing skerry_grpc_testing)
 skerry_header_samples(idempotency SRC header_samples.cc)

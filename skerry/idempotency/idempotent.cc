@@ -2,6 +2,7 @@
 #include "skerry/idempotency/idempotent.h"
 
 #include <algorithm>
+#include <atomic>
 #include <exception>
 #include <functional>
 #include <limits>
@@ -16,20 +17,25 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/limit.h"
 #include "skerry/idempotency/storage/key_table.h"
+#include "skerry/idempotency/storage/tenant_marks.h"
 #include "skerry/resilience/retry.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::http {
 namespace {
 
 using idempotency::Attempt;
 using idempotency::KeyRow;
+using idempotency::TenantMarks;
 
 constexpr std::string_view kKeyHeader = "Idempotency-Key";
 constexpr std::string_view kBodyWasRead =
@@ -161,12 +167,13 @@ class IdempotentRequests {
     }
     attempt.fingerprint = fingerprint_of(request, body, attempt.caller);
     attempt.id = random_id();
+    if (!options_.scope) attempt.id += TenantMarks::of(request).attempt_suffix();
     request.body = Body(std::move(body), request.body.take_trailers());
 
     const std::optional<KeyRow> row = co_await table_.find(&attempt);
     if (!row) {
       co_await check_room(attempt.caller);
-    } else if (row->fingerprint != attempt.fingerprint) {
+    } else if (row->fingerprint != attempt.fingerprint || is_for_another_tenant(*row, attempt)) {
       co_return key_error(Code::kInvalidArgument, 422, "IDEMPOTENCY_KEY_REUSED",
                           "this Idempotency-Key was used for a different request; use a new key");
     } else if (row->is_leased || row->status != 0 || !options_.rerun_after_failure) {
@@ -226,6 +233,21 @@ class IdempotentRequests {
     return fingerprint;
   }
 
+  bool is_for_another_tenant(const KeyRow& row, const Attempt& attempt) {
+    const std::optional<TenantMarks> first = TenantMarks::in_attempt(row.attempt);
+    const std::optional<TenantMarks> again = TenantMarks::in_attempt(attempt.id);
+    if (!first || !again) return false;
+    if (first->fields != again->fields) return true;
+    if (first->host == again->host || first->host.empty() || again->host.empty()) return false;
+    if (edition::has("idempotency.host")) return true;
+    if (!has_warned_of_hosts_.exchange(true)) {
+      log::warning(
+          "an Idempotency-Key was repeated under another host name; if the host selects a tenant, set "
+          "IdempotencyOptions::scope or use edition 2027");
+    }
+    return false;
+  }
+
   Task<> check_room(std::string caller) {
     const std::int64_t limit = options_.max_keys_per_caller;
     if (co_await table_.admit_key(std::move(caller), limit)) co_return;
@@ -246,6 +268,7 @@ class IdempotentRequests {
     }
     if (!*claimed) co_return key_in_use();
 
+    internal::RefusedCalls refused_calls;
     Result<Response> handled;
     std::exception_ptr panicked;
     try {
@@ -258,7 +281,7 @@ class IdempotentRequests {
       std::rethrow_exception(panicked);
     }
     Response response = handled ? *std::move(handled) : internal::propagated_error_response(handled.error());
-    co_await record_outcome(store(attempt, response), lease_end);
+    co_await record_outcome(store(attempt, response, refused_calls.any()), lease_end);
     co_return std::move(response);
   }
 
@@ -270,11 +293,12 @@ class IdempotentRequests {
     return [this, attempt, status, stored = std::move(stored)] { return table_.finish(attempt, status, stored); };
   }
 
-  OutcomeWrite store(const Attempt* attempt, const Response& response) {
+  OutcomeWrite store(const Attempt* attempt, const Response& response, bool had_refused_call) {
     const int status = response.status;
     // Even a 429 or a 503 may come from a call that the handler made after it had changed something.
     const bool may_rerun = options_.rerun_after_failure && (status == 429 || status >= 500);
-    if (may_rerun || status == 401 || status == 403) return release(attempt);
+    const bool is_own_refusal = (status == 401 || status == 403) && !had_refused_call;
+    if (may_rerun || is_own_refusal) return release(attempt);
     std::optional<sql::Blob> stored = stored_form(response, options_.max_response_bytes);
     if (!stored) count_limit("max_response_bytes");
     return finish(attempt, status, std::move(stored));
@@ -283,6 +307,7 @@ class IdempotentRequests {
   const IdempotencyOptions options_;
   const std::chrono::milliseconds lease_;
   idempotency::KeyTable table_;
+  std::atomic<bool> has_warned_of_hosts_ = false;
 };
 
 }  // namespace

@@ -5,15 +5,18 @@
 
 #include "skerry/async/go.h"
 #include "skerry/base/defer.h"
+#include "skerry/http/client/response_reader.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
+#include "skerry/http/internal/outside_hosts.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/transport/trace.h"
 
 namespace skerry::http::internal {
 namespace {
 
 /// Reads the response of an exchange that it owns.
-class ExchangeReader final : public BodyReader {
+class ExchangeReader final : public ResponseReader {
  public:
   explicit ExchangeReader(std::shared_ptr<ClientExchange> exchange) : exchange_(std::move(exchange)) {}
   ~ExchangeReader() override { exchange_->abandon(abandoned()); }
@@ -80,6 +83,12 @@ Task<ResponseHead> try_request(const ClientCall* call, const Request* request, B
 void set_content_length(Headers& headers, std::optional<std::uint64_t> size) {
   headers.remove("content-length");
   if (size && *size > 0) headers.add_validated("content-length", std::to_string(*size));
+}
+
+void note_error_response(std::string_view authority, Response& response) {
+  RefusedCalls::note(response.status);
+  response.headers.remove(kOutsideHeader);
+  if (SystemBoundary::hides_errors_of(authority)) response.headers.add_validated(kOutsideHeader, authority);
 }
 
 }  // namespace
@@ -152,6 +161,7 @@ Task<Response> send_once(ClientCall call, Request request) {
       if (restores) request.headers.remove("accept-encoding");
       co_return co_await follow_redirects(std::move(call), std::move(request), !stream, std::move(response));
     }
+    if (response.status >= 400) note_error_response(request.authority, response);
     if (restores) restore_compressed(response, options.decompress_bytes_max);
     co_return std::move(response);
   }

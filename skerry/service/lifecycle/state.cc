@@ -12,6 +12,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/old_glibc.h"
@@ -27,6 +28,9 @@
 #include "skerry/grpc/reflection.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/guard_collector.h"
+#include "skerry/http/internal/hang_up.h"
+#include "skerry/http/internal/method_field.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
@@ -36,6 +40,7 @@
 #include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
+#include "skerry/service/lifecycle/host_tls_client.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
@@ -86,17 +91,9 @@ Task<http::Response> identified(Task<http::Response> handled, std::string servic
   co_return std::move(response);
 }
 
-/// Whether the routes from `first` on require a caller for a method of the service that native gRPC reaches without
-/// one.
-bool has_unguarded_grpc(const grpc::Dispatcher& dispatcher, const http::Routes& routes, std::size_t first) {
-  if (dispatcher.has_interceptors()) return false;
-  for (std::size_t i = first; i < routes.names().size(); ++i) {
-    if (routes.names()[i].pattern.starts_with("/grpc.")) continue;  // health checks and reflection
-    if (std::ranges::any_of(routes.signatures()[i].authentications,
-                            [](const auto& guard) { return guard.is_required; }))
-      return true;
-  }
-  return false;
+/// Health checks and reflection, which the platform calls without a user's credentials.
+bool is_standard_method(std::string_view path) {
+  return path.starts_with("/grpc.health.") || path.starts_with("/grpc.reflection.");
 }
 
 Task<http::Response> refuse_host() {
@@ -153,6 +150,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
         std::make_unique<LoadShedder>(*options_.shed_load, check.kind == discovery::CheckKind::kHttp ? check.path : "",
                                       [this](http::Request&& request) { return handle(std::move(request)); });
   }
+  read_internal_hosts();
   load_certificates();
   connect_registry();
   connect_configuration();
@@ -243,6 +241,13 @@ void ServiceState::add_stop_hook(Hook hook) {
   stop_hooks_.push_back(std::move(hook));
 }
 
+void ServiceState::read_internal_hosts() {
+  auto hosts = http::internal::InternalHosts::parse(variable(http::internal::kInternalHostsVariable).value_or(""));
+  if (!hosts) return refuse(std::move(hosts).error());
+  internal_hosts_ = *std::move(hosts);
+  if (!is_platform_command()) boundary_.emplace(*telemetry_, internal_hosts_);
+}
+
 Result<> ServiceState::load_identity(const std::string& directory) {
   if (!options_.tls.cert.empty() || !options_.tls.ca.empty() || !options_.tls.client_ca.empty()) {
     return fail(Error::invalid_argument("{} replaces --tls-cert, --tls-ca and --tls-client-ca; remove them",
@@ -275,7 +280,7 @@ void ServiceState::load_certificates() {
     refuse(std::move(tls).error());
   }
   if (Result<std::shared_ptr<net::TlsClient>> tls = make_tls_client(options_.tls)) {
-    tls_client_ = *std::move(tls);
+    if (*tls != nullptr) tls_client_ = std::make_shared<HostTlsClient>(*std::move(tls), internal_hosts_);
   } else {
     refuse(std::move(tls).error());
   }
@@ -457,10 +462,41 @@ Task<http::Response> ServiceState::handle(http::Request request) {
 
 Task<http::Response> ServiceState::dispatch(http::Request&& request) {
   if (embedding_ && embedding_->proxy && request.path() != "/health" && request.path() != "/ready") {
+    if (callers_ && request.method == "POST") return proxy_post(std::move(request));
     return embedding_->proxy(std::move(request));
   }
+  identity_screen_.screen(request);
+  const std::string_view method = request.method;
+  if (method == "GET" || method == "HEAD" || method == "OPTIONS" || is_platform_command())
+    return route(std::move(request));
+  return http::internal::finish_write(
+      drain_timeout_, [this](http::Request&& write) { return route(std::move(write)); }, std::move(request));
+}
+
+Task<http::Response> ServiceState::proxy_post(http::Request request) {
+  const auto check_as = [this, &request](std::string_view method) {
+    return check_caller(*callers_, request.connection->tls.get(), method, request.path(), request.headers);
+  };
+  if (check_as(http::internal::kAnyMethod)) co_return co_await embedding_->proxy(std::move(request));
+  std::string_view body;
+  if (http::internal::body_may_name_method(request.headers)) {
+    std::string bytes = co_await request.body.read_all(server_options_.max_body_bytes);
+    request.body = http::Body(std::move(bytes), request.body.take_trailers());
+    body = request.body.bytes();
+  }
+  for (const std::string& method : http::internal::methods_in_fields(request, body)) {
+    if (Result<> allowed = check_as(method); !allowed)
+      co_return std::move(allowed).error().annotate("the field _method");
+  }
+  co_return co_await embedding_->proxy(std::move(request));
+}
+
+Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
-  if (is_grpc_call(request)) return grpc_.handle(std::move(request));
+  if (is_grpc_call(request)) {
+    if (guarded_grpc_ && !is_standard_method(request.path())) return guarded_grpc_(std::move(request));
+    return grpc_.handle(std::move(request));
+  }
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
   return routes_.handle(std::move(request));
 }
@@ -480,18 +516,30 @@ discovery::Instance ServiceState::instance() const {
   return entry;
 }
 
+void ServiceState::guard_native_grpc(const std::vector<http::Middleware>& guards) {
+  const auto is_own = [](const auto& entry) { return !is_standard_method(entry.definition->method.path); };
+  if (guards.empty() || std::ranges::none_of(grpc_.dispatcher()->methods(), is_own)) return;
+  if (edition::has("grpc.guarded")) {
+    guarded_grpc_ = behind_guards(guards, [this](http::Request&& call) { return grpc_.handle(std::move(call)); });
+    return;
+  }
+  const bool has_interceptors = grpc_.dispatcher()->has_interceptors();
+  if (has_interceptors && auth::internal::process_has_guard_interceptor()) return;
+  constexpr std::string_view kProblem =
+      "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor()), or use "
+      "edition 2027";
+  // The program's own interceptor may check the caller.
+  if (routes_.rejects_broken_routes() && !has_interceptors) return refuse(Error::invalid_argument("{}", kProblem));
+  telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
+}
+
 void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
-  grpc_.add_routes(routes_);
-  if (has_unguarded_grpc(*grpc_.dispatcher(), routes_, own)) {
-    constexpr std::string_view kProblem =
-        "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor())";
-    if (routes_.rejects_broken_routes()) {
-      refuse(Error::invalid_argument("{}", kProblem));
-    } else {
-      telemetry_->logger().write(telemetry::LogLevel::kWarning, kProblem, {});
-    }
-  }
+  std::vector<http::Middleware> guards;
+  http::RouteGroup methods = routes_.group("");
+  methods.use(http::internal::GuardCollector{&guards});
+  grpc_.add_routes(methods);
+  guard_native_grpc(guards);
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
     // Skip the gRPC methods' own paths.
     if (grpc_.dispatcher()->find(route.pattern).definition != nullptr) continue;

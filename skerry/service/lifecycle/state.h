@@ -20,6 +20,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/discovery/instance.h"
 #include "skerry/grpc/health.h"
+#include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
@@ -28,6 +29,7 @@
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
+#include "skerry/service/lifecycle/identity_screen.h"
 #include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/lifecycle/migrations.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
@@ -90,6 +92,9 @@ class ServiceState {
   int report_failure(const Error& error, int exit_code, std::string_view text) const;
   /// Ends a startup that is still in progress when the service is asked to stop.
   Task<> watch_for_stop(Scope& scope);
+  /// Whether a command of `skerry`, such as the sidecar, runs this service. It has no handlers of a user.
+  bool is_platform_command() const { return embedding_ && embedding_->owns_process; }
+  void read_internal_hosts();
   void load_certificates();
   Result<> load_identity(const std::string& directory);
   void connect_registry();
@@ -118,6 +123,9 @@ class ServiceState {
   http::Handler server_handler();
   Task<http::Response> handle(http::Request request);
   Task<http::Response> dispatch(http::Request&& request);
+  /// The program behind a sidecar may obey a `_method` field, so the caller rules must allow that method too.
+  Task<http::Response> proxy_post(http::Request request);
+  Task<http::Response> route(http::Request&& request);
   /// Runs the task until shutdown. If the task fails, the service stops.
   void run_beside(Scope& scope, std::string what, Hook task);
   /// Starts the queue's tasks with run_beside as they arrive, until cancelled.
@@ -131,6 +139,7 @@ class ServiceState {
   std::string registered_name() const;
   discovery::Instance instance() const;
   void add_grpc_routes();
+  void guard_native_grpc(const std::vector<http::Middleware>& guards);
 
   std::unique_ptr<SignalSet> signals_;  // declared first: must be constructed before any thread starts
   const std::optional<Embedding> embedding_;
@@ -139,6 +148,8 @@ class ServiceState {
   Flags flags_;
   std::optional<CommandLineAnswer> answer_;
   std::unique_ptr<telemetry::Telemetry> telemetry_;
+  http::internal::InternalHosts internal_hosts_;
+  std::optional<http::internal::SystemBoundary> boundary_;
   Readiness readiness_;
   Live<bool> started_;
 
@@ -150,6 +161,7 @@ class ServiceState {
   http::Routes routes_;
   http::Routes admin_routes_;
   grpc::Server grpc_;
+  http::Handler guarded_grpc_;  // null unless the guards of the routes apply to native calls
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
   std::unique_ptr<LoadShedder> shedder_;  // null without --shed-load
@@ -163,6 +175,7 @@ class ServiceState {
   std::string admin_address_;
 
   std::optional<std::vector<CallerRule>> callers_;  // without rules, anybody may call
+  IdentityScreen identity_screen_{variable(kAuthHeadersFromVariable).value_or("")};
   bool has_identity_ = false;
   std::shared_ptr<net::TlsClient> tls_client_;   // null without --tls-ca or an identity
   std::shared_ptr<etcd::Client> registry_;       // null without a registry
