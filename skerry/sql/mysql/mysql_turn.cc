@@ -6,9 +6,11 @@
 #include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/unique_key.h"
+#include "skerry/sql/mysql/commit_watch.h"
 #include "skerry/sql/mysql/error.h"
 #include "skerry/sql/mysql/script.h"
 #include "skerry/sql/sqlite/error.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::mysql {
 namespace {
@@ -41,6 +43,11 @@ Error MysqlTurn::record_failure(Error error) {
     retry_reason_ = RetryReason::kReadOnlyServer;
   } else if (says_object_exists(error) && !has_written_) {
     return error;  // there is nothing to roll back
+  }
+  if (may_have_committed_) {
+    repeatable_ = false;
+    if (error.code() != Code::kUnknown && (retry_reason_ != RetryReason::kNone || session_.busy()))
+      error = partly_committed(std::move(error));
   }
   failure_ = error;
   return error;
@@ -81,8 +88,8 @@ Result<> MysqlTurn::admit(const StatementText& text) {
     return fail(
         Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or lock()"));
   if (text.kind == StatementKind::kSetting) session_.retire();
-  if (text.kind == StatementKind::kWrite) has_written_ = true;
-  // A procedure may commit too, but one that does is rare, and one that deadlocks is not.
+  if (text.kind == StatementKind::kWrite && !text.runs_program) has_written_ = true;
+  if (text.operation == "EXECUTE") may_have_committed_ = true;  // it may stand for a CALL
   if (text.kind != StatementKind::kDefinition || !begun_) return {};
   if (has_written_) {
     Result<> allowed = report_hazard(
@@ -90,6 +97,7 @@ Result<> MysqlTurn::admit(const StatementText& text) {
         fmt::format("{} commits the earlier writes of its transaction on MySQL; run it before them, or in a migration",
                     text.summary));
     if (!allowed) return allowed;
+    may_have_committed_ = true;
   }
   has_written_ = repeatable_ = false;
   return {};
@@ -112,12 +120,48 @@ Task<> MysqlTurn::fail_with_key_columns(Error error) {
 Task<Answer> MysqlTurn::execute(StatementPtr statement, std::span<const Value> arguments, CallTimeout timeout) {
   if (!session_.is_prepared_for(*statement, arguments))
     co_await session_.prepare(statement, timeout.value_or(timeout_));
+  co_return co_await watched(statement->text, send(statement, arguments, timeout.value_or(timeout_)));
+}
+
+Task<Answer> MysqlTurn::send(StatementPtr statement, std::span<const Value> arguments, Session::Timeout timeout) {
   co_await session_.add(statement, arguments);
-  const Result<> done = co_await session_.exchange(timeout.value_or(timeout_)).result();
+  const Result<> done = co_await session_.exchange(timeout).result();
   if (!done) co_await fail_with_key_columns(done.error());
   Answer answer{std::move(session_.replies().back().result())};
-  if (session_.replies().back().has_warnings()) co_await session_.check_warnings(statement, timeout.value_or(timeout_));
+  if (session_.replies().back().has_warnings()) co_await session_.check_warnings(&statement->text, timeout);
   co_return answer;
+}
+
+Task<Answer> MysqlTurn::send_script_part(const StatementText* text, std::string sql) {
+  co_await execute_text(std::move(sql));
+  if (session_.replies().back().has_warnings()) co_await session_.check_warnings(text, timeout_);
+  co_return Answer();
+}
+
+Task<Answer> MysqlTurn::watched(const StatementText& text, Task<Answer> work) {
+  if (!text.runs_program || autocommits_ || options_.read_only) return work;
+  return watch_program(std::move(work));
+}
+
+Task<Answer> MysqlTurn::watch_program(Task<Answer> work) {
+  CommitWatch watch(session_, timeout_);
+  co_await watch.start();
+  const bool had_committed = std::exchange(may_have_committed_, true);
+  bool is_checked = false;
+  const Defer distrust([&] {
+    if (!is_checked) session_.retire();  // autocommit may be on
+  });
+  Result<Answer> answer = co_await work.result();
+  if (session_.busy() || session_.lost()) co_return co_await std::move(answer);
+  const bool has_committed = co_await watch.finish(!answer);
+  is_checked = true;
+  may_have_committed_ = had_committed || has_committed;
+  if (std::exchange(has_written_, true) && has_committed) {
+    log::warning(
+        "a procedure has ended the transaction that called it, so the earlier writes are not atomic with the later "
+        "ones; call it on its own, or remove its transaction statements");
+  }
+  co_return co_await std::move(answer);
 }
 
 Task<Answer> MysqlTurn::execute_alone(StatementPtr statement, const Call* call, bool reads) {
@@ -151,10 +195,15 @@ Task<std::vector<StatementResult>> MysqlTurn::execute_all(std::span<const Statem
     const StatementPtr statement = session_.statement(next.sql);
     const StatementText& text = statement->text;
     const bool is_plain =
-        text.kind == StatementKind::kRead || (text.kind == StatementKind::kWrite && text.operation != "CALL");
+        text.kind == StatementKind::kRead || (text.kind == StatementKind::kWrite && !text.runs_program);
     const bool is_prepared = session_.is_prepared_for(*statement, next.arguments);
     if (!is_prepared || !is_plain || !session_.has_room_for(next.arguments)) co_await collect(&results);
     co_await admit(text);
+    if (text.runs_program) {
+      Answer answer = co_await execute(statement, next.arguments, std::nullopt);
+      results.push_back(std::move(static_cast<StatementResult&>(answer)));
+      continue;
+    }
     if (!is_prepared) co_await session_.prepare(statement, timeout_);
     co_await session_.add(statement, next.arguments);
     if (session_.needs_conversion_check(text)) session_.add_warnings_query();
@@ -171,8 +220,7 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* 
   const bool writes = !reads && (text.kind == StatementKind::kRead || text.kind == StatementKind::kWrite);
   // If the statement committed by itself, a timeout would leave the outcome unknown, a procedure could stop
   // halfway, and a check would come too late.
-  if (writes &&
-      (check != nullptr || call->timeout || text.operation == "CALL" || session_.needs_conversion_check(text))) {
+  if (writes && (check != nullptr || call->timeout || text.runs_program || session_.needs_conversion_check(text))) {
     co_return co_await run_body([&](Transaction&) -> Task<> {
       Answer answer = co_await run(call->sql, call->arguments, call->timeout);
       if (check != nullptr) co_await check(answer.rows);
@@ -257,7 +305,7 @@ Task<> MysqlTurn::run_script(std::string sql) {
   for (std::string& statement : statements) {
     const StatementText text = scan_statement(statement);
     if (const Result<> admitted = admit(text); !admitted) co_await record_failure(admitted.error());
-    co_await observe(&text, execute_text(std::move(statement)));
+    co_await observe(&text, watched(text, send_script_part(&text, std::move(statement))));
   }
 }
 

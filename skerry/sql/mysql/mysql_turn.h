@@ -43,6 +43,11 @@ class MysqlTurn final : public PooledTurn {
   // These run inside observe().
   Task<> begin(Session::Timeout timeout);
   Task<Answer> execute(StatementPtr statement, std::span<const Value> arguments, CallTimeout timeout);
+  Task<Answer> send(StatementPtr statement, std::span<const Value> arguments, Session::Timeout timeout);
+  Task<Answer> send_script_part(const StatementText* text, std::string sql);
+  // Notes whether the work commits, if its text leaves that open.
+  Task<Answer> watched(const StatementText& text, Task<Answer> work);
+  Task<Answer> watch_program(Task<Answer> work);
   Task<Answer> execute_alone(StatementPtr statement, const Call* call, bool reads);
   Task<std::vector<StatementResult>> execute_all(std::span<const Statement> statements);
   Task<> execute_text(std::string sql);
@@ -56,6 +61,8 @@ class MysqlTurn final : public PooledTurn {
   int savepoints_ = 0;
   bool begun_ = false;
   bool has_written_ = false;
+  // A statement may have committed writes before the end of the turn.
+  bool may_have_committed_ = false;
   // A statement has been sent outside a transaction.
   bool sent_alone_ = false;
 };

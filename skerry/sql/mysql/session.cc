@@ -370,9 +370,9 @@ Result<> Session::take_results(std::vector<StatementResult>& results) {
   return {};
 }
 
-Task<> Session::check_warnings(StatementPtr statement, Timeout timeout) {
-  const bool checks_conversions = needs_conversion_check(statement->text);
-  if (!checks_conversions && statement->text.kind != StatementKind::kRead) co_return;
+Task<> Session::check_warnings(const StatementText* text, Timeout timeout) {
+  const bool checks_conversions = needs_conversion_check(*text);
+  if (!checks_conversions && text->kind != StatementKind::kRead) co_return;
   add_warnings_query();
   co_await exchange(timeout);
   co_await refuse_wrong_result(replies_.back().result().rows, checks_conversions);
@@ -438,6 +438,12 @@ Task<std::vector<Row>> Session::query(std::string_view sql, std::vector<Value> a
   if (known->id == 0) co_await prepare(known, timeout);
   co_await add(known, arguments);
   queue_.back() = Reply(Command::kExecute, known, kMaxOwnRows);
+  co_await exchange(timeout);
+  co_return std::move(replies_.back().result().rows);
+}
+
+Task<std::vector<Row>> Session::query_text(std::string sql, Timeout timeout) {
+  add_command(Command::kQuery, sql, unnamed_);
   co_await exchange(timeout);
   co_return std::move(replies_.back().result().rows);
 }

@@ -74,13 +74,15 @@ class Session final : public PooledSession {
     return text.arguments > 0 && (text.kind == StatementKind::kRead || (is_mariadb_ && text.operation == "DELETE"));
   }
   /// Fails if the last statement has left such a warning, or one that it has cut a value.
-  Task<> check_warnings(StatementPtr statement, Timeout timeout);
+  Task<> check_warnings(const StatementText* text, Timeout timeout);
   /// For a statement in a batch, whose warnings the next one would replace: queues the query for them.
   void add_warnings_query();
   /// Appends the results of the last exchange, and checks the warnings that were queried.
   Result<> take_results(std::vector<StatementResult>& results);
   /// Prepares and runs a statement of the engine's own.
   Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
+  /// Runs one without parameters, after those in the queue.
+  Task<std::vector<Row>> query_text(std::string sql, Timeout timeout);
 
   /// Begins a turn, in a transaction unless the mode commits by itself. Only a change of the mode takes a round trip.
   Task<> start(SessionMode mode, Timeout timeout);

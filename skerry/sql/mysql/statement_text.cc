@@ -16,13 +16,16 @@ StatementKind classify(std::span<const Token> tokens) {
   if (verb.is({"SELECT", "SHOW", "EXPLAIN", "DESCRIBE", "DESC", "VALUES", "TABLE"})) return StatementKind::kRead;
   if (verb.is({"BEGIN", "START", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "XA", "LOCK", "UNLOCK", "USE"}))
     return StatementKind::kControl;
+  if (tokens.size() > 1 && verb.is({"SET", "LOAD"}) && tokens[1].is({"PASSWORD", "DEFAULT", "INDEX"}))
+    return StatementKind::kDefinition;
   if (verb.is({"SET", "PREPARE", "DEALLOCATE"})) {
     const bool commits = std::ranges::any_of(tokens, [](const Token& token) { return token.is({"AUTOCOMMIT"}); });
     return commits ? StatementKind::kControl : StatementKind::kSetting;
   }
   if (tokens.size() > 1 && tokens[1].is({"TEMPORARY"})) return StatementKind::kWrite;
-  return verb.is({"CREATE", "ALTER", "DROP", "RENAME", "TRUNCATE", "GRANT", "REVOKE", "ANALYZE", "OPTIMIZE", "REPAIR",
-                  "CHECK", "FLUSH", "RESET", "INSTALL", "UNINSTALL", "EXECUTE"})
+  return verb.is({"CREATE",    "ALTER",    "DROP",   "RENAME", "TRUNCATE", "GRANT",  "REVOKE",
+                  "ANALYZE",   "OPTIMIZE", "REPAIR", "CHECK",  "FLUSH",    "RESET",  "INSTALL",
+                  "UNINSTALL", "EXECUTE",  "CACHE",  "CHANGE", "STOP",     "BACKUP", "IMPORT"})
              ? StatementKind::kDefinition
              : StatementKind::kWrite;
 }
@@ -83,6 +86,7 @@ StatementText scan_statement(std::string_view sql) {
     if (main != tokens.end()) operation = main;
   }
   out.kind = classify({operation, tokens.end()});
+  out.runs_program = operation->is({"CALL", "IF", "CASE", "LOOP", "WHILE", "REPEAT", "FOR"});
   out.operation = upper_case(operation->text);
   out.table = find_table({operation, tokens.end()});
   out.summary = out.table.empty() ? out.operation : out.operation + ' ' + out.table;

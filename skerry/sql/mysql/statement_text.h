@@ -32,6 +32,8 @@ struct StatementText {
   /// As in `from (values (?))`, where MariaDB reads the argument as an empty string. The rows of an INSERT do not
   /// count.
   bool has_parameter_in_values_table = false;
+  /// A CALL, or a compound statement of MariaDB. Its text does not show whether it commits.
+  bool runs_program = false;
 
   /// Some of the others cannot be prepared.
   bool needs_preparation() const {

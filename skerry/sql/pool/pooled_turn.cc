@@ -15,6 +15,14 @@ Error unknown_outcome(Error cause) {
       .caused_by(std::move(cause));
 }
 
+Error partly_committed(Error cause) {
+  return Error::unknown(
+             "a procedure or DDL may have committed a part of the work before it failed; check what took effect before "
+             "you repeat it")
+      .with_detail("sqlstate", "08007")
+      .caused_by(std::move(cause));
+}
+
 void PooledTurn::describe(telemetry::Span& span, const std::string& operation, const std::string& table) const {
   if (interrupted_) mark_cancelled(span);
   if (failure_) mark_failed(span, *failure_);

@@ -19,6 +19,8 @@ enum class RetryReason : std::uint8_t { kNone, kConflict, kStaleStatement, kRead
 
 /// The error for a write that was sent but not answered.
 Error unknown_outcome(Error cause);
+/// Replaces an error that invites a retry, if a part of the work may have committed.
+Error partly_committed(Error cause);
 
 class PooledTurn : public TransactionTurn {
  public:

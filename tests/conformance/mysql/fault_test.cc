@@ -3,6 +3,7 @@
 #include "tests/support/fault_proxy.h"
 
 #include "skerry/async/race.h"
+#include "skerry/base/encoding.h"
 
 namespace skerry::sql {
 namespace {
@@ -227,6 +228,75 @@ TEST_F(Mysql, a_snapshot_that_is_older_than_its_table_is_retried) {
       if (db.stats().retries == 0) co_await db.execute("alter table t add w int, algorithm = copy");
       co_await counter(tx);
     });
+  });
+}
+
+TEST_F(Mysql, a_procedure_whose_answer_is_lost_is_not_repeated) {
+  conformance::FaultProxy proxy(port());
+  options_.url = url_through(proxy.port());
+  with_counter([&](Database& db) -> Task<> {
+    co_await db.execute("create procedure pay(note text) begin start transaction; update t set v = v + 1; commit; end");
+    proxy.drop_reply_to("marker");
+    co_await expect_error_with("UNKNOWN", db.execute("call pay(?)", "marker"));
+    proxy.drop_request("select 7");
+    co_await expect_error_with("UNKNOWN", db.batch({{"call pay('')"}, {"select 7"}}));
+    co_await expect_equal(counter(db), 2);
+  });
+}
+
+// Each of two transactions adds 1 to its own row and calls a procedure that waits for the other's row.
+TEST_F(Mysql, a_deadlock_in_a_procedure_is_retried_only_if_nothing_was_committed) {
+  with_counter([](Database& db) -> Task<> {
+    co_await db.execute("insert into t values ('0', 0), ('1', 0)");
+    co_await db.execute("create procedure touch(other int) update t set v = v + 10 where k = concat(other)");
+    std::array<Event, 2> locked;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      for (const unsigned own : {0U, 1U}) {
+        scope.go([&, own] {
+          return db.transaction([&, own](Transaction& tx) -> Task<> {
+            co_await tx.execute("update t set v = v + 1 where k = ?", std::to_string(own));
+            locked.at(own).set();
+            co_await locked.at(1 - own).wait();
+            co_await tx.execute("call touch(?)", 1 - own);
+          });
+        });
+      }
+      co_return;
+    });
+    co_await expect_equal(db.exactly_one<int>("select sum(v) from t"), 22);
+    EXPECT_GE(db.stats().retries, 1U);
+    int calls = 0;
+    for (const char* commits : {"commit", "start transaction", "set autocommit = 1", "create table u (n int)"}) {
+      co_await db.execute(fmt::format(
+          "create procedure p{}() begin {}; signal sqlstate '40001' set mysql_errno = 1213; end", ++calls, commits));
+      const std::string script = fmt::format("update t set v = v + 1 where k = 'n'; call p{}()", calls);
+      co_await expect_error_with("UNKNOWN", db.transaction([&](Transaction& tx) { return tx.script(script); }));
+      co_await expect_equal(counter(db), calls);
+    }
+  });
+}
+
+TEST_F(Mysql, a_procedure_that_ends_its_transaction_is_reported_and_leaves_autocommit_off) {
+  with_counter([this](Database& db) -> Task<> {
+    co_await db.execute("create procedure done() set autocommit = 1");
+    const Statement add{"update t set v = v + 1"};
+    co_await expect_error_with("FAILED_PRECONDITION", db.batch({add, {"call done()"}, add, {"update t set v = -1"}}));
+    co_await expect_equal(counter(db), 1);
+    EXPECT_TRUE(log_.take().contains("a procedure has ended"));
+  });
+}
+
+TEST_F(Mysql, other_statements_that_commit_are_not_repeated) {
+  options_.strict = true;
+  with_counter([this](Database& db) -> Task<> {
+    for (const char* sql : {"load index into cache t", "cache index t in default", "set password for nobody = ''"})
+      co_await expect_error_with("commits the earlier writes", db.batch({{"update t set v = 9"}, {sql}}));
+    if (!is_mariadb()) co_return;
+    const std::string block =
+        "if true then update t set v = v + 1; commit; signal sqlstate '40001' set mysql_errno = 1213; end if";
+    co_await expect_error_with("UNKNOWN", db.execute(block));
+    co_await expect_error_with("UNKNOWN", db.execute(fmt::format("execute immediate x'{}'", hex_encode(block))));
+    co_await expect_equal(counter(db), 2);
   });
 }
 
