@@ -206,7 +206,7 @@ Task<std::vector<StatementResult>> MysqlTurn::execute_all(std::span<const Statem
     }
     if (!is_prepared) co_await session_.prepare(statement, timeout_);
     co_await session_.add(statement, next.arguments);
-    if (session_.needs_conversion_check(text)) session_.add_warnings_query();
+    if (session_.only_warns(text)) session_.add_warnings_query();
   }
   co_await collect(&results);
   co_return results;
@@ -220,7 +220,7 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* 
   const bool writes = !reads && (text.kind == StatementKind::kRead || text.kind == StatementKind::kWrite);
   // If the statement committed by itself, a timeout would leave the outcome unknown, a procedure could stop
   // halfway, and a check would come too late.
-  if (writes && (check != nullptr || call->timeout || text.runs_program || session_.needs_conversion_check(text))) {
+  if (writes && (check != nullptr || call->timeout || text.runs_program || session_.only_warns(text))) {
     co_return co_await run_body([&](Transaction&) -> Task<> {
       Answer answer = co_await run(call->sql, call->arguments, call->timeout);
       if (check != nullptr) co_await check(answer.rows);

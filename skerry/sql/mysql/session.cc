@@ -68,7 +68,8 @@ Result<> check_arguments(const KnownStatement& statement, std::span<const Value>
   return {};
 }
 
-Result<> refuse_wrong_result(std::span<const Row> warnings, bool checks_conversions) {
+Result<> refuse_wrong_result(std::span<const Row> warnings, const StatementText& text) {
+  const bool checks_conversions = text.arguments > 0 && text.operation != "SET";
   for (const Row& warning : warnings) {
     if (warning.get<std::string>("level") != "Warning") continue;
     const int code = warning.get<int>("code").value_or(0);
@@ -352,30 +353,29 @@ Task<> Session::exchange(Timeout timeout) {
 
 // It leaves payload_ alone, by which exchange() knows the size of the statement.
 void Session::add_warnings_query() {
-  append_packets(output_, static_cast<char>(Command::kQuery) + std::string("show warnings limit 20"));
+  append_packets(output_, static_cast<char>(Command::kQuery) + std::string("show warnings limit 1000"));
   queue_.emplace_back(Command::kQuery, unnamed_, kMaxOwnRows);
 }
 
 Result<> Session::take_results(std::vector<StatementResult>& results) {
   // MariaDB may still show the warnings of an earlier statement.
-  bool has_warnings = false;
+  const StatementText* warned = nullptr;
   for (Reply& reply : replies_) {
     if (reply.statement() != unnamed_) {
-      has_warnings = reply.has_warnings();
+      warned = reply.has_warnings() ? &reply.statement()->text : nullptr;
       results.push_back(std::move(reply.result()));
-    } else if (has_warnings) {
-      if (Result<> right = refuse_wrong_result(reply.result().rows, true); !right) return right;
+    } else if (warned != nullptr) {
+      if (Result<> right = refuse_wrong_result(reply.result().rows, *warned); !right) return right;
     }
   }
   return {};
 }
 
 Task<> Session::check_warnings(const StatementText* text, Timeout timeout) {
-  const bool checks_conversions = needs_conversion_check(*text);
-  if (!checks_conversions && text->kind != StatementKind::kRead) co_return;
+  if (!only_warns(*text)) co_return;
   add_warnings_query();
   co_await exchange(timeout);
-  co_await refuse_wrong_result(replies_.back().result().rows, checks_conversions);
+  co_await refuse_wrong_result(replies_.back().result().rows, *text);
 }
 
 Task<> Session::flush() {

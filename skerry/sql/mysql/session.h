@@ -68,12 +68,12 @@ class Session final : public PooledSession {
   Task<> exchange(Timeout timeout);
   /// Those of the last exchange.
   std::span<Reply> replies() { return replies_; }
-  /// Whether the server only warns of an argument that it cannot convert, so that `token = ?` is true for 0 and nearly
-  /// any token.
-  bool needs_conversion_check(const StatementText& text) const {
-    return text.arguments > 0 && (text.kind == StatementKind::kRead || (is_mariadb_ && text.operation == "DELETE"));
+  /// Whether the server only warns of a value that it has cut, or of an argument that it cannot convert, so that
+  /// `token = ?` is true for 0 and nearly any token.
+  bool only_warns(const StatementText& text) const {
+    return text.kind == StatementKind::kRead || text.operation == "SET" || (is_mariadb_ && text.operation == "DELETE");
   }
-  /// Fails if the last statement has left such a warning, or one that it has cut a value.
+  /// Fails if the last statement has left such a warning.
   Task<> check_warnings(const StatementText* text, Timeout timeout);
   /// For a statement in a batch, whose warnings the next one would replace: queues the query for them.
   void add_warnings_query();

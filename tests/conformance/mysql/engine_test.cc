@@ -325,5 +325,19 @@ TEST_F(Mysql, a_stream_that_is_cancelled_or_times_out_frees_its_connection) {
   });
 }
 
+TEST_F(Mysql, a_cut_value_also_fails_a_statement_without_arguments) {
+  with_counter([](Database& db) -> Task<> {
+    for (const char* sql : {"select repeat(k, 30000000) from t", "delete from t where repeat(k, 30000000) is null",
+                            "set @long = repeat('x', 30000000)"}) {
+      co_await expect_error_with("max_allowed_packet", db.execute(sql));
+      co_await expect_error_with("max_allowed_packet", db.batch({{sql}, {"select v from t"}}));
+      co_await expect_error_with("max_allowed_packet",
+                                 db.transaction([sql](Transaction& tx) { return tx.script(sql); }));
+      co_await expect_error_with("max_allowed_packet", db.migrate({{2, "cut", sql}}));
+    }
+    co_await expect_equal(counter(db), 0);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql
