@@ -65,7 +65,7 @@ constexpr auto kKnownErrors = std::to_array<KnownError>({
 Code code_of_class(std::string_view sqlstate) {
   if (sqlstate.starts_with("08")) return Code::kUnavailable;
   if (sqlstate.starts_with("22")) return Code::kInvalidArgument;
-  if (sqlstate.starts_with("23")) return Code::kFailedPrecondition;
+  if (sqlstate.starts_with("23") || sqlstate.starts_with("45")) return Code::kFailedPrecondition;
   if (sqlstate.starts_with("28")) return Code::kUnauthenticated;
   return sqlstate.starts_with("40") ? Code::kAborted : Code::kInternal;
 }

@@ -50,6 +50,10 @@ TEST(MysqlError, a_full_disk_is_no_programming_mistake) {
   EXPECT_TRUE(ends_connection(server_error("\xff\x3e\6#HY000'binlog_error_action' is set to 'ABORT_SERVER'")));
 }
 
+TEST(MysqlError, a_signal_with_a_number_of_its_own_is_a_refusal) {
+  EXPECT_EQ(server_error("\xff\x31\x75#45000sold out").code(), Code::kFailedPrecondition);
+}
+
 Result<Greeting> greeting_of(const std::string& version) {
   return read_greeting("\n" + version + '\0' + std::string(43, 'n') + "\0caching_sha2_password\0"s);
 }
