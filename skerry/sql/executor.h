@@ -57,6 +57,8 @@ struct StatementResult {
   std::vector<Row> rows;
   /// The number of rows inserted, updated or deleted.
   std::int64_t changes = 0;
+  /// Each result of a MySQL procedure that returns several, with its OUT values as the last. Otherwise empty.
+  std::vector<std::vector<Row>> result_sets = {};
 };
 
 /// Returns the columns of the unique index or primary key that a write violated, in lower case and in the key's order.

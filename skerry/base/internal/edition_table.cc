@@ -16,6 +16,8 @@ constexpr Change kChanges[] = {
     // SQL.
     {k2027, kService, "sql.strict",
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
+    {k2027, kService, "sql.separate_results",
+     "Every query refuses to join the results of a MySQL procedure. Read them from `result_sets` of a batch."},
 
     // HTTP and gRPC.
 

@@ -12,4 +12,8 @@ struct Answer : StatementResult {
   bool needs_writer = false;
 };
 
+/// For a call that returns one list of rows: refuses the results of a procedure that would be joined in it. `is_mapped`
+/// says that the caller cannot tell their rows apart.
+Result<> check_one_result(const Answer& answer, bool is_mapped);
+
 }  // namespace skerry::sql::internal

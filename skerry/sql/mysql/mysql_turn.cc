@@ -223,7 +223,10 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* 
   if (writes && (check != nullptr || call->timeout || text.runs_program || session_.only_warns(text))) {
     co_return co_await run_body([&](Transaction&) -> Task<> {
       Answer answer = co_await run(call->sql, call->arguments, call->timeout);
-      if (check != nullptr) co_await check(answer.rows);
+      if (check != nullptr) {
+        co_await check_one_result(answer, call->taker != nullptr);
+        co_await check(answer.rows);
+      }
       *result = {std::move(answer.rows), answer.changes};
     });
   }

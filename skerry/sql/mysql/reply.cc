@@ -43,6 +43,13 @@ Result<> Reply::take(std::string_view packet) {
     if (definitions_left_ == 0 || definitions_left_ > kMaxColumns) return fail(malformed_reply());
     statement_->types.resize(definitions_left_);
     new_names_.reset();
+    if (std::exchange(has_result_set_, true) && keeps_rows_) {
+      if (result_.result_sets.size() > max_rows_)
+        return fail(
+            Error::resource_exhausted("the procedure returns too many results; raise DatabaseOptions::max_rows"));
+      if (result_.result_sets.empty()) result_.result_sets.push_back(result_.rows);
+      result_.result_sets.emplace_back();
+    }
     expected_ = Part::kColumn;
   }
   if (fields.failed()) return fail(malformed_reply());
@@ -110,6 +117,7 @@ Result<> Reply::take_row(FieldReader& fields) {
   std::vector<Value> row = (command_ == Command::kQuery ? read_text_row : read_binary_row)(fields, statement_->types);
   if (fields.failed()) return fail(malformed_reply());
   result_.rows.emplace_back(statement_->names, std::move(row));
+  if (!result_.result_sets.empty()) result_.result_sets.back().push_back(result_.rows.back());
   return {};
 }
 

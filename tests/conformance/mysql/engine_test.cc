@@ -3,6 +3,7 @@
 
 #include "tests/conformance/mysql/fixture.h"
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/testing/marks.h"
@@ -336,6 +337,22 @@ TEST_F(Mysql, a_cut_value_also_fails_a_statement_without_arguments) {
       co_await expect_error_with("max_allowed_packet", db.migrate({{2, "cut", sql}}));
     }
     co_await expect_equal(counter(db), 0);
+  });
+}
+
+TEST_F(Mysql, the_results_of_a_procedure_stay_apart) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create procedure ids(out total int) begin select 1 union select 2; set total = 77; end");
+    const Statement call{"call ids(?)", values(0)};
+    auto results = co_await db.batch({call});
+    EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(0))).value(), (std::vector{1, 2}));
+    EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(1))).value(), std::vector{77});
+    co_await expect_error_with("2 results", db.query<int>(call.sql, 0));
+    co_await db.query(call.sql, 0);
+    EXPECT_TRUE(log_.take().contains("results are joined"));
+    const edition::Scoped edition;
+    co_await expect_error_with("2 results", db.transaction([&](Transaction& tx) { return tx.query(call.sql, 0); }));
+    co_await db.execute(call.sql, 0);
   });
 }
 
