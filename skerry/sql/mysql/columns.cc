@@ -4,12 +4,13 @@
 #include <bit>
 #include <utility>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/sql/backend/text_format.h"
 
 namespace skerry::sql::internal::mysql {
 namespace {
 
-constexpr std::uint64_t kBinaryCharacterSet = 63, kUnsignedFlag = 32;
+constexpr std::uint64_t kBinaryCharacterSet = 63, kUnsignedFlag = 32, kBinaryFlag = 128;
 
 // Like a decimal, a number beyond int64 is text.
 Value unsigned_value(std::uint64_t number) {
@@ -44,6 +45,17 @@ std::string time_text(FieldReader time, FieldType type) {
   return text;
 }
 
+Value value_of_bits(std::string_view bytes, ColumnType column) {
+  const auto fits = [&](std::uint64_t number) { return std::cmp_less_equal(std::bit_width(number), column.width); };
+  std::uint64_t bits = 0;
+  for (const char byte : bytes) bits = bits << 8U | static_cast<unsigned char>(byte);
+  const auto digits = parse_number<std::uint64_t>(bytes);
+  if (column.bit_form == BitForm::kBytes || !digits || std::to_string(*digits) != bytes) return unsigned_value(bits);
+  const bool may_be_bytes = bytes.size() == (column.width + 7) / 8 && fits(bits);
+  if (may_be_bytes && column.bit_form == BitForm::kUnknown) return Blob{std::string(bytes)};
+  return unsigned_value(*digits);
+}
+
 Value value_of_string(std::string_view bytes, ColumnType column) {
   using enum FieldType;
   switch (column.type) {
@@ -58,11 +70,8 @@ Value value_of_string(std::string_view bytes, ColumnType column) {
     case kFloat:
     case kDouble:
       return parse_text(bytes, TextKind::kReal);
-    case kBit: {
-      std::uint64_t bits = 0;
-      for (const char byte : bytes) bits = bits << 8U | static_cast<unsigned char>(byte);
-      return unsigned_value(bits);
-    }
+    case kBit:
+      return value_of_bits(bytes, column);
     case kJson:
     case kDate:
     case kTime:
@@ -106,14 +115,19 @@ Value read_binary_value(FieldReader& fields, ColumnType column) {
 }  // namespace
 
 std::string_view read_column(FieldReader& fields, ColumnType& column) {
-  for (int i = 0; i < 4; ++i) fields.string();  // the catalog, the database, and the table's alias and name
+  fields.string();  // the catalog
+  column.has_database = !fields.string().empty();
+  column.has_table = !fields.string().empty();
+  fields.string();  // the table without its alias
   const std::string_view name = fields.string();
   fields.string();  // the name without its alias
   fields.length();
   column.is_binary = fields.integer(2) == kBinaryCharacterSet;
-  fields.bytes(4);  // the width
+  column.width = static_cast<std::uint32_t>(fields.integer(4));
   column.type = static_cast<FieldType>(fields.integer(1));
-  column.is_unsigned = (fields.integer(2) & kUnsignedFlag) != 0;
+  const std::uint64_t flags = fields.integer(2);
+  column.is_unsigned = (flags & kUnsignedFlag) != 0;
+  column.has_binary_flag = (flags & kBinaryFlag) != 0;
   return name;
 }
 

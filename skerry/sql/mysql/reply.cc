@@ -3,6 +3,7 @@
 
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/mysql/error.h"
 
 namespace skerry::sql::internal::mysql {
@@ -12,6 +13,20 @@ constexpr std::uint64_t kMoreResults = 0x08, kCursorExists = 0x40, kLastRowSent 
 constexpr std::uint64_t kMaxColumns = 0xffff;
 // A longer packet with the same first byte is a row.
 constexpr std::size_t kMaxEofBytes = 8;
+
+// MariaDB flags the columns that have digits, but also those of window functions. MySQL has digits for four functions.
+BitForm bit_form_of(const ColumnType& column, const KnownStatement& statement) {
+  if (column.type != FieldType::kBit || column.has_database) return BitForm::kBytes;
+  const auto mentions = [&](std::initializer_list<std::string_view> words) {
+    return std::ranges::any_of(tokenize(statement.text.sql, Engine::kMysql),
+                               [&](const Token& token) { return token.is(words); });
+  };
+  if (!statement.is_on_mariadb)
+    return column.has_table || mentions({"COALESCE", "IFNULL", "GREATEST", "LEAST", "CALL"}) ? BitForm::kUnknown
+                                                                                             : BitForm::kBytes;
+  if (!column.has_binary_flag) return BitForm::kBytes;
+  return mentions({"OVER", "CALL"}) ? BitForm::kUnknown : BitForm::kDigits;
+}
 
 }  // namespace
 
@@ -84,6 +99,7 @@ void Reply::take_ok(FieldReader& fields) {
 void Reply::take_column(FieldReader& fields) {
   const std::size_t count = statement_->types.size(), index = count - definitions_left_;
   const std::string_view name = read_column(fields, statement_->types[index]);
+  statement_->types[index].bit_form = bit_form_of(statement_->types[index], *statement_);
   Columns& names = statement_->names;
   if (!new_names_ && (!names || names->size() != count || (*names)[index] != name)) {
     new_names_ = std::make_shared<std::vector<std::string>>(names ? *names : std::vector<std::string>());
@@ -116,6 +132,11 @@ Result<> Reply::take_row(FieldReader& fields) {
   }
   std::vector<Value> row = (command_ == Command::kQuery ? read_text_row : read_binary_row)(fields, statement_->types);
   if (fields.failed()) return fail(malformed_reply());
+  for (std::size_t i = 0; i < row.size() && !error_; ++i) {
+    if (statement_->types[i].type != FieldType::kBit || !std::holds_alternative<Blob>(row[i])) continue;
+    error_ =
+        Error::internal("the server sends the computed bit column {} in an ambiguous form; add `+ 0` to it", i + 1);
+  }
   result_.rows.emplace_back(statement_->names, std::move(row));
   if (!result_.result_sets.empty()) result_.result_sets.back().push_back(result_.rows.back());
   return {};

@@ -24,6 +24,7 @@ struct KnownStatement {
   Columns names = nullptr;
   std::vector<ColumnType> types = {};
   bool has_open_cursor = false;
+  bool is_on_mariadb = false;
 };
 using StatementPtr = std::shared_ptr<KnownStatement>;
 

@@ -289,6 +289,7 @@ void Session::add_command(Command command, std::string_view body, StatementPtr s
 }
 
 Result<> Session::add(const StatementPtr& statement, std::span<const Value> arguments) {
+  statement->is_on_mariadb = is_mariadb_;
   Result<> valid = check_arguments(*statement, arguments);
   if (valid && statement->id == 0) {
     add_command(Command::kQuery, statement->text.sql, statement);

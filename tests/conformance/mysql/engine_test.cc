@@ -356,5 +356,24 @@ TEST_F(Mysql, the_results_of_a_procedure_stay_apart) {
   });
 }
 
+TEST_F(Mysql, a_computed_bit_is_right_or_refused) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table b (flag bit(1), small bit(8), digit bit(8), wide bit(16))");
+    co_await db.execute("insert into b values (0, 12, 50, 12)");
+    for (const char* sql : {"select coalesce(flag, flag), ifnull(small, small), digit from b",
+                            "select max(flag), max(small), max(digit) from b",
+                            "select flag, (select small from b), case when true then digit end from b"}) {
+      const Row row = co_await db.exactly_one(sql);
+      EXPECT_TRUE(row.values() == values(0, 12, 50)) << sql;
+      co_await db.stream(sql, [&](Row streamed) -> Task<> {
+        EXPECT_TRUE(streamed.values() == row.values()) << sql;
+        co_return;
+      });
+    }
+    const auto wide = co_await db.exactly_one<int>("select coalesce(wide, wide) from b").result();
+    EXPECT_TRUE(is_mariadb() ? wide == 12 : !wide && wide.error().message().contains("ambiguous"));
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql
