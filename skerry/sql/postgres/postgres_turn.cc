@@ -9,6 +9,7 @@
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -35,6 +36,8 @@ Result<> check_allowed(const StatementText& text) {
   return fail(
       Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or listen()"));
 }
+
+bool needs_own_transactions(const Error& error) { return error.detail("sqlstate") == "2D000"; }
 
 }  // namespace
 
@@ -99,13 +102,53 @@ void PostgresTurn::add_commit() {
   sent_commit_ = !options_.read_only;
 }
 
+// Only the server knows whether a procedure commits. In a transaction, it refuses that, and nothing has happened.
 Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
+  Result<> done = co_await run_alone(call, check, result).result();
+  if (done || !is_program_ || session_.in_transaction() || !needs_own_transactions(done.error()))
+    co_return co_await std::move(done);
+  failure_.reset();
+  co_await run_committing_program(call, result);
+}
+
+Task<> PostgresTurn::run_committing_program(const Call* call, StatementResult* result) {
+  // Indexed by Isolation.
+  constexpr std::array kLevels{"read committed", "repeatable read", "serializable"};
+  const char* level = kLevels[std::to_underlying(*options_.isolation)];
+  sent_commit_ = true;
+  begun_ = repeatable_ = false;
+  bool has_setting = session_.keeps_state();
+  const Defer protect_others([&] {
+    if (has_setting) session_.retire();
+  });
+  if (has_setting) {
+    co_await session_.run_simple(fmt::format("set default_transaction_isolation = '{}'", level),
+                                 *options_.statement_timeout);
+  } else {
+    log::warning(
+        "behind a pooler, a procedure that commits has the chosen isolation level only until its first commit; use "
+        "`commit and chain` in it, or connect to the server directly");
+    session_.add(fmt::format("set transaction_isolation = '{}'", level));
+    if (!database_.schema.empty()) session_.add_local_settings();
+  }
+  CachedStatement& cached = session_.statement(call->sql);
+  session_.add(cached, call->arguments, result);
+  const Result<> done = co_await exchange(&cached.text, call->timeout).result();
+  if (!done) co_await (is_conflict(done.error()) ? partly_committed(done.error()) : done.error());
+  if (!has_setting) co_return;
+  const auto reset =
+      co_await session_.run_simple("reset default_transaction_isolation", *options_.statement_timeout).result();
+  has_setting = !reset;
+}
+
+Task<> PostgresTurn::run_alone(const Call* call, RowCheck check, StatementResult* result) {
   co_await prepare_session();
   co_await check_time_left(call->timeout);
   CachedStatement* cached = co_await user_statement(call->sql);
   const StatementKind kind = cached->text.kind;
   const bool reads = kind == StatementKind::kRead && check != nullptr;
-  if (reads || (kind == StatementKind::kUtility && !options_.read_only)) {
+  is_program_ = !options_.read_only && (cached->text.operation == "CALL" || cached->text.operation == "DO");
+  if (reads || (kind == StatementKind::kUtility && !is_program_ && !options_.read_only)) {
     // A read has one snapshot at any isolation level. A utility statement may commit parts of its work.
     sent_commit_ = !reads;
     repeatable_ = reads;

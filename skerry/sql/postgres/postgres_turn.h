@@ -41,6 +41,8 @@ class PostgresTurn final : public PooledTurn {
   Task<Mutex::Guard> enter();
   Task<> prepare_session();
   Result<CachedStatement*> user_statement(std::string_view sql);
+  Task<> run_alone(const Call* call, RowCheck check, StatementResult* result);
+  Task<> run_committing_program(const Call* call, StatementResult* result);
   void add_begin();
   void add_commit();
   Result<> add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results);
@@ -52,6 +54,8 @@ class PostgresTurn final : public PooledTurn {
   Value lock_key_;
   std::atomic<std::uint64_t> cursors_{0};
   bool begun_ = false;
+  // A CALL or DO on its own, which may turn out to control transactions.
+  bool is_program_ = false;
 };
 
 }  // namespace skerry::sql::internal::postgres

@@ -254,6 +254,24 @@ TEST_P(CommonSql, a_deadline_or_too_many_rows_stop_the_statement) {
   EXPECT_EQ(counter(db), 0);
 }
 
+TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_committed) {
+  Database& db = open(options());
+  if (db.engine() != Engine::kPostgres) return;
+  await(db.execute("insert into t values ('n', 0)"));
+  await(db.execute(R"(create procedure inc(commits bool, fails bool) as $$ declare old int := v from t; begin
+      assert current_setting('transaction_isolation') = 'serializable';
+      update t set v = old + 1;
+      if commits then commit; end if;
+      if fails then raise serialization_failure; end if;
+    end $$ language plpgsql)"));
+  run_all(8, [&] { return discard(db.execute("call inc(false, false)")); });
+  await(db.execute("do $$ begin call inc(false, false); end $$"));
+  await(db.execute("call inc(?, ?)", true, false));
+  EXPECT_EQ(await(db.one<std::string>("show transaction_isolation")), "read committed");
+  expect_error(Code::kUnknown, db.execute("call inc(true, true)"));
+  EXPECT_EQ(counter(db), 11);
+}
+
 class Postgres : public PostgresTest {};
 
 TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) {
