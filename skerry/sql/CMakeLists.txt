@@ -12,7 +12,7 @@ skerry_library(sql
     migration/steps.cc migration/script.cc migration/ledger.cc migration/stepwise.cc migration/migrator.cc patch.cc
     backend/unique_key.cc pool/pooled_backend.cc pool/pooled_turn.cc postgres/postgres_connector.cc
     internal/portable_script.cc upsert.cc postgres/transport.cc postgres/wire.cc postgres/shared_reads.cc
-    pool/call_span.cc
+    pool/call_span.cc backend/typed_value.cc backend/parameter_uses.cc postgres/argument_types.cc
   DEPS skerry::async
   PRIVATE_DEPS skerry::net skerry::resilience skerry::telemetry OpenSSL::SSL ${CMAKE_DL_LIBS} skerry_sqlite
   TESTS at_once_test.cc database_test.cc migrations_test.cc text_test.cc transaction_test.cc

@@ -71,8 +71,8 @@ SKERRY_COPIES_ARGUMENTS Task<internal::Patched<T>> patch(Executor& db, std::stri
   boost::mp11::mp_for_each<Members>([&](auto member) {
     changes.push_back({skerry::internal::json_key(member.name), internal::changed_value(change.*member.pointer)});
   });
-  return internal::run_patch<T>(db,
-                                internal::patch_statement(db.engine(), sql, std::move(changes), values(arguments...)));
+  return internal::run_patch<T>(
+      db, internal::patch_statement(db.engine(), sql, std::move(changes), internal::to_parameters(arguments...)));
 }
 
 }  // namespace skerry::sql

@@ -64,9 +64,12 @@ Task<std::vector<StatementResult>> Transaction::batch(std::vector<Statement> sta
 }
 
 Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<std::vector<Value>> lists) {
-  Task<std::int64_t> each = std::ranges::any_of(lists, internal::has_list)
-                                ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
-                                : turn_.run_each(std::string(sql), std::move(lists));
+  const bool has_lists = std::ranges::any_of(lists, internal::has_list);
+  if (!has_lists) {
+    for (std::vector<Value>& arguments : lists) internal::remove_marks(engine(), arguments);
+  }
+  Task<std::int64_t> each = has_lists ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
+                                      : turn_.run_each(std::string(sql), std::move(lists));
   return SlowQuery::watch({engine(), slow_query_threshold_, sql}, internal::with_marks(std::move(each)));
 }
 
@@ -92,7 +95,7 @@ Task<std::int64_t> Transaction::copy_rows(std::string table, std::vector<std::st
                                           std::vector<std::vector<Value>> rows) {
   if (rows.empty()) co_return 0;
   for (auto& row : rows) {
-    internal::remove_list_marks(row);
+    internal::remove_marks(engine(), row);
     if (row.size() != columns.size()) {
       co_return Error::internal("got a row of {} values for {} columns of {}", row.size(), columns.size(), table)
           .as_server_fault();

@@ -110,6 +110,11 @@ Value parse_array_element(std::string_view text, internal::TextKind kind) {
 }  // namespace
 
 Result<Uuid> Codec<Uuid>::decode(const Value& value) {
+  if (const auto* blob = std::get_if<Blob>(&value); blob != nullptr && blob->bytes.size() == sizeof(Uuid::bytes)) {
+    Uuid id;
+    std::ranges::copy(blob->bytes, id.bytes.begin());
+    return id;
+  }
   auto text = internal::value_as_text(value);
   if (!text) return fail(std::move(text));
   auto id = Uuid::parse(*text);

@@ -2,7 +2,7 @@
 //
 // Timestamp, Decimal, Uuid (see skerry/base/model.h), dates, arrays and sets as parameters and columns. PostgreSQL has
 // a column type for each; on SQLite, store them in text columns. A described enum is stored as its name, and a duration
-// as a count of its unit. For JSON, see skerry/sql/json.h.
+// as a count of its unit, or as an interval. For JSON, see skerry/sql/json.h.
 #pragma once
 
 #include <array>
@@ -38,6 +38,7 @@ struct Codec<Timestamp> {
 template <class Duration>
 struct Codec<std::chrono::sys_time<Duration>> {
   using Time = std::chrono::sys_time<Duration>;
+  static constexpr bool kIsTimestamp = true;
 
   static Value encode(Time time) {
     if (time == Time::min()) return Codec<Timestamp>::encode(Timestamp::min());
@@ -130,13 +131,16 @@ struct DefaultCodec<float> {
   static Result<float> decode(const Value& value);
 };
 
+/// Turns the text of an interval or a time into a count of the type's unit, and returns any other value unchanged.
+Value count_of(const Value& value, ArgumentType type);
+
 template <BindableInteger Count, class Period>
 struct DefaultCodec<std::chrono::duration<Count, Period>> {
   using Duration = std::chrono::duration<Count, Period>;
   static constexpr TextKind kKind = TextKind::kInteger;
   static Value encode(Duration duration) { return internal::to_value(duration.count()); }
   static Result<Duration> decode(const Value& value) {
-    auto count = value_as<Count>(value);
+    auto count = value_as<Count>(count_of(value, argument_type<Duration>()));
     if (!count) return fail(std::move(count));
     return Duration(*count);
   }

@@ -6,6 +6,7 @@
 //   co_await db.execute("insert into files values (?, ?, ?)", name, 12, Blob{bytes});
 #pragma once
 
+#include <chrono>
 #include <concepts>
 #include <cstdint>
 #include <limits>
@@ -66,8 +67,42 @@ inline Value to_value(Value value) { return value; }
 template <class T>
 Value to_value(std::optional<T> value);
 
+/// What a Value does not say about the C++ type that it came from.
+struct ArgumentType {
+  enum class Kind : std::int64_t { kPlain, kBool, kDecimal, kUuid, kTimestamp, kDate, kDuration };
+  Kind kind = Kind::kPlain;
+  /// A duration's unit, as a fraction of a second.
+  std::int64_t numerator = 1, denominator = 1;
+  friend bool operator==(const ArgumentType&, const ArgumentType&) = default;
+};
+
+/// A program's own Codec or Mapping for a standard type decides alone what that type means.
 template <class T>
-Value to_parameter(T&& argument) {
+constexpr ArgumentType argument_type() {
+  using enum ArgumentType::Kind;
+  if constexpr (std::same_as<T, Decimal>) return {kDecimal};
+  if constexpr (std::same_as<T, Uuid>) return {kUuid};
+  if constexpr (std::same_as<T, Timestamp> || requires { Codec<T>::kIsTimestamp; }) return {kTimestamp};
+  if constexpr (!HasCodec<T> && !skerry::internal::HasOwnMapping<T>) {
+    if constexpr (std::same_as<T, bool>) return {kBool};
+    if constexpr (std::same_as<T, std::chrono::year_month_day>) return {kDate};
+    if constexpr (requires { typename DefaultCodec<T>::Duration; }) return {kDuration, T::period::num, T::period::den};
+  }
+  return {};
+}
+
+/// The value in a form that carries its type to an engine.
+Value with_type(Value value, ArgumentType type);
+/// Undoes with_type(), except for lists.
+std::vector<Value> without_types(std::vector<Value> arguments);
+/// Keeps the types only in an edition where programs do not look into the result of values().
+std::vector<Value> as_public_values(std::vector<Value> arguments);
+
+template <class T>
+Value to_parameter(T&& argument);
+
+template <class T>
+Value encode_argument(T&& argument) {
   if constexpr (IsList<std::remove_cvref_t<T>>) {
     return Codec<std::remove_cvref_t<T>>::encode_list(argument);
   } else if constexpr (HasCodec<std::remove_cvref_t<T>>) {
@@ -85,21 +120,37 @@ Value to_parameter(T&& argument) {
 }
 
 template <class T>
+Value to_parameter(T&& argument) {
+  constexpr ArgumentType kType = argument_type<std::remove_cvref_t<T>>();
+  if constexpr (kType.kind == ArgumentType::Kind::kPlain) {
+    return internal::encode_argument(std::forward<T>(argument));
+  } else {
+    return with_type(internal::encode_argument(std::forward<T>(argument)), kType);
+  }
+}
+
+template <class T>
 Value to_value(std::optional<T> value) {
   if (!value) return std::monostate();
   return internal::to_parameter(*std::move(value));
 }
 
-}  // namespace internal
-
-/// Converts the arguments to a list of values, for calls such as Transaction::execute_each. The value of a
-/// std::vector is only for this process to pass to a statement; Codec::encode gives its portable text.
 template <class... Args>
-std::vector<Value> values(Args&&... arguments) {
+std::vector<Value> to_parameters(Args&&... arguments) {
   std::vector<Value> list;
   list.reserve(sizeof...(Args));
   (list.push_back(internal::to_parameter(std::forward<Args>(arguments))), ...);
   return list;
+}
+
+}  // namespace internal
+
+/// Converts the arguments to a list of values, for calls such as Transaction::execute_each. The value of a
+/// std::vector is only for this process to pass to a statement; Codec::encode gives its portable text. From edition
+/// 2027, so is that of a bool, duration, decimal, time, date or UUID, which then keeps its type.
+template <class... Args>
+std::vector<Value> values(Args&&... arguments) {
+  return internal::as_public_values(internal::to_parameters(std::forward<Args>(arguments)...));
 }
 
 }  // namespace skerry::sql

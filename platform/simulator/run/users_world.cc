@@ -82,7 +82,8 @@ void UsersWorld::note(const std::string& text) {
 
 std::vector<sql::Row> UsersWorld::rows(const std::string& service, const std::string& sql,
                                        const std::vector<sql::Value>& arguments) {
-  Result<std::vector<sql::Row>> found = reader_.read(service_named(service), sql, arguments);
+  Result<std::vector<sql::Row>> found =
+      reader_.read(service_named(service), sql, sql::internal::without_types(arguments));
   if (!found) give_up(found.error());
   return *std::move(found);
 }

@@ -18,6 +18,11 @@ constexpr Change kChanges[] = {
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
     {k2027, kService, "sql.separate_results",
      "Every query refuses to join the results of a MySQL procedure. Read them from `result_sets` of a batch."},
+    {k2027, kService, "sql.typed_values",
+     "`sql::values()` keeps the type of a bool, duration, decimal, time, date or UUID, as a direct argument does. Such "
+     "a `Value` is only for passing to a statement. On MySQL, a string that looks like a timestamp keeps its `Z`."},
+    {k2027, kService, "sql.typed_select",
+     "On PostgreSQL, `select ?` returns a number, bool or duration in its own type instead of as text."},
 
     // HTTP and gRPC.
 

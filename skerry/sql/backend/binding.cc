@@ -6,6 +6,7 @@
 
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/sql/backend/typed_value.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -26,7 +27,7 @@ Result<Value> take_named_value(std::vector<NamedValue>& names, std::string_view 
     NamedValue* found = nullptr;
     for (NamedValue& named : names) {
       if (named.is_member != is_member || named.name != name) continue;
-      if (found != nullptr && found->value != named.value) {
+      if (found != nullptr && plain_value(found->value) != plain_value(named.value)) {
         return fail(Error::internal("got two different arguments for the parameter :{}", name));
       }
       found = &named;

@@ -1,33 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/backend/lists.h"
 
-#include <sys/random.h>
-
 #include <algorithm>
 #include <array>
 #include <span>
 
-#include "skerry/base/check.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/tokens.h"
+#include "skerry/sql/backend/typed_value.h"
 
 namespace skerry::sql::internal {
 namespace {
 
-constexpr std::size_t kListMarkBytes = 15;
-
 const std::string& list_mark() {
-  static const std::string kMark = [] {
-    std::string bytes(kListMarkBytes, '\0');
-    SKERRY_CHECK(::getrandom(bytes.data(), bytes.size(), 0) == std::ssize(bytes), "getrandom() failed");
-    return bytes;
-  }();
+  static const std::string kMark = random_mark();
   return kMark;
-}
-
-bool is_list(const Value& value) {
-  const auto* text = std::get_if<std::string>(&value);
-  return text != nullptr && text->ends_with(list_mark());
 }
 
 // Precondition: is_list(list).
@@ -37,10 +24,12 @@ Result<std::vector<Value>> elements_of(const Value& list) {
   auto elements = parse_array(list, TextKind::kText);
   if (!elements) return fail(Error::internal("a list for in (?) must not contain lists"));
   const auto& text = std::get<std::string>(list);
+  const ArgumentType type = type_of(list);
   std::size_t digit = without_list_mark(text).size();
   for (Value& element : *elements) {
     const TextKind kind = kKinds.at(static_cast<std::size_t>(text[digit++] - '0'));
     if (const auto* plain = std::get_if<std::string>(&element)) element = parse_text(*plain, kind);
+    if (type.kind != Kind::kPlain) element = with_type(std::move(element), type);
   }
   return elements;
 }
@@ -158,31 +147,50 @@ Result<> rewrite_in(Engine engine, std::string& sql, std::vector<Value>& argumen
 
 Value format_list(const std::vector<Value>& elements, TextKind kind) {
   std::string text = format_array(elements, kind);
-  for (const Value& element : elements) text += static_cast<char>('0' + element.index());
+  std::optional<ArgumentType> common;
+  for (const Value& element : elements) {
+    const ArgumentType type = type_of(element);
+    text += static_cast<char>('0' + (type.kind == Kind::kPlain ? element.index() : plain_value(element).index()));
+    if (element.index() != 0) common = common.value_or(type) == type ? type : ArgumentType();
+  }
   text += list_mark();
-  return text;
+  if (!common || common->kind == Kind::kPlain) return text;
+  return with_type(std::move(text), *common);
+}
+
+bool is_list(const Value& value) {
+  const auto* text = std::get_if<std::string>(&value);
+  return text != nullptr && without_type(*text).ends_with(list_mark());
 }
 
 std::string_view without_list_mark(std::string_view text) {
+  text = without_type(text);
   if (!text.ends_with(list_mark())) return text;
-  text.remove_suffix(kListMarkBytes);
+  text.remove_suffix(list_mark().size());
   return text.substr(0, text.rfind('}') + 1);
 }
 
-void remove_list_marks(std::vector<Value>& arguments) {
+// Among arrays, only one of durations has two forms.
+void remove_marks(Engine engine, std::vector<Value>& arguments) {
   for (Value& argument : arguments) {
-    if (auto* text = std::get_if<std::string>(&argument)) text->resize(without_list_mark(*text).size());
+    const ArgumentType type = type_of(argument);
+    if (is_list(argument)) {
+      auto& text = std::get<std::string>(argument);
+      text.resize(without_list_mark(text).size());
+      if (engine == Engine::kPostgres && type.kind == Kind::kDuration) argument = with_type(std::move(argument), type);
+    } else if (engine == Engine::kSqlite && type.kind != Kind::kPlain) {
+      argument = plain_value(argument);
+    }
   }
 }
 
 bool has_list(const std::vector<Value>& arguments) { return std::ranges::any_of(arguments, is_list); }
 
 Result<> bind_lists(Engine engine, std::string& sql, std::vector<Value>& arguments) {
-  if (!has_list(arguments)) return {};
-  if (Result<> rewritten = rewrite_in(engine, sql, arguments); !rewritten) {
+  if (Result<> rewritten = has_list(arguments) ? rewrite_in(engine, sql, arguments) : Result<>(); !rewritten) {
     return fail(std::move(rewritten).error().as_server_fault());
   }
-  remove_list_marks(arguments);
+  remove_marks(engine, arguments);
   return {};
 }
 

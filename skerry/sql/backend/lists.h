@@ -18,8 +18,9 @@ namespace skerry::sql::internal {
 
 /// Returns the array of a list, and any other text unchanged.
 std::string_view without_list_mark(std::string_view text);
-/// Makes each list a plain array.
-void remove_list_marks(std::vector<Value>& arguments);
+/// Makes each list a plain array, and removes the types (typed_value.h) that the engine has no use for.
+void remove_marks(Engine engine, std::vector<Value>& arguments);
+bool is_list(const Value& value);
 bool has_list(const std::vector<Value>& arguments);
 
 /// Rewrites each `in (?)` that has a list for the engine, and makes the other lists plain arrays. Fails if a list is

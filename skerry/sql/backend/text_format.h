@@ -14,6 +14,7 @@ namespace skerry::sql::internal {
 
 /// Fixed entries of the pg_type catalog.
 enum class TypeOid : unsigned {
+  kNone = 0,
   kBool = 16,
   kBytea = 17,
   kInt8 = 20,
@@ -21,6 +22,7 @@ enum class TypeOid : unsigned {
   kInt4 = 23,
   kText = 25,
   kOid = 26,
+  kJson = 114,
   kFloat4 = 700,
   kFloat8 = 701,
   kInt2Array = 1005,
@@ -30,10 +32,15 @@ enum class TypeOid : unsigned {
   kInt8Array = 1016,
   kVarchar = 1043,
   kDate = 1082,
+  kTime = 1083,
   kTimestamp = 1114,
+  kTimeArray = 1183,
   kTimestampTz = 1184,
+  kInterval = 1186,
+  kIntervalArray = 1187,
   kNumeric = 1700,
   kUuid = 2950,
+  kJsonb = 3802,
   kFirstUserDefined = 16384,
 };
 

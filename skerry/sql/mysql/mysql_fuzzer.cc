@@ -39,6 +39,7 @@ void check_input(std::string_view text) {
   (void)split_migration(text);
   for (const std::string& statement : split_statements(text)) {
     const StatementText scanned = scan_statement(statement);
+    (void)find_parameter_uses(tokenize(statement, Engine::kMysql), Engine::kMysql);
     for (const std::size_t index : scanned.order)
       SKERRY_CHECK(index < scanned.arguments, "a parameter has no argument");
   }

@@ -119,7 +119,7 @@ Task<> MysqlTurn::fail_with_key_columns(Error error) {
 
 Task<Answer> MysqlTurn::execute(StatementPtr statement, std::span<const Value> arguments, CallTimeout timeout) {
   if (!session_.is_prepared_for(*statement, arguments))
-    co_await session_.prepare(statement, timeout.value_or(timeout_));
+    co_await session_.prepare(statement, arguments, timeout.value_or(timeout_));
   co_return co_await watched(statement->text, send(statement, arguments, timeout.value_or(timeout_)));
 }
 
@@ -169,7 +169,7 @@ Task<Answer> MysqlTurn::execute_alone(StatementPtr statement, const Call* call, 
   if (reads) alone.isolation.reset();  // a single read has one snapshot and takes no locks
   co_await session_.start(alone, call->timeout.value_or(timeout_));
   if (!session_.is_prepared_for(*statement, call->arguments))
-    co_await session_.prepare(statement, call->timeout.value_or(timeout_));
+    co_await session_.prepare(statement, call->arguments, call->timeout.value_or(timeout_));
   sent_alone_ = true;
   sent_commit_ = !reads && !options_.read_only;
   co_return co_await execute(std::move(statement), call->arguments, call->timeout);
@@ -204,7 +204,7 @@ Task<std::vector<StatementResult>> MysqlTurn::execute_all(std::span<const Statem
       results.push_back(std::move(static_cast<StatementResult&>(answer)));
       continue;
     }
-    if (!is_prepared) co_await session_.prepare(statement, timeout_);
+    if (!is_prepared) co_await session_.prepare(statement, next.arguments, timeout_);
     co_await session_.add(statement, next.arguments);
     if (session_.only_warns(text)) session_.add_warnings_query();
   }

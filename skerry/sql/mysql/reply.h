@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "skerry/sql/executor.h"
-#include "skerry/sql/mysql/columns.h"
+#include "skerry/sql/mysql/argument_forms.h"
 #include "skerry/sql/mysql/statement_text.h"
 
 namespace skerry::sql::internal::mysql {
@@ -19,12 +19,16 @@ struct KnownStatement {
   /// The turn that prepared it, and the types that the server inferred then.
   std::uint64_t prepared_in = 0;
   std::vector<ColumnType> parameters = {};
-  /// For each argument, the alternative of Value that it has had since then, or zero.
+  /// For each argument, the kind of value that it has had since then, or zero.
   std::vector<std::size_t> argument_kinds = {};
   Columns names = nullptr;
   std::vector<ColumnType> types = {};
   bool has_open_cursor = false;
   bool is_on_mariadb = false;
+  /// One for each parameter, or none while no argument has needed them.
+  std::vector<Target> targets = {};
+  std::chrono::steady_clock::time_point targets_found_at = {};
+  bool has_warned = false;
 };
 using StatementPtr = std::shared_ptr<KnownStatement>;
 

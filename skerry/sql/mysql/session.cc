@@ -6,13 +6,16 @@
 
 #include <array>
 #include <cmath>
+#include <map>
 
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/byte_order.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/typed_value.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/mysql/error.h"
 #include "skerry/sql/mysql/login.h"
@@ -29,6 +32,8 @@ constexpr std::size_t kMaxOwnRows = 1'000;
 constexpr std::size_t kMaxCachedParameters = 10'000;
 // A load balancer may lead the connection for KILL to another server.
 constexpr int kKillAttempts = 4;
+// Another session may change the type of a column.
+constexpr std::chrono::seconds kTargetLifetime{5};
 constexpr int kCutAggregate = 1260, kIncorrectValue = 1292, kOversizedValue = 1301;
 
 // Names and `||` mean what they do on the other engines, and a value that does not fit is an error. Errors and counts
@@ -91,6 +96,18 @@ Result<> refuse_wrong_result(std::span<const Row> warnings, const StatementText&
     }
   }
   return {};
+}
+
+// Zero for NULL.
+std::size_t kind_of_argument(const Value& argument) {
+  return argument.index() + std::variant_size_v<Value> * static_cast<std::size_t>(type_of(argument).kind);
+}
+
+const ColumnType* column_of(const KnownStatement& table, const ParameterUse& use) {
+  for (std::size_t i = 0; i < table.types.size(); ++i) {
+    if (use.position == i || equals_ignoring_case((*table.names)[i], use.column)) return &table.types[i];
+  }
+  return nullptr;
 }
 
 bool is_committing(std::span<const Row> processes, std::int64_t id) {
@@ -261,14 +278,53 @@ bool Session::is_prepared_for(const KnownStatement& statement, std::span<const V
     return index < arguments.size() && passes_unchanged(parameter.type, arguments[index]);
   };
   const auto fits = [](std::size_t kind, const Value& value) {
-    return kind == 0 || value.index() == 0 || value.index() == kind;
+    return kind == 0 || value.index() == 0 || kind_of_argument(value) == kind;
   };
-  return statement.id != 0 && (is_mariadb_ || std::ranges::equal(statement.argument_kinds, arguments, fits)) &&
+  return statement.id != 0 && !needs_targets(statement, arguments) &&
+         (is_mariadb_ || std::ranges::equal(statement.argument_kinds, arguments, fits)) &&
          (statement.prepared_in == turn_ || std::ranges::equal(statement.parameters, statement.text.order, passes));
 }
 
-Task<> Session::prepare(StatementPtr statement, Timeout timeout) {
+bool Session::needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const {
+  return std::ranges::any_of(arguments, depends_on_target) &&
+         (statement.targets.empty() ||
+          (statement.prepared_in != turn_ && steady_now() - statement.targets_found_at > kTargetLifetime));
+}
+
+Task<> Session::prepare(StatementPtr statement, std::span<const Value> arguments, Timeout timeout) {
   if (!statement->text.needs_preparation()) co_return;
+  if (needs_targets(*statement, arguments)) statement->targets.clear();
+  co_await send_preparation(statement, timeout);
+  if (needs_targets(*statement, arguments)) co_await find_targets(statement, timeout);
+}
+
+Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
+  const std::vector<ParameterUse> uses =
+      find_parameter_uses(tokenize(statement->text.sql, Engine::kMysql), Engine::kMysql);
+  std::map<std::string, StatementPtr> tables;
+  std::vector<Target> targets;
+  for (std::size_t i = 0; i < std::min(uses.size(), statement->parameters.size()); ++i) {
+    const ColumnType* column = nullptr;
+    for (const std::string& name : uses[i].tables) {
+      StatementPtr& table = tables[name];
+      if (table == nullptr) {
+        table = std::make_shared<KnownStatement>();
+        add_command(Command::kQuery, fmt::format("select * from {} limit 0", name), table);
+        const Result<> read = co_await exchange(timeout).result();
+        // The name may be that of a WITH clause, or of a table that the account can only write.
+        if (!read && !read.error().detail("sqlstate").starts_with("42") && read.error().detail("mysql") != "1046")
+          co_await read.error();
+      }
+      column = column_of(*table, uses[i]);
+      if (column != nullptr) break;
+    }
+    targets.push_back(target_of(uses[i], column, statement->parameters[i].type));
+  }
+  statement->targets = std::move(targets);
+  statement->targets_found_at = steady_now();
+}
+
+Task<> Session::send_preparation(StatementPtr statement, Timeout timeout) {
   if (statement->id != 0) close(statement);
   statement->prepared_in = turn_;
   statement->argument_kinds.clear();
@@ -289,24 +345,46 @@ void Session::add_command(Command command, std::string_view body, StatementPtr s
 }
 
 Result<> Session::add(const StatementPtr& statement, std::span<const Value> arguments) {
+  if (statement->text.kind == StatementKind::kDefinition) {
+    for (const auto& entry : statements_) entry.value->targets.clear();
+  }
   statement->is_on_mariadb = is_mariadb_;
   Result<> valid = check_arguments(*statement, arguments);
   if (valid && statement->id == 0) {
     add_command(Command::kQuery, statement->text.sql, statement);
   } else if (valid) {
-    statement->argument_kinds.resize(arguments.size());
-    for (std::size_t i = 0; i < arguments.size(); ++i) {
-      if (arguments[i].index() != 0) statement->argument_kinds[i] = arguments[i].index();
-    }
-    payload_.clear();
-    append_execute(payload_, statement->id, statement->has_open_cursor, arguments, statement->text.order);
-    append_packets(output_, payload_);
-    queue_.emplace_back(Command::kExecute, statement, options_.max_rows);
+    valid = add_execution(statement, arguments);
   }
   if (valid) return valid;
   queue_.clear();
   output_.clear();
   return valid;
+}
+
+Result<> Session::add_execution(const StatementPtr& statement, std::span<const Value> arguments) {
+  statement->argument_kinds.resize(arguments.size());
+  std::vector<Value> parameters;
+  parameters.reserve(statement->text.order.size());
+  for (const std::size_t index : statement->text.order) {
+    if (arguments[index].index() != 0) statement->argument_kinds[index] = kind_of_argument(arguments[index]);
+    const std::size_t at = parameters.size();
+    std::string_view warning;
+    Result<Value> form =
+        form_for(arguments[index], at < statement->targets.size() ? statement->targets[at] : Target(), warning);
+    if (!form) return fail(std::move(form));
+    if (statement->parameters[at].type == FieldType::kTime && std::holds_alternative<std::int64_t>(*form))
+      warning = "a time takes a number for its digits; pass a duration, which in sql::values() needs edition 2027";
+    if (!warning.empty() && !std::exchange(statement->has_warned, true)) {
+      log::warning("an argument changes on its way to MySQL",
+                   {{"statement", statement->text.summary}, {"argument", index + 1}, {"problem", warning}});
+    }
+    parameters.push_back(*std::move(form));
+  }
+  payload_.clear();
+  append_execute(payload_, statement->id, statement->has_open_cursor, parameters);
+  append_packets(output_, payload_);
+  queue_.emplace_back(Command::kExecute, statement, options_.max_rows);
+  return {};
 }
 
 void Session::add_text(std::string_view sql) {
@@ -436,7 +514,7 @@ Task<> Session::read_replies() {
 
 Task<std::vector<Row>> Session::query(std::string_view sql, std::vector<Value> arguments, Timeout timeout) {
   const StatementPtr known = statement(sql);
-  if (known->id == 0) co_await prepare(known, timeout);
+  if (known->id == 0) co_await prepare(known, arguments, timeout);
   co_await add(known, arguments);
   queue_.back() = Reply(Command::kExecute, known, kMaxOwnRows);
   co_await exchange(timeout);

@@ -55,7 +55,7 @@ class Session final : public PooledSession {
   /// unchanged. The server also keeps the type of an earlier argument: after a number, "abc" arrives as 0.
   bool is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const;
   /// Precondition: nothing is queued.
-  Task<> prepare(StatementPtr statement, Timeout timeout);
+  Task<> prepare(StatementPtr statement, std::span<const Value> arguments, Timeout timeout);
   /// Precondition: the statement is prepared if it needs to be. A failure drops what was queued.
   Result<> add(const StatementPtr& statement, std::span<const Value> arguments);
   /// Queues a statement without parameters, whose rows are discarded.
@@ -94,6 +94,10 @@ class Session final : public PooledSession {
   Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
   Task<> log_in();
   Task<> configure();
+  Task<> send_preparation(StatementPtr statement, Timeout timeout);
+  bool needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const;
+  Task<> find_targets(StatementPtr statement, Timeout timeout);
+  Result<> add_execution(const StatementPtr& statement, std::span<const Value> arguments);
   void make_room_for(const StatementText& next);
   void add_command(Command command, std::string_view body, StatementPtr statement);
   Task<> flush();

@@ -6,6 +6,7 @@
 
 #include "skerry/base/byte_order.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/typed_value.h"
 
 namespace skerry::sql::internal::mysql {
 namespace {
@@ -31,20 +32,17 @@ bool has_form(std::string_view text, std::string_view form) {
                             [](char c, char mark) { return mark == '0' ? c >= '0' && c <= '9' : c == mark; });
 }
 
-// A Value does not say that it was a Timestamp, and MySQL refuses the Z that Codec<Timestamp> writes.
-std::string_view without_zone(std::string_view text) {
-  if (has_form(text, kTimestampForm)) text.remove_suffix(1);
-  return text;
-}
+}  // namespace
+
+bool has_timestamp_form(std::string_view text) { return has_form(text, kTimestampForm); }
 
 bool is_plain_decimal(std::string_view text) {
   constexpr std::size_t kMaxDigits = 65;
   if (text.starts_with('-')) text.remove_prefix(1);
   if (text.size() > kMaxDigits || text.find_first_not_of("0123456789.") != std::string_view::npos) return false;
+  if (std::ranges::count(text, '.') > 1) return false;
   return text == "0" || (!text.ends_with('.') && (text.starts_with("0.") || text >= "1"));
 }
-
-}  // namespace
 
 std::uint64_t FieldReader::integer(std::size_t size) {
   const std::string_view taken = bytes(size);
@@ -108,8 +106,9 @@ void append_packets(std::string& out, std::string_view payload, std::uint8_t seq
 }
 
 bool passes_unchanged(FieldType parameter, const Value& value) {
-  const auto* text = std::get_if<std::string>(&value);
-  if (text == nullptr) return true;
+  if (!std::holds_alternative<std::string>(value) || type_of(value).kind == Kind::kBool) return true;
+  if (type_of(value).kind == Kind::kDuration) return true;  // a new target prepares the statement again
+  const std::string_view text = without_type(std::get<std::string>(value));
   using enum FieldType;
   switch (parameter) {
     case kTiny:
@@ -123,30 +122,29 @@ bool passes_unchanged(FieldType parameter, const Value& value) {
     case kTime:
       return false;
     case kDecimal:
-      return is_plain_decimal(*text);
+      return is_plain_decimal(text);
     case kDate:
-      return has_form(*text, kDateForm) || has_form(*text, kTimestampForm);
+      return has_form(text, kDateForm) || has_form(text, kTimestampForm);
     case kDateTime:
     case kTimestamp:
-      return has_form(*text, kTimestampForm);
+      return has_form(text, kTimestampForm);
     default:
       return true;
   }
 }
 
-void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor, std::span<const Value> arguments,
-                    std::span<const std::size_t> order) {
+void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor, std::span<const Value> parameters) {
   out += static_cast<char>(Command::kExecute);
   append_integer(out, statement);
   out += opens_cursor ? '\1' : '\0';
   append_integer(out, std::uint32_t{1});  // iterations
-  if (order.empty()) return;
+  if (parameters.empty()) return;
   const std::size_t nulls = out.size();
-  out.append((order.size() + 7) / 8, '\0') += '\1';  // types follow
+  out.append((parameters.size() + 7) / 8, '\0') += '\1';  // types follow
   const std::size_t types = out.size();
-  out.append(order.size() * 2, '\0');
-  for (std::size_t i = 0; i < order.size(); ++i) {
-    const Value& value = arguments[order[i]];
+  out.append(parameters.size() * 2, '\0');
+  for (std::size_t i = 0; i < parameters.size(); ++i) {
+    const Value& value = parameters[i];
     FieldType type = FieldType::kNull;
     if (const auto* integer = std::get_if<std::int64_t>(&value)) {
       type = FieldType::kLongLong;
@@ -155,8 +153,8 @@ void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor
       type = FieldType::kDouble;
       append_integer(out, std::bit_cast<std::uint64_t>(*real));
     } else if (const auto* text = std::get_if<std::string>(&value)) {
-      type = FieldType::kString;
-      append_sized(out, without_zone(*text));
+      type = type_of(value).kind == Kind::kDecimal ? FieldType::kDecimal : FieldType::kString;
+      append_sized(out, without_type(*text));
     } else if (const auto* blob = std::get_if<Blob>(&value)) {
       type = FieldType::kBlob;
       append_sized(out, blob->bytes);

@@ -101,10 +101,13 @@ class PacketBuffer {
 /// Frees a buffer that has grown beyond the usual size, and empties any other.
 void clear_buffer(std::string& buffer);
 void append_packets(std::string& out, std::string_view payload, std::uint8_t sequence = 0);
+/// Whether the text is like that of Codec<Timestamp>.
+bool has_timestamp_form(std::string_view text);
+/// Whether a `decimal` keeps the text as it is.
+bool is_plain_decimal(std::string_view text);
 /// Whether a parameter of this type takes the value as it is, so that nothing is lost if its column has another type.
 bool passes_unchanged(FieldType parameter, const Value& value);
-/// Appends the payload of Command::kExecute. `order` has the index of the argument for each parameter.
-void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor, std::span<const Value> arguments,
-                    std::span<const std::size_t> order);
+/// Appends the payload of Command::kExecute. There is one value of form_for() for each parameter.
+void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor, std::span<const Value> parameters);
 
 }  // namespace skerry::sql::internal::mysql

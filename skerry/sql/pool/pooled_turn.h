@@ -73,13 +73,13 @@ class PooledTurn : public TransactionTurn {
   bool autocommits_ = false;
   bool sent_commit_ = false;
   bool repeatable_ = true;
+  // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
+  bool interrupted_ = false;
 
  private:
   void describe(telemetry::Span& span, const std::string& operation, const std::string& table) const;
 
   const PooledSession& pooled_;
-  // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
-  bool interrupted_ = false;
 };
 
 }  // namespace skerry::sql::internal

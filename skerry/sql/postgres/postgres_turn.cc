@@ -46,7 +46,7 @@ Error PostgresTurn::record_failure(Error error) {
     error = unknown_outcome(std::move(error));
   } else if (session_.lost()) {
     // Outside a transaction, even a SELECT may have called a function that writes.
-    if (begun_ || !session_.busy()) retry_reason_ = RetryReason::kLostConnection;
+    if (begun_ || is_describing_ || !session_.busy()) retry_reason_ = RetryReason::kLostConnection;
   } else if (is_conflict(error)) {
     retry_reason_ = RetryReason::kConflict;
   } else if (session_.has_stale_statements() && repeatable_ && options_.attempts > 1) {
@@ -97,6 +97,16 @@ void PostgresTurn::add_begin() {
   session_.add(kLockSql, {&lock_key_, 1});
 }
 
+// Only a failure gets a span, which stands for that of the statement.
+Task<> PostgresTurn::learn_types(CachedStatement* statement, std::span<const Value> arguments, CallTimeout timeout) {
+  if (!Session::needs_types(*statement, arguments)) co_return;
+  interrupted_ = is_describing_ = true;
+  const Result<> learned =
+      co_await session_.learn_types(statement, arguments, timeout.value_or(*options_.statement_timeout)).result();
+  if (!learned) co_await observe(&statement->text, [](Error error) -> Task<> { co_await error; }(learned.error()));
+  interrupted_ = is_describing_ = false;
+}
+
 void PostgresTurn::add_commit() {
   session_.add("commit");
   sent_commit_ = !options_.read_only;
@@ -145,6 +155,7 @@ Task<> PostgresTurn::run_alone(const Call* call, RowCheck check, StatementResult
   co_await prepare_session();
   co_await check_time_left(call->timeout);
   CachedStatement* cached = co_await user_statement(call->sql);
+  co_await learn_types(cached, call->arguments, call->timeout);
   const StatementKind kind = cached->text.kind;
   const bool reads = kind == StatementKind::kRead && check != nullptr;
   is_program_ = !options_.read_only && (cached->text.operation == "CALL" || cached->text.operation == "DO");
@@ -180,25 +191,26 @@ Task<> PostgresTurn::run_without_transaction(TransactionBody body) {
   co_await body(session);
 }
 
-Result<> PostgresTurn::add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results) {
+Task<> PostgresTurn::add_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) {
   std::vector<CachedStatement*> cached;
-  cached.reserve(statements.size());
-  for (const Statement& statement : statements) {
-    auto found = user_statement(statement.sql);
-    if (!found) return fail(std::move(found));
-    cached.push_back(*found);
-  }
-  results.assign(statements.size(), {});
+  cached.reserve(statements->size());
+  for (const Statement& statement : *statements) cached.push_back(co_await user_statement(statement.sql));
+  results->assign(statements->size(), {});
   add_begin();
-  for (std::size_t i = 0; i < statements.size(); ++i) session_.add(*cached[i], statements[i].arguments, &results[i]);
-  return {};
+  for (std::size_t i = 0; i < cached.size(); ++i) {
+    const std::vector<Value>& arguments = (*statements)[i].arguments;
+    co_await learn_types(cached[i], arguments);
+    session_.add(*cached[i], arguments, &(*results)[i]);
+  }
 }
 
 Task<> PostgresTurn::run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) {
   co_await prepare_session();
-  co_await add_batch(*statements, *results);
-  add_commit();
-  Result<> done = co_await exchange(&kBatchText).result();
+  Result<> done = co_await add_batch(statements, results).result();
+  if (done) {
+    add_commit();
+    done = co_await exchange(&kBatchText).result();
+  }
   if (!done) co_await finish(false);
   co_await std::move(done);
 }
@@ -209,6 +221,7 @@ Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments, Ca
   if (const Result<> left = check_time_left(timeout); !left) co_await record_failure(left.error());
   Answer answer;
   add_begin();
+  co_await learn_types(cached, arguments, timeout);
   session_.add(*cached, arguments, &answer);
   co_await exchange(&cached->text, timeout);
   co_return answer;
@@ -233,7 +246,7 @@ Task<> PostgresTurn::stream(Call call, RowSink consume) {
 Task<std::vector<StatementResult>> PostgresTurn::run_batch(std::vector<Statement> statements) {
   const auto guard = co_await enter();
   std::vector<StatementResult> results;
-  co_await add_batch(statements, results);
+  co_await add_batch(&statements, &results);
   co_await exchange(&kBatchText);
   co_return results;
 }
@@ -245,7 +258,10 @@ Task<std::int64_t> PostgresTurn::run_each(std::string sql, std::vector<std::vect
   for (std::size_t next = 0; next < lists.size(); total.rows.clear()) {
     add_begin();
     const std::size_t end = std::min(next + kMaxListsPerExchange, lists.size());
-    while (next < end) session_.add(*cached, lists[next++], &total);
+    for (; next < end; ++next) {
+      co_await learn_types(cached, lists[next]);
+      session_.add(*cached, lists[next], &total);
+    }
     co_await exchange(&cached->text);
   }
   co_return total.changes;
@@ -267,13 +283,31 @@ Task<std::int64_t> PostgresTurn::run_simple(std::string sql, CopySource read, Co
 
 Task<> PostgresTurn::run_script(std::string sql) { co_await run_simple(std::move(sql), {}, {}); }
 
+Task<TypeList> PostgresTurn::column_types(std::string target, std::size_t count) {
+  const auto guard = co_await enter();
+  std::string marks = "?";
+  while (--count > 0) marks += ",?";
+  const StatementText text =
+      scan_statement(fmt::format("insert into {} overriding system value values ({})", target, marks));
+  if (!begun_) {
+    add_begin();
+    co_await exchange(&session_.statement("begin").text);
+  }
+  co_return co_await observe(&text, session_.describe(&text, {}, *options_.statement_timeout));
+}
+
 Task<std::int64_t> PostgresTurn::copy_rows(std::string target, std::vector<std::vector<Value>> rows) {
+  TypeList types;
+  if (std::ranges::any_of(rows, [](const auto& row) { return std::ranges::any_of(row, has_several_forms); }))
+    types = co_await column_types(target, rows[0].size());
   std::size_t next = 0;
   co_return co_await run_simple(fmt::format("copy {} from stdin", target),
                                 [&]() -> Task<std::string> {
                                   std::string chunk;
-                                  while (next < rows.size() && chunk.size() < kCopyChunkBytes)
-                                    append_copy_row(chunk, rows[next++]);
+                                  for (; next < rows.size() && chunk.size() < kCopyChunkBytes; ++next) {
+                                    const std::vector<Value> plain = wire_values(kBatchText, rows[next], types);
+                                    append_copy_row(chunk, plain.empty() ? rows[next] : plain);
+                                  }
                                   co_return chunk;
                                 },
                                 {});

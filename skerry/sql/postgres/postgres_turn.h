@@ -45,7 +45,9 @@ class PostgresTurn final : public PooledTurn {
   Task<> run_committing_program(const Call* call, StatementResult* result);
   void add_begin();
   void add_commit();
-  Result<> add_batch(const std::vector<Statement>& statements, std::vector<StatementResult>& results);
+  Task<> learn_types(CachedStatement* statement, std::span<const Value> arguments, CallTimeout timeout = std::nullopt);
+  Task<TypeList> column_types(std::string target, std::size_t count);
+  Task<> add_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results);
   Task<> exchange(const StatementText* text, CallTimeout timeout = std::nullopt);
   Task<std::int64_t> run_simple(std::string sql, CopySource read, CopySink consume);
   Error record_failure(Error error) override;
@@ -54,6 +56,7 @@ class PostgresTurn final : public PooledTurn {
   Value lock_key_;
   std::atomic<std::uint64_t> cursors_{0};
   bool begun_ = false;
+  bool is_describing_ = false;
   // A CALL or DO on its own, which may turn out to control transactions.
   bool is_program_ = false;
 };

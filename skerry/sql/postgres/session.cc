@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/typed_value.h"
 #include "skerry/sql/postgres/cancel.h"
 #include "skerry/sql/postgres/error.h"
 #include "skerry/sql/postgres/libpq.h"
@@ -28,10 +29,13 @@ constexpr std::chrono::milliseconds kNextReadCancelInterval{2};
 constexpr std::chrono::seconds kCancelTimeout{2};
 // The server's limit for one message.
 constexpr std::size_t kMaxArgumentBytes = (1U << 30U) - 1;
-constexpr std::size_t kMaxArguments = 65'535;
 constexpr std::size_t kMaxCopyMessageBytes = 256 * 1024;
 // A larger buffer is freed after its request.
 constexpr std::size_t kUsualOutputBytes = 64 * 1024;
+
+constexpr std::string_view kBaseTypeSql =
+    "with recursive t(id, base) as (select 0::oid, ?::oid union all select oid, typbasetype from pg_catalog.pg_type, t "
+    "where oid = base) select id from t where base = 0";
 
 bool is_utc(const char* zone) {
   constexpr auto kNames = std::to_array<std::string_view>({"UTC", "Etc/UTC", "GMT", "Etc/GMT"});
@@ -61,7 +65,7 @@ Result<> check_arguments(const StatementText& text, std::span<const Value> argum
     if (const auto* blob = std::get_if<Blob>(&argument)) bytes += blob->bytes.size();
     if (const auto* string = std::get_if<std::string>(&argument)) {
       bytes += string->size();
-      if (string->contains('\0'))
+      if (without_type(*string).contains('\0'))
         return fail(Error::invalid_argument("PostgreSQL text cannot contain a NUL character"));
     }
   }
@@ -178,12 +182,67 @@ CachedStatement& Session::statement(std::string_view sql) {
 Task<> Session::reset_statements(Timeout timeout) {
   if (keeps_state_) co_await run_simple("deallocate all", timeout);
   statements_.clear();
+  variants_.clear();
   stale_ = invalidated_ = false;
 }
 
 void Session::add(CachedStatement& statement, std::span<const Value> arguments, StatementResult* result,
                   RowTaker* taker) {
-  queue_.push_back({&statement, arguments, result, taker});
+  CachedStatement* chosen = &statement;
+  if (!statement.variants.empty()) {
+    const auto found = statement.variants.find(type_signature(statement.text, arguments));
+    if (found != statement.variants.end()) chosen = found->second;
+  }
+  queue_.push_back({chosen, arguments, result, taker});
+  Request& request = queue_.back();
+  request.converted = wire_values(chosen->text, arguments, chosen->plan.actual);
+  if (!request.converted.empty()) request.arguments = request.converted;
+}
+
+bool Session::needs_types(const CachedStatement& statement, std::span<const Value> arguments) {
+  const std::string signature = type_signature(statement.text, arguments);
+  return !signature.empty() && !statement.variants.contains(signature);
+}
+
+Task<> Session::learn_types(CachedStatement* statement, std::span<const Value> arguments, Timeout timeout) {
+  if (!queue_.empty()) co_await exchange(timeout);
+  TypePlan plan = co_await plan_types(&statement->text, arguments, [&](TypeList declared) {
+    return describe(&statement->text, std::move(declared), timeout);
+  });
+  variants_.push_back({.text = statement->text, .prepared_in = turn_, .plan = std::move(plan)});
+  statement->variants[type_signature(statement->text, arguments)] = &variants_.back();
+}
+
+Task<TypeList> Session::describe(const StatementText* text, TypeList declared, Timeout timeout) {
+  CachedStatement trial{.text = {.sql = text->sql}, .prepared_in = turn_, .plan = {.declared = std::move(declared)}};
+  const bool is_nested = !is_idle_;
+  if (is_nested) {
+    add("savepoint skerry_types");
+  } else {
+    add_local_settings();
+  }
+  add(trial);
+  queue_.back().only_describes = true;
+  if (is_nested) add("release skerry_types");
+  const Result<> parsed = co_await exchange(timeout).result();
+  if (!parsed && is_nested && is_type_error(parsed.error()))
+    co_await run_simple("rollback to skerry_types; release skerry_types", timeout);
+  if (!parsed) co_return parsed.error();
+  TypeList types = std::move(trial.parameter_types);
+  types.resize(text->parameters);
+  std::unordered_map<unsigned, unsigned> bases;
+  for (unsigned& type : types) {
+    if (TypeOid{type} < TypeOid::kFirstUserDefined) continue;
+    if (!bases.contains(type)) {
+      const Value id = std::int64_t{type};
+      StatementResult base;
+      add(statement(kBaseTypeSql), {&id, 1}, &base);
+      co_await exchange(timeout);
+      bases[type] = base.rows.empty() ? type : base.rows[0].as<unsigned>().value_or(type);
+    }
+    type = bases[type];
+  }
+  co_return types;
 }
 
 void Session::add_local_settings() {
@@ -271,13 +330,18 @@ Result<> Session::send_queue() {
 
 void Session::encode(Request& request) {
   CachedStatement& cached = *request.statement;
+  if (request.only_describes) {
+    append_parse(output_, "", cached.text.sql, cached.plan.declared);
+    append_describe_statement(output_, "");
+    return;
+  }
   const bool may_prepare = keeps_state_ && cached.text.kind != StatementKind::kUtility;
   if (may_prepare && cached.name.empty()) {
     cached.name = fmt::format("skerry_{}", ++names_);
     cached.prepared_in = turn_;
     cached.shape.reset();
     request.prepares = true;
-    append_parse(output_, cached.name, cached.text.sql);
+    append_parse(output_, cached.name, cached.text.sql, cached.plan.declared);
     append_describe_statement(output_, cached.name);
   }
   // The turn that prepared the statement holds locks on its tables.
@@ -287,7 +351,8 @@ void Session::encode(Request& request) {
     request.is_binary = cached.shape.has_value();
     append_bind(output_, cached.name, request.arguments, cached.shape ? &*cached.shape : nullptr);
   } else {
-    if (std::exchange(unnamed_, &cached) != &cached || !may_prepare) append_parse(output_, "", cached.text.sql);
+    if (std::exchange(unnamed_, &cached) != &cached || !may_prepare)
+      append_parse(output_, "", cached.text.sql, cached.plan.declared);
     append_bind(output_, "", request.arguments, nullptr);
     append_describe_portal(output_);
   }
@@ -368,6 +433,10 @@ Result<> Session::take_replies() {
 
 Result<> Session::take_reply(Request& request, const Reply& reply) {
   CachedStatement& cached = *request.statement;
+  if (request.only_describes && (reply.type == ReplyType::kNoData || reply.type == ReplyType::kRowDescription)) {
+    end_request(request);
+    return {};
+  }
   switch (reply.type) {
     case ReplyType::kDataRow:
       return take_row(request, reply.body);
@@ -391,7 +460,12 @@ Result<> Session::take_reply(Request& request, const Reply& reply) {
       return {};
     case ReplyType::kError:
       error_ = statement_error(reply.body);
-      if (request.uses_name && cached.prepared_in != turn_ && may_be_stale_statement(*error_)) stale_ = true;
+      if ((request.uses_name || !cached.plan.actual.empty()) && cached.prepared_in != turn_ &&
+          may_be_stale_statement(*error_))
+        stale_ = true;
+      // The form of an argument may no longer suit its column.
+      if (!request.converted.empty() && !cached.plan.actual.empty() && error_->detail("sqlstate") == "22P02")
+        invalidated_ = true;
       return {};
     default:
       return fail(malformed(reply));

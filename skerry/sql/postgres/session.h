@@ -20,6 +20,7 @@
 
 #include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/pool/pooled_session.h"
+#include "skerry/sql/postgres/argument_types.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
 #include "skerry/sql/postgres/transport.h"
@@ -41,6 +42,9 @@ struct CachedStatement {
   /// The server refuses to run the prepared statement if its columns have changed.
   std::optional<ResultShape> shape = std::nullopt;
   bool has_warned = false;
+  /// The statement again for each signature of arguments (argument_types.h). Only these have a plan.
+  std::unordered_map<std::string, CachedStatement*> variants = {};
+  TypePlan plan = {};
 };
 
 /// Fails if the arguments do not fit the statement or the protocol.
@@ -63,10 +67,16 @@ class Session final : public PooledSession {
 
   /// The reference is valid until reset_statements().
   CachedStatement& statement(std::string_view sql);
-  /// Queues a statement, whose rows and changes will be added to `result`. A taker gets the rows instead. Nothing is
-  /// copied.
+  /// Queues a statement, whose rows and changes will be added to `result`. A taker gets the rows instead. The arguments
+  /// must outlive the exchange.
   void add(CachedStatement& statement, std::span<const Value> arguments = {}, StatementResult* result = nullptr,
            RowTaker* taker = nullptr);
+  /// Whether learn_types() must come before add().
+  static bool needs_types(const CachedStatement& statement, std::span<const Value> arguments);
+  /// Runs what is queued, which may define the statement's tables, and then asks the server about its parameters.
+  Task<> learn_types(CachedStatement* statement, std::span<const Value> arguments, Timeout timeout);
+  /// Parses a statement without running it; see DescribeTypes. Precondition: nothing is queued.
+  Task<TypeList> describe(const StatementText* text, TypeList declared, Timeout timeout);
   void add(std::string_view sql, std::span<const Value> arguments = {}) { add(statement(sql), arguments); }
   /// Behind a pooler, queues the settings that a direct connection makes once. They last for one transaction.
   void add_local_settings();
@@ -98,7 +108,9 @@ class Session final : public PooledSession {
   bool has_stale_statements() const { return stale_; }
   /// Makes needs_reset() true.
   void invalidate_statements() { invalidated_ = true; }
-  bool needs_reset() const { return stale_ || invalidated_ || statements_.size() > kMaxPreparedStatements; }
+  bool needs_reset() const {
+    return stale_ || invalidated_ || statements_.size() + variants_.size() > kMaxPreparedStatements;
+  }
   Task<> reset_statements(Timeout timeout);
 
   /// False behind a pooler that may lend the server's session to other clients between transactions.
@@ -115,6 +127,9 @@ class Session final : public PooledSession {
     bool prepares = false;
     bool uses_name = false;
     bool is_binary = false;
+    bool only_describes = false;
+    // What `arguments` refers to, if they had types.
+    std::vector<Value> converted = {};
   };
   struct TextHash : std::hash<std::string_view> {
     using is_transparent = void;
@@ -154,6 +169,7 @@ class Session final : public PooledSession {
   bool keeps_state_ = false;
   Statement settings_;
   std::unordered_map<std::string, CachedStatement, TextHash, std::equal_to<>> statements_;
+  std::deque<CachedStatement> variants_;
   std::uint64_t names_ = 0;
   std::uint64_t turn_ = 0;
   std::vector<Request> queue_;

@@ -202,9 +202,14 @@ Task<> SharedReads::travel(Convoy* convoy) {
   std::vector<Read*> sent;
   for (Read& read : convoy->reads) {
     if (read.is_abandoned) continue;
+    CachedStatement& statement = session.statement(read.call.sql);
+    if (Session::needs_types(statement, read.call.arguments)) {
+      read.must_go_alone = true;
+      read.answered.set();
+      continue;
+    }
     sent.push_back(&read);
-    session.add(session.statement(read.call.sql), read.call.arguments, &read.result,
-                read.call.taker != nullptr ? &read : nullptr);
+    session.add(statement, read.call.arguments, &read.result, read.call.taker != nullptr ? &read : nullptr);
   }
   if (sent.empty()) co_return;
   auto next = sent.begin();

@@ -79,12 +79,28 @@ StatementKind classify(std::span<const Token> tokens, const Token& operation) {
   return std::ranges::any_of(tokens, &Token::is_write) ? StatementKind::kWrite : StatementKind::kRead;
 }
 
+void find_places(std::span<const Token> tokens, StatementText& out) {
+  if (out.parameters == 0 || out.parameters > kMaxArguments) return;
+  out.places.resize(out.parameters);
+  for (const ParameterUse& use : find_parameter_uses(tokens, Engine::kPostgres)) {
+    if (use.argument >= out.places.size()) continue;
+    ParameterPlace& known = out.places[use.argument];
+    known = {std::max(known.place, use.place), known.is_concatenated || use.is_concatenated};
+  }
+  const auto converts = [](const Token& a, const Token& b) {
+    return (a.text == ">" && b.text == ">") || (a.is({":", "AS"}) && b.is({"TEXT"})) ||
+           a.is({"JSON_EXTRACT_PATH_TEXT", "JSONB_EXTRACT_PATH_TEXT"});
+  };
+  out.converts_to_text = std::ranges::adjacent_find(tokens, converts) != tokens.end();
+}
+
 }  // namespace
 
 StatementText scan_statement(std::string_view sql) {
   const std::vector<Token> tokens = tokenize(sql, Engine::kPostgres);
   StatementText out;
   number_placeholders(sql, tokens, out);
+  find_places(tokens, out);
   auto operation = std::ranges::find_if(tokens, &Token::is_word);
   if (operation == tokens.end()) return out;
   if (operation->is({"WITH"})) {

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "skerry/sql/backend/parameter_uses.h"
+
 namespace skerry::sql::internal::postgres {
 
 enum class StatementKind : std::uint8_t {
@@ -16,6 +18,14 @@ enum class StatementKind : std::uint8_t {
   kUtility,  // DDL, VACUUM, CALL and the rest, some of which cannot run in a transaction
   kCopy,
   kControl,  // would change state that the pool tracks: BEGIN, COMMIT, LISTEN, DEALLOCATE and the like
+};
+
+inline constexpr std::size_t kMaxArguments = 65'535;
+
+/// What all uses of a parameter say together.
+struct ParameterPlace {
+  ParameterUse::Place place = ParameterUse::Place::kComputed;
+  bool is_concatenated = false;
 };
 
 struct StatementText {
@@ -30,6 +40,9 @@ struct StatementText {
   std::string operation;
   std::string table;
   std::string summary;
+  std::vector<ParameterPlace> places = {};
+  /// Whether it turns values into text, as `->>` and `::text` do, where a boolean becomes a word.
+  bool converts_to_text = false;
 };
 
 StatementText scan_statement(std::string_view sql);

@@ -265,11 +265,12 @@ std::string_view read_error_field(std::string_view body, char code) {
   return {};
 }
 
-void append_parse(std::string& out, std::string_view name, std::string_view sql) {
+void append_parse(std::string& out, std::string_view name, std::string_view sql, std::span<const unsigned> types) {
   put_message(out, 'P', [&] {
     put_text(out, name);
     put_text(out, sql);
-    put(out, std::uint16_t{0});
+    put(out, static_cast<std::uint16_t>(types.size()));
+    for (const std::uint32_t type : types) put(out, type);
   });
 }
 

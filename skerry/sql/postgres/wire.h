@@ -92,9 +92,9 @@ std::int64_t read_changed_rows(std::string_view body);
 /// The field of an error with this code, such as 'C' for the SQLSTATE. Empty if there is none.
 std::string_view read_error_field(std::string_view body, char code);
 
-// An empty name stands for the unnamed statement. Parameters have no declared type, so that the server infers it.
+// An empty name stands for the unnamed statement. The server infers the types that are missing or zero.
 
-void append_parse(std::string& out, std::string_view name, std::string_view sql);
+void append_parse(std::string& out, std::string_view name, std::string_view sql, std::span<const unsigned> types);
 void append_describe_statement(std::string& out, std::string_view name);
 /// With a shape, asks for the binary form of the columns that have one. Precondition: at most 65,535 arguments.
 void append_bind(std::string& out, std::string_view name, std::span<const Value> arguments, const ResultShape* shape);

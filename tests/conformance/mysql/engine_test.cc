@@ -375,5 +375,34 @@ TEST_F(Mysql, a_computed_bit_is_right_or_refused) {
   });
 }
 
+TEST_F(Mysql, an_argument_takes_the_form_of_its_column) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table x (id binary(16), name char(36), span time(3), ms bigint, price text)");
+    const Uuid id = Uuid::random();
+    co_await db.execute("insert into x values (?, ?, ?, ?, ?)", id, id, 2h, 1500ms, Decimal{"9.50"});
+    co_await expect_equal(db.exactly_one<std::string>("select concat_ws(' ', span, ms, price) from x"),
+                          "02:00:00.000 1500 9.50");
+    co_await expect_equal(db.exactly_one<Uuid>("select id from x where id in (?) and name = ?", std::vector{id}, id),
+                          id);
+    co_await expect_equal(db.exactly_one<std::chrono::minutes>("select span from x where id = ?", values(id)), 2h);
+    co_await expect_equal(db.exactly_one<double>("select greatest(?, ?)", Decimal{"9.50"}, Decimal{"10.00"}), 10.0);
+    co_await expect_error_with("interval ? second", db.query("select now() - ?", 24h));
+    co_await expect_error_with("interval ? second", db.query("select now() - interval ? hour", 90min));
+  });
+}
+
+TEST_F(Mysql, text_in_the_form_of_a_timestamp_keeps_its_zone) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table x (note text, at datetime(6))");
+    const std::string text = "2026-01-31 12:30:00.000000Z";
+    co_await db.execute("insert into x values (?, ?)", text, text);
+    EXPECT_TRUE(log_.take().contains("loses its Z"));
+    const edition::Scoped edition;
+    co_await expect_equal(db.execute("update x set note = ? where at = ?", text, text), 1);
+    co_await expect_equal(db.exactly_one<std::string>("select note from x where at > date(?)", values(Timestamp())),
+                          text);
+  });
+}
+
 }  // namespace
 }  // namespace skerry::sql

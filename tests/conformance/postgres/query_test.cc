@@ -8,6 +8,7 @@
 #include "tests/support/ports.h"
 
 #include "skerry/async/parallel_map.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -272,6 +273,49 @@ TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_co
   EXPECT_EQ(counter(db), 11);
 }
 
+TEST_P(CommonSql, an_argument_takes_the_type_of_its_column) {
+  EXPECT_TRUE(values(true, 2h, Decimal{"1.5"}) == values(1, 2, "1.5"));
+  const edition::Scoped edition;
+  Database& db = open(options());
+  await(db.execute("insert into t values (?, ?), (?, ?)", 7, 1500ms, true, true));
+  await(db.transaction([](Transaction& tx) -> Task<> {
+    co_await tx.execute_each("insert into t values (?, ?)", {values(Decimal{"1.50"}, 2h)});
+    co_await tx.copy_rows("t", {"k", "v"}, {values(3min, false)});
+  }));
+  EXPECT_EQ(await(db.query<std::string>("select k || '=' || v from t order by v")),
+            (std::vector<std::string>{"3=0", "1=1", "1.50=2", "7=1500"}));
+  EXPECT_EQ(await(db.one<int>("select count(*) from t where v in (?) or k = ?", std::vector{1500ms}, true)), 2);
+}
+
+TEST_P(CommonSql, an_argument_keeps_its_meaning_on_postgresql) {
+  Database& db = open(options());
+  if (db.engine() != Engine::kPostgres) return;
+  const auto holds = [&](const std::string& condition, const auto&... arguments) {
+    const Query query("select " + condition, arguments...);
+    EXPECT_EQ(await(db.transaction([&](Transaction& tx) { return tx.one<bool>(query); })), true) << condition;
+    EXPECT_EQ(await(db.one<bool>(query)), true) << condition;
+  };
+  holds("interval '1 minute' < ? and now() - ? < now() - interval '23 hours'", 24h, 24h);
+  holds("substring('abcd' from ? for ?) = 'bc' and lower('7') = ?", 2, 2, 7);
+  holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '[4,5]'::jsonb -> ? = '5')", true, 1);
+  holds("(? || ' seconds')::interval = ? * interval '1 ms' and repeat('a', ?) = 'aa'", 2s, 2000ms, std::int64_t{2});
+  holds("interval '2 hours' in (?)", std::vector{1h, 2h});
+  holds("? is null", std::optional<int>());
+  EXPECT_EQ(await(db.one<std::string>("select ?", 7)), "7");
+  EXPECT_EQ(await(db.one<std::chrono::minutes>("select interval '-1 day +02:00'")), -22h);
+
+  const edition::Scoped edition;
+  EXPECT_EQ(await(db.one<int>("select ? as n", 7)), 7);
+  await(db.batch(
+      {{"create domain span as interval"}, {"create table x (d span)"}, {"insert into x values (?)", values(1500ms)}}));
+  await(db.transaction([](Transaction& tx) { return tx.copy_rows("x", {"d"}, {values(1h)}); }));
+  EXPECT_EQ(await(db.one<std::chrono::milliseconds>("select sum(d) from x")), 1h + 1500ms);
+  await(db.execute("insert into t values ('a', ?)", 1h));
+  psql(R"(set search_path = "order-1"; drop table t; create table t (k text, v interval))");
+  await(db.execute("insert into t values ('a', ?)", 1h));
+  EXPECT_EQ(await(db.one<std::chrono::seconds>("select v from t")), 1h);
+}
+
 class Postgres : public PostgresTest {};
 
 TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) {
@@ -507,7 +551,7 @@ TEST_F(Postgres, an_argument_that_its_parameter_type_changes_is_reported_once) {
     EXPECT_EQ(log.take(), "");
     for (const Statement& changed :
          {Statement{"select current_date < ?", values(midnight + 1h)}, Statement{"select ?::bytea", values(R"(a\\b)")},
-          Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
+          Statement{"select ?::interval", values(1h)}, Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
       co_await db.query(changed.sql, changed.arguments);
       EXPECT_TRUE(log.take().contains("changes an argument")) << changed.sql;
       co_await db.query(changed.sql, changed.arguments);

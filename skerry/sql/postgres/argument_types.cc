@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/sql/postgres/argument_types.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/number.h"
+#include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/backend/typed_value.h"
+#include "skerry/telemetry/log.h"
+
+namespace skerry::sql::internal::postgres {
+namespace {
+
+using Place = ParameterUse::Place;
+
+// Of the parameters that are tried one by one.
+constexpr std::size_t kMaxTypeTrials = 100;
+
+bool is_among(TypeOid type, std::initializer_list<TypeOid> types) {
+  return std::ranges::find(types, type) != types.end();
+}
+
+TypeOid own_type(const Value& argument) {
+  using enum TypeOid;
+  if (const auto* number = std::get_if<std::int64_t>(&argument))
+    return std::in_range<std::int32_t>(*number) ? kInt4 : kInt8;
+  if (std::holds_alternative<double>(argument)) return kFloat8;
+  // Indexed by Kind.
+  constexpr std::array kTypes{kNone, kBool, kNumeric, kUuid, kTimestampTz, kDate, kInterval};
+  const TypeOid type = kTypes.at(static_cast<std::size_t>(type_of(argument).kind));
+  return type == kInterval && std::get<std::string>(argument).starts_with('{') ? kIntervalArray : type;
+}
+
+bool has_fraction(const Value& argument) {
+  if (const auto* real = std::get_if<double>(&argument)) return std::trunc(*real) != *real;
+  return type_of(argument).kind == Kind::kDecimal && without_type(std::get<std::string>(argument)).contains('.');
+}
+
+// The argument's own type, if the place leaves room for it. A NULL counts as text, so that a statement that runs with a
+// value also runs without.
+TypeOid open_type(const Value& argument, Place place) {
+  if (place <= Place::kSelected) return argument.index() == 0 ? TypeOid::kText : own_type(argument);
+  return has_several_forms(argument) || (place == Place::kCompared && has_fraction(argument)) ? own_type(argument)
+                                                                                              : TypeOid::kNone;
+}
+
+// Whether the argument would lose its meaning, or be refused, as the inferred type.
+bool is_misread(TypeOid own, TypeOid inferred, ParameterPlace at) {
+  using enum TypeOid;
+  const bool is_integer = is_among(inferred, {kInt2, kInt4, kInt8});
+  const bool is_point = is_among(inferred, {kDate, kTimestamp, kTimestampTz});
+  if (at.place == Place::kStored || own == inferred) return false;
+  if (at.place == Place::kCompared) return is_integer && is_among(own, {kFloat8, kNumeric});
+  // `(? || ' seconds')::interval` needs the count of a duration, and stored keys may contain the 1 of a bool.
+  const bool is_text = inferred == kText && !at.is_concatenated;
+  switch (own) {
+    case kBool:
+      return is_text;
+    case kInt4:
+      return is_text || is_point || is_among(inferred, {kInt2, kFloat8});
+    case kInt8:
+    case kNumeric:
+    case kFloat8:
+      return is_text || is_integer || inferred == kFloat8;
+    case kInterval:
+      return is_text || is_point || inferred == kTime;
+    case kTimestampTz:
+    case kDate:
+      return is_integer || inferred == kInterval;
+    default:
+      return false;
+  }
+}
+
+// Declares types until the server accepts the statement. If it never does, the first error is the clearest.
+Task<TypePlan> first_valid_plan(const TypeList* own, const DescribeTypes* describe) {
+  TypeList declared(own->size());
+  std::optional<Error> first;
+  for (std::size_t trial = 0;; ++trial) {
+    Result<TypeList> actual = co_await (*describe)(declared).result();
+    if (actual) co_return TypePlan{std::move(declared), *std::move(actual)};
+    if (!is_type_error(actual.error())) co_return actual.error();
+    if (!first) first = actual.error();
+    const TypeList before = declared;
+    // "could not determine data type of parameter $2", in the server's language
+    std::string_view named = actual.error().message();
+    named.remove_prefix(named.find('$') + 1);
+    const std::size_t index =
+        parse_number<std::size_t>(named.substr(0, named.find_first_not_of("0123456789"))).value_or(0) - 1;
+    constexpr unsigned kText = std::to_underlying(TypeOid::kText);
+    if (index < declared.size()) declared[index] = (*own)[index] != 0 ? (*own)[index] : kText;
+    for (std::size_t i = 0; index >= declared.size() && i < declared.size(); ++i) {
+      if (declared[i] == 0) declared[i] = (*own)[i];
+    }
+    if (declared == before || trial == kMaxTypeTrials) co_return *first;
+  }
+}
+
+Task<bool> try_types(TypePlan* plan, TypeList declared, const DescribeTypes* describe) {
+  Result<TypeList> actual = co_await (*describe)(declared).result();
+  if (!actual && !is_type_error(actual.error())) co_return actual.error();
+  if (actual) *plan = {std::move(declared), *actual};
+  co_return actual.has_value();
+}
+
+// The text is a count, or an array of counts.
+std::string as_intervals(std::string_view text, ArgumentType type) {
+  std::string intervals;
+  while (!text.empty()) {
+    const std::string_view part = text.substr(0, std::max<std::size_t>(text.find_first_not_of("-0123456789"), 1));
+    const auto count = parse_number<std::int64_t>(part);
+    intervals += count ? duration_text(microseconds_of(*count, type)) : std::string(part);
+    text.remove_prefix(part.size());
+  }
+  return intervals;
+}
+
+}  // namespace
+
+bool has_several_forms(const Value& argument) {
+  const Kind kind = type_of(argument).kind;
+  return kind == Kind::kBool || kind == Kind::kDuration;
+}
+
+std::string type_signature(const StatementText& text, std::span<const Value> arguments) {
+  std::string signature;
+  if (arguments.size() != text.places.size()) return signature;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const TypeOid type = open_type(arguments[i], text.places[i].place);
+    if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
+  }
+  return signature;
+}
+
+bool is_type_error(const Error& error) {
+  constexpr auto kSqlstates =
+      std::to_array<std::string_view>({"42725", "42804", "42809", "42846", "42883", "42P08", "42P18"});
+  const std::string_view sqlstate = error.detail("sqlstate");
+  // Class 22 is for a literal beside the parameter, which is read as the same type.
+  return sqlstate.starts_with("22") || std::ranges::find(kSqlstates, sqlstate) != kSqlstates.end();
+}
+
+Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> arguments, DescribeTypes describe) {
+  TypeList own;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const bool is_free = text->places[i].place <= Place::kSelected;
+    own.push_back(is_free ? std::to_underlying(own_type(arguments[i])) : 0);
+  }
+  TypePlan plan = co_await first_valid_plan(&own, &describe);
+  TypeList wanted = plan.declared;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const ParameterPlace at = text->places[i];
+    const TypeOid type = open_type(arguments[i], at.place), inferred{plan.actual[i]};
+    if (!is_misread(type, inferred, at)) continue;
+    if (at.place == Place::kSelected && !edition::has("sql.typed_select")) {
+      log::warning("`select ?` returns its argument as text, but in its own type from edition 2027; add a cast",
+                   {{"statement", text->summary}, {"argument", i + 1}});
+    } else {
+      wanted[i] = std::to_underlying(type);
+    }
+  }
+  if (wanted != plan.declared) co_await try_types(&plan, wanted, &describe);
+  for (std::size_t i = 0, trials = 0; i < wanted.size(); ++i) {
+    if (wanted[i] == plan.declared[i]) continue;
+    if (++trials > kMaxTypeTrials) {
+      log::warning("a statement has too many parameters of uncertain type; add casts", {{"statement", text->summary}});
+      break;
+    }
+    TypeList declared = plan.declared;
+    declared[i] = wanted[i];
+    if (declared != wanted) co_await try_types(&plan, std::move(declared), &describe);
+  }
+  // If its column becomes an interval, a count must fail instead of passing for seconds.
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    if (own_type(arguments[i]) == TypeOid::kInterval && kind_of_type(plan.actual[i]) == TextKind::kInteger)
+      plan.declared[i] = plan.actual[i];
+  }
+  co_return plan;
+}
+
+std::vector<Value> wire_values(const StatementText& text, std::span<const Value> arguments, const TypeList& types) {
+  using enum TypeOid;
+  std::vector<Value> plain;
+  if (std::ranges::all_of(arguments, [](const Value& argument) { return type_of(argument).kind == Kind::kPlain; }))
+    return plain;
+  plain.reserve(arguments.size());
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const ArgumentType own = type_of(arguments[i]);
+    const TypeOid type = i < types.size() ? TypeOid{types[i]} : kNone;
+    const bool meets_words = type == kText && text.converts_to_text && text.places[i].place == Place::kComputed;
+    if (own.kind == Kind::kDuration && is_among(type, {kInterval, kTime, kIntervalArray, kTimeArray})) {
+      plain.emplace_back(as_intervals(without_type(std::get<std::string>(arguments[i])), own));
+    } else if (own.kind == Kind::kBool && (meets_words || is_among(type, {kJson, kJsonb}))) {
+      plain.emplace_back(std::get<std::string>(arguments[i]).starts_with('1') ? "true" : "false");
+    } else {
+      plain.push_back(plain_value(arguments[i]));
+    }
+  }
+  return plain;
+}
+
+}  // namespace skerry::sql::internal::postgres
