@@ -9,7 +9,7 @@
 namespace skerry::sql::internal::mysql {
 namespace {
 
-constexpr std::uint64_t kMoreResults = 0x08, kCursorExists = 0x40, kLastRowSent = 0x80;
+constexpr std::uint64_t kMoreResults = 0x08, kCursorExists = 0x40, kLastRowSent = 0x80, kOutValues = 0x1000;
 constexpr std::uint64_t kMaxColumns = 0xffff;
 // A longer packet with the same first byte is a row.
 constexpr std::size_t kMaxEofBytes = 8;
@@ -117,11 +117,13 @@ void Reply::take_eof(FieldReader& fields) {
   // The flag may also stem from a cursor inside a procedure.
   statement_->has_open_cursor &= (status & (kCursorExists | kLastRowSent)) == kCursorExists;
   if (expected_ == Part::kEndOfColumns) {
+    has_out_values_ = (status & kOutValues) != 0;
     expected_ = statement_->has_open_cursor ? Part::kNothing : Part::kRow;
     return;
   }
   if (statement_->text.kind == StatementKind::kWrite) result_.changes = std::ssize(result_.rows);  // RETURNING
-  expected_ = (status & kMoreResults) != 0 ? Part::kStart : Part::kNothing;
+  // MySQL does not announce the OK that follows the OUT values of a procedure.
+  expected_ = has_out_values_ || (status & kMoreResults) != 0 ? Part::kStart : Part::kNothing;
 }
 
 Result<> Reply::take_row(FieldReader& fields) {

@@ -66,6 +66,7 @@ class Reply {
   bool keeps_rows_ = true;
   bool has_warnings_ = false;
   bool has_result_set_ = false;
+  bool has_out_values_ = false;
   std::uint64_t definitions_left_ = 0;
   std::size_t next_parameter_ = 0;
   // Set once a name differs from that of the statement's last result.
