@@ -20,7 +20,7 @@ Value plain_value(const Value& argument);
 
 /// Saturates. Precondition: the type is that of a duration.
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type);
-/// "-25:00:01.500000", which is an interval for PostgreSQL and a time for MySQL.
+/// "-25:00:01.500000", which PostgreSQL reads as an interval or a time.
 std::string duration_text(std::int64_t microseconds);
 
 }  // namespace skerry::sql::internal

@@ -61,7 +61,7 @@ Result<Value> duration_form(std::int64_t count, ArgumentType type, const Target&
   if (std::abs(microseconds) > kMaxTime)
     return fail(Error::invalid_argument(
         "a duration exceeds the 838 hours of MySQL's time; use a bigint or `interval ? second`"));
-  return duration_text(microseconds);
+  return with_type(count, type);
 }
 
 }  // namespace

@@ -22,7 +22,7 @@ struct Target {
 /// `column` is null if it is not known. `inferred` is the type that the server gave the parameter.
 Target target_of(const ParameterUse& use, const ColumnType* column, FieldType inferred);
 bool depends_on_target(const Value& argument);
-/// The result is plain, or a decimal with its type. Sets `warning` if the argument may not arrive as it was meant.
+/// The result is plain, except for a decimal or a time. Sets `warning` if the argument may not arrive as it was meant.
 Result<Value> form_for(const Value& argument, const Target& target, std::string_view& warning);
 
 }  // namespace skerry::sql::internal::mysql

@@ -25,6 +25,17 @@ void append_sized(std::string& out, std::string_view bytes) {
   out += bytes;
 }
 
+// As text, MySQL would read it as a date in `hour(?)` or a cast.
+void append_time(std::string& out, std::int64_t microseconds) {
+  const std::int64_t size = std::abs(microseconds), seconds = size / 1'000'000;
+  std::string time(1, microseconds < 0 ? '\1' : '\0');
+  append_integer(time, static_cast<std::uint32_t>(seconds / 86'400));
+  for (const std::int64_t part : {seconds / 3'600 % 24, seconds / 60 % 60, seconds % 60})
+    time += static_cast<char>(part);
+  append_integer(time, static_cast<std::uint32_t>(size % 1'000'000));
+  append_sized(out, time);
+}
+
 constexpr std::string_view kDateForm = "0000-00-00", kTimestampForm = "0000-00-00 00:00:00.000000Z";
 
 bool has_form(std::string_view text, std::string_view form) {
@@ -152,8 +163,11 @@ void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor
     } else if (const auto* real = std::get_if<double>(&value)) {
       type = FieldType::kDouble;
       append_integer(out, std::bit_cast<std::uint64_t>(*real));
+    } else if (const ArgumentType own = type_of(value); own.kind == Kind::kDuration) {
+      type = FieldType::kTime;
+      append_time(out, microseconds_of(std::get<std::int64_t>(plain_value(value)), own));
     } else if (const auto* text = std::get_if<std::string>(&value)) {
-      type = type_of(value).kind == Kind::kDecimal ? FieldType::kDecimal : FieldType::kString;
+      type = own.kind == Kind::kDecimal ? FieldType::kDecimal : FieldType::kString;
       append_sized(out, without_type(*text));
     } else if (const auto* blob = std::get_if<Blob>(&value)) {
       type = FieldType::kBlob;
