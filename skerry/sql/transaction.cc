@@ -38,7 +38,9 @@ Task<std::int64_t> refuse_each(Error error) { co_return error; }
 
 // No check is needed: the caller maps the rows before the transaction commits.
 Task<std::vector<Row>> Transaction::fetch(internal::Call call, internal::RowCheck) {
+  const bool is_mapped = call.taker != nullptr;
   internal::Answer answer = co_await write(std::move(call));
+  co_await internal::check_one_result(answer, is_mapped);
   co_return std::move(answer.rows);
 }
 
@@ -68,9 +70,12 @@ Task<std::int64_t> Transaction::execute_each(std::string_view sql, std::vector<s
   for (const std::vector<Value>& arguments : lists) {
     if (Result<> readable = internal::check_readable(arguments); !readable) return refuse_each(readable.error());
   }
-  Task<std::int64_t> each = std::ranges::any_of(lists, internal::has_list)
-                                ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
-                                : turn_.run_each(std::string(sql), std::move(lists));
+  const bool has_lists = std::ranges::any_of(lists, internal::has_list);
+  if (!has_lists) {
+    for (std::vector<Value>& arguments : lists) internal::remove_marks(engine(), arguments);
+  }
+  Task<std::int64_t> each = has_lists ? run_each_with_lists(turn_, engine(), std::string(sql), std::move(lists))
+                                      : turn_.run_each(std::string(sql), std::move(lists));
   return SlowQuery::watch({engine(), slow_query_threshold_, sql}, internal::with_marks(std::move(each)));
 }
 
@@ -97,7 +102,7 @@ Task<std::int64_t> Transaction::copy_rows(std::string table, std::vector<std::st
   if (rows.empty()) co_return 0;
   for (auto& row : rows) {
     co_await internal::check_readable(row);
-    internal::remove_list_marks(row);
+    internal::remove_marks(engine(), row);
     if (row.size() != columns.size()) {
       co_return Error::internal("got a row of {} values for {} columns of {}", row.size(), columns.size(), table)
           .as_server_fault();

@@ -55,7 +55,7 @@ class Session final : public PooledSession {
   /// unchanged. The server also keeps the type of an earlier argument: after a number, "abc" arrives as 0.
   bool is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const;
   /// Precondition: nothing is queued.
-  Task<> prepare(StatementPtr statement, Timeout timeout);
+  Task<> prepare(StatementPtr statement, std::span<const Value> arguments, Timeout timeout);
   /// Precondition: the statement is prepared if it needs to be. A failure drops what was queued.
   Result<> add(const StatementPtr& statement, std::span<const Value> arguments);
   /// Queues a statement without parameters, whose rows are discarded.
@@ -68,19 +68,21 @@ class Session final : public PooledSession {
   Task<> exchange(Timeout timeout);
   /// Those of the last exchange.
   std::span<Reply> replies() { return replies_; }
-  /// Whether the server only warns of an argument that it cannot convert, so that `token = ?` is true for 0 and nearly
-  /// any token.
-  bool needs_conversion_check(const StatementText& text) const {
-    return text.arguments > 0 && (text.kind == StatementKind::kRead || (is_mariadb_ && text.operation == "DELETE"));
+  /// Whether the server only warns of a value that it has cut, or of an argument that it cannot convert, so that
+  /// `token = ?` is true for 0 and nearly any token.
+  bool only_warns(const StatementText& text) const {
+    return text.kind == StatementKind::kRead || text.operation == "SET" || (is_mariadb_ && text.operation == "DELETE");
   }
-  /// Fails if the last statement has left such a warning, or one that it has cut a value.
-  Task<> check_warnings(StatementPtr statement, Timeout timeout);
+  /// Fails if the last statement has left such a warning.
+  Task<> check_warnings(const StatementText* text, Timeout timeout);
   /// For a statement in a batch, whose warnings the next one would replace: queues the query for them.
   void add_warnings_query();
   /// Appends the results of the last exchange, and checks the warnings that were queried.
   Result<> take_results(std::vector<StatementResult>& results);
   /// Prepares and runs a statement of the engine's own.
   Task<std::vector<Row>> query(std::string_view sql, std::vector<Value> arguments, Timeout timeout);
+  /// Runs one without parameters, after those in the queue.
+  Task<std::vector<Row>> query_text(std::string sql, Timeout timeout);
 
   /// Begins a turn, in a transaction unless the mode commits by itself. Only a change of the mode takes a round trip.
   Task<> start(SessionMode mode, Timeout timeout);
@@ -92,6 +94,10 @@ class Session final : public PooledSession {
   Session(Host host, DatabaseOptions options, std::shared_ptr<net::TlsClient> tls);
   Task<> log_in();
   Task<> configure();
+  Task<> send_preparation(StatementPtr statement, Timeout timeout);
+  bool needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const;
+  Task<> find_targets(StatementPtr statement, Timeout timeout);
+  Result<> add_execution(const StatementPtr& statement, std::span<const Value> arguments);
   void make_room_for(const StatementText& next);
   void add_command(Command command, std::string_view body, StatementPtr statement);
   Task<> flush();

@@ -19,6 +19,8 @@ enum class RetryReason : std::uint8_t { kNone, kConflict, kStaleStatement, kRead
 
 /// The error for a write that was sent but not answered.
 Error unknown_outcome(Error cause);
+/// Replaces an error that invites a retry, if a part of the work may have committed.
+Error partly_committed(Error cause);
 
 class PooledTurn : public TransactionTurn {
  public:
@@ -71,13 +73,13 @@ class PooledTurn : public TransactionTurn {
   bool autocommits_ = false;
   bool sent_commit_ = false;
   bool repeatable_ = true;
+  // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
+  bool interrupted_ = false;
 
  private:
   void describe(telemetry::Span& span, const std::string& operation, const std::string& table) const;
 
   const PooledSession& pooled_;
-  // Stays set if a call is cancelled, which leaves it unknown how much of the call ran.
-  bool interrupted_ = false;
 };
 
 }  // namespace skerry::sql::internal

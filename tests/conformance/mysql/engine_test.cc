@@ -3,6 +3,7 @@
 
 #include "tests/conformance/mysql/fixture.h"
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/testing/marks.h"
@@ -322,6 +323,84 @@ TEST_F(Mysql, a_stream_that_is_cancelled_or_times_out_frees_its_connection) {
     co_await expect_error_with("DEADLINE_EXCEEDED", db.stream<int>(Query("select sleep(600) from t").timeout(20ms),
                                                                    [](int) -> Task<> { co_return; }));
     co_await db.execute("drop table t");
+  });
+}
+
+TEST_F(Mysql, a_cut_value_also_fails_a_statement_without_arguments) {
+  with_counter([](Database& db) -> Task<> {
+    for (const char* sql : {"select repeat(k, 30000000) from t", "delete from t where repeat(k, 30000000) is null",
+                            "set @long = repeat('x', 30000000)"}) {
+      co_await expect_error_with("max_allowed_packet", db.execute(sql));
+      co_await expect_error_with("max_allowed_packet", db.batch({{sql}, {"select v from t"}}));
+      co_await expect_error_with("max_allowed_packet",
+                                 db.transaction([sql](Transaction& tx) { return tx.script(sql); }));
+      co_await expect_error_with("max_allowed_packet", db.migrate({{2, "cut", sql}}));
+    }
+    co_await expect_equal(counter(db), 0);
+  });
+}
+
+TEST_F(Mysql, the_results_of_a_procedure_stay_apart) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create procedure ids(out total int) begin select 1 union select 2; set total = 77; end");
+    const Statement call{"call ids(?)", values(0)};
+    auto results = co_await db.batch({call});
+    EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(0))).value(), (std::vector{1, 2}));
+    EXPECT_EQ(rows_as<int>(std::move(results[0].result_sets.at(1))).value(), std::vector{77});
+    co_await expect_error_with("2 results", db.query<int>(call.sql, 0));
+    co_await db.query(call.sql, 0);
+    EXPECT_TRUE(log_.take().contains("results are joined"));
+    const edition::Scoped edition;
+    co_await expect_error_with("2 results", db.transaction([&](Transaction& tx) { return tx.query(call.sql, 0); }));
+    co_await db.execute(call.sql, 0);
+  });
+}
+
+TEST_F(Mysql, a_computed_bit_is_right_or_refused) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table b (flag bit(1), small bit(8), digit bit(8), wide bit(16))");
+    co_await db.execute("insert into b values (0, 12, 50, 12)");
+    for (const char* sql : {"select coalesce(flag, flag), ifnull(small, small), digit from b",
+                            "select max(flag), max(small), max(digit) from b",
+                            "select flag, (select small from b), case when true then digit end from b"}) {
+      const Row row = co_await db.exactly_one(sql);
+      EXPECT_TRUE(row.values() == values(0, 12, 50)) << sql;
+      co_await db.stream(sql, [&](Row streamed) -> Task<> {
+        EXPECT_TRUE(streamed.values() == row.values()) << sql;
+        co_return;
+      });
+    }
+    const auto wide = co_await db.exactly_one<int>("select coalesce(wide, wide) from b").result();
+    EXPECT_TRUE(is_mariadb() ? wide == 12 : !wide && wide.error().message().contains("ambiguous"));
+  });
+}
+
+TEST_F(Mysql, an_argument_takes_the_form_of_its_column) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table x (id binary(16), name char(36), span time(3), ms bigint, price text)");
+    const Uuid id = Uuid::random();
+    co_await db.execute("insert into x values (?, ?, ?, ?, ?)", id, id, 2h, 1500ms, Decimal{"9.50"});
+    co_await expect_equal(db.exactly_one<std::string>("select concat_ws(' ', span, ms, price) from x"),
+                          "02:00:00.000 1500 9.50");
+    co_await expect_equal(db.exactly_one<Uuid>("select id from x where id in (?) and name = ?", std::vector{id}, id),
+                          id);
+    co_await expect_equal(db.exactly_one<std::chrono::minutes>("select span from x where id = ?", values(id)), 2h);
+    co_await expect_equal(db.exactly_one<double>("select greatest(?, ?)", Decimal{"9.50"}, Decimal{"10.00"}), 10.0);
+    co_await expect_error_with("interval ? second", db.query("select now() - ?", 24h));
+    co_await expect_error_with("interval ? second", db.query("select now() - interval ? hour", 90min));
+  });
+}
+
+TEST_F(Mysql, text_in_the_form_of_a_timestamp_keeps_its_zone) {
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table x (note text, at datetime(6))");
+    const std::string text = "2026-01-31 12:30:00.000000Z";
+    co_await db.execute("insert into x values (?, ?)", text, text);
+    EXPECT_TRUE(log_.take().contains("loses its Z"));
+    const edition::Scoped edition;
+    co_await expect_equal(db.execute("update x set note = ? where at = ?", text, text), 1);
+    co_await expect_equal(db.exactly_one<std::string>("select note from x where at > date(?)", values(Timestamp())),
+                          text);
   });
 }
 
