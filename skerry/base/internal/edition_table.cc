@@ -20,6 +20,8 @@ constexpr Change kChanges[] = {
     // HTTP and gRPC.
 
     // Events and queues.
+    {k2027, kService, "queue.reserved_names",
+     "A queue that is named like a part of another queue, such as `email.high`, refuses pushes and workers."},
 
     // Starting and running a service.
 

@@ -5,9 +5,9 @@
 #include <cctype>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/base/utf8.h"
-#include "skerry/queue/internal/layout.h"
 #include "skerry/queue/outbox/task_relay.h"
 #include "skerry/queue/worker/queue_worker.h"
 #include "skerry/queue/worker/span.h"
@@ -22,13 +22,31 @@ bool is_queue_name(std::string_view name) {
   return !name.empty() && name.size() <= kMaxNameBytes && std::ranges::all_of(name, allowed);
 }
 
+// The queue that has a lane of this name besides its own, as "email" has "email.high".
+std::optional<std::string_view> owner_of_lane(std::string_view name) {
+  const std::size_t dot = name.rfind('.');
+  if (dot == std::string_view::npos) return std::nullopt;
+  const std::string_view suffix = name.substr(dot);
+  if (suffix != kDeadLane.suffix && std::ranges::count(kConsumedLanes, suffix, &Lane::suffix) == 0) return std::nullopt;
+  return name.substr(0, dot);
+}
+
 // Such a queue works as long as the other one does not exist, which only the operator can know.
 void warn_of_shared_lane(const std::string& name) {
-  const std::string other = name.substr(0, name.rfind('.'));
-  const std::vector<NamedLane> lanes = lanes_of(other);
-  if (other == name || std::ranges::find(lanes, name, &NamedLane::name) == lanes.end()) return;
+  const std::optional<std::string_view> other = owner_of_lane(name);
+  if (!other) return;
   log::warning("this queue's name is that of a part of another queue, which would share its tasks; rename it",
-               {{"queue", name}, {"other_queue", other}});
+               {{"queue", name}, {"other_queue", *other}});
+}
+
+// Not for the calls on dead tasks, with which an operator empties such a queue.
+Result<> refuse_shared_lane(const std::string& name) {
+  const std::optional<std::string_view> other = owner_of_lane(name);
+  if (!other || !edition::has("queue.reserved_names")) return {};
+  return fail(Error::invalid_argument("the queue name {} belongs to a part of the queue {}, which would share its "
+                                      "tasks; rename it, for example to {}-{}",
+                                      name, *other, *other, name.substr(other->size() + 1))
+                  .as_server_fault());
 }
 
 // A broker's errors name its hosts and queues, and are never the fault of a service's client.
@@ -65,6 +83,7 @@ UntypedQueue::~UntypedQueue() = default;
 Task<std::string> UntypedQueue::push(std::string body, const char* content_type, PushOptions options,
                                      sql::Transaction* tx) {
   co_await usable_;
+  co_await refuse_shared_lane(name_);
   if (body.size() > max_task_bytes_) {
     co_return Error::invalid_argument(
         "the task has {} bytes, more than {}: store the data elsewhere and push its key, or raise max_task_bytes",
@@ -130,6 +149,7 @@ Task<> UntypedQueue::relay() {
 
 Task<> UntypedQueue::work(UntypedHandler handler, WorkOptions options) {
   co_await usable_;
+  co_await refuse_shared_lane(name_);
   if (options.concurrency < 1 || options.concurrency > kMaxConcurrency) {
     co_await Error::invalid_argument("concurrency must be between 1 and {}", kMaxConcurrency);
   }

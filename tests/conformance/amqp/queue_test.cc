@@ -19,6 +19,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/queue/internal/memory_broker.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/sql/testing/test_databases.h"
@@ -388,6 +389,19 @@ TEST_F(WorkQueue, a_name_that_is_part_of_another_queue_gets_a_warning) {
   });
   EXPECT_TRUE(logged.contains(R"("mail.high")") && logged.contains(R"("sms.delay-1s")")) << logged;
   EXPECT_FALSE(logged.contains("highest") || logged.contains(R"("high")")) << logged;
+}
+
+TEST_F(WorkQueue, the_edition_refuses_a_name_that_is_part_of_another_queue) {
+  const edition::Scoped edition;
+  with_queue([&](Jobs) -> Task<> {
+    for (const char* name : {"mail.high", "mail.dead", "mail.delay-1s"}) {
+      const Jobs named(broker_, name);
+      co_await expect_error(named.push({}), Code::kInvalidArgument, "for example to mail-");
+      co_await expect_error(with_timeout(10s, named.work(record())), Code::kInvalidArgument, "rename it");
+    }
+    const Jobs similar(broker_, "mail.highest");
+    co_await similar.push({});
+  });
 }
 
 TEST_F(WorkQueue, a_task_that_crashes_its_worker_is_set_aside_and_its_neighbour_is_not) {
