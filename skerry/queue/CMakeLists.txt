@@ -3,6 +3,7 @@ skerry_library(queue
        storage/partition_progress.cc storage/rabbitmq.cc worker/queue_worker.cc internal/layout.cc
        internal/task_fit.cc storage/lease_table.cc worker/decisions.cc storage/storage.cc storage/memory_storage.cc
        internal/memory_broker.cc outbox/task_outbox.cc outbox/task_relay.cc internal/moved_tasks.cc
+       storage/kafka_lanes.cc storage/watchful_member.cc
   DEPS skerry::async skerry::resilience
   PRIVATE_DEPS skerry::amqp skerry::kafka skerry::sql skerry::telemetry
   TESTS queue_test.cc storage/storage_test.cc worker/decisions_test.cc outbox/outbox_test.cc

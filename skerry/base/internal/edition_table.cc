@@ -22,6 +22,9 @@ constexpr Change kChanges[] = {
     // Events and queues.
     {k2027, kService, "queue.reserved_names",
      "A queue that is named like a part of another queue, such as `email.high`, refuses pushes and workers."},
+    {k2027, kService, "queue.keep_tasks",
+     "Tasks on Kafka do not expire. A queue's topics have no retention, unless they set their own, and the workers "
+     "delete the finished tasks."},
 
     // Starting and running a service.
 

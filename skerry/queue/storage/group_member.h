@@ -22,6 +22,8 @@ class GroupMember {
   virtual Task<> commit(std::vector<kafka::PartitionOffset> offsets) = 0;
   virtual Task<std::vector<kafka::PartitionOffset>> committed(std::vector<kafka::TopicPartition> partitions) = 0;
   virtual Task<> close() = 0;
+  /// Runs the task that calls receive(), with whatever the member does meanwhile.
+  virtual Task<> watch_over(Task<> delivery) { return delivery; }
 };
 
 }  // namespace skerry::queue::internal

@@ -7,9 +7,11 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/json.h"
+#include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/queue/internal/layout.h"
 #include "skerry/queue/storage/kafka_subscription.h"
+#include "skerry/queue/storage/watchful_member.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
@@ -113,32 +115,11 @@ Envelope unpack_record(kafka::Record record) {
 
 const kafka::ConnectionOptions& KafkaStorage::connection() const { return broker_.connection; }
 
-Result<kafka::TopicSpec> KafkaStorage::topic_spec(Lane lane) const {
-  kafka::TopicSpec spec{.name = name_of(lane)};
-  if (lane == kNormalLane || lane == kHighLane) spec.partitions = partitions_;
-  if (lane != kDeadLane) return kafka::configure_topic(std::move(spec), connection().properties);
-  spec.config = {{"retention.ms", "-1"}, {"retention.bytes", "-1"}};
-  return kafka::configure_topic(std::move(spec), connection().properties, kafka::kDeadLetterPropertyPrefix);
-}
-
-Task<> KafkaStorage::create_topics(kafka::Admin& admin) {
-  // Existing topics need no Create permission.
-  const std::vector<kafka::TopicDescription> existing = co_await admin.topics();
-  std::vector<Lane> lanes(kConsumedLanes.begin(), kConsumedLanes.end());
-  lanes.push_back(kDeadLane);
-  for (const Lane lane : lanes) {
-    kafka::TopicSpec spec = co_await topic_spec(lane);
-    if (std::ranges::count(existing, spec.name, &kafka::TopicDescription::name) == 0) {
-      co_await admin.ensure_topic(std::move(spec));
-    }
-  }
-}
-
 Task<> KafkaStorage::ensure_topics() {
   return topics_.run([this]() -> Task<> {
     const auto admin = co_await kafka::Admin::create({.connection = connection(), .timeout = kTopicRequestTimeout});
     for (Backoff backoff(kBrokerBackoff);;) {
-      const Result<> created = co_await create_topics(*admin).result();
+      const Result<> created = co_await lanes_.create_missing(*admin).result();
       if (created) co_return;
       const Error& error = created.error();
       if (error.code() != Code::kUnavailable && error.code() != Code::kDeadlineExceeded) co_await error;
@@ -179,8 +160,15 @@ Task<std::unique_ptr<GroupMember>> KafkaStorage::join(std::chrono::milliseconds 
   options.stall_limit = std::max(options.stall_limit, options.revoke_limit + kMinRevokeTimeout);
   for (const Lane lane : kConsumedLanes) options.topics.push_back(name_of(lane));
   std::ranges::sort(options.topics);
+  // A simulated broker deletes nothing, so there is nothing to watch.
+  std::shared_ptr<kafka::Admin> admin;
+  if (kafka::internal::current_model() == nullptr) {
+    admin = co_await kafka::Admin::create({.connection = connection(), .timeout = kTopicRequestTimeout});
+  }
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
-  co_return std::make_unique<ConsumerMember>(std::move(consumer));
+  std::unique_ptr<GroupMember> member = std::make_unique<ConsumerMember>(std::move(consumer));
+  if (admin == nullptr) co_return member;
+  co_return std::make_unique<WatchfulMember>(std::move(member), std::move(admin), lanes_);
 }
 
 Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {

@@ -8,6 +8,7 @@
 #include "skerry/async/once.h"
 #include "skerry/kafka/admin.h"
 #include "skerry/queue/storage/group_member.h"
+#include "skerry/queue/storage/kafka_lanes.h"
 #include "skerry/queue/storage/storage.h"
 
 namespace skerry::queue::internal {
@@ -20,7 +21,7 @@ class KafkaBroker;
 class KafkaStorage final : public Storage {
  public:
   KafkaStorage(KafkaBroker& broker, const std::string& name, std::int32_t partitions)
-      : Storage(name), broker_(broker), partitions_(partitions) {}
+      : Storage(name), broker_(broker), lanes_(name, partitions) {}
 
   std::string_view system() const override { return "kafka"; }
   Task<> put(Lane lane, Envelope task) override;
@@ -32,12 +33,10 @@ class KafkaStorage final : public Storage {
   Task<> ensure_topics();
   const kafka::ConnectionOptions& connection() const;
   Task<std::unique_ptr<GroupMember>> join(std::chrono::milliseconds drain_timeout);
-  Task<> create_topics(kafka::Admin& admin);
-  Result<kafka::TopicSpec> topic_spec(Lane lane) const;
   Task<> send(kafka::Record record);
 
   KafkaBroker& broker_;
-  const std::int32_t partitions_;
+  const KafkaLanes lanes_;
   Once topics_;
 };
 

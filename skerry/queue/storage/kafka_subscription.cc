@@ -63,6 +63,10 @@ Task<> KafkaSubscription::deliver(Start start) {
   if (!consumer_) consumer_ = co_await join_();
   start_ = std::move(start);
   const Defer stop([this] { start_ = nullptr; });
+  co_await consumer_->watch_over(receive_until_revoked());
+}
+
+Task<> KafkaSubscription::receive_until_revoked() {
   while (!revoked_) {
     Result<std::optional<kafka::Incoming>> received = co_await consumer_->receive().result();
     if (!received && received.error().code() == Code::kDataLoss) {

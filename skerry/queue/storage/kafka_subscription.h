@@ -27,6 +27,7 @@ class KafkaSubscription final : public Subscription {
  private:
   class RecordLease;
 
+  Task<> receive_until_revoked();
   Task<> restore_progress(std::vector<kafka::TopicPartition> partitions);
   void offer(kafka::Record record);
   void lend(kafka::Record record);

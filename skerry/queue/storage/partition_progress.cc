@@ -37,6 +37,13 @@ PartitionProgress::Status PartitionProgress::start(std::int64_t record) {
   return Status::kNew;
 }
 
+std::int64_t PartitionProgress::skip_to(std::int64_t first) {
+  const auto started = std::erase_if(unfinished_, [first](std::int64_t record) { return record < first; });
+  const std::int64_t waiting = std::max<std::int64_t>(first - next_, 0);
+  next_ += waiting;
+  return static_cast<std::int64_t>(started) + waiting;
+}
+
 std::string PartitionProgress::metadata() const {
   std::string text(kProgressFormat);
   for (auto at = unfinished_.begin(); at != unfinished_.end(); ++at) {

@@ -24,6 +24,8 @@ class PartitionProgress {
   bool is_rewind(std::int64_t record) const { return record < read_; }
   /// Call it for each record in order. The task is running afterwards, unless it is kFinished.
   Status start(std::int64_t record);
+  /// Gives up the tasks before `first`, which the broker has deleted. Returns how many were not finished.
+  std::int64_t skip_to(std::int64_t first);
   void finish(std::int64_t record) { unfinished_.erase(record); }
 
   std::int64_t offset() const { return unfinished_.empty() ? next_ : *unfinished_.begin(); }

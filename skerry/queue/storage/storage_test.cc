@@ -47,6 +47,15 @@ TEST(PartitionProgress, follows_retention_truncation_and_offsets_that_an_operato
   EXPECT_EQ(PartitionProgress(10, "").start(10), Status::kNew);
 }
 
+TEST(PartitionProgress, only_unfinished_tasks_count_as_lost) {
+  PartitionProgress progress(10, "skerry-queue-1 5 3");
+  EXPECT_EQ(progress.skip_to(10), 0);
+  EXPECT_EQ(progress.skip_to(14), 1);
+  EXPECT_EQ(progress.offset(), 15);
+  EXPECT_EQ(progress.skip_to(20), 3);
+  EXPECT_EQ(progress.offset(), 20);
+}
+
 kafka::Record record_at(std::int64_t offset, std::int32_t partition = 0) {
   return {.topic = "jobs", .partition = partition, .offset = offset};
 }

@@ -10,14 +10,15 @@ skerry_use_pch(queue-mailer)
 skerry_test(amqp_conformance_test ONE_PROCESS
   SRCS client_test.cc queue_test.cc operations_test.cc
   DEPS skerry::amqp skerry::amqp_testing skerry::queue skerry::telemetry protobuf::libprotobuf
-       skerry::platform_operations skerry::sql skerry::sql_testing
+       skerry::platform_operations skerry::sql skerry::sql_testing skerry::kafka
   TIMEOUT 1200)
 target_compile_definitions(amqp_conformance_test PRIVATE
+  SKERRY_QUEUE_BROKER="$<TARGET_FILE:skerry>"
   SKERRY_PIKA_PEER="${CMAKE_CURRENT_SOURCE_DIR}/pika_peer.py"
   SKERRY_QUEUE_MAILER="$<TARGET_FILE:queue-mailer>"
   SKERRY_QUEUE_WORKER="$<TARGET_FILE:queue-worker>")
 
-set(suite $<TARGET_FILE:amqp_conformance_test> --gtest_filter=WorkQueue.*)
+set(suite $<TARGET_FILE:amqp_conformance_test> --gtest_filter=WorkQueue.*:KafkaQueue.*)
 add_test(NAME conformance.kafka.skerry.queue COMMAND ${suite})
 add_test(NAME conformance.kafka.apache.queue
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/../kafka/with_apache_kafka.py ${suite})

@@ -20,6 +20,8 @@
 #include "skerry/async/sync.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/kafka/internal/topic_changes.h"
+#include "skerry/kafka/producer.h"
 #include "skerry/queue/internal/memory_broker.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/sql/testing/test_databases.h"
@@ -42,9 +44,9 @@ std::string variable(const char* name, const char* fallback = "") {
 
 class WorkQueue : public ::testing::Test {
  protected:
-  WorkQueue() {
+  explicit WorkQueue(const char* default_program = "") {
     options_.kafka_properties = {{"heartbeat.interval.ms", "100"}};
-    if (const std::string program = variable("SKERRY_QUEUE_EMBEDDED"); !program.empty()) {
+    if (const std::string program = variable("SKERRY_QUEUE_EMBEDDED", default_program); !program.empty()) {
       options_.kafka = fmt::format("127.0.0.1:{}", port_);
       embedded_.start({program, "kafka", "--listen", options_.kafka, "--data", file("broker"),
                        "--group-initial-delay-ms=0", "--no-auto-create"},
@@ -461,6 +463,127 @@ TEST_F(WorkQueue, no_confirmed_task_is_lost_when_workers_and_the_broker_are_kill
         },
         {.poll_interval = 200ms});
   });
+}
+
+// Runs on the embedded broker unless the environment names a Kafka.
+class KafkaQueue : public WorkQueue {
+ protected:
+  KafkaQueue() : WorkQueue(variable("SKERRY_KAFKA_BROKERS").empty() ? SKERRY_QUEUE_BROKER : "") {}
+
+  Task<> until_finished(std::int64_t count) {
+    const auto admin = co_await kafka::Admin::create(admin_options_);
+    co_await skerry::testing::eventually(
+        [&]() -> Task<bool> {
+          const auto commits = co_await admin->committed(test_name() + ".workers").result();
+          co_return commits&& std::ranges::count(*commits, count, &kafka::PartitionOffset::offset) == 1;
+        },
+        {.poll_interval = 50ms});
+  }
+  Task<std::string> retention_of(std::string suffix) {
+    auto settings = co_await kafka::internal::read_topic_settings(admin_options_, test_name() + suffix);
+    co_return settings.effective["retention.ms"];
+  }
+  double lost() {
+    return telemetry_.metrics()
+        .counter("skerry_queue_lost_tasks_total", "Tasks that Kafka deleted before they were finished",
+                 {{"queue", test_name()}})
+        .value();
+  }
+
+  const kafka::AdminOptions admin_options_{.connection = {.brokers = options_.kafka}};
+  const kafka::TopicPartition lane_{test_name(), 0};
+};
+
+TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
+  const edition::Scoped edition;
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        const auto admin = co_await kafka::Admin::create(admin_options_);
+        const kafka::TopicSpec older{.name = jobs.name() + ".isolated"};
+        const kafka::TopicSpec limited{.name = jobs.name() + ".high", .config = {{"retention.ms", "3600000"}}};
+        co_await admin->create_topic(older);
+        co_await admin->create_topic(limited);
+        for (const char* name : {"a", "b", "slow", "c"}) co_await jobs.push({name});
+        const std::string created = co_await retention_of("");
+        EXPECT_EQ(created, "-1");
+        const auto handler = record([&](std::string name) -> Task<> {
+          if (name == "slow") co_await gate_.wait();
+        });
+        co_await race(jobs.work(handler), with_scope([&](Scope&) -> Task<> {
+                        co_await skerry::testing::eventually(
+                            [&]() -> Task<bool> {
+                              const kafka::Watermarks marks = co_await admin->watermarks(lane_);
+                              const std::string lifted = co_await retention_of(".isolated");
+                              co_return marks.first == 2 && lifted == "-1";
+                            },
+                            {.poll_interval = 200ms});
+                        gate_.set();
+                      }));
+        const std::string own = co_await retention_of(".high");
+        EXPECT_EQ(own, "3600000");
+        EXPECT_EQ(lost(), 0);
+      },
+      {.partitions = 1});
+}
+
+TEST_F(KafkaQueue, tasks_that_expire_without_a_worker_are_counted_once) {
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        co_await jobs.push({"first"});
+        co_await race(until_finished(1), jobs.work(record()));
+        co_await push_many(jobs, 3);
+        co_await kafka::internal::delete_records_before(admin_options_, lane_, 4);
+        co_await race(until_finished(4), jobs.work(record()));
+        EXPECT_EQ(lost(), 3);
+        co_await jobs.push({"last"});
+        co_await race(until_seen(2), jobs.work(record()));
+        EXPECT_EQ(lost(), 3);
+      },
+      {.partitions = 1});
+}
+
+TEST_F(KafkaQueue, tasks_that_expire_ahead_of_a_slow_worker_are_counted) {
+  options_.kafka_properties["queued.min.messages"] = "1";
+  options_.kafka_properties["max.partition.fetch.bytes"] = "1";
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        for (int i = 0; i < 20; ++i) co_await jobs.push({"one of many"});
+        const auto handler = record([&](std::string) -> Task<> { co_await gate_.wait(); });
+        co_await race(jobs.work(handler, {.concurrency = 1}), with_scope([&](Scope&) -> Task<> {
+                        co_await until_seen(1);
+                        co_await kafka::internal::delete_records_before(admin_options_, lane_, 19);
+                        gate_.set();
+                        co_await until_finished(20);
+                      }));
+        EXPECT_GT(lost(), 0);
+        EXPECT_EQ(lost(), static_cast<double>(20 - seen_.size()));
+      },
+      {.partitions = 1});
+}
+
+TEST_F(KafkaQueue, a_worker_reads_a_replaced_topic_from_its_start_and_creates_a_deleted_one) {
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        const auto admin = co_await kafka::Admin::create(admin_options_);
+        co_await jobs.push({"old"});
+        co_await race(
+            jobs.work(record()), with_scope([&](Scope&) -> Task<> {
+              co_await until_finished(1);
+              co_await admin->delete_topic(jobs.name());
+              const kafka::TopicSpec again{.name = jobs.name()};
+              co_await admin->ensure_topic(again);
+              const auto other = co_await queue::Broker::make(options_);
+              co_await push_many(Jobs(other, jobs.name()), 3);
+              co_await other->close();
+              co_await until_finished(3);
+              EXPECT_EQ(sorted_seen(), (Names{"0 1", "1 1", "2 1", "old 1"}));
+              co_await admin->delete_topic(jobs.name());
+              co_await skerry::testing::eventually(
+                  [&]() -> Task<bool> { co_return (co_await admin->topic(jobs.name()).result()).has_value(); },
+                  {.poll_interval = 200ms});
+            }));
+      },
+      {.partitions = 1});
 }
 
 using RabbitQueue = WorkQueue;

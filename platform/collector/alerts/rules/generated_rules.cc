@@ -331,6 +331,9 @@ class PlatformRules {
           fmt::format("max by (job, service, queue) (skerry_queue_outbox_oldest_seconds) > {}", max_age.count()),
           "warning", "The tasks that {{ $labels.job }} pushes to {{ $labels.queue }} do not reach the broker",
           "The oldest one has waited for {{ $value | humanizeDuration }}. The service's log has the cause.");
+    alert("TasksLost", grew_in_last_hour("skerry_queue_lost_tasks_total"), "critical",
+          "Kafka has deleted unfinished tasks of {{ $labels.queue }}",
+          "Push them again. The log of {{ $labels.job }} names the topic.");
     alert("OutboxStuck", fmt::format("max by (job, service) (skerry_outbox_oldest_seconds) > {}", max_age.count()),
           "warning", "The events of {{ $labels.job }} are not published",
           "The oldest one has waited in the outbox for {{ $value | humanizeDuration }}. The service's log has the "

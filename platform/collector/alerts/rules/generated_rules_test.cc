@@ -78,6 +78,7 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_otlp_dropped_total", "ServiceDropsTelemetry"},
       {"skerry_config_stale", "ConfigurationStale"},
       {"skerry_config_bus_down", "ConfigurationBusDown"},
+      {"skerry_queue_lost_tasks_total", "TasksLost"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
       {"skerry_queue_outbox_oldest_seconds", "TaskOutboxStuck"},
       {"tls_reload_failures_total{file='a.crt'}", "CertificateUnusable"}};
