@@ -21,6 +21,7 @@
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/bus.h"
 #include "skerry/events/internal/group_pause.h"
 #include "skerry/events/internal/resolutions.h"
@@ -590,9 +591,9 @@ TEST_F(EventsOnBroker, a_bus_follows_the_password_in_its_properties_file) {
 }
 
 TEST_F(EventsOnBroker, a_backlog_keeps_its_order_when_partitions_are_added) {
+  const edition::Scoped edition;
   run([this]() -> Task<> {
     static constexpr std::size_t kKeys = 20;
-    properties_ = {{"skerry.order.moved.keys", "true"}};
     // From two partitions to three, keys also move between the old ones.
     for (const int partitions : {2, 3}) {
       co_await admin_->add_partitions("orders", partitions);
@@ -623,6 +624,7 @@ TEST_F(EventsOnBroker, a_backlog_keeps_its_order_when_partitions_are_added) {
                       co_await until([&] { return handled.size() == kKeys && std::ranges::all_of(handled, has_both); });
                     });
     for (const auto& [key, order] : handled) EXPECT_EQ(order, (std::vector<int>{2, 3})) << key;
+    EXPECT_EQ(log_->count("can overtake"), 0);
   });
 }
 

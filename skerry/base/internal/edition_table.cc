@@ -25,6 +25,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "queue.keep_tasks",
      "Tasks on Kafka do not expire. A queue's topics have no retention, unless they set their own, and the workers "
      "delete the finished tasks."},
+    {k2027, kService, "events.order_moved_keys",
+     "A key's events stay in order when partitions are added to their topic (the Kafka property "
+     "`skerry.order.moved.keys`)."},
 
     // Starting and running a service.
 

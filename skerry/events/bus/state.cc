@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/bus/partition_watch.h"
 #include "skerry/events/bus/pruning.h"
 #include "skerry/events/dead_letters/redrive_forwarder.h"
@@ -56,7 +57,8 @@ std::chrono::milliseconds session_timeout_of(const BusOptions& options, const ka
 
 Result<bool> orders_moved_keys(const kafka::Properties& properties) {
   const auto given = properties.find(kafka::internal::kOrderMovedKeysProperty);
-  if (given == properties.end() || given->second == "false") return false;
+  if (given == properties.end()) return edition::has("events.order_moved_keys");
+  if (given->second == "false") return false;
   if (given->second == "true") return true;
   return fail(Error::invalid_argument("the Kafka property {} must be true or false", given->first));
 }
@@ -257,7 +259,7 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
   const bool watches_keys = co_await orders_moved_keys(connection_.properties);
   MovedKeys moved_keys(*admin_, group);
   const bool has_chosen = connection_.properties.contains(kafka::internal::kOrderMovedKeysProperty);
-  PartitionWatch partitions(*admin_, group, topics, !has_chosen);
+  PartitionWatch partitions(*admin_, group, topics, !has_chosen && !watches_keys);
   RedriveForwarder forwarder(*producer_, *admin_, group);
   PauseWatch pause(*admin_, group, metrics_.paused.with({group}));
   Admission admission;

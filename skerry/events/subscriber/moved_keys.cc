@@ -109,7 +109,9 @@ Task<> MovedKeys::refresh(std::string name) {
   }
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto commit = std::ranges::find(commits, all[i], &kafka::PartitionOffset::partition);
-    co_await scan(all[i], std::max(second[i].first, commit == commits.end() ? 0 : commit->offset), second[i].end);
+    // A single partition has no strays.
+    if (count > 1)
+      co_await scan(all[i], std::max(second[i].first, commit == commits.end() ? 0 : commit->offset), second[i].end);
     covered[all[i].partition] = std::max(covered[all[i].partition], first[i].end);
   }
   const std::lock_guard lock(mutex_);
