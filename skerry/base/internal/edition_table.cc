@@ -28,6 +28,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "events.order_moved_keys",
      "A key's events stay in order when partitions are added to their topic (the Kafka property "
      "`skerry.order.moved.keys`)."},
+    {k2027, kService, "events.keep_late",
+     "With `Ordering::kBySequence`, an event that arrives after its gap was skipped becomes a dead letter instead of "
+     "being dropped."},
 
     // Starting and running a service.
 

@@ -10,6 +10,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/subscriber/data_fit.h"
@@ -273,9 +274,11 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   if (!run) span.fail(run.error());
   std::optional<Failure> failure = co_await std::move(run);
   if (!failure) {
-    span.set(kOutcomeAttribute, fate_name(handling.fate()));
+    Fate fate = handling.fate();
+    if (handling.is_late()) fate = co_await settle_late(delivery);
+    span.set(kOutcomeAttribute, fate_name(fate));
     if (handling.gave_up_gap()) parts_.metrics->gaps.with({delivery.record.topic, parts_.group}).increment();
-    co_return done(delivery, handling.fate(), co_await handling.take_released());
+    co_return done(delivery, fate, co_await handling.take_released());
   }
   span.fail(failure->error);
   if (!failure->at_once && failure->error.code() == Code::kUnavailable) {
@@ -399,6 +402,22 @@ Task<std::optional<std::chrono::nanoseconds>> GroupHandler::after_failure(Delive
   parts_.metrics->retries.with({delivery.record.topic, parts_.group}).increment();
   const std::chrono::nanoseconds delay = retry.delay_after(delivery.attempts);
   co_return std::max(delay, retry_after(failure.error).value_or(delay));
+}
+
+// Condemns only a copy of the delivery, because an ordinary death would move the aggregate back and could hold its key.
+Task<Fate> GroupHandler::settle_late(Delivery delivery) {
+  if (!edition::has("events.keep_late")) {
+    log::warning(
+        "an event was dropped because later versions were handled without it; raise park_limit, or use edition 2027 to "
+        "keep such events as dead letters",
+        {{"position", position_of(delivery.record).to_string()}, {"group", parts_.group}});
+    co_return Fate::kStale;
+  }
+  delivery.condemned = Condemned{
+      .reason = DeadReason::kPermanent,
+      .error = "later versions were handled without this event; redrive it to handle it out of order, or discard it"};
+  co_await write_dead_letter(delivery, nullptr);
+  co_return Fate::kDead;
 }
 
 Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {

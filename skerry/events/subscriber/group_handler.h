@@ -97,6 +97,7 @@ class GroupHandler {
   Task<Step> wait_for_dependency(Delivery& delivery, Error error);
   const SubscribeOptions& options_for(const Delivery& delivery) const;
   bool holds_keys(const Delivery& delivery) const;
+  Task<Fate> settle_late(Delivery delivery);
   Task<> write_dead_letter(Delivery& delivery, Handling* handling);
   Step obstacle(Delivery& delivery, const Error& error);
   Step done(const Delivery& delivery, Fate fate, std::optional<kafka::Record> released = std::nullopt);

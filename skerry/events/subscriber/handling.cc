@@ -77,6 +77,10 @@ Task<bool> Handling::turn_away(sql::Transaction& tx) const {
       const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
       co_await unpark(tx);
       progress_.fate = handled ? Fate::kDuplicate : Fate::kStale;
+      if (!handled && parts_.options.ordering == Ordering::kBySequence && parts_.delivery.replay.empty()) {
+        const AggregatePosition skipped = co_await store.skipped.position(tx, aggregate());
+        progress_.was_skipped = skipped.sequence > 0 && *event_.sequence <= skipped.sequence;
+      }
       co_return true;
     }
   }
@@ -105,6 +109,8 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
     const AggregatePosition position = progress_.position;
     if (parts_.options.ordering == Ordering::kBySequence) {
       progress_.gave_up_gap = *event_.sequence > position.sequence + 1;
+      const AggregatePosition skipped{.sequence = *event_.sequence - 1};
+      if (progress_.gave_up_gap) co_await store.skipped.set_position(tx, aggregate(), skipped);
     }
     co_await store.ordering.set_position(tx, aggregate(), advanced(parts_.options.ordering, position, event_));
     co_await unpark(tx);

@@ -46,12 +46,20 @@ struct TopicSubscription {
 /// A group's state in the service's database.
 struct GroupStore {
   GroupStore(sql::Database& of, const std::string& group)
-      : database(of), inbox(of), ordering(group), attempts(group), held_keys(group), retries(of, group) {}
+      : database(of),
+        inbox(of),
+        ordering(group),
+        skipped(group + " skipped"),
+        attempts(group),
+        held_keys(group),
+        retries(of, group) {}
   Task<> create_tables();
 
   sql::Database& database;
   Inbox inbox;
   OrderingGuard ordering;
+  /// Its positions are the last sequence of each aggregate that was skipped as missing.
+  OrderingGuard skipped;
   Attempts attempts;
   HeldKeys held_keys;
   RetryQueue retries;
@@ -109,6 +117,8 @@ class Handling final : public HandledEvent {
   Fate fate() const { return is_replay() && progress_.fate == Fate::kHandled ? Fate::kReplayed : progress_.fate; }
   /// True if the gap before the event was skipped.
   bool gave_up_gap() const { return progress_.gave_up_gap; }
+  /// True if the event is stale because it was missing for too long.
+  bool is_late() const { return progress_.fate == Fate::kStale && progress_.was_skipped; }
   /// The parked event that is due now that this one is done.
   Task<std::optional<kafka::Record>> take_released();
 
@@ -119,6 +129,7 @@ class Handling final : public HandledEvent {
     Fate fate = Fate::kHandled;
     bool claimed = false;
     bool gave_up_gap = false;
+    bool was_skipped = false;
     std::optional<kafka::Record> released;
     bool has_deferred_release = false;
   };

@@ -3,6 +3,7 @@
 // Tests subscriptions that deliver each aggregate's events in order.
 #include <gtest/gtest.h>
 
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/testing/bench.h"
 #include "skerry/testing/eventually.h"
 
@@ -132,6 +133,30 @@ TEST_F(SubscriberOrderingTest, keeps_the_aggregates_of_different_sources_apart) 
     bench.kafka.append(internal::to_record(*other));
     co_await bench.with_member([&] { return bench.until_all_committed(); });
     EXPECT_EQ(bench.count("handled"), 3);
+  });
+}
+
+TEST_F(SubscriberOrderingTest, in_the_edition_an_event_of_a_skipped_gap_becomes_a_dead_letter) {
+  const edition::Scoped edition;
+  run([](Bench& bench) -> Task<> {
+    by_sequence(bench);
+    bench.options.park_limit = 0ms;
+    bench.options.after_dead_letter = AfterDeadLetter::kHoldKey;
+    bench.failing_burials = 1;
+    publish_versions(bench, {1, 3});
+    co_await bench.with_member([&]() -> Task<> {
+      co_await eventually([&] { return bench.count("handled") == 2; }, {.poll_interval = 0ms});
+      publish_versions(bench, {2, 1});
+      bench.publish("other", "o-1", {.id = "another-event", .sequence = 3});
+      publish_versions(bench, {4});
+      co_await bench.until_all_committed();
+      const DeadLetter letter = co_await exhume(bench.buried.at(0));
+      bench.instruct(redriven(letter));
+      co_await eventually([&] { return bench.count("handled") == 4; }, {.poll_interval = 0ms});
+    });
+    const Texts seen = co_await all_seen(bench.database);
+    EXPECT_EQ(seen, (Texts{"1", "3", "4", "2"}));
+    for (const char* fate : {"parked", "dead", "duplicate", "stale"}) EXPECT_EQ(bench.count(fate), 1) << fate;
   });
 }
 
