@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <charconv>
 #include <ranges>
+#include <set>
 
 #include "platform/collector/logs/log_filter.h"
 #include "platform/collector/logs/page_builder.h"
@@ -215,6 +216,23 @@ void LogStore::maintain() {
   (void)rule_.keep_total_quota(stored_services());
   forget_empty_services();
   publish_statistics();
+}
+
+Result<> LogStore::sync() {
+  std::uint64_t newest = 0;
+  std::set<std::string> heads;
+  for (const BlockRun& run : plan({.after_sequence = synced_sequence_}, newest)) {
+    if (run.path.ends_with(kHeadSuffix)) heads.insert(run.path);
+  }
+  Result<> outcome = heads.empty() ? Result<>() : disk_.sync_directory(directory_);
+  for (const std::string& path : heads) {
+    const Result<std::unique_ptr<disk::File>> file = disk_.open(path);
+    // It has been evicted, or sealed, which syncs.
+    if (!file && file.error().code() == Code::kNotFound) continue;
+    if (Result<> synced = file ? (*file)->sync() : fail(file.error()); !synced) outcome = std::move(synced);
+  }
+  if (outcome) synced_sequence_ = newest;
+  return outcome;
 }
 
 void LogStore::publish_statistics() {

@@ -2,7 +2,7 @@
 //
 // LogStore keeps the log lines of many services on disk, in compressed blocks. Memory holds only a short description of
 // each block. Every service has its own files, which the storage rule (storage/storage_rule.h) removes. Appended
-// lines survive a process crash; a power failure may lose those that have not been compressed yet.
+// lines survive a process crash; a power failure may lose those since the last sync().
 //
 //   Result<std::unique_ptr<LogStore>> store = LogStore::open(disk, "data/logs", {});
 //   LogPage page = (*store)->search({.services = {"order"}, .min_severity = Severity::kError}, {.limit = 20});
@@ -116,6 +116,8 @@ class LogStore {
   /// Deletes the lines that arrived longer ago than the retention, and compresses those of quiet services. Call it
   /// about once a minute.
   void maintain();
+  /// Makes the lines so far survive a power failure. Appends continue meanwhile. Call it from one thread at a time.
+  Result<> sync();
 
   /// Returns the first matching lines in the order asked for.
   LogPage search(const LogQuery& query, const LogPaging& paging) const;
@@ -154,6 +156,7 @@ class LogStore {
   std::atomic<std::uint64_t> last_sequence_{0};
   mutable std::atomic<std::uint64_t> damaged_blocks_{0};
   RetentionClock clock_;
+  std::uint64_t synced_sequence_ = 0;
 
   /// Held during writes to the disk. Guards the next four members.
   mutable std::mutex mutex_;

@@ -299,6 +299,21 @@ TEST_F(LogStoreTest, a_crash_at_any_write_loses_and_repeats_no_accepted_line) {
   }
 }
 
+TEST_F(LogStoreTest, a_power_failure_keeps_synced_lines_and_an_idle_store_does_not_sync) {
+  for (int round = 0; round < 10; ++round) {
+    for (const char* service : {"order", "user"}) {
+      fill(service, 5 * round, 5);
+      ASSERT_TRUE(store_->sync());
+    }
+    const int changes = disk_.changes();
+    ASSERT_TRUE(store_->sync());
+    EXPECT_EQ(disk_.changes(), changes);
+    disk_.restart(static_cast<std::uint32_t>(round));
+    reopen();
+  }
+  for (const char* service : {"order", "user"}) EXPECT_EQ(all({.services = {service}}), numbered(0, 50));
+}
+
 TEST_F(LogStoreTest, a_power_failure_keeps_compressed_lines_and_repeats_none) {
   use_small_quota();
   for (std::uint32_t seed = 0; seed < 20; ++seed) {

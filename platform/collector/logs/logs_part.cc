@@ -13,6 +13,18 @@ namespace skerry::platform::collector {
 namespace {
 
 constexpr std::chrono::seconds kLogMaintenanceInterval{30};
+constexpr std::chrono::seconds kLogSyncInterval{10};
+
+Task<> keep_synced(LogStore* store) {
+  for (bool has_failed = false;;) {
+    co_await sleep(kLogSyncInterval);
+    const Result<> synced = co_await blocking([store] { return store->sync(); }).result();
+    if (!std::exchange(has_failed, !synced) && !synced) {
+      log::error("cannot sync log lines, so a power failure may lose them; check the disk",
+                 {{"error", synced.error().message()}});
+    }
+  }
+}
 
 }  // namespace
 
@@ -51,7 +63,11 @@ void LogsPart::add_routes(http::Routes& routes) {
   add_loki_routes(routes, *searcher_);
 }
 
-Task<> LogsPart::run() { return shipper_ == nullptr ? maintain() : race(maintain(), shipper_->run()); }
+Task<> LogsPart::run() {
+  Task<> upkeep = race(maintain(), keep_synced(store_.get()));
+  if (shipper_ == nullptr) return upkeep;
+  return race(std::move(upkeep), shipper_->run());
+}
 
 Task<> LogsPart::maintain() {
   std::uint64_t failed = store_->statistics().failed_lines;
