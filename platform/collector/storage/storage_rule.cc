@@ -5,6 +5,8 @@
 #include <set>
 #include <vector>
 
+#include "skerry/base/internal/edition.h"
+
 namespace skerry::platform::collector {
 namespace {
 
@@ -12,6 +14,8 @@ namespace {
 /// latest data.
 constexpr std::uint64_t kMinLowQuotaBytes = std::uint64_t{128} * 1024;
 constexpr std::uint64_t kMaxLowQuotaBytes = std::uint64_t{32} * 1024 * 1024;
+/// More free space than the evictions for one write can explain.
+constexpr std::uint64_t kRelievedDiskBytes = std::uint64_t{256} * 1024 * 1024;
 
 Result<> remove_oldest_of(StoredService& service, std::atomic<std::uint64_t>& records,
                           IfStuck if_stuck = IfStuck::kForget) {
@@ -106,6 +110,7 @@ Result<> StorageRule::keep_retention_and_quota(StoredService& service, Time now)
 }
 
 void StorageRule::note_free_space(std::uint64_t free_bytes, const StoredServices& services) {
+  if (free_bytes >= kRelievedDiskBytes) bytes_when_full_ = 0;
   if (free_bytes >= limits_.min_free_bytes) {
     low_quota_ = 0;
   } else if (!is_below_floor()) {
@@ -136,6 +141,9 @@ bool StorageRule::make_room_after(const FailedWrite& write, const StoredServices
   const bool is_full =
       write.code == Code::kResourceExhausted && write.free_bytes < std::max(kFullDiskBytes, write.needed_bytes);
   if (!limits_.evict_when_full || !is_full || write.attempts > kMaxEvictionsPerWrite) return false;
+  const std::uint64_t bytes = total_bytes_of(services);
+  bytes_when_full_ = std::max(bytes_when_full_, bytes);
+  if (bytes <= bytes_when_full_ / 2 && edition::has("telemetry.bounded_eviction")) return false;
   StoredService* largest = largest_of(services, can_free_space);
   return largest != nullptr && remove_oldest_of(*largest, evicted_records_, IfStuck::kKeep).has_value();
 }

@@ -93,12 +93,15 @@ class StorageRule {
   /// Removes the oldest file of the largest service until all are within total_quota().
   Result<> keep_total_quota(const StoredServices& services);
   /// If the disk is full, removes the oldest file of the largest service. Returns whether to try the write again.
+  /// In the edition it stops at half of the size that the store had on the full disk: others are taking the space.
   bool make_room_after(const FailedWrite& write, const StoredServices& services);
 
  private:
   StorageLimits::Own own_limits_of(std::string_view service) const;
 
   const StorageLimits limits_;
+  /// The largest size of the store since the disk became full.
+  std::uint64_t bytes_when_full_ = 0;
   /// 0 above the floor.
   std::atomic<std::uint64_t> low_quota_{0};
   std::atomic<std::uint64_t> expired_records_{0};

@@ -6,6 +6,8 @@
 #include <deque>
 #include <vector>
 
+#include "skerry/base/internal/edition.h"
+
 namespace skerry::platform::collector {
 namespace {
 
@@ -209,6 +211,20 @@ TEST_F(StorageRuleTest, a_write_evicts_only_if_it_lacked_space) {
   EXPECT_FALSE(rule.make_room_after({Code::kResourceExhausted, 1, kFullDiskBytes}, all_));
   EXPECT_TRUE(rule.make_room_after({Code::kResourceExhausted, 1, kFullDiskBytes, kFullDiskBytes + 1}, all_));
   EXPECT_EQ(sizes(), Sizes{2});
+}
+
+TEST_F(StorageRuleTest, in_the_edition_others_who_fill_the_disk_cannot_empty_the_store) {
+  const edition::Scoped edition;
+  StorageRule rule(limits_);
+  ListedService& order = add("order", 8);
+  for (int write = 0; write < 20; ++write) {
+    ASSERT_TRUE(rule.make_room_after({Code::kResourceExhausted}, all_)) << "the store itself uses the space";
+    order.files.push_back(kRuleNow);
+  }
+  while (rule.make_room_after({Code::kResourceExhausted}, all_)) rule.note_free_space(kFileBytes, all_);
+  EXPECT_EQ(sizes(), Sizes{4});
+  rule.note_free_space(1000 * kFileBytes, all_);
+  EXPECT_TRUE(rule.make_room_after({Code::kResourceExhausted}, all_));
 }
 
 TEST_F(StorageRuleTest, without_evict_when_full_old_data_stays_and_new_data_is_refused) {

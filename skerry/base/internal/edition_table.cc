@@ -37,6 +37,9 @@ constexpr Change kChanges[] = {
     // The gateway.
 
     // Telemetry.
+    {k2027, kTelemetry, "telemetry.bounded_eviction",
+     "While other programs keep the disk full, a store gives up half of its data and then refuses new data, instead of "
+     "deleting until it is empty."},
 
     // Ports.
 
