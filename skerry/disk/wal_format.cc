@@ -9,6 +9,7 @@
 #include "skerry/base/byte_order.h"
 #include "skerry/base/check.h"
 #include "skerry/base/encoding.h"
+#include "skerry/disk/internal/intact_frames.h"
 
 namespace skerry::disk {
 namespace {
@@ -140,6 +141,15 @@ void append_frame(std::string& out, std::uint64_t first_index, std::span<const s
   FrameBuilder frame(out, first_index);
   for (const std::string& entry : entries) frame.add(entry);
   frame.finish();
+}
+
+void internal::visit_intact_frames(std::string_view bytes, const VisitEntry& visit) {
+  while (!bytes.empty()) {
+    const auto head = decode_head(bytes);
+    const auto payload = head ? good_payload(bytes, *head) : std::nullopt;
+    if (payload) visit_payload(*payload, *head, visit);
+    bytes.remove_prefix(payload ? kFrameHeadBytes + payload->size() : 1);
+  }
 }
 
 SegmentScan scan_segment(std::string_view bytes, std::uint64_t first_index, const VisitEntry& visit) {

@@ -232,6 +232,27 @@ bool Head::replay(std::string_view record) {
   return decoded && apply(reader) && !reader.failed();
 }
 
+bool Head::may_be_record(std::string_view bytes) {
+  ByteReader reader(bytes);
+  for (int part = 0; part < 3; ++part) reader.text();
+  if (!reader.empty()) reader.text();
+  return reader.empty() && !reader.failed();
+}
+
+bool Head::salvage(std::string_view record, bool follows_loss) {
+  if (follows_loss) {
+    for (Series& series : series_) {
+      series.stored_bits.reset();
+      series.newest.here = false;
+    }
+  }
+  ByteReader reader(record);
+  reader.text();
+  if (!apply_floats(reader.text(), true)) return false;
+  reader.text();
+  return reader.empty() || apply_histograms(reader.text(), true);
+}
+
 void Head::note_stored(Series& series, Timestamp time, std::uint64_t bits, bool is_float) {
   Newest& newest = series.newest;
   newest.here = is_float && time >= newest.time;
@@ -245,30 +266,36 @@ void Head::note_stored(Series& series, Timestamp time, std::uint64_t bits, bool 
   ++samples_;
 }
 
-bool Head::apply_floats(std::string_view floats) {
+bool Head::apply_floats(std::string_view floats, bool skips_unknown) {
   std::int64_t id = 0;
   Timestamp time = 0;
   for (ByteReader reader(floats); !reader.empty();) {
     const std::uint64_t tag = reader.varint();
-    id += unzigzag(tag >> 2);
+    id = wrapping_add(id, unzigzag(tag >> 2));
     if ((tag & kHasTime) != 0) time = wrapping_add(time, unzigzag(reader.varint()));
-    if (id < 0 || std::cmp_greater_equal(id, series_.size())) return false;
+    const std::uint64_t bits = (tag & kHasValue) != 0 ? std::byteswap(reader.varint()) : 0;
+    if (id < 0 || reader.failed() || !is_loggable(time)) return false;
+    if (std::cmp_greater_equal(id, series_.size())) {
+      if (skips_unknown) continue;
+      return false;
+    }
     Series& series = series_[static_cast<std::size_t>(id)];
-    if ((tag & kHasValue) != 0) series.stored_bits = std::byteswap(reader.varint());
-    if (reader.failed() || !is_loggable(time)) return false;
-    series.chunks.append({time, std::bit_cast<double>(series.stored_bits)});
-    note_stored(series, time, series.stored_bits, true);
+    if ((tag & kHasValue) != 0) series.stored_bits = bits;
+    if (!series.stored_bits) continue;
+    series.chunks.append({time, std::bit_cast<double>(*series.stored_bits)});
+    note_stored(series, time, *series.stored_bits, true);
   }
   return true;
 }
 
-bool Head::apply_histograms(std::string_view histograms) {
+bool Head::apply_histograms(std::string_view histograms, bool skips_unknown) {
   Timestamp time = 0;
   for (ByteReader reader(histograms); !reader.empty();) {
     const std::uint64_t id = reader.varint();
     time = wrapping_add(time, unzigzag(reader.varint()));
     const std::string_view packed = reader.text();
     const std::optional<NativeHistogram> histogram = unpack_histogram(packed);
+    if (skips_unknown && id >= series_.size()) continue;
     if (!histogram || id >= series_.size() || !is_loggable(time)) return false;
     series_[id].chunks.append(time, *histogram);
     note_stored(series_[id], time, hash_of_packed(packed), false);

@@ -71,6 +71,11 @@ class Head {
   /// Applies a record of the log. Its series are not active until their next sample, since their senders may be gone.
   /// Accepts arbitrary bytes, and returns false if they are malformed.
   bool replay(std::string_view record);
+  /// Like replay() for the records behind a lost one, which may have added series and changed values. Leaves out what
+  /// depends on that: new series, exemplars, and samples that only repeat the value from before the loss.
+  bool salvage(std::string_view record, bool follows_loss);
+  /// Whether the bytes have the outline of a record.
+  static bool may_be_record(std::string_view bytes);
   /// The series without a sample since the last call stop being active.
   void retire_idle_series();
 
@@ -99,7 +104,8 @@ class Head {
   struct Series {
     ChunkEncoder chunks;
     TimeRange range = kEmptyRange;
-    std::uint64_t stored_bits = 0;
+    /// Empty if it may have changed in a lost record.
+    std::optional<std::uint64_t> stored_bits = 0;
     Newest newest;
     std::uint64_t exemplar_hash = 0;
     Timestamp refused_at = kNever;
@@ -117,8 +123,8 @@ class Head {
   std::string encode_exemplars(std::span<const LabelledExemplar> exemplars, const Limits& limits, WriteReport& report);
   /// `record` is at its second string.
   bool apply(ByteReader& record);
-  bool apply_floats(std::string_view floats);
-  bool apply_histograms(std::string_view histograms);
+  bool apply_floats(std::string_view floats, bool skips_unknown = false);
+  bool apply_histograms(std::string_view histograms, bool skips_unknown = false);
   void note_stored(Series& series, Timestamp time, std::uint64_t bits, bool is_float);
 
   LabelIndex index_;

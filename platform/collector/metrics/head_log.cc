@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/collector/metrics/head_log.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
+#include "platform/collector/storage/damage.h"
 #include "platform/collector/storage/file_remover.h"
 #include "skerry/base/byte_order.h"
 #include "skerry/base/encoding.h"
@@ -61,9 +63,23 @@ Result<std::unique_ptr<HeadLog>> HeadLog::recover(disk::Disk& disk, std::string 
     }
   }
   log->exists_ = true;
-  log->torn_bytes_ = *size - log->bytes_;
-  log->needs_truncation_ = log->torn_bytes_ > 0;
+  if (Result<> salvaged = log->salvage(**file, *size, head); !salvaged) return fail(std::move(salvaged));
   return log;
+}
+
+Result<> HeadLog::salvage(const disk::Reader& file, std::uint64_t size, Head& head) {
+  if (bytes_ == size) return {};
+  std::string rest(std::min<std::uint64_t>(size - bytes_, kMaxSalvagedBytes), '\0');
+  if (Result<> read = file.read(bytes_, rest); !read) return read;
+  const Salvage found = salvage_records(rest, Head::may_be_record, [&head](const SalvagedRecord& record) {
+    // replay() has refused the first one, and may have applied a part of it.
+    return record.offset > 0 && head.salvage(record.payload, record.follows_damage);
+  });
+  bytes_ += found.end;
+  was_damaged_ = was_damaged_ || found.end > 0;
+  torn_bytes_ = size - bytes_ + found.skipped_bytes;
+  needs_truncation_ = bytes_ < size;
+  return {};
 }
 
 Result<> HeadLog::prepare_file() {

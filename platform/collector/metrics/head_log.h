@@ -22,7 +22,7 @@ class HeadLog {
   /// Creates the file with the first append.
   HeadLog(disk::Disk& disk, std::string path, std::string service);
 
-  /// Replays the records up to the first damaged one into `head`. Fails with DATA_LOSS if the file has no valid start.
+  /// Replays the intact records into `head`. Fails with DATA_LOSS if the file has no valid start.
   static Result<std::unique_ptr<HeadLog>> recover(disk::Disk& disk, std::string path, Head& head);
 
   /// After a failure, the record is not in the log, and later appends may succeed.
@@ -37,10 +37,11 @@ class HeadLog {
   std::uint64_t bytes() const { return bytes_; }
   /// How much recover() discarded.
   std::uint64_t torn_bytes() const { return torn_bytes_; }
-  /// Whether that was more than the last record.
+  /// Whether that was more than the last record. Such a log should be replaced, because it cannot replay new series.
   bool was_damaged() const { return was_damaged_; }
 
  private:
+  Result<> salvage(const disk::Reader& file, std::uint64_t size, Head& head);
   Result<> prepare_file();
 
   disk::Disk& disk_;

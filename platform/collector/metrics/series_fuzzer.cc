@@ -71,6 +71,7 @@ void read_stored(char kind, const std::string& bytes) {
   if (kind == 'C') return void(decode(bytes));
   tsdb::Head head;
   head.replay(bytes);
+  head.salvage(bytes, true);
   tsdb::select_exemplars(head.exemplars(), head.index(), {}, kAlways, [](const Labels&, const Exemplar&) {});
   for (const tsdb::SeriesId series : head.index().select({})) {
     std::string chunks;

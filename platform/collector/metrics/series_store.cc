@@ -152,13 +152,19 @@ Result<> SeriesStore::load_log(const std::string& path) {
   }
   if (!log) return fail(std::move(log));
   if (const std::uint64_t torn = (*log)->torn_bytes(); (*log)->was_damaged()) {
-    note_damage(
-        Error::data_loss("{} is damaged, so the samples in its last {} bytes are lost; check the disk", path, torn));
+    note_damage(Error::data_loss(
+        "{} has {} damaged bytes, so their samples and those that depend on them are lost; check the disk", path,
+        torn));
   } else if (torn > 0) {
     note(Error::data_loss("discarded {} bytes of incomplete writes at the end of {}", torn, path));
   }
   const Service service = service_named((*log)->service(), SIZE_MAX);
-  return service->adopt(std::move(head), *std::move(log), sample_time_now());
+  const bool was_damaged = (*log)->was_damaged();
+  Result<> adopted = service->adopt(std::move(head), *std::move(log), sample_time_now());
+  if (!adopted || !was_damaged) return adopted;
+  // A full disk must not stop the start.
+  if (const Result<> replaced = service->make_removable(); !replaced) note(replaced.error());
+  return {};
 }
 
 SeriesStore::Service SeriesStore::service_named(const std::string& name, std::size_t extra_places) {

@@ -437,6 +437,32 @@ TEST_F(SeriesStoreTest, damage_inside_a_log_is_not_taken_for_an_incomplete_write
   disk_->corrupt(path, end_of_first - 1, 0x10);
   reopen();
   EXPECT_EQ(store_->statistics().damaged_files, 1U);
+  pass(1min);
+  ASSERT_EQ(scrape("order", 10, 9), 10U);
+  reopen();
+  EXPECT_EQ(samples_of("order").size(), 1U);
+}
+
+TEST_F(SeriesStoreTest, samples_behind_damage_in_a_log_are_kept_and_never_wrong) {
+  ASSERT_EQ(scrape("order", 1, 1), 1U);
+  const std::string path = "metrics/" + files(".wal").at(0);
+  const std::uint64_t second = disk_->size(path).value();
+  int series = 1;
+  for (const double value : {2, 2, 3, 3}) {
+    pass(1min);
+    ASSERT_TRUE(scrape("order", ++series, value));
+  }
+  disk_->corrupt(path, second + 1, 0x10);
+  reopen();
+  EXPECT_EQ(store_->statistics().damaged_files, 1U);
+  EXPECT_EQ(select().size(), 1U);
+  pass(1min);
+  ASSERT_EQ(scrape("order", 2, 4), 2U);
+  reopen();
+  std::vector<double> values;
+  for (const Sample& sample : samples_of("order")) values.push_back(sample.value);
+  EXPECT_EQ(values, (std::vector<double>{1, 3, 3, 4}));
+  EXPECT_EQ(samples_of("order", 1).size(), 1U);
 }
 
 TEST_F(SeriesStoreTest, a_log_with_a_damaged_header_is_set_aside) {

@@ -10,6 +10,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/disk/internal/intact_frames.h"
 #include "skerry/disk/wal_format.h"
 #include "skerry/http/uri.h"
 
@@ -225,11 +226,14 @@ Result<std::size_t> ProfileStore::scan(std::string_view service, std::int64_t fr
     // It has been removed meanwhile.
     if (!bytes && bytes.error().code() == Code::kNotFound) continue;
     if (!bytes) return fail(bytes.error());
-    const disk::SegmentScan scanned = disk::scan_segment(*bytes, 1, [&](std::uint64_t, std::string_view entry) {
+    const disk::VisitEntry visit_entry = [&](std::uint64_t, std::string_view entry) {
       const Result<ProfileLabels> labels = parse_json<ProfileLabels>(take_until(entry, '\n'));
       if (labels && labels->time > from && labels->time <= to) visit(*labels, entry);
-    });
-    if (scanned.end == disk::SegmentScan::End::kCorrupt) ++damaged;
+    };
+    const disk::SegmentScan scanned = disk::scan_segment(*bytes, 1, visit_entry);
+    if (scanned.end != disk::SegmentScan::End::kCorrupt) continue;
+    ++damaged;
+    disk::internal::visit_intact_frames(std::string_view(*bytes).substr(scanned.valid_bytes), visit_entry);
   }
   return damaged;
 }

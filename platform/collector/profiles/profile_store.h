@@ -49,7 +49,7 @@ class ProfileStore {
   Result<> maintain();
 
   /// Visits the service's profiles that ended after `from` and not after `to`, in the order of their arrival. Returns
-  /// the number of segments that are damaged, and were read only up to the damage.
+  /// the number of segments that are damaged or unreadable.
   using Visit = std::function<void(const ProfileLabels& labels, std::string_view file)>;
   Result<std::size_t> scan(std::string_view service, std::int64_t from, std::int64_t to, const Visit& visit) const;
   std::vector<std::string> services() const;

@@ -82,10 +82,10 @@ TEST_F(ProfileStoreTest, goes_on_after_a_full_disk) {
 }
 
 TEST_F(ProfileStoreTest, reports_a_damaged_segment_and_reads_the_others) {
-  for (const char* file : {"damaged", "lost"}) ASSERT_TRUE(add("cart", 3 * kHour, file));
+  for (const char* file : {"damaged", "behind it"}) ASSERT_TRUE(add("cart", 3 * kHour, file));
   ASSERT_TRUE(add("cart", 0, "whole"));
   disk_.corrupt("profiles/" + disk_.list("profiles")->front(), 60, 1);
-  EXPECT_EQ(files_of("cart"), Files{"whole"});
+  EXPECT_EQ(files_of("cart"), (Files{"behind it", "whole"}));
   EXPECT_EQ(damaged_, 1);
 }
 

@@ -120,7 +120,7 @@ std::shared_ptr<const Segment> SealedSegments::open(std::uint64_t number) {
   }
   if (!opened) return nullptr;
   segment = *std::move(opened);
-  damaged_bytes_ += segment->torn_bytes();
+  damaged_bytes_ += segment->lost_bytes();
   const std::lock_guard lock(mutex_);
   if (open_.size() == kMaxOpenSealedSegments) open_.pop_front();
   return open_.emplace_back(std::move(segment));

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <limits>
 #include <span>
+#include <utility>
 
+#include "platform/collector/storage/damage.h"
 #include "platform/collector/storage/file_system.h"
 #include "skerry/base/clock.h"
 
@@ -16,6 +18,21 @@ constexpr std::size_t kSegmentPieceBytes = std::size_t{64} * 1024;
 /// Most records fit in a single read of this size.
 constexpr std::uint64_t kTypicalRecordBytes = 1024;
 constexpr std::uint64_t kMaxReservedSpans = 65'536;
+
+bool may_be_segment_record(std::string_view payload) {
+  return payload.size() <= kMaxRecordBytes &&
+         (payload[0] == static_cast<char>(RecordType::kOrigin) || decode_span_key(payload));
+}
+
+// Stands in for an origin whose record is damaged.
+std::shared_ptr<const SpanOrigin> bare_origin(const std::string& service) {
+  auto origin = std::make_shared<SpanOrigin>();
+  origin->service = service;
+  OtlpAttribute* name = origin->resource.add_attributes();
+  name->set_key("service.name");
+  name->mutable_value()->set_string_value(service);
+  return origin;
+}
 
 }  // namespace
 
@@ -52,6 +69,7 @@ Result<std::unique_ptr<Segment>> Segment::open(disk::Disk& disk, std::string pat
   segment->reader_ = *std::move(reader);
   segment->last_written_ = modification_time_of(segment->path_).value_or(system_now());
   if (Result<> loaded = segment->load(*size); !loaded) return fail(std::move(loaded));
+  if (Result<> salvaged = segment->salvage(*size); !salvaged) return fail(std::move(salvaged));
   segment->torn_bytes_ = *size - segment->bytes_;
   if (access == Access::kReadOnly) return segment;
 
@@ -59,15 +77,13 @@ Result<std::unique_ptr<Segment>> Segment::open(disk::Disk& disk, std::string pat
   Result<std::unique_ptr<disk::File>> file = disk.open(segment->path_);
   if (!file) return fail(std::move(file));
   segment->file_ = *std::move(file);
-  // Records are scanned sequentially, so nothing after a corrupt one is readable. The next append must directly follow
-  // the last valid record.
   if (segment->torn_bytes_ > 0) {
     if (Result<> truncated = segment->file_->truncate(segment->bytes_); !truncated) return fail(std::move(truncated));
   }
   return segment;
 }
 
-// Advances bytes_ to the end of the last valid record.
+// Advances bytes_ to the first record that is not valid.
 Result<> Segment::load(std::uint64_t size) {
   std::string piece;
   // The size of the next record, as far as it is known.
@@ -95,6 +111,31 @@ Result<> Segment::load(std::uint64_t size) {
     // The other pieces probably have about as many spans.
     if (is_first) index_.reserve(std::min(index_.entries().size() * size / piece.size() * 9 / 8, kMaxReservedSpans));
   }
+  return {};
+}
+
+// Continues load() behind the damage. Origins may be lost with it, so a later one gets its number from the span that
+// follows it, which is always the first to use it.
+Result<> Segment::salvage(std::uint64_t size) {
+  if (bytes_ == size) return {};
+  std::string rest(std::min<std::uint64_t>(size - bytes_, kMaxSalvagedBytes), '\0');
+  if (Result<> filled = reader_->read(bytes_, rest); !filled) return filled;
+  std::shared_ptr<const SpanOrigin> unnumbered;
+  const Salvage found = salvage_records(rest, may_be_segment_record, [&](const SalvagedRecord& record) {
+    const auto previous = std::exchange(unnumbered, decode_origin(record.payload, service_));
+    if (unnumbered != nullptr) return true;
+    const auto offset = static_cast<std::uint32_t>(bytes_ + record.offset);
+    const std::optional<SpanKey> key = decode_span_key(record.payload);
+    if (!key || key->origin > offset / kRecordHeaderBytes) return false;
+    if (key->origin >= origins_.size()) {
+      origins_.resize(std::size_t{key->origin} + 1, bare_origin(service_));
+      if (previous != nullptr && !record.follows_damage) origins_.back() = previous;
+    }
+    index_.add(*key, offset);
+    return true;
+  });
+  bytes_ += found.end;
+  skipped_bytes_ = found.skipped_bytes;
   return {};
 }
 

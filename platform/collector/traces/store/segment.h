@@ -57,12 +57,15 @@ class Segment {
   std::uint64_t bytes() const { return bytes_; }
   /// Bytes after the last valid record when the file was opened.
   std::uint64_t torn_bytes() const { return torn_bytes_; }
+  /// Those, and the bytes that were skipped between valid records.
+  std::uint64_t lost_bytes() const { return torn_bytes_ + skipped_bytes_; }
   /// When a span was last appended, as far as the file system knows.
   std::chrono::system_clock::time_point last_written() const { return last_written_; }
 
  private:
   Segment(disk::Disk& disk, std::string path, std::uint64_t number);
   Result<> load(std::uint64_t size);
+  Result<> salvage(std::uint64_t size);
   const disk::Reader* reader() const;
   bool load_record(std::string_view payload, std::uint32_t offset);
   std::uint32_t origin_number(const std::string& payload, std::string& out, std::vector<const std::string*>& added);
@@ -81,6 +84,7 @@ class Segment {
   std::string service_;
   std::uint64_t bytes_ = 0;
   std::uint64_t torn_bytes_ = 0;
+  std::uint64_t skipped_bytes_ = 0;
   std::chrono::system_clock::time_point last_written_;
   SpanIndex index_;
   std::vector<std::shared_ptr<const SpanOrigin>> origins_;

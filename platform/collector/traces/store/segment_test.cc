@@ -137,18 +137,33 @@ TEST_F(SegmentTest, reopens_a_long_file_with_records_of_any_size) {
   EXPECT_EQ(names(**reopen()), written);
 }
 
-TEST_F(SegmentTest, mid_file_corruption_preserves_only_earlier_records) {
+TEST_F(SegmentTest, mid_file_corruption_costs_only_its_record) {
   auto segment = create();
-  append(*segment, {{.span = 1, .name = "first"}});
-  const std::size_t second = segment->bytes();
-  append(*segment, {{.span = 2, .name = "second"}, {.span = 3, .name = "third"}});
+  append(*segment, {{.span = 1, .name = "a"}}, "a");
+  const std::size_t origin = segment->bytes();
+  append(*segment, {{.span = 2, .name = "b"}}, "b");
+  const std::size_t span = segment->index().entries()[1].offset;
+  const std::size_t end = segment->bytes();
+  append(*segment, {{.span = 3, .name = "c"}}, "c");
   segment.reset();
-  std::string bytes = content();
-  bytes[second + 20] = static_cast<char>(bytes[second + 20] ^ 1);
-  overwrite(bytes);
-  EXPECT_EQ(names(*Segment::open(disk_, path_, 1, Segment::Access::kReadOnly).value()), Names{"first"});
-  EXPECT_EQ(content(), bytes);
-  EXPECT_EQ(names(**reopen()), Names{"first"});
+  const std::string whole = content();
+  for (std::size_t at = origin; at < end; ++at) {
+    SCOPED_TRACE(at);
+    std::string bytes = whole;
+    bytes[at] = static_cast<char>(bytes[at] ^ 1);
+    overwrite(bytes);
+    segment = Segment::open(disk_, path_, 1, Segment::Access::kReadOnly).value();
+    EXPECT_EQ(segment->lost_bytes(), at < span ? span - origin : end - span);
+    EXPECT_EQ(content(), bytes);
+    append(*reopen().value(), {{.span = 4, .name = "d"}}, "d");
+    segment = reopen().value();
+    ASSERT_EQ(names(*segment), at < span ? (Names{"a", "b", "c", "d"}) : (Names{"a", "c", "d"}));
+    for (const auto& entry : segment->index().entries()) {
+      const StoredSpan stored = segment->read(entry).value();
+      EXPECT_EQ(stored.origin->resource.attributes(0).value().string_value(),
+                stored.span.name() == "b" ? "order" : stored.span.name());
+    }
+  }
 }
 
 TEST_F(SegmentTest, corruption_while_open_affects_only_that_span) {

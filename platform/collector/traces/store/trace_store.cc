@@ -190,7 +190,7 @@ Result<> TraceStore::load_segment(std::uint64_t number) {
     (void)sealed_->remove(number, IfStuck::kForget);
     return {};
   }
-  statistics_.torn_bytes += (*segment)->torn_bytes();
+  statistics_.torn_bytes += (*segment)->lost_bytes();
   sealed_->remove_summary(number);
   ServiceSpans& service = add_service((*segment)->service());
   service.activate(*std::move(segment));
