@@ -28,9 +28,13 @@ class StallingDisk final : public disk::Disk {
   Result<std::unique_ptr<disk::File>> create(Path path) override { return late().create(path); }
   Result<std::unique_ptr<disk::File>> open(Path path) override { return late().open(path); }
   Result<std::string> read(Path path, std::uint64_t offset, std::size_t max_bytes) override {
+    if (path == unreadable) return fail(Error::internal("input/output error"));
     return late().read(path, offset, max_bytes);
   }
-  Result<std::unique_ptr<disk::Reader>> open_reader(Path path) override { return late().open_reader(path); }
+  Result<std::unique_ptr<disk::Reader>> open_reader(Path path) override {
+    if (path == unreadable) return fail(Error::permission_denied("not ours"));
+    return late().open_reader(path);
+  }
   Result<std::uint64_t> size(Path path) override { return late().size(path); }
   Result<> rename(Path from, Path to) override { return late().rename(from, to); }
   Result<> remove(Path path) override {
@@ -44,6 +48,7 @@ class StallingDisk final : public disk::Disk {
   Result<> sync_directory(Path directory) override { return late().sync_directory(directory); }
 
   std::string undeletable;
+  std::string unreadable;
   bool has_directory = false;
 
  private:
@@ -294,6 +299,19 @@ TEST_P(EveryStore, a_postponed_deletion_takes_no_new_data) {
   disk.undeletable.clear();
   store_.maintain();
   ASSERT_TRUE(open());
+  expect_all_of("order");
+}
+
+TEST_P(EveryStore, starts_without_an_unreadable_file_and_takes_it_back_once_repaired) {
+  ASSERT_TRUE(open() && write("order", 3) && write("hidden", 3));
+  StallingDisk disk(*disk_, [] {});
+  disk.unreadable = paths().back();
+  ASSERT_TRUE(open_on(disk));
+  EXPECT_EQ(store_.read("hidden"), Numbers());
+  EXPECT_TRUE(write("hidden") && write("order"));
+  expect_all_of("order");
+  ASSERT_TRUE(open());
+  expect_all_of("hidden");
   expect_all_of("order");
 }
 

@@ -6,6 +6,7 @@
 
 #include "platform/collector/logs/ecs_bulk.h"
 #include "platform/collector/logs/log_parameters.h"
+#include "platform/collector/storage/damage.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -88,7 +89,8 @@ Result<std::unique_ptr<LogShipper>> LogShipper::open(const LogStore& store, disk
 
 Result<> LogShipper::load_cursor() {
   Result<std::string> text = disk_.read(cursor_path_, 0, kMaxCursorFileBytes);
-  if (!text && text.error().code() != Code::kNotFound) return fail(std::move(text));
+  if (!text && !is_unreadable_file(text.error())) return fail(std::move(text));
+  if (!text && text.error().code() != Code::kNotFound) text = std::string();
   // A damaged cursor starts over, which is safe because the cluster refuses what it already has. A cursor beyond the
   // store's end means that the newest lines were deleted, and their numbers will be used again.
   const std::uint64_t last = store_.last_sequence();

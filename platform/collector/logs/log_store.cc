@@ -11,6 +11,7 @@
 #include "platform/collector/logs/log_filter.h"
 #include "platform/collector/logs/page_builder.h"
 #include "platform/collector/logs/service_logs.h"
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
@@ -89,11 +90,15 @@ Result<> LogStore::load() {
       LogFile file(disk_, directory_ + "/" + name);
       std::string service;
       Result<std::size_t> damaged = file.recover(service);
-      if (!damaged) return fail(std::move(damaged));
-      damaged_blocks_ += *damaged;
-      if (file.blocks().empty()) {
-        if (Result<> removed = remover_.remove(file.path()); !removed) return removed;
-        // If its deletion was postponed, no new file may get its name, which is the number of its first line.
+      if (!damaged && !is_unreadable_file(damaged.error())) return fail(std::move(damaged));
+      damaged_blocks_ += damaged.value_or(1);
+      if (!damaged || file.blocks().empty()) {
+        if (!damaged) {
+          unreadable_files_.push_back(left_out(damaged.error()));
+        } else if (Result<> removed = remover_.remove(file.path()); !removed) {
+          return removed;
+        }
+        // While it exists, no new file may get its name, which is the number of its first line.
         std::uint64_t sequence = 0;
         std::from_chars(name.data(), name.data() + name.size(), sequence);
         if (!is_missing(disk_, file.path())) last_sequence_ = std::max(last_sequence_.load(), sequence);

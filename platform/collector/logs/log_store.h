@@ -131,6 +131,8 @@ class LogStore {
   /// The sequence number of the newest line, or 0.
   std::uint64_t last_sequence() const { return last_sequence_.load(); }
   LogStoreStatistics statistics() const;
+  /// Why open() left files out.
+  const std::vector<Error>& unreadable_files() const { return unreadable_files_; }
   /// The latest failure to delete a file since the previous call. Does not block.
   std::optional<Error> take_removal_failure() { return remover_.take_failure(); }
 
@@ -156,6 +158,7 @@ class LogStore {
   std::atomic<std::uint64_t> last_sequence_{0};
   mutable std::atomic<std::uint64_t> damaged_blocks_{0};
   RetentionClock clock_;
+  std::vector<Error> unreadable_files_;
   std::uint64_t synced_sequence_ = 0;
 
   /// Held during writes to the disk. Guards the next four members.

@@ -34,6 +34,7 @@ LogsPart::~LogsPart() = default;
 Task<std::unique_ptr<LogsPart>> LogsPart::open(std::filesystem::path directory, LogsSettings settings) {
   std::unique_ptr<LogsPart> part(new LogsPart());
   co_await blocking([&] { return part->open_files(directory.string(), settings); });
+  for (const Error& error : part->store_->unreadable_files()) log::error(error.message());
   part->register_metrics(telemetry::current().metrics());
   co_return std::move(part);
 }

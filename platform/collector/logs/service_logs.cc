@@ -42,7 +42,9 @@ void ServiceLogs::adopt(LogFile file) {
     return;
   }
   const std::uint64_t sealed = segments_.empty() ? 0 : segments_.back().blocks().back().header.last_sequence;
-  if (file.blocks().front().header.first_sequence <= sealed) {
+  // The numbers in a segment are used again while it is unreadable.
+  if (!segments_.empty() && file.blocks().front().header.first_sequence <= sealed &&
+      last_arrival_in(file) <= last_arrival_in(segments_.back())) {
     // If this fails, the next start tries again.
     (void)file.remove();
     return;

@@ -16,6 +16,7 @@
 #include "platform/collector/metrics/index_cache.h"
 #include "platform/collector/metrics/selection.h"
 #include "platform/collector/metrics/service_series.h"
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::platform::collector {
@@ -128,7 +129,8 @@ Result<> SeriesStore::load() {
       note_damage(Error::data_loss("{}; it now has the suffix .damaged and can be removed", loaded.error().message()));
       loaded = context_->disk.rename(path, path + ".damaged");
     }
-    if (!loaded) return loaded;
+    if (!loaded && !is_unreadable_file(loaded.error())) return loaded;
+    if (!loaded) note_damage(left_out(loaded.error()));
   }
   return {};
 }

@@ -7,6 +7,7 @@
 #include <deque>
 #include <utility>
 
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
@@ -104,9 +105,8 @@ Result<std::unique_ptr<ProfileStore>> ProfileStore::open(disk::Disk& disk, std::
     if (!read) continue;
     ProfileSegment& segment = read->second;
     segment.path = fmt::format("{}/{}", directory, name);
-    const Result<std::uint64_t> size = disk.size(segment.path);
-    if (!size) return fail(size.error());
-    segment.bytes = *size;
+    // A query reports a file that cannot be read.
+    segment.bytes = disk.size(segment.path).value_or(0);
     newest = std::max(newest, segment.end);
     store->last_number_ = std::max(store->last_number_, segment.number);
     Service& service = store->service_named(read->first);
@@ -225,7 +225,11 @@ Result<std::size_t> ProfileStore::scan(std::string_view service, std::int64_t fr
     const Result<std::string> bytes = disk_.read(segment.path, 0, segment.bytes);
     // It has been removed meanwhile.
     if (!bytes && bytes.error().code() == Code::kNotFound) continue;
-    if (!bytes) return fail(bytes.error());
+    if (!bytes) {
+      if (!is_unreadable_file(bytes.error())) return fail(bytes.error());
+      ++damaged;
+      continue;
+    }
     const disk::VisitEntry visit_entry = [&](std::uint64_t, std::string_view entry) {
       const Result<ProfileLabels> labels = parse_json<ProfileLabels>(take_until(entry, '\n'));
       if (labels && labels->time > from && labels->time <= to) visit(*labels, entry);

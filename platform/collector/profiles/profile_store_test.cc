@@ -3,7 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "skerry/disk/memory_disk.h"
+#include "skerry/disk/posix_disk.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -79,6 +83,19 @@ TEST_F(ProfileStoreTest, goes_on_after_a_full_disk) {
   disk_.set_capacity(UINT64_MAX);
   ASSERT_TRUE(add("cart", 0, "after"));
   EXPECT_EQ(files_of("cart"), (Files{"before", "after"}));
+}
+
+TEST_F(ProfileStoreTest, reports_a_segment_that_has_become_unreadable_and_reads_the_others) {
+  const disk::TemporaryDirectory directory;
+  disk::PosixDisk real;
+  store_ = ProfileStore::open(real, directory.path().string(), limits_).value();
+  EXPECT_TRUE(add("cart", 3 * kHour, "unreadable") && add("cart", 0, "whole"));
+  const std::filesystem::path first = directory.path() / real.list(directory.path().string()).value().at(0);
+  std::filesystem::remove(first);
+  std::filesystem::create_symlink(first, first);
+  EXPECT_EQ(files_of("cart"), Files{"whole"});
+  EXPECT_EQ(damaged_, 1);
+  store_ = nullptr;
 }
 
 TEST_F(ProfileStoreTest, reports_a_damaged_segment_and_reads_the_others) {

@@ -33,4 +33,14 @@ struct Salvage {
 Salvage salvage_records(std::string_view bytes, bool (*is_plausible)(std::string_view payload),
                         const std::function<bool(const SalvagedRecord&)>& take);
 
+/// Whether a store goes on without the file. A lack of memory or descriptors is not the file's fault.
+inline bool is_unreadable_file(const Error& error) {
+  return error.code() != Code::kResourceExhausted && error.code() != Code::kUnavailable;
+}
+/// What to tell the operator about such a file. It stays in place, because the cause may be only its permissions.
+inline Error left_out(const Error& error) {
+  return Error::data_loss("a file is left out of queries and quotas; delete it, or make it readable and restart: {}",
+                          error.message());
+}
+
 }  // namespace skerry::platform::collector

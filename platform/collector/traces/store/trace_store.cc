@@ -14,6 +14,7 @@
 #include <set>
 #include <tuple>
 
+#include "platform/collector/storage/damage.h"
 #include "platform/collector/storage/memory_budget.h"
 #include "platform/collector/traces/store/call_counter.h"
 #include "platform/collector/traces/store/sealed_segments.h"
@@ -184,9 +185,13 @@ Result<> TraceStore::load_segment(std::uint64_t number) {
   }
   Result<std::unique_ptr<Segment>> segment = Segment::open(disk_, path, number);
   if (!segment) {
-    if (segment.error().code() != Code::kDataLoss) return fail(std::move(segment));
-    // The header was never written or was lost, so the file holds no usable spans.
+    if (!is_unreadable_file(segment.error())) return fail(std::move(segment));
     statistics_.torn_bytes += size;
+    if (segment.error().code() != Code::kDataLoss) {
+      unreadable_files_.push_back(left_out(segment.error()));
+      return {};
+    }
+    // The header was never written or was lost, so the file holds no usable spans.
     (void)sealed_->remove(number, IfStuck::kForget);
     return {};
   }

@@ -129,6 +129,8 @@ class TraceStore {
   /// Call counts between services, for the latest spans that started in [from, to) (nanoseconds since the Unix epoch).
   std::vector<ServiceCall> service_calls(std::uint64_t from, std::uint64_t to) const;
   TraceStoreStatistics statistics() const;
+  /// Why open() left files out.
+  const std::vector<Error>& unreadable_files() const { return unreadable_files_; }
   /// The latest failure to delete a file since the previous call. Does not block.
   std::optional<Error> take_removal_failure() { return remover_.take_failure(); }
   std::size_t max_query_bytes() const { return options_.max_query_bytes; }
@@ -163,6 +165,7 @@ class TraceStore {
   UniqueFd lock_;
   const std::unique_ptr<SealedSegments> sealed_;
   RetentionClock clock_;
+  std::vector<Error> unreadable_files_;
   mutable std::mutex published_mutex_;
   TraceStoreStatistics published_;
   mutable std::shared_mutex mutex_;

@@ -11,6 +11,7 @@ namespace skerry::platform::collector {
 
 Task<> keep_trace_store(TraceStore* store) {
   constexpr std::chrono::seconds kUpkeepInterval{30};
+  for (const Error& error : store->unreadable_files()) log::error(error.message());
   TraceStoreStatistics before;
   for (;;) {
     const TraceStoreStatistics after = co_await blocking([store] {
