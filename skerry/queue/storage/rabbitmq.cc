@@ -9,12 +9,15 @@
 #include "skerry/async/single_flight.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/queue/storage/storage.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::queue::internal {
 namespace {
+
+constexpr std::chrono::seconds kLeaderCheckTimeout{2};
 
 Envelope unpack_message(amqp::Message message) {
   Envelope task{.id = std::move(message.message_id),
@@ -90,7 +93,7 @@ class RabbitStorage final : public Storage {
       // A quorum queue also refuses messages while it is being created or has no leader.
       const Code code = published.error().code();
       if ((code != Code::kNotFound && code != Code::kResourceExhausted) || steady_now() >= deadline)
-        co_await published.error();
+        co_await explain(lane, published.error());
       if (code == Code::kNotFound) {
         co_await declarations_.run(lane.suffix,
                                    [client = client_, spec = spec_of(lane)] { return declare_or_adopt(client, spec); });
@@ -119,12 +122,27 @@ class RabbitStorage final : public Storage {
   }
 
   Task<amqp::Consumer> consume(Lane lane, std::uint32_t prefetch) {
-    return client_.consume(name_of(lane), {.prefetch = static_cast<std::uint16_t>(prefetch), .resubscribe = false});
+    const amqp::ConsumeOptions options{.prefetch = static_cast<std::uint16_t>(prefetch), .resubscribe = false};
+    Result<amqp::Consumer> consumer = co_await client_.consume(name_of(lane), options).result();
+    if (!consumer) co_await explain(lane, consumer.error());
+    co_return *std::move(consumer);
   }
 
   Task<amqp::QueueStatus> declare(Lane lane) { return declare_or_adopt(client_, spec_of(lane)); }
 
  private:
+  // Always fails. A quorum queue without a leader looks empty and unused, and answers neither publishers nor consumers.
+  Task<> explain(Lane lane, Error error) {
+    if (!quorum_ || error.code() != Code::kUnavailable || !error.message().contains("did not respond")) co_await error;
+    const auto status = co_await with_timeout(kLeaderCheckTimeout, client_.queue_status(name_of(lane))).result();
+    if (!status || status->messages > 0 || status->consumers > 0) co_await error;
+    co_await Error::unavailable(
+        "RabbitMQ answers, but its quorum queue {0} seems to have no leader: start the nodes that are down. If none "
+        "is, the queue has lost its tasks, as when RabbitMQ 3.10 is killed just after creating it: run `rabbitmqctl "
+        "delete_queue {0}` and push them again",
+        name_of(lane));
+  }
+
   amqp::QueueSpec spec_of(Lane lane) const {
     amqp::QueueSpec spec{.name = name_of(lane), .quorum = quorum_};
     // By default, RabbitMQ 4 drops a message after 20 deliveries.

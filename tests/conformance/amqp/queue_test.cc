@@ -618,6 +618,24 @@ TEST_F(RabbitQueue, a_delayed_task_is_stored_again_after_the_hold_timeout) {
   });
 }
 
+TEST_F(RabbitQueue, a_queue_that_the_broker_has_lost_is_named_with_the_remedy) {
+  with_queue([&](Jobs jobs) -> Task<> {
+    co_await jobs.push({"lost"});
+    // What a start does with a queue whose name was not saved before a crash.
+    const std::string lose = fmt::format(R"({{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, <<"{}">>)),
+        ok = ra:force_delete_server(quorum_queues, amqqueue:get_pid(Q)),
+        rabbit_quorum_queue:recover(<<"/">>, [Q]).)",
+                                         jobs.name());
+    co_await off_worker([&] { rabbitmq().control({"eval", lose}); });
+    options_.timeout = 5s;
+    const Jobs impatient(co_await queue::Broker::make(options_), jobs.name());
+    co_await expect_error(impatient.push({}), Code::kUnavailable, "rabbitmqctl delete_queue " + jobs.name());
+    co_await off_worker([&] { rabbitmq().control({"delete_queue", jobs.name()}); });
+    co_await jobs.push({"again"});
+    co_await race(until_seen(1), jobs.work(record()));
+  });
+}
+
 TEST_F(RabbitQueue, pika_pushes_and_works_and_a_deleted_queue_is_declared_again) {
   with_queue(
       [&](Jobs jobs) -> Task<> {
