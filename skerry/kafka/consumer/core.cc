@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/context.h"
 #include "skerry/async/go.h"
 #include "skerry/async/internal/worker.h"
 #include "skerry/async/sleep.h"
@@ -192,7 +193,10 @@ void ConsumerCore::send_commits() {
 
 Task<std::vector<PartitionOffset>> ConsumerCore::committed(std::shared_ptr<ConsumerCore> self,
                                                            std::vector<TopicPartition> partitions) {
-  return fetch_committed(std::move(self), std::move(partitions), kCommittedLimit);
+  // The request cannot be cancelled, so it must end by the caller's deadline.
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(time_left().value_or(kCommittedLimit));
+  const auto timeout = std::clamp<std::chrono::milliseconds>(left, std::chrono::milliseconds(1), kCommittedLimit);
+  co_return co_await fetch_committed(std::move(self), std::move(partitions), timeout);
 }
 
 Task<std::vector<PartitionOffset>> ConsumerCore::fetch_committed(std::shared_ptr<ConsumerCore> self,

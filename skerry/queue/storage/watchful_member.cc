@@ -114,7 +114,11 @@ Task<> WatchfulMember::skip_deleted(kafka::PartitionOffset& commit, std::int64_t
   PartitionProgress progress(commit.offset, commit.metadata);
   const std::int64_t lost = progress.skip_to(first);
   if (lost == 0) co_return;
-  if (commit.offset >= 0) {
+  const bool had_commit = commit.offset >= 0;
+  commit.offset = progress.offset();
+  commit.metadata = progress.metadata();
+  co_await member_->commit(std::vector(1, commit));
+  if (had_commit) {
     report_lost(commit.partition, lost);
   } else {
     log::warning(
@@ -122,9 +126,6 @@ Task<> WatchfulMember::skip_deleted(kafka::PartitionOffset& commit, std::int64_t
         "its topics' retention.ms and the broker's offsets.retention.minutes have passed",
         {{"partition", kafka::to_string(commit.partition)}, {"tasks", lost}});
   }
-  commit.offset = progress.offset();
-  commit.metadata = progress.metadata();
-  co_await member_->commit(std::vector(1, commit));
 }
 
 // The markers of a producer's transactions leave gaps too, and so does a new owner that deletes what it has finished.
