@@ -5,6 +5,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/queue/queue.h"
 #include "skerry/schedule/job.h"
@@ -230,6 +231,21 @@ sim::System system_with_two_relays(std::chrono::seconds from) {
 TEST(Services, an_instance_that_is_cut_off_leaves_the_outbox_to_the_others) {
   EXPECT_TRUE(
       passes(replay(system_with_two_relays(65s), "1,partition:app:publish/pings:1:150000"), "fault: partition"));
+}
+
+TEST(Services, the_search_for_moved_keys_holds_no_event_up_for_good) {
+  const edition::Scoped edition;
+  sim::System system = system_that(
+      [](Service& app) {
+        return app.database().transaction([&app](sql::Transaction& tx) -> Task<> {
+          for (int key = 0; key < 5; ++key) co_await app.publish(tx, "pings", Ping{}, std::to_string(key));
+        });
+      },
+      [](Service& app) { app.subscribe<Ping>("pings", [&app](Ping) { return add_mark(app); }); });
+  system.service("stateless", [](Service& app) { app.subscribe<Ping>("pings", [](Ping) -> Task<> { co_return; }); },
+                 {.instances = 2});
+  EXPECT_TRUE(passes(replay(system), "note: 5 marks"));
+  EXPECT_TRUE(passes(replay(system, "1,partition:stateless:time:50:15000"), "note: 5 marks"));
 }
 
 TEST(Services, relays_that_have_all_stepped_back_resume_with_the_broker) {
