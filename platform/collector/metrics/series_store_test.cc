@@ -375,6 +375,7 @@ TEST_F(SeriesStoreTest, a_crash_at_any_point_keeps_what_was_promised) {
     disk_->crash_after(run / 2);
     std::size_t acknowledged = 0;
     std::size_t synced = 0;
+    const Timestamp start = sample_time_now();
     for (; scrape("order", 80, static_cast<double>(acknowledged) / 3); pass(25min)) {
       if (++acknowledged % 3 != 0) continue;
       store_->maintain();
@@ -384,7 +385,12 @@ TEST_F(SeriesStoreTest, a_crash_at_any_point_keeps_what_was_promised) {
     reopen();
     const std::vector<Sample> samples = samples_of("order", 79);
     ASSERT_GE(samples.size(), power_failure ? synced : acknowledged) << run;
-    for (std::size_t i = 0; i < samples.size(); ++i) ASSERT_EQ(samples[i].value, static_cast<double>(i) / 3) << run;
+    for (std::size_t i = 0; i < samples.size(); ++i) {
+      const auto number = static_cast<std::size_t>(std::chrono::milliseconds(samples[i].time - start) / 25min);
+      ASSERT_EQ(samples[i].value, static_cast<double>(number) / 3) << run;
+      // A sample that was not synced may survive its predecessor.
+      ASSERT_TRUE(number == i || (power_failure && i >= synced && number > i)) << run;
+    }
     pass(1min);
     ASSERT_EQ(scrape("order", 80, -1), 80U);
     reopen();
