@@ -627,12 +627,15 @@ TEST_F(RabbitQueue, a_queue_that_the_broker_has_lost_is_named_with_the_remedy) {
         rabbit_quorum_queue:recover(<<"/">>, [Q]).)",
                                          jobs.name());
     co_await off_worker([&] { rabbitmq().control({"eval", lose}); });
-    options_.timeout = 5s;
-    const Jobs impatient(co_await queue::Broker::make(options_), jobs.name());
+    queue::BrokerOptions brief = options_;
+    brief.timeout = 5s;
+    const Jobs impatient(co_await queue::Broker::make(brief), jobs.name());
     co_await expect_error(impatient.push({}), Code::kUnavailable, "rabbitmqctl delete_queue " + jobs.name());
     co_await off_worker([&] { rabbitmq().control({"delete_queue", jobs.name()}); });
-    co_await jobs.push({"again"});
-    co_await race(until_seen(1), jobs.work(record()));
+    // A real crash would have ended the first connection.
+    const Jobs reconnected(co_await queue::Broker::make(options_), jobs.name());
+    co_await reconnected.push({"again"});
+    co_await race(until_seen(1), reconnected.work(record()));
   });
 }
 
