@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <charconv>
 #include <ranges>
+#include <set>
 
 #include "platform/collector/logs/log_filter.h"
 #include "platform/collector/logs/page_builder.h"
 #include "platform/collector/logs/service_logs.h"
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
@@ -88,11 +90,15 @@ Result<> LogStore::load() {
       LogFile file(disk_, directory_ + "/" + name);
       std::string service;
       Result<std::size_t> damaged = file.recover(service);
-      if (!damaged) return fail(std::move(damaged));
-      damaged_blocks_ += *damaged;
-      if (file.blocks().empty()) {
-        if (Result<> removed = remover_.remove(file.path()); !removed) return removed;
-        // If its deletion was postponed, no new file may get its name, which is the number of its first line.
+      if (!damaged && !is_unreadable_file(damaged.error())) return fail(std::move(damaged));
+      damaged_blocks_ += damaged.value_or(1);
+      if (!damaged || file.blocks().empty()) {
+        if (!damaged) {
+          unreadable_files_.push_back(left_out(damaged.error()));
+        } else if (Result<> removed = remover_.remove(file.path()); !removed) {
+          return removed;
+        }
+        // While it exists, no new file may get its name, which is the number of its first line.
         std::uint64_t sequence = 0;
         std::from_chars(name.data(), name.data() + name.size(), sequence);
         if (!is_missing(disk_, file.path())) last_sequence_ = std::max(last_sequence_.load(), sequence);
@@ -215,6 +221,23 @@ void LogStore::maintain() {
   (void)rule_.keep_total_quota(stored_services());
   forget_empty_services();
   publish_statistics();
+}
+
+Result<> LogStore::sync() {
+  std::uint64_t newest = 0;
+  std::set<std::string> heads;
+  for (const BlockRun& run : plan({.after_sequence = synced_sequence_}, newest)) {
+    if (run.path.ends_with(kHeadSuffix)) heads.insert(run.path);
+  }
+  Result<> outcome = heads.empty() ? Result<>() : disk_.sync_directory(directory_);
+  for (const std::string& path : heads) {
+    const Result<std::unique_ptr<disk::File>> file = disk_.open(path);
+    // It has been evicted, or sealed, which syncs.
+    if (!file && file.error().code() == Code::kNotFound) continue;
+    if (Result<> synced = file ? (*file)->sync() : fail(file.error()); !synced) outcome = std::move(synced);
+  }
+  if (outcome) synced_sequence_ = newest;
+  return outcome;
 }
 
 void LogStore::publish_statistics() {

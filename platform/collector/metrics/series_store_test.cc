@@ -375,6 +375,7 @@ TEST_F(SeriesStoreTest, a_crash_at_any_point_keeps_what_was_promised) {
     disk_->crash_after(run / 2);
     std::size_t acknowledged = 0;
     std::size_t synced = 0;
+    const Timestamp start = sample_time_now();
     for (; scrape("order", 80, static_cast<double>(acknowledged) / 3); pass(25min)) {
       if (++acknowledged % 3 != 0) continue;
       store_->maintain();
@@ -384,7 +385,12 @@ TEST_F(SeriesStoreTest, a_crash_at_any_point_keeps_what_was_promised) {
     reopen();
     const std::vector<Sample> samples = samples_of("order", 79);
     ASSERT_GE(samples.size(), power_failure ? synced : acknowledged) << run;
-    for (std::size_t i = 0; i < samples.size(); ++i) ASSERT_EQ(samples[i].value, static_cast<double>(i) / 3) << run;
+    for (std::size_t i = 0; i < samples.size(); ++i) {
+      const auto number = static_cast<std::size_t>(std::chrono::milliseconds(samples[i].time - start) / 25min);
+      ASSERT_EQ(samples[i].value, static_cast<double>(number) / 3) << run;
+      // A sample that was not synced may survive its predecessor.
+      ASSERT_TRUE(number == i || (power_failure && i >= synced && number > i)) << run;
+    }
     pass(1min);
     ASSERT_EQ(scrape("order", 80, -1), 80U);
     reopen();
@@ -437,6 +443,32 @@ TEST_F(SeriesStoreTest, damage_inside_a_log_is_not_taken_for_an_incomplete_write
   disk_->corrupt(path, end_of_first - 1, 0x10);
   reopen();
   EXPECT_EQ(store_->statistics().damaged_files, 1U);
+  pass(1min);
+  ASSERT_EQ(scrape("order", 10, 9), 10U);
+  reopen();
+  EXPECT_EQ(samples_of("order").size(), 1U);
+}
+
+TEST_F(SeriesStoreTest, samples_behind_damage_in_a_log_are_kept_and_never_wrong) {
+  ASSERT_EQ(scrape("order", 1, 1), 1U);
+  const std::string path = "metrics/" + files(".wal").at(0);
+  const std::uint64_t second = disk_->size(path).value();
+  int series = 1;
+  for (const double value : {2, 2, 3, 3}) {
+    pass(1min);
+    ASSERT_TRUE(scrape("order", ++series, value));
+  }
+  disk_->corrupt(path, second + 1, 0x10);
+  reopen();
+  EXPECT_EQ(store_->statistics().damaged_files, 1U);
+  EXPECT_EQ(select().size(), 1U);
+  pass(1min);
+  ASSERT_EQ(scrape("order", 2, 4), 2U);
+  reopen();
+  std::vector<double> values;
+  for (const Sample& sample : samples_of("order")) values.push_back(sample.value);
+  EXPECT_EQ(values, (std::vector<double>{1, 3, 3, 4}));
+  EXPECT_EQ(samples_of("order", 1).size(), 1U);
 }
 
 TEST_F(SeriesStoreTest, a_log_with_a_damaged_header_is_set_aside) {

@@ -7,9 +7,11 @@
 #include <deque>
 #include <utility>
 
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/disk/internal/intact_frames.h"
 #include "skerry/disk/wal_format.h"
 #include "skerry/http/uri.h"
 
@@ -103,9 +105,8 @@ Result<std::unique_ptr<ProfileStore>> ProfileStore::open(disk::Disk& disk, std::
     if (!read) continue;
     ProfileSegment& segment = read->second;
     segment.path = fmt::format("{}/{}", directory, name);
-    const Result<std::uint64_t> size = disk.size(segment.path);
-    if (!size) return fail(size.error());
-    segment.bytes = *size;
+    // A query reports a file that cannot be read.
+    segment.bytes = disk.size(segment.path).value_or(0);
     newest = std::max(newest, segment.end);
     store->last_number_ = std::max(store->last_number_, segment.number);
     Service& service = store->service_named(read->first);
@@ -224,12 +225,19 @@ Result<std::size_t> ProfileStore::scan(std::string_view service, std::int64_t fr
     const Result<std::string> bytes = disk_.read(segment.path, 0, segment.bytes);
     // It has been removed meanwhile.
     if (!bytes && bytes.error().code() == Code::kNotFound) continue;
-    if (!bytes) return fail(bytes.error());
-    const disk::SegmentScan scanned = disk::scan_segment(*bytes, 1, [&](std::uint64_t, std::string_view entry) {
+    if (!bytes) {
+      if (!is_unreadable_file(bytes.error())) return fail(bytes.error());
+      ++damaged;
+      continue;
+    }
+    const disk::VisitEntry visit_entry = [&](std::uint64_t, std::string_view entry) {
       const Result<ProfileLabels> labels = parse_json<ProfileLabels>(take_until(entry, '\n'));
       if (labels && labels->time > from && labels->time <= to) visit(*labels, entry);
-    });
-    if (scanned.end == disk::SegmentScan::End::kCorrupt) ++damaged;
+    };
+    const disk::SegmentScan scanned = disk::scan_segment(*bytes, 1, visit_entry);
+    if (scanned.end != disk::SegmentScan::End::kCorrupt) continue;
+    ++damaged;
+    disk::internal::visit_intact_frames(std::string_view(*bytes).substr(scanned.valid_bytes), visit_entry);
   }
   return damaged;
 }

@@ -3,7 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+
 #include "skerry/disk/memory_disk.h"
+#include "skerry/disk/posix_disk.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -81,11 +85,24 @@ TEST_F(ProfileStoreTest, goes_on_after_a_full_disk) {
   EXPECT_EQ(files_of("cart"), (Files{"before", "after"}));
 }
 
+TEST_F(ProfileStoreTest, reports_a_segment_that_has_become_unreadable_and_reads_the_others) {
+  const disk::TemporaryDirectory directory;
+  disk::PosixDisk real;
+  store_ = ProfileStore::open(real, directory.path().string(), limits_).value();
+  EXPECT_TRUE(add("cart", 3 * kHour, "unreadable") && add("cart", 0, "whole"));
+  const std::filesystem::path first = directory.path() / real.list(directory.path().string()).value().at(0);
+  std::filesystem::remove(first);
+  std::filesystem::create_symlink(first, first);
+  EXPECT_EQ(files_of("cart"), Files{"whole"});
+  EXPECT_EQ(damaged_, 1);
+  store_ = nullptr;
+}
+
 TEST_F(ProfileStoreTest, reports_a_damaged_segment_and_reads_the_others) {
-  for (const char* file : {"damaged", "lost"}) ASSERT_TRUE(add("cart", 3 * kHour, file));
+  for (const char* file : {"damaged", "behind it"}) ASSERT_TRUE(add("cart", 3 * kHour, file));
   ASSERT_TRUE(add("cart", 0, "whole"));
   disk_.corrupt("profiles/" + disk_.list("profiles")->front(), 60, 1);
-  EXPECT_EQ(files_of("cart"), Files{"whole"});
+  EXPECT_EQ(files_of("cart"), (Files{"behind it", "whole"}));
   EXPECT_EQ(damaged_, 1);
 }
 

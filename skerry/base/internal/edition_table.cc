@@ -61,6 +61,17 @@ constexpr Change kChanges[] = {
      "The placeholders of a Spring document read only the environment variables in `SKERRY_PLACEHOLDER_VARIABLES`."},
 
     // Events and queues.
+    {k2027, kService, "queue.reserved_names",
+     "A queue that is named like a part of another queue, such as `email.high`, refuses pushes and workers."},
+    {k2027, kService, "queue.keep_tasks",
+     "Tasks on Kafka do not expire. A queue's topics have no retention, unless they set their own, and the workers "
+     "delete the finished tasks."},
+    {k2027, kService, "events.order_moved_keys",
+     "A key's events stay in order when partitions are added to their topic (the Kafka property "
+     "`skerry.order.moved.keys`)."},
+    {k2027, kService, "events.keep_late",
+     "With `Ordering::kBySequence`, an event that arrives after its gap was skipped becomes a dead letter instead of "
+     "being dropped."},
 
     // Starting and running a service.
     {k2027, kService, "service.reject_broken_routes",
@@ -88,6 +99,9 @@ constexpr Change kChanges[] = {
      "Attributes named `job` or `instance` are kept, with the prefix `exported_`.", "true"},
     {k2027, kTelemetry, "telemetry.alerts.generated_rules.platform",
      "Alerts fire for dropped data, stuck outboxes and expiring certificates.", "true"},
+    {k2027, kTelemetry, "telemetry.bounded_eviction",
+     "While other programs keep the disk full, a store gives up half of its data and then refuses new data, instead of "
+     "deleting until it is empty."},
 
     // Ports.
 
