@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "platform/gateway/auth/login_session.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/uri.h"
 #include "skerry/testing/eventually.h"
 
@@ -159,6 +161,7 @@ class GatewaySession : public GatewayLogin {
     const std::lock_guard lock(mutex);
     requests.push_back(body + (request.headers.contains("authorization") ? " basic" : ""));
     if (is_down) co_return http::text("", 500);
+    if (!refresh_error.empty()) co_return http::json(fmt::format(R"({{"error":"{}"}})", refresh_error), 400);
     if (form.get("refresh_token").value_or(refresh_token) != refresh_token)
       co_return http::json(R"({"error":"invalid_grant"})", 400);
     refresh_token = fmt::format("r{}", requests.size());
@@ -201,6 +204,7 @@ class GatewaySession : public GatewayLogin {
   auth::Identity user{.subject = "user-1", .roles = {"staff"}};
   std::vector<std::string> requests;
   std::string refresh_token;
+  std::string refresh_error;
   int expires_in = 3600;
   bool is_down = false;
 };
@@ -295,6 +299,28 @@ TEST_F(GatewaySession, a_session_outlasts_an_outage_but_not_a_refusal_or_another
       EXPECT_EQ((co_await visit(&jar, "shop.example", "/", "*/*")).status, status);
       const std::vector<MechanismState> states = f->gateway->states();
       EXPECT_EQ(std::ranges::find(states, "oidc", &MechanismState::kind)->state, status == 200 ? "failing" : "ok");
+    }
+  });
+}
+
+TEST_F(GatewaySession, any_refusal_of_the_token_ends_a_session_and_the_edition_bounds_an_outage) {
+  run_with("refresh: true", [this]() -> Task<> {
+    using enum edition::Edition;
+    const std::tuple<const char*, int, edition::Edition, int> cases[] = {{"invalid_request", 1, kNone, 401},
+                                                                         {"access_denied", 1, kNone, 401},
+                                                                         {"invalid_client", 7200, kNone, 200},
+                                                                         {"temporarily_unavailable", 1, k2027, 200},
+                                                                         {"server_error", 7200, k2027, 503}};
+    for (const auto& [error, overdue, chosen, status] : cases) {
+      const edition::Scoped scoped(chosen);
+      LoginSession session{
+          .expires = login_time() + 3600, .refresh_token = error, .refresh_at = login_time() - overdue};
+      session.claims["sub"].emplace_back("user-1");
+      at_provider([&] { refresh_error = *session.refresh_token; });
+      const std::string cookie = "__Host-skerry-auth-web=" +
+                                 auth::internal::seal("0123456789abcdef0123456789abcdef",
+                                                      "__Host-skerry-auth-web http://issuer shop", to_json(session));
+      EXPECT_EQ((co_await f->get("/", {{"cookie", cookie}})).status, status) << error;
     }
   });
 }

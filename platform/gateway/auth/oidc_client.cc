@@ -22,6 +22,13 @@ std::string subject_in(const auth::Claims& claims, const auth::ClaimNames& names
   return auth::make_identity(claims, names).value_or(auth::Identity()).subject;
 }
 
+/// Providers refuse a refresh token in different words, so only those errors are excepted that are not about the token.
+bool refuses_refresh(int status, std::string_view error) {
+  constexpr std::string_view kOtherCauses[] = {"", "invalid_client", "server_error", "slow_down",
+                                               "temporarily_unavailable"};
+  return (status == 400 || status == 401 || status == 403) && std::ranges::count(kOtherCauses, error) == 0;
+}
+
 }  // namespace
 
 OidcClient::OidcClient(OidcSettings settings, const auth::ProviderConnection& connection)
@@ -94,6 +101,7 @@ Task<LoginSession> OidcClient::refresh(LoginSession session) {
 
 Task<auth::Identity> OidcClient::request_tokens(http::Query form) {
   const std::string url = (co_await endpoints()).token_endpoint;
+  const bool is_refresh = form.get("grant_type") == "refresh_token";
   std::string secret = settings_.client_secret.value;
   if (settings_.client_auth == ClientAuthMethod::kClientSecretPost && !secret.empty())
     form.add("client_secret", std::exchange(secret, ""));
@@ -103,6 +111,11 @@ Task<auth::Identity> OidcClient::request_tokens(http::Query form) {
   auth::Identity tokens{.claims = auth::parse_claims(response->body.bytes()).value_or(auth::Claims())};
   if (tokens.claim("error") == "invalid_grant")
     co_return Error::unauthenticated("the login code is invalid or was already used");
+  if (is_refresh && refuses_refresh(response->status, tokens.claim("error"))) {
+    log::info("the identity provider has ended a session",
+              {{"issuer", settings_.issuer}, {"error", tokens.claim("error")}});
+    co_return Error::unauthenticated("the identity provider refused the refresh token");
+  }
   if (response->status >= 500) co_return client_.report_failure(url, Error::unavailable("status {}", response->status));
   if (response->status != 200 || (tokens.claim("access_token").empty() && tokens.claim("id_token").empty())) {
     co_return client_.report_failure(

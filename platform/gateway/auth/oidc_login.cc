@@ -6,6 +6,7 @@
 
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
@@ -32,6 +33,14 @@ std::string random_login_value() { return auth::internal::base64url_encode(auth:
 
 std::string return_target(std::string_view target, std::size_t max_bytes) {
   return std::string(target.starts_with('/') && target.size() <= max_bytes ? target : "/");
+}
+
+/// Until when a session is served although the provider cannot refresh it. An expired token is of no use upstream.
+std::int64_t end_of_grace(const LoginSession& session) {
+  constexpr std::chrono::seconds kMaxRefreshDelay = std::chrono::hours(1);
+  const std::int64_t end = session.access_expires.value_or(session.expires);
+  if (!edition::has("gateway.session_grace")) return end;
+  return std::min(end, session.refresh_at.value_or(end) + kMaxRefreshDelay.count());
 }
 
 Result<http::Response> login_redirect(std::string_view location) {
@@ -83,9 +92,7 @@ Task<auth::IdentityPtr> OidcLogin::resume(RequestContext* context, AuthReply* re
   if (is_due) {
     Result<LoginSession> renewed = co_await refresher_->refresh(*session).result();
     if (!renewed && renewed.error().code() == Code::kUnauthenticated) co_return auth::IdentityPtr();
-    // The session outlasts an outage of the provider, but an expired token is of no use to the upstream.
-    if (!renewed && session->access_expires.value_or(session->expires) <= login_time())
-      co_return std::move(renewed).error();
+    if (!renewed && end_of_grace(*session) <= login_time()) co_return std::move(renewed).error();
     if (renewed) {
       session = *std::move(renewed);
       http::Response carrier;

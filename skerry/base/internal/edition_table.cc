@@ -24,6 +24,8 @@ constexpr Change kChanges[] = {
     // Starting and running a service.
 
     // The gateway.
+    {k2027, kGateway, "gateway.session_grace",
+     "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
 
     // Telemetry.
 
