@@ -81,6 +81,9 @@ class AuthorizationStage final : public Stage {
   explicit AuthorizationStage(std::vector<AllowRule> rules) : rules_(std::move(rules)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
+    // An explanation goes on after `auth` has refused the request.
+    if (!rules_.empty() && !context->identity)
+      return respond_with(Error::unauthenticated("the rules need a known caller"));
     const auto reduced = without_ambiguous_parameters(context->request);
     std::optional<Error> refusal;
     for (const AllowRule& rule : rules_) {

@@ -20,6 +20,15 @@ void expect_parts(const std::string& text, std::initializer_list<std::string_vie
   }
 }
 
+TEST(GatewayExplain, explains_a_route_with_rules_to_a_caller_without_credentials) {
+  with_gateway([](Fixture* f) -> Task<> {
+    const std::string yaml = R"(
+auth: {main: {client_certificate: true}}
+routes: [{path: /, service: app, auth: main, allow: {scopes: [orders]}}])";
+    expect_parts(co_await explained(f, yaml, "GET", "/"), {"auth", "answers 401", "allow", "need a known caller"});
+  });
+}
+
 TEST(GatewayExplain, says_why_each_other_route_loses) {
   with_gateway([](Fixture* f) -> Task<> {
     const std::string text = co_await explained(f, R"(
