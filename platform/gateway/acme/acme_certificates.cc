@@ -32,6 +32,8 @@ constexpr std::chrono::hours kMaxOrderDelay{6};
 constexpr std::chrono::hours kMaxRequestedPause{24};
 constexpr const char* kAccountEntry = "account.pem";
 constexpr const char* kChallengeEntry = "challenge.json";
+/// Begins a line before the PEM blocks. The certificate's own dates cannot tell, because CAs round and backdate them.
+constexpr std::string_view kObtainedLabel = "Obtained: ";
 
 std::int64_t acme_time() {
   return std::chrono::floor<std::chrono::milliseconds>(system_now()).time_since_epoch().count();
@@ -58,6 +60,15 @@ Result<> check_client_rules(const std::string& name, const ClientRules& rules) {
 }
 
 }  // namespace
+
+bool AcmeCertificates::Certificate::has_expired() const {
+  return std::chrono::floor<std::chrono::seconds>(system_now()) >= validity.expires;
+}
+
+bool AcmeCertificates::Certificate::replaces(const Certificate* other) const {
+  return other == nullptr ||
+         std::pair(!has_expired(), obtained_at) > std::pair(!other->has_expired(), other->obtained_at);
+}
 
 bool AcmeCertificates::Host::is_due() const { return !certificate || system_now() >= certificate->validity.renewal(); }
 
@@ -95,7 +106,10 @@ Result<std::shared_ptr<const AcmeCertificates::Certificate>> AcmeCertificates::l
   if (!validity) return fail(std::move(validity));
   Result<std::shared_ptr<net::TlsServer>> server = rules.make_server({{pem, pem}});
   if (!server) return fail(std::move(server));
-  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, *std::move(server)});
+  std::string_view note = pem.starts_with(kObtainedLabel) ? std::string_view(pem).substr(kObtainedLabel.size()) : "";
+  const std::chrono::milliseconds begins = validity->begins.time_since_epoch();
+  const std::int64_t obtained_at = parse_number<std::int64_t>(take_until(note, '\n')).value_or(begins.count());
+  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, *std::move(server), obtained_at});
 }
 
 AcmeCertificates::Host AcmeCertificates::state_of(const std::string& name) const {
@@ -188,8 +202,7 @@ Task<> AcmeCertificates::exchange_with(AcmeStore* store, std::string name) {
     // One that cannot be loaded is replaced below, or by the next order.
     const auto stored = co_await blocking([name, rules = host.rules, pem] { return load(name, rules, pem); }).result();
     change(name, [&](Host& now) {
-      if (stored && (!now.certificate || (*stored)->validity.expires > now.certificate->validity.expires))
-        now.certificate = *stored;
+      if (stored && (*stored)->replaces(now.certificate.get())) now.certificate = *stored;
       host = now;
     });
   }
@@ -235,7 +248,10 @@ Task<> AcmeCertificates::order_unless_done(std::string name) {
 Task<> AcmeCertificates::order(std::string name, auth::Key account) {
   AcmeClient client(settings_, tls_, std::move(account),
                     [this](AcmeChallenge challenge) { return present(std::move(challenge)); });
-  const std::string pem = co_await client.obtain(name);
+  std::string pem = co_await client.obtain(name);
+  // The gateway that obtained the previous one may have a faster clock.
+  const std::shared_ptr<const Certificate> previous = state_of(name).certificate;
+  pem.insert(0, fmt::format("{}{}\n", kObtainedLabel, std::max(acme_time(), previous ? previous->obtained_at + 1 : 0)));
   const std::shared_ptr<const Certificate> certificate =
       co_await blocking([name, rules = state_of(name).rules, pem] { return load(name, rules, pem); });
   change(name, [&](Host& host) { host.certificate = certificate; });
@@ -284,7 +300,7 @@ void AcmeCertificates::report(std::vector<MechanismState>& states) const {
       if (host.is_due()) state.details["next_attempt"] = acme_time_text(next);
     }
     if (host.certificate) state.details["expires"] = acme_time_text(host.certificate->validity.expires);
-    if (!host.certificate || system_now() >= host.certificate->validity.expires) {
+    if (!host.certificate || host.certificate->has_expired()) {
       state.state = state.reason.empty() ? "pending" : "failing";
     } else if (!state.reason.empty()) {
       state.state = "renewal_failing";

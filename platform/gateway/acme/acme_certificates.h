@@ -57,6 +57,12 @@ class AcmeCertificates final : public Component {
     std::string pem;
     Validity validity;
     std::shared_ptr<net::TlsServer> server;
+    /// Unix time in milliseconds.
+    std::int64_t obtained_at = 0;
+
+    bool has_expired() const;
+    /// `other` may be null.
+    bool replaces(const Certificate* other) const;
   };
   struct Host {
     ClientRules rules = {};

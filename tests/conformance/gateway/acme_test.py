@@ -132,6 +132,18 @@ class Acme(proxies.GatewayCase):
         self.until_served(gateway)
         self.until_state(gateway, "ok")
 
+    def test_a_renewed_certificate_is_kept_although_it_expires_earlier(self):
+        server = self.pebble(lifetime=90 * DAY)
+        gateway = self.front()
+        first = self.until_served(gateway)
+        [stored] = gateway.wait_until("it is stored", lambda: list(self.folder.glob(f"acme/*/{HOST}.pem")))
+        before = stored.read_text()
+        server.close()
+        self.pebble(lifetime=45 * DAY)
+        running.request(gateway.admin, "POST", "/gateway/switch", {"kind": "acme", "name": HOST, "position": "renew"})
+        gateway.wait_until("the new one is stored", lambda: stored.read_text() != before)
+        self.assertNotIn(self.serial(gateway), (first, None))
+
     def assert_shared(self, *options, **acme):
         """The server reaches only the gateway that cannot reach the server."""
         server = self.pebble()
