@@ -94,7 +94,12 @@ Result<std::shared_ptr<AcmeCertificates>> AcmeCertificates::make(const AcmeSetti
     const auto stored = load(name, rules, pem);
     if (!stored && !pem.empty())
       log::warning("replacing a damaged certificate", {{"host", name}, {"error", stored.error().message()}});
-    made->hosts_[name] = {.rules = rules, .certificate = stored.value_or(nullptr)};
+    Host& host = made->hosts_[name] = {.rules = rules, .certificate = stored.value_or(nullptr)};
+    if (stored) continue;
+    for (std::string& text : read_files_of_all_servers(settings, name + ".pem")) {
+      const auto former = load(name, rules, std::move(text));
+      if (former && (*former)->replaces(host.former.get())) host.former = *former;
+    }
   }
   return made;
 }
@@ -123,10 +128,13 @@ void AcmeCertificates::change(const std::string& name, Change change) {
   change(hosts_.at(name));
 }
 
-std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view host) const {
+std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view host,
+                                                             const std::shared_ptr<net::TlsServer>& other) const {
   const std::lock_guard lock(mutex_);
   const auto found = hosts_.find(host);
-  return found != hosts_.end() && found->second.certificate ? found->second.certificate->server : nullptr;
+  if (found == hosts_.end()) return other;
+  const Certificate* best = (found->second.certificate ? found->second.certificate : found->second.former).get();
+  return best == nullptr || (other && best->has_expired()) ? other : best->server;
 }
 
 std::shared_ptr<net::TlsServer> AcmeCertificates::challenge_server(std::string_view host) const {

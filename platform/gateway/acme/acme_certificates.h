@@ -42,8 +42,9 @@ class AcmeCertificates final : public Component {
   static Result<std::shared_ptr<AcmeCertificates>> make(const AcmeSettings& settings, const Hosts& hosts,
                                                         std::shared_ptr<skerry::etcd::Client> registry);
 
+  /// With a valid certificate, else `other`, else with an expired one. Both `other` and the result may be null.
+  std::shared_ptr<net::TlsServer> server_for(std::string_view host, const std::shared_ptr<net::TlsServer>& other) const;
   /// Each is null or empty if there is none.
-  std::shared_ptr<net::TlsServer> server_for(std::string_view host) const;
   std::shared_ptr<net::TlsServer> challenge_server(std::string_view host) const;
   std::string challenge_answer(std::string_view token) const;
 
@@ -67,6 +68,8 @@ class AcmeCertificates final : public Component {
   struct Host {
     ClientRules rules = {};
     std::shared_ptr<const Certificate> certificate = nullptr;
+    /// From an earlier `directory`. It is served until the present one has delivered.
+    std::shared_ptr<const Certificate> former = nullptr;
     AcmeFailure failure = {};
     /// Why the stores may lack the certificate, or could not be read.
     std::string storage_problem = {};

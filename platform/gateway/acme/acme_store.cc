@@ -116,6 +116,18 @@ Result<std::string> read_stored_file(const AcmeSettings& settings, const std::st
   return read_file_if_present(folder_for_server(settings) / name);
 }
 
+std::vector<std::string> read_files_of_all_servers(const AcmeSettings& settings, const std::string& name) {
+  std::vector<std::string> texts;
+  std::error_code error;
+  for (std::filesystem::directory_iterator part(settings.storage.value, error), end; !error && part != end;
+       part.increment(error)) {
+    if (part->path().filename().native().contains("staging")) continue;
+    std::string text = read_file_if_present(part->path() / name).value_or("");
+    if (!text.empty()) texts.push_back(std::move(text));
+  }
+  return texts;
+}
+
 std::shared_ptr<AcmeStore> make_registry_store(const AcmeSettings& settings,
                                                std::shared_ptr<skerry::etcd::Client> registry) {
   return std::make_shared<RegistryStore>(settings, std::move(registry));

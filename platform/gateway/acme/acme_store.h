@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "platform/gateway/acme/acme_settings.h"
 #include "skerry/async/task.h"
@@ -32,6 +33,8 @@ class AcmeStore {
 std::shared_ptr<AcmeStore> make_folder_store(const AcmeSettings& settings);
 /// Like that store's get(), but blocks.
 Result<std::string> read_stored_file(const AcmeSettings& settings, const std::string& name);
+/// The readable entries of that name from every ACME server in `storage`, except staging servers. Blocks.
+std::vector<std::string> read_files_of_all_servers(const AcmeSettings& settings, const std::string& name);
 
 /// Encrypts its entries with `shared_secret`, because services can read the registry.
 std::shared_ptr<AcmeStore> make_registry_store(const AcmeSettings& settings,

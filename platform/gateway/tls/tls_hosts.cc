@@ -95,8 +95,7 @@ TlsHosts::Choice TlsHosts::choose(const ClientHello& hello) const {
   if (acme_ && std::ranges::count(hello.protocols, kAcmeProtocol) > 0)
     return {.server = acme_->challenge_server(hello.server_name), .is_challenge = true};
   const Entry& entry = entry_for(hello.server_name);
-  const std::shared_ptr<net::TlsServer> obtained = acme_ ? acme_->server_for(hello.server_name) : nullptr;
-  return {.server = obtained ? obtained : entry.server, .rules = entry.rules};
+  return {.server = acme_ ? acme_->server_for(hello.server_name, entry.server) : entry.server, .rules = entry.rules};
 }
 
 }  // namespace skerry::platform::gateway

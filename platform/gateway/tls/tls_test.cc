@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // TLS settings by host name, and further listeners.
+#include "platform/gateway/acme/acme_store.h"
 #include "platform/gateway/acme/x509.h"
 #include "platform/gateway/testing/gateway_fixture.h"
 #include "platform/gateway/tls/client_hello.h"
 #include "skerry/base/json.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/testing/certificate_authority.h"
 
 namespace skerry::platform::gateway {
@@ -182,6 +184,30 @@ TEST_F(GatewayTls, a_stored_certificate_counts_only_for_its_host_and_is_renewed_
   EXPECT_EQ(std::chrono::round<std::chrono::hours>(validity->expires - validity->renewal()).count(), 3);
   EXPECT_FALSE(validity_of(pair.chain, "b.test"));
   EXPECT_FALSE(validity_of(pair.key, "a.test"));
+}
+
+TEST_F(GatewayTls, a_valid_certificate_is_served_while_the_acme_server_does_not_deliver) {
+  const disk::TemporaryDirectory storage;
+  const net::TlsCertificate valid = servers.issue({.names = {"a.test"}});
+  const net::TlsCertificate expired =
+      servers.issue({.names = {"b.test"}, .valid_from = std::chrono::hours(-2), .valid_until = std::chrono::hours(-1)});
+  with_gateway([&](Fixture* f) -> Task<> {
+    const net::ListenAddress closed = co_await net::bind_listen_address(http::testing::any_port());
+    AcmeSettings acme;
+    acme.storage.value = storage.path();
+    acme.directory = fmt::format("https://{}/", closed.address.to_string());
+    const std::shared_ptr<AcmeStore> store = make_folder_store(acme);
+    co_await store->put("a.test.pem", valid.key + valid.chain);
+    co_await store->put("b.test.pem", expired.key + expired.chain);
+    const std::string start = fmt::format(
+        "routes: [{{path: /, respond: true}}]\ntls: {{{}, acme: {{hosts: [a.test, b.test], accept_terms: true, "
+        "storage: '{}', directory: '{}",
+        files_for("b.test"), acme.storage.value, acme.directory);
+    co_await f->start_yaml(start + "'}}");
+    EXPECT_EQ(co_await status_of(f, "b.test", "b.test"), 200);
+    co_await f->reload_yaml(start + "other'}}");
+    EXPECT_EQ(co_await status_of(f, "a.test", "a.test"), 200);
+  });
 }
 
 TEST_F(GatewayTls, refuses_mistakes) {
