@@ -35,9 +35,11 @@ constexpr std::size_t kMaxProtocolBytes = 255;
 struct FreePem {
   void operator()(BIO* text) const { BIO_free(text); }
   void operator()(X509* certificate) const { X509_free(certificate); }
+  void operator()(X509_CRL* list) const { X509_CRL_free(list); }
   void operator()(EVP_PKEY* key) const { EVP_PKEY_free(key); }
 };
 using Certificate = std::unique_ptr<X509, FreePem>;
+using RevocationList = std::unique_ptr<X509_CRL, FreePem>;
 using Key = std::unique_ptr<EVP_PKEY, FreePem>;
 using PemText = std::unique_ptr<BIO, FreePem>;
 
@@ -109,6 +111,37 @@ Result<std::vector<Certificate>> read_certificates(const Pem& pem) {
 
 /// Password callback for encrypted keys: always fails.
 int no_password(char*, int, int, void*) { return -1; }
+
+Result<std::vector<RevocationList>> read_revocation_lists(const Pem& pem) {
+  const PemText input = open_pem(pem.text);
+  std::vector<RevocationList> lists;
+  while (X509_CRL* list = PEM_read_bio_X509_CRL(input.get(), nullptr, &no_password, nullptr)) lists.emplace_back(list);
+  const bool at_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  ERR_clear_error();
+  if (at_end) return lists;
+  return fail(
+      Error::invalid_argument("revocation list {} in {} is damaged; replace or remove it", lists.size() + 1, pem.name));
+}
+
+/// OpenSSL's own check would shut out everybody whose CA has no list, or an outdated one. A list needs no valid
+/// signature, because it comes from the file that says whom to trust.
+int check_revocation(X509_STORE_CTX* verification) {
+  const STACK_OF(X509)* chain = X509_STORE_CTX_get0_chain(verification);
+  for (int depth = 0; depth < sk_X509_num(chain); ++depth) {
+    X509* certificate = sk_X509_value(chain, depth);
+    STACK_OF(X509_CRL)* lists = X509_STORE_CTX_get1_crls(verification, X509_get_issuer_name(certificate));
+    bool is_revoked = false;
+    for (int i = 0; i < sk_X509_CRL_num(lists) && !is_revoked; ++i)
+      is_revoked = X509_CRL_get0_by_cert(sk_X509_CRL_value(lists, i), nullptr, certificate) == 1;
+    sk_X509_CRL_pop_free(lists, X509_CRL_free);
+    if (!is_revoked) continue;
+    X509_STORE_CTX_set_error_depth(verification, depth);
+    X509_STORE_CTX_set_current_cert(verification, certificate);
+    X509_STORE_CTX_set_error(verification, X509_V_ERR_CERT_REVOKED);
+    return X509_STORE_CTX_get_verify_cb(verification)(0, verification);
+  }
+  return 1;
+}
 
 Result<Key> read_key(const Pem& pem) {
   const PemText input = open_pem(pem.text);
@@ -205,6 +238,10 @@ Result<std::vector<Certificate>> trust(SSL_CTX* context, const std::string& auth
   for (const Certificate& certificate : *certificates) {
     X509_STORE_add_cert(SSL_CTX_get_cert_store(context), certificate.get());
   }
+  Result<std::vector<RevocationList>> lists = read_revocation_lists(*pem);
+  if (!lists) return fail(std::move(lists));
+  for (const RevocationList& list : *lists) X509_STORE_add_crl(SSL_CTX_get_cert_store(context), list.get());
+  if (!lists->empty()) X509_STORE_set_check_revocation(SSL_CTX_get_cert_store(context), &check_revocation);
   // An intermediate CA is trusted without its root, which would bring in all its other intermediates.
   X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
   return certificates;
@@ -412,6 +449,7 @@ Result<LoadedCertificate> load_authorities(const std::string& authorities) {
   if (!pem) return fail(std::move(pem));
   Result<std::vector<Certificate>> certificates = read_certificates(*pem);
   if (!certificates) return fail(std::move(certificates));
+  if (auto lists = read_revocation_lists(*pem); !lists) return fail(std::move(lists));
   // While a CA is being replaced, the list has the old one too, whose end is no concern. An intermediate CA needs all
   // of its chain.
   const bool needs_all = is_one_chain(*certificates);

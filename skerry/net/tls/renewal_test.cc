@@ -3,6 +3,7 @@
 // Certificates that are renewed, lost, or about to expire.
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <openssl/pem.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -115,6 +116,64 @@ class TlsRenewal : public ::testing::Test {
   std::vector<std::string> lines_;
   telemetry::Telemetry telemetry_{{.log = {.sink = std::make_unique<RenewalLog>(&lines_)}}};
 };
+
+/// A revocation list that is overdue, as PEM.
+std::string revocation_of(const TlsCertificate& revoked) {
+  const std::unique_ptr<BIO, decltype(&BIO_free)> text(BIO_new(BIO_s_mem()), &BIO_free);
+  BIO_puts(text.get(), revoked.chain.c_str());
+  const std::unique_ptr<X509, decltype(&X509_free)> leaf(PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr),
+                                                         &X509_free);
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> key(EVP_EC_gen("P-256"), &EVP_PKEY_free);
+  const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> list(X509_CRL_new(), &X509_CRL_free);
+  ASN1_TIME* past = X509_getm_notBefore(leaf.get());
+  X509_REVOKED* entry = X509_REVOKED_new();
+  X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(leaf.get()));
+  X509_REVOKED_set_revocationDate(entry, past);
+  X509_CRL_add0_revoked(list.get(), entry);
+  X509_CRL_set_issuer_name(list.get(), X509_get_issuer_name(leaf.get()));
+  X509_CRL_set1_lastUpdate(list.get(), past);
+  X509_CRL_set1_nextUpdate(list.get(), past);
+  X509_CRL_sign(list.get(), key.get(), EVP_sha256());
+  PEM_write_bio_X509_CRL(text.get(), list.get());
+  std::string pem(BIO_ctrl_pending(text.get()), ' ');
+  BIO_read(text.get(), pem.data(), static_cast<int>(pem.size()));
+  return pem;
+}
+
+Task<bool> is_heard(TlsServer* server, std::string ca, TlsCertificate own) {
+  const std::shared_ptr<TlsClient> client = TlsClient::make({.ca = ca, .certificate = own}).value();
+  StreamPair pair = co_await plain_pair();
+  pair.server = server->accept(std::move(pair.server));
+  Result<std::unique_ptr<Stream>> connected;
+  Result<std::string> heard;
+  co_await with_scope([&](Scope& scope) -> Task<> {
+    scope.go([&]() -> Task<> { heard = co_await read_text(*pair.server).result(); });
+    connected = co_await client->connect(std::move(pair.client), "localhost").result();
+    if (connected) (void)co_await write_all(**connected, "ping").result();
+  });
+  co_return heard.value_or("") == "ping";
+}
+
+TEST_F(TlsRenewal, a_revocation_list_among_the_authorities_shuts_out_only_what_it_lists) {
+  const CertificateAuthority other("other");
+  const TlsCertificate own = authority_.issue({});
+  const TlsCertificate stolen = authority_.issue({});
+  const std::string& ca = authority_.certificate();
+  const std::string file = directory_.path("ca.crt");
+  std::ofstream(file) << ca << other.certificate();
+  run_tls([&]() -> Task<> {
+    MovedClock clock;
+    const std::shared_ptr<TlsServer> server = TlsServer::make({.certificates = {own}, .client_ca = file}).value();
+    EXPECT_TRUE(co_await is_heard(server.get(), ca, stolen));
+    std::ofstream(file, std::ios::app) << revocation_of(stolen);
+    clock.advance(1s);
+    EXPECT_FALSE(co_await is_heard(server.get(), ca, stolen));
+    EXPECT_TRUE(co_await is_heard(server.get(), ca, own));
+    EXPECT_TRUE(co_await is_heard(server.get(), ca, other.issue({})));
+    EXPECT_FALSE(co_await is_heard(server.get(), ca + revocation_of(own), own));
+  });
+  EXPECT_FALSE(TlsClient::make({.ca = ca + "-----BEGIN X509 CRL-----\nAAAA\n-----END X509 CRL-----\n"}));
+}
 
 TEST_F(TlsRenewal, missing_files_hold_up_no_other_certificate) {
   run_tls([&]() -> Task<> {
