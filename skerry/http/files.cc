@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/files.h"
 
+#include <fcntl.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <memory>
 
 #include "skerry/async/blocking.h"
+#include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/files/reader.h"
@@ -22,6 +26,8 @@ using internal::OpenFile;
 
 /// Files up to this size are read into memory, which is faster than streaming them.
 constexpr std::uint64_t kSmallFileBytes = 32 * 1024;
+/// The largest HTML file that is read to compute its ETag.
+constexpr std::uint64_t kMaxSummedPageBytes = 256 * 1024;
 
 struct Folder {
   internal::FileTree tree;
@@ -52,15 +58,33 @@ Result<std::string> way_of(const Request& request, bool hidden) {
   return std::string(way);
 }
 
-Validators validators_of(const OpenFile& file) {
-  // Nix, npm and image builders give every version of a file the same time, from before 1986.
+Task<std::uint32_t> checksum_of(const OpenFile* file) {
+  UniqueFd copy(::fcntl(file->fd.get(), F_DUPFD_CLOEXEC, 0));
+  if (!copy) co_return system_error(errno, "cannot read the file");
+  const auto size = static_cast<std::uint64_t>(file->status.st_size);
+  std::vector<FileReader::Part> parts{{.size = size}};
+  Body content(std::make_unique<FileReader>(std::move(copy), std::move(parts)), size);
+  const std::string bytes = co_await content.read_all(kMaxSummedPageBytes);
+  co_return crc32c(bytes);
+}
+
+/// Builds may give every version of a file the same time: Nix and npm one before 1986, others any whole second.
+/// Archives also round real times, so a checksum is preferred to the inode, which differs between machines.
+Task<Validators> validators_of(const OpenFile* file, bool is_page) {
   constexpr time_t kFirstRealTime = 504'921'600;
-  const bool is_fixed = file.status.st_mtim.tv_sec < kFirstRealTime;
-  const timespec& modified = is_fixed ? file.status.st_ctim : file.status.st_mtim;
-  const std::string inode = is_fixed ? fmt::format("-{:x}", file.status.st_ino) : "";
-  return {
-      .entity_tag = fmt::format("\"{:x}.{:x}-{:x}{}\"", modified.tv_sec, modified.tv_nsec, file.status.st_size, inode),
-      .last_modified = std::chrono::sys_seconds(std::chrono::seconds(modified.tv_sec))};
+  const struct stat& status = file->status;
+  const bool may_be_fixed = status.st_mtim.tv_nsec == 0;
+  const bool is_small = static_cast<std::uint64_t>(status.st_size) <= (is_page ? kMaxSummedPageBytes : kSmallFileBytes);
+  const bool uses_inode = status.st_mtim.tv_sec < kFirstRealTime || (may_be_fixed && is_page && !is_small);
+  const timespec& modified = uses_inode ? status.st_ctim : status.st_mtim;
+  std::string tag = fmt::format("\"{:x}.{:x}-{:x}", modified.tv_sec, modified.tv_nsec, status.st_size);
+  if (uses_inode) {
+    tag += fmt::format("-{:x}", status.st_ino);
+  } else if (may_be_fixed && is_small) {
+    const std::uint32_t checksum = co_await checksum_of(file);
+    tag += fmt::format("-{:x}", checksum);
+  }
+  co_return Validators{tag + '"', std::chrono::sys_seconds(std::chrono::seconds(modified.tv_sec))};
 }
 
 Response file_body(OpenFile file, int status, ByteRange range) {
@@ -98,10 +122,9 @@ Response not_satisfiable(std::uint64_t size) {
   return response;
 }
 
-Response respond_with_file(const Request& request, OpenFile file, std::string_view name, const FileOptions& options) {
-  const Validators validators = validators_of(file);
+Response file_response(const Request& request, OpenFile file, std::string_view content_type,
+                       const Validators& validators, const FileOptions& options) {
   const auto size = static_cast<std::uint64_t>(file.status.st_size);
-  const std::string_view content_type = content_type_for(name);
   if (std::optional<Response> settled = check_conditions(request, validators)) return *std::move(settled);
   std::optional<std::vector<ByteRange>> ranges;
   const std::optional<std::string_view> wanted = request.headers.get("range");
@@ -125,6 +148,12 @@ Response respond_with_file(const Request& request, OpenFile file, std::string_vi
   validators.add_to(response.headers);
   if (!options.cache_control.empty()) (void)response.headers.set("cache-control", options.cache_control);
   return response;
+}
+
+Task<Response> respond_with_file(const Folder* folder, const Request* request, OpenFile file, std::string name) {
+  const std::string_view content_type = content_type_for(name);
+  const Validators validators = co_await validators_of(&file, content_type.starts_with("text/html"));
+  co_return file_response(*request, std::move(file), content_type, validators, folder->options);
 }
 
 /// Redirects to the path with a trailing '/', which relative links in a directory index require.
@@ -172,7 +201,7 @@ Task<Response> answer_folder(const Folder* folder, const Request* request, std::
   if (!options.index.empty()) {
     const std::string index = way.empty() ? options.index : way + "/" + options.index;
     Result<OpenFile> file = co_await folder->tree.open(index).result();
-    if (file && !file->is_folder()) co_return respond_with_file(*request, *std::move(file), index, options);
+    if (file && !file->is_folder()) co_return co_await respond_with_file(folder, request, *std::move(file), index);
   }
   if (!options.listing) co_return not_found_error();
   auto shared = std::make_shared<const OpenFile>(std::move(opened));
@@ -187,7 +216,7 @@ Task<Response> answer_file(const Folder* folder, const Request* request) {
   if (file.is_folder()) co_return co_await answer_folder(folder, request, std::move(way), std::move(file));
   // A directory path does not match a file of the same name.
   if (request->path().ends_with('/')) co_return not_found_error();
-  co_return respond_with_file(*request, std::move(file), way, folder->options);
+  co_return co_await respond_with_file(folder, request, std::move(file), std::move(way));
 }
 
 Task<Response> answer(std::shared_ptr<const Folder> folder, Request request) {
@@ -196,7 +225,7 @@ Task<Response> answer(std::shared_ptr<const Folder> folder, Request request) {
   const std::string& fallback = folder->options.fallback;
   if (!is_missing || fallback.empty()) co_return co_await std::move(found);
   OpenFile page = co_await folder->tree.open(fallback);
-  co_return respond_with_file(request, std::move(page), fallback, folder->options);
+  co_return co_await respond_with_file(folder.get(), &request, std::move(page), fallback);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include <fstream>
+#include <tuple>
 
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/compress.h"
@@ -65,17 +66,27 @@ TEST_F(Files, serves_content_type_and_validators) {
 }
 
 TEST_F(Files, tells_apart_versions_whose_time_a_build_has_fixed) {
-  const auto release = [this](std::string_view text) {
+  const auto release = [this](const std::string& name, std::string_view text, time_t time) {
     write("new", text);
-    const timespec times[] = {{.tv_sec = 1, .tv_nsec = 0}, {.tv_sec = 1, .tv_nsec = 0}};
+    const timespec times[] = {{.tv_sec = time, .tv_nsec = 0}, {.tv_sec = time, .tv_nsec = 0}};
     ASSERT_EQ(::utimensat(AT_FDCWD, (root_ / "new").c_str(), times, 0), 0);
-    fs::rename(root_ / "new", root_ / "site/index.html");
+    fs::rename(root_ / "new", root_ / "site" / name);
   };
-  release("v1");
-  const std::string tag = header(send_request(serve(), "GET", "/f/"), "etag");
-  EXPECT_EQ(send_request(routes_, "GET", "/f/", {{"if-none-match", tag}}).status, 304);
-  release("v2");
-  EXPECT_EQ(send_request(routes_, "GET", "/f/", {{"if-none-match", tag}}).body.bytes(), "v2");
+  serve();
+  const std::tuple<std::string, std::size_t, time_t> cases[] = {{"index.html", 2, 1},
+                                                                {"index.html", 200'000, 1'700'000'000},
+                                                                {"index.html", 300'000, 1'700'000'000},
+                                                                {"worker.js", 2, 1'700'000'000}};
+  for (const auto& [name, size, time] : cases) {
+    release(name, std::string(size, '1'), time);
+    const std::string tag = header(send_request(routes_, "GET", "/f/" + name), "etag");
+    EXPECT_EQ(send_request(routes_, "GET", "/f/" + name, {{"if-none-match", tag}}).status, 304);
+    const std::string next = std::string(size - 1, '1') + '2';
+    release(name, next, time);
+    EXPECT_TRUE(send_request(routes_, "GET", "/f/" + name, {{"if-none-match", tag}}).body.bytes() == next) << size;
+  }
+  release("empty.html", "", 1'700'000'000);
+  EXPECT_EQ(send_request(routes_, "GET", "/f/empty.html").status, 200);
 }
 
 TEST_F(Files, a_range_varies_like_the_compressed_whole) {
