@@ -20,6 +20,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
 #include "skerry/config/internal/followed_document.h"
 #include "skerry/config/internal/local_copy.h"
@@ -82,6 +83,15 @@ Result<boost::json::value> parse_followed_document(const std::optional<std::stri
     return fail(Error::invalid_argument("the gateway does not decrypt secrets; keep them in the project file"));
   }
   return config::parse_yaml_as_strings(text.value_or(""));
+}
+
+/// The keys that need a restart, if the rest of `next` must wait with them. Its routes may rely on a new `tls`.
+std::string keys_that_hold_back(const boost::json::value& running, const boost::json::value& next) {
+  const auto has_tls = [](const boost::json::value& section) {
+    return section.is_object() && section.get_object().contains("tls") && section.at("tls").is_object();
+  };
+  const bool waits = edition::has("gateway.whole_reloads") || (has_tls(next) && !has_tls(running));
+  return waits ? changes_that_need_a_restart(running, next) : "";
 }
 
 /// Notices services that only a feature names, such as a mirror or an identity provider.
@@ -348,6 +358,7 @@ Task<> LiveGateway::take(Document* document) {
   if (!document->incoming) co_return;
   Result<boost::json::value> version = *std::exchange(document->incoming, std::nullopt);
   document->candidate.reset();
+  document->held_for.clear();
   Result<> outcome;
   if (version) {
     document->candidate = *std::move(version);
@@ -381,6 +392,12 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
                                  {.folder = folder_, .warnings = &warnings}, options_.base);
   });
   co_await check_registry(settings);
+  if (std::ranges::count(changed, &file_) > 0) {
+    file_.held_for = keys_that_hold_back(options_.section, version(file_));
+    if (!file_.held_for.empty())
+      co_await Error::failed_precondition("{}: this change needs a restart, and the whole version waits for it",
+                                          file_.held_for);
+  }
   Mutex::Guard guard = co_await publishing_.lock();
   co_await publish(&settings);
   std::swap(settings_, settings);
@@ -439,7 +456,7 @@ void LiveGateway::report() {
   if (registry_ || needs_registry(settings_, options_.centre)) uses_services_->set();
   std::vector<MechanismState> states;
   const auto add = [&](const Document& document, std::string state, std::string reason) {
-    const bool is_refused = !document.refusal.empty();
+    const bool is_refused = !document.refusal.empty() && document.held_for.empty();
     states.push_back({.kind = "configuration",
                       .name = document.name,
                       .state = is_refused ? "refused" : std::move(state),
@@ -450,7 +467,8 @@ void LiveGateway::report() {
                {{"source", document.name}})
         .set(is_refused ? 0 : 1);
   };
-  const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
+  const std::string keys = file_.held_for.empty() ? changes_that_need_a_restart(options_.section, file_.applied)
+                                                  : file_.held_for + "; all other changes wait too";
   add(file_, keys.empty() ? "applied" : "restart_needed", keys);
   if (is_document_lost_) {
     add(*registry_, "lost", "the registry restarted without the document, which this gateway keeps; put it back");

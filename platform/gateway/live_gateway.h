@@ -88,6 +88,8 @@ class LiveGateway {
     /// A version that is not applied. A change of the other document may still make it valid.
     std::optional<boost::json::value> candidate = std::nullopt;
     std::string refusal = {};
+    /// The keys because of which `candidate` waits for a restart.
+    std::string held_for = {};
   };
 
   explicit LiveGateway(LiveGatewayOptions options);

@@ -38,6 +38,12 @@ class Configuration(Standalone):
         (self.folder / "new").write_text(json.dumps({"gateway": section}))
         return str((self.folder / "new").replace(self.folder / "skerry.yaml"))
 
+    def in_edition(self, edition: str, section: object):
+        """Returns the process, which has no terminal, its URL and that of its admin listener."""
+        gateway = self.start("env", "--default-signal=HUP", f"SKERRY_EDITION={edition}", binary("skerry"), "gateway",
+                             self.write(section), "--listen", "127.0.0.1:0", "--etcd", "none", "--otlp", "none")
+        return gateway, *gateway.wait_for(r"ready: gateway (\S+), admin (\S+)\n").groups()
+
     def test_follows_the_file_and_keeps_the_last_valid_version(self) -> None:
         gateway = self.server("gateway", self.write(says("one")))
         for section, reason in [(says("two", hots=[]), "hots: unknown field"), (None, "section is missing")]:
@@ -55,6 +61,17 @@ class Configuration(Standalone):
         (self.folder / "text").write_text("four")
         until_it_says(gateway.url, "four")
         self.assertEqual(gateway.stop(), 0)
+
+    def test_routes_wait_with_the_keys_that_need_a_restart(self) -> None:
+        for edition, key, value in [("none", "tls", {"cert": "a.crt", "key": "a.key", "client_ca": "ca.crt"}),
+                                    ("2027", "max_body_bytes", 5)]:
+            _, url, admin = self.in_edition(edition, says("public"))
+            self.write(says("private") | {key: value})
+            until_state(admin, "file", "restart_needed", key)
+            self.assertEqual(request(url, "GET", "/").body, b"public")
+            self.write(says("two"))
+            until_it_says(url, "two")
+            until_state(admin, "file", "applied")
 
     def test_a_reload_does_not_open_a_route_in_silence(self) -> None:
         section = says("one") | {"auth": {"main": {"jwt": {"issuer": "a", "secret": "s" * 32}}}}

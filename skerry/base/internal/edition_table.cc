@@ -26,6 +26,8 @@ constexpr Change kChanges[] = {
     // The gateway.
     {k2027, kGateway, "gateway.session_grace",
      "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
+    {k2027, kGateway, "gateway.whole_reloads",
+     "If a saved `gateway` section changes a key that needs a restart, its other changes wait for that restart too."},
 
     // Telemetry.
 
