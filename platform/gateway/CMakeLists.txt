@@ -34,6 +34,7 @@ skerry_library(platform_gateway
        routing/path_regex.cc
        explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
        tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
+       stage/objection.cc combinations/unused_keys.cc
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::gateway_interface skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
@@ -62,7 +63,7 @@ if(SKERRY_BUILD_TESTS)
          forwarding/bounds_test.cc)
   skerry_test(gateway_features_test DEPS skerry::auth skerry::grpc skerry::platform_gateway_testing
     SRCS explain/explain_test.cc forwarding/upgrades_test.cc own_stages/own_stages_test.cc tcp/tcp_test.cc
-         transcoding/grpc_web_test.cc)
+         transcoding/grpc_web_test.cc combinations/combinations_test.cc)
   skerry_test(gateway_dns_test SRCS load_balancing/dns_instances_test.cc DEPS skerry::platform_gateway skerry::sim)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)
 endif()

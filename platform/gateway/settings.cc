@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "platform/gateway/combinations/unused_keys.h"
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/stage/dry_run.h"
@@ -64,7 +65,13 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   if (defaults.is_set() && !defaults.is_mapping()) defaults.refuse("expected a mapping of route keys");
   ReadingRules rules = section.rules();
   rules.defaults = &defaults;
-  read_setting(section.with(std::move(rules)), options);
+  const SettingValue whole = section.with(std::move(rules));
+  read_setting(whole, options);
+  const SettingValue list = whole["routes"];
+  std::vector<SettingValue> routes;
+  if (list.is_list()) routes = list.elements();
+  if (list.is_mapping()) routes.push_back(list);
+  object_to_unused_keys(whole, routes);
 }
 
 /// check_stages() finds these too, but not in a route with a reference.

@@ -28,6 +28,9 @@ constexpr Change kChanges[] = {
      "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
     {k2027, kGateway, "gateway.whole_reloads",
      "If a saved `gateway` section changes a key that needs a restart, its other changes wait for that restart too."},
+    {k2027, kGateway, "gateway.strict_keys",
+     "The gateway refuses, instead of warning about, a key that has no effect where it stands, an empty condition, and "
+     "a route or host that drops a protection without saying so."},
 
     // Telemetry.
 

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// In every combination, a key takes effect or is refused.
+#include <boost/json/value.hpp>
+
+#include <fstream>
+
+#include "platform/gateway/event_sink.h"
+#include "platform/gateway/own_stage_types.h"
+#include "platform/gateway/settings.h"
+#include "platform/gateway/testing/auth_fixture.h"
+#include "platform/settings/fields.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/config/yaml.h"
+#include "skerry/disk/temporary_directory.h"
+
+namespace skerry::platform::gateway {
+namespace combinations_test {
+
+using Keys = std::map<std::string, std::string>;
+
+/// A value for a key, and a request whose response shows it.
+struct Sample {
+  std::string value;
+  Keys beside = {};
+  Keys headers = {};
+  std::string target = "/a";
+  std::string body = {};
+  /// The effect needs a special upstream, which the feature's own tests have. Without one, the key must be refused.
+  bool shows_elsewhere = false;
+};
+
+const Keys kKinds = {{"service", "app"},       {"url", "'http://app.test'"}, {"redirect", "/b"},
+                     {"respond", "{body: b}"}, {"publish", "topic"},         {"files", "{root: .}"}};
+
+std::map<std::string, Sample> samples() {
+  const Keys page = {{"accept", "text/html"}};
+  const Keys failing = {{"fault", "{status: 500}"}};
+  const auto elsewhere = [](std::string value, Keys beside = {}) {
+    return Sample{.value = std::move(value), .beside = std::move(beside), .shows_elsewhere = true};
+  };
+  return {
+      {"name", {"other", {{"stages", "{tell: true}"}}}},
+      {"hosts", {"[other.test]"}},
+      {"path_prefix", {"/other"}},
+      {"path", {"/other"}},
+      {"path_regex", {"/other"}},
+      {"methods", {"[PUT]"}},
+      {"match_headers", {"{a: b}"}},
+      {"match_query", {"{a: b}"}},
+      {"match_headers_regex", {"{a: b}"}},
+      {"match_query_regex", {"{a: b}"}},
+      {"listeners", {"[other]"}},
+      {"admin_paths", {.value = "true", .target = "/metrics"}},
+      {"grpc", {.value = "false", .beside = failing, .headers = {{"content-type", "application/grpc"}}, .body = "a"}},
+      {"cors", {"{origins: ['*']}", {}, {{"origin", "http://other.test"}}}},
+      {"compression", {"{min_size: 1}", failing, {{"accept-encoding", "gzip"}}}},
+      {"response_headers", {"{set: {a: b}}"}},
+      {"error_pages", {"{5xx: page}", failing, page}},
+      {"replace_upstream_errors", {"true", {{"stages", "{tell: true}"}, {"error_pages", "{4xx: page}"}}, page}},
+      {"allow_addresses", {"[192.0.2.1]"}},
+      {"deny_addresses", {"[127.0.0.1]"}},
+      {"max_body_bytes", {.value = "1", .body = "long"}},
+      {"max_header_bytes", {"1", {}, page}},
+      {"max_url_bytes", {"1"}},
+      {"rate_limit", {"{requests: 1, per: 1h}"}},
+      {"quota", {"{requests: 1}"}},
+      {"concurrency_limit", {"{requests: 1}"}},
+      {"limit_headers", {"legacy", {{"quota", "{requests: 9}"}}}},
+      {"auth", {"certificate"}},
+      {"allow", {"{roles: [admin]}", {{"auth", "anybody"}}}},
+      {"stages", {"{tell: true}"}},
+      {"fault", {"{status: 500}"}},
+      {"preserve_host", {"true"}},
+      {"request_headers", {"{set: {x-shown: b}}"}},
+      {"rewrite", {"{path: /b}"}},
+      {"split", {"{service: other, percent: 100}"}},
+      {"sticky", {"'cookie:side'", {{"split", "{service: other}"}}}},
+      {"cache", {"{default_ttl: 1h}"}},
+      {"circuit_breaker", {"{min_requests: 1, statuses: [200], per_instance: false}"}},
+      {"protocol", elsewhere("http1")},
+      {"upstream_tls", elsewhere("{server_name: a}")},
+      {"deadline", elsewhere("1s")},
+      {"deadline_ms", elsewhere("1000")},
+      {"timeouts", elsewhere("{idle: 1s}")},
+      {"retry", elsewhere("{attempts: 2}")},
+      {"upgrades", elsewhere("[SPDY]")},
+      {"mirror", elsewhere("{service: other}")},
+      {"grpc_web", elsewhere("true")},
+      {"json_to_grpc", elsewhere("true")},
+      {"interim_responses", elsewhere("true")},
+      {"load_shedding", elsewhere("{target_latency: 1s}")}};
+}
+
+struct Tell {
+  Task<http::Response> handle(skerry::gateway::Exchange exchange) const {
+    co_return http::text(std::string(exchange.route()), 400);
+  }
+};
+BOOST_DESCRIBE_STRUCT(Tell, (), ())
+
+Task<http::Response> show_request(http::Request request) {
+  http::Response response =
+      http::text(fmt::format("{} {} {}", request.authority, request.target, request.headers.contains("x-shown")));
+  response.headers.add_validated("x-skerry-auth-subject", "somebody");
+  co_return std::move(response);
+}
+
+/// Returns the section without its routes.
+Task<std::string> start_for_samples(Fixture* f) {
+  f->base.settings.set(
+      OwnStageTypes{{skerry::gateway::internal::stage_type<Tell>("tell", skerry::gateway::Place::kAfterAuth)}});
+  f->base.settings.set(
+      EventSink{[](http::Request request, const PublishTarget&) { return show_request(std::move(request)); }});
+  co_await f->serve("app", show_request);
+  co_await f->serve("other", show_request);
+  const Live<http::Endpoints> app = co_await f->resolver->resolve("app");
+  std::string start = fmt::format(R"(
+default_access: allow
+listeners: {{other: {{address: '127.0.0.1:0'}}}}
+auth: {{certificate: {{client_certificate: true}}, anybody: {{forward: {{url: 'http://app'}}}}}}
+upstreams: {{'http://app.test': {{addresses: ['{}']}}}}
+)",
+                                  app.get()->front().address.to_string());
+  co_await f->start_yaml(start);
+  co_return std::move(start);
+}
+
+Result<> load_route(Fixture* f, const std::string& start, Keys keys) {
+  if (!keys.contains("path")) keys.emplace("path_prefix", "/");
+  std::string route;
+  for (const auto& [key, value] : keys) route += fmt::format("{}: {}, ", key, value);
+  return f->reload_yaml(fmt::format("{}routes: [{{{}}}]", start, route));
+}
+
+/// Two responses, without what changes by itself.
+Task<std::string> observe(Fixture* f, const Sample* sample, bool posts) {
+  std::string seen;
+  http::Client client({.protocol = http::Protocol::kHttp2, .redirects = {.max = 0}});
+  for (int i = 0; i < 2; ++i) {
+    http::Request request = f->request(posts || !sample->body.empty() ? "POST" : "GET", sample->target, sample->body);
+    for (const auto& [name, value] : sample->headers) request.headers.add_validated(name, value);
+    Answer answer = co_await Fixture::ask(&client, std::move(request));
+    const std::string trace = answer.header("x-trace-id");
+    if (const std::size_t at = answer.body.find(trace); at != std::string::npos) answer.body.erase(at, trace.size());
+    seen += fmt::format("{} {}", answer.status, answer.body);
+    for (const auto [name, value] : answer.headers) seen.append(" ").append(name);
+  }
+  co_return std::move(seen);
+}
+
+/// Returns whether the key is accepted.
+Task<bool> try_pair(Fixture* f, std::string start, std::string kind, std::string key, Sample sample) {
+  SCOPED_TRACE(kind + " with " + key);
+  Keys without = sample.beside;
+  without[kind] = key == "upstream_tls" && kind == "url" ? "'https://127.0.0.1'" : kKinds.at(kind);
+  Keys with = without;
+  with[key] = sample.value;
+  if (const Result<> loaded = load_route(f, start, with); !loaded) {
+    EXPECT_TRUE(loaded.error().message().contains(key) || !load_route(f, start, without)) << loaded.error().message();
+    co_return false;
+  }
+  if (sample.shows_elsewhere) {
+    EXPECT_TRUE(kind == "service" || kind == "url");
+    co_return true;
+  }
+  const std::string changed = co_await observe(f, &sample, kind == "publish");
+  co_await load_route(f, start, without);
+  const std::string usual = co_await observe(f, &sample, kind == "publish");
+  EXPECT_EQ(co_await observe(f, &sample, kind == "publish"), usual);
+  EXPECT_NE(changed, usual);
+  co_await f->reload_yaml(start);
+  co_return true;
+}
+
+TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
+  const edition::Scoped edition;
+  const disk::TemporaryDirectory folder;
+  for (const char* name : {"a", "b", "metrics"}) std::ofstream(folder.path(name)) << name;
+  std::map<std::string, Sample> all = samples();
+  for (const auto& [kind, value] : kKinds) all[kind] = {value};
+  const SettingShape route = shape_of<Route>();
+  EXPECT_EQ(route.parts.size(), all.size());
+  for (const SettingShape& part : route.parts) {
+    ASSERT_TRUE(all.contains(part.key)) << "add a sample for " << part.key;
+    with_gateway([&](Fixture* f) -> Task<> {
+      f->folder = folder.path();
+      const std::string start = co_await start_for_samples(f);
+      bool is_accepted = false;
+      for (const auto& [kind, value] : kKinds) {
+        if (kind != part.key) is_accepted |= co_await try_pair(f, start, kind, part.key, all.at(part.key));
+      }
+      EXPECT_NE(is_accepted, kKinds.contains(part.key)) << part.key;
+    });
+  }
+}
+
+/// A warning without an edition, and a refusal with it. An empty `problem` expects neither.
+void expect_objection(const std::string& yaml, std::string_view problem) {
+  SCOPED_TRACE(yaml);
+  const boost::json::value section = config::parse_yaml_as_strings(yaml).value();
+  const edition::Scoped released(edition::Edition::kNone);
+  std::vector<std::string> warnings;
+  const Result<GatewayOptions> lenient = read_settings(section, {.warnings = &warnings});
+  ASSERT_TRUE(lenient) << lenient.error().message();
+  ASSERT_EQ(warnings.size(), problem.empty() ? 0U : 1U) << ::testing::PrintToString(warnings);
+  const edition::Scoped latest;
+  const Result<GatewayOptions> strict = read_settings(section, {});
+  ASSERT_EQ(strict.has_value(), problem.empty());
+  if (strict) return;
+  EXPECT_TRUE(warnings.front().contains(problem)) << warnings.front();
+  EXPECT_TRUE(strict.error().message().contains(problem)) << strict.error().message();
+}
+
+TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
+  expect_objection("routes: [{path: /, files: {root: a}, cache: true}]", "cache: this has no effect with files");
+  expect_objection("defaults: {cache: true, retry: true}\nroutes: [{path: /, respond: true, retry: false}]", "");
+  expect_objection("defaults: {rewrite: {path: /a}}\nroutes: [{path: /, files: {root: a}}]", "rewrite: false");
+  expect_objection("routes: [{path: /, service: a, sticky: address}]", "without split");
+  expect_objection("defaults: {split: {service: b}}\nroutes: [{path: /, service: a, sticky: address}]", "");
+  expect_objection("routes: [{path: /, service: a, limit_headers: legacy}]", "without a limit");
+  expect_objection("routes: [{path: /, service: a, replace_upstream_errors: true}]", "without error_pages");
+  expect_objection("routes: [{path: /, publish: {topic: a, source: b}}]", "without type");
+  expect_objection("access_log: {max_files: 2}", "without path");
+  expect_objection("limit_store: {key_prefix: a}", "without redis");
+  expect_objection("listeners: {a: {address: '127.0.0.1:0', https_port: 1}}", "without redirect_to_https");
+  expect_objection("auth: {a: {jwt: {issuer: a, secret: b, max_key_age: 1h}}}", "with fixed keys");
+}
+
+}  // namespace combinations_test
+}  // namespace skerry::platform::gateway
