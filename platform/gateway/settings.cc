@@ -10,6 +10,8 @@
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/stage/objection.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -65,6 +67,9 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   if (defaults.is_set() && !defaults.is_mapping()) defaults.refuse("expected a mapping of route keys");
   ReadingRules rules = section.rules();
   rules.defaults = &defaults;
+  if (edition::has("gateway.needs_values")) rules.needs_values = true;
+  if (defaults.is_written() && !defaults.is_set())
+    object_to(defaults, "the key has no value; give it one or remove it");
   const SettingValue whole = section.with(std::move(rules));
   read_setting(whole, options);
   const SettingValue list = whole["routes"];

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "platform/gateway/auth/provider_settings.h"
+#include "platform/gateway/stage/objection.h"
 #include "skerry/http/headers.h"
 
 namespace skerry::platform::gateway {
@@ -54,7 +55,8 @@ struct RouteAuthKeys {
   void declare(Fields& fields) {
     fields.add("auth", auth, "A provider from `gateway.auth`, or `none` for a public route.");
     if (fields.removes_default("auth"))
-      fields.warn("auth has no value, which removes the default's; name a provider, or write `auth: none`");
+      object_to(fields, "auth",
+                "auth has no value, which removes the default's; name a provider, or write `auth: none`");
   }
 };
 

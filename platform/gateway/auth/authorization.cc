@@ -8,6 +8,7 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/gateway/stage/objection.h"
 #include "skerry/auth/policy.h"
 
 namespace skerry::platform::gateway {
@@ -59,7 +60,8 @@ struct AllowKeys {
     add_restriction(fields, "allow", allow, kText);
     if (SettingShape* shape = fields.described()) shape->words = {"any"};
     if (fields.removes_default("allow"))
-      fields.warn("allow has no value, which removes the default's rules; add a rule, or write `allow: any`");
+      object_to(fields, "allow",
+                "allow has no value, which removes the default's rules; add a rule, or write `allow: any`");
   }
 };
 

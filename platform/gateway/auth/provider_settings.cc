@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "platform/gateway/headers/header_spelling.h"
+#include "platform/gateway/stage/objection.h"
 #include "platform/settings/failed_checks.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
@@ -22,7 +23,7 @@ constexpr std::string_view kBoundTokensText = "Accepts tokens with `cnf`, whose 
 
 void add_token_rule(Fields& fields, std::string_view key, std::string& value, std::string_view text) {
   if (fields.add(key, value, text) && value.empty())
-    fields.warn(fmt::format("{} is empty, so it is not checked; give it a value or remove it", key));
+    object_to(fields, key, fmt::format("{} is empty, so it is not checked; give it a value or remove it", key));
 }
 
 /// The lists of forward auth copy headers by their exact names.

@@ -227,5 +227,23 @@ TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
   expect_objection("auth: {a: {jwt: {issuer: a, secret: b, max_key_age: 1h}}}", "with fixed keys");
 }
 
+TEST(GatewayCombinations, a_value_that_came_out_empty_removes_no_protection) {
+  const Keys protections = {{"auth", "a"},
+                            {"allow", "{roles: [a]}"},
+                            {"allow_addresses", "['::1']"},
+                            {"deny_addresses", "['::1']"},
+                            {"listeners", "[main]"}};
+  for (const auto& [key, value] : protections) {
+    expect_objection(fmt::format("routes: [{{path: /, {}: }}]", key), "has no value");
+    expect_objection(fmt::format("defaults: {{{}: }}\nroutes: [{{path: /}}]", key), "has no value");
+    expect_objection(fmt::format("defaults: {{{0}: {1}}}\nroutes: [{{path: /, {0}: }}]", key, value), "has no value");
+  }
+  for (const char* yaml : {"defaults: ", "default_access: ", "tls: "}) expect_objection(yaml, "has no value");
+  expect_objection("tls: {cert: a, key: b, client_ca: ''}", "client_ca is empty");
+  expect_objection("routes: [{path: /, hosts: []}]", "hosts is empty");
+  expect_objection("defaults: {cache: true, deadline: 1s}\nroutes: [{path: /, cache: null, deadline_ms: null}]", "");
+  expect_objection("defaults: {deny_addresses: ['::1']}\nroutes: [{path: /, deny_addresses: []}]", "");
+}
+
 }  // namespace combinations_test
 }  // namespace skerry::platform::gateway

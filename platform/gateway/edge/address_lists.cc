@@ -2,6 +2,7 @@
 #include "platform/gateway/edge/address_lists.h"
 
 #include "platform/gateway/stage/feature.h"
+#include "platform/gateway/stage/objection.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -43,7 +44,10 @@ void AddressKeys::declare(Fields& fields) {
       read_address_list(fields, "allow_addresses", "Only clients with these addresses or CIDR ranges are admitted.");
   if (allowed && allowed->empty()) fields.refuse("allow_addresses", "list at least one address or CIDR range");
   if (fields.removes_default("allow_addresses"))
-    fields.warn("allow_addresses has no value, which admits everybody; write [\"::/0\"] if you mean that");
+    object_to(fields, "allow_addresses",
+              "allow_addresses has no value, which admits everybody; write [\"::/0\"] if you mean that");
+  if (fields.removes_default("deny_addresses"))
+    object_to(fields, "deny_addresses", "deny_addresses has no value, which refuses nobody; write [] if you mean that");
   denied = read_address_list(fields, "deny_addresses",
                              "Clients with these addresses or CIDR ranges are refused, even if allowed.");
 }

@@ -7,6 +7,7 @@
 #include "platform/gateway/protection/protection_settings.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/stage/objection.h"
 #include "skerry/http/internal/characters.h"
 
 namespace skerry::platform::gateway {
@@ -31,7 +32,8 @@ bool is_common_method(std::string_view method) {
 template <class T>
 void add_condition(Fields& fields, std::string_view key, T& value, std::string_view text) {
   if (fields.add(key, value, text) && value.empty())
-    fields.warn(fmt::format("{} is empty, so it does not restrict the route; give it a value or remove it", key));
+    object_to(fields, key,
+              fmt::format("{} is empty, so it does not restrict the route; give it a value or remove it", key));
 }
 
 Result<> check_written_route(const Route& route) {

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "platform/gateway/stage/objection.h"
 #include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
 #include "skerry/base/internal/text.h"
@@ -27,7 +28,7 @@ void HandshakeSettings::declare(Fields& fields) {
   fields.add("certificates", certificates, "Further certificates, chosen by the name that the client asks for (SNI).");
   if (fields.add("client_ca", client_ca, "If set, clients must present a certificate signed by these CAs.") &&
       client_ca.value.empty()) {
-    fields.warn("client_ca is empty, so clients need no certificate; give it a value or remove it");
+    object_to(fields, "client_ca", "client_ca is empty, so clients need no certificate; give it a value or remove it");
   }
   sets_optional =
       fields.add("client_cert_optional", client_cert_optional, "Also admits clients without a certificate.");

@@ -8,6 +8,7 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
+#include "platform/gateway/stage/objection.h"
 #include "platform/gateway/stage/range_checks.h"
 #include "platform/settings/failed_checks.h"
 #include "skerry/http/http_error.h"
@@ -62,6 +63,8 @@ struct RouteListenerKeys {
         names->empty()) {
       fields.refuse("listeners", "name at least one listener");
     }
+    if (fields.removes_default("listeners"))
+      object_to(fields, "listeners", "listeners has no value, which opens the route on all of them; list them");
   }
 };
 

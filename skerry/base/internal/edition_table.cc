@@ -31,6 +31,9 @@ constexpr Change kChanges[] = {
     {k2027, kGateway, "gateway.strict_keys",
      "The gateway refuses, instead of warning about, a key that has no effect where it stands, an empty condition, and "
      "a route or host that drops a protection without saying so."},
+    {k2027, kGateway, "gateway.needs_values",
+     "A key of the `gateway` section without a value, as a template may leave it, is an error unless it removes a "
+     "default."},
 
     // Telemetry.
 
