@@ -245,5 +245,11 @@ TEST(GatewayCombinations, a_value_that_came_out_empty_removes_no_protection) {
   expect_objection("defaults: {deny_addresses: ['::1']}\nroutes: [{path: /, deny_addresses: []}]", "");
 }
 
+TEST(GatewayCombinations, a_host_says_which_of_two_client_cas_it_means) {
+  const std::string start = "tls: {cert: a, key: b, client_ca: c, hosts: [{names: ['*.a.test'], client_ca: d}, ";
+  expect_objection(start + "{names: [b.a.test]}]}", "could inherit");
+  expect_objection(start + "{names: [b.a.test], client_ca: c}, {names: [a.test]}]}", "");
+}
+
 }  // namespace combinations_test
 }  // namespace skerry::platform::gateway

@@ -40,6 +40,14 @@ ClientRules client_rules_of(const HandshakeSettings& settings, ClientRules rules
   return rules;
 }
 
+/// What a name below a wildcard starts from. An exception that the wildcard makes is not passed on.
+ClientRules stricter_of(const ClientRules& section, const ClientRules& wildcard) {
+  const bool adds_ca = section.client_ca.empty() || (section.is_optional && wildcard.requires_certificate());
+  ClientRules rules = adds_ca ? wildcard : section;
+  rules.min_version = std::max(section.min_version, wildcard.min_version);
+  return rules;
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const TlsHosts>> TlsHosts::of(Setup& setup) {
@@ -62,16 +70,23 @@ Result<> TlsHosts::load(Setup& setup, const TlsSettings& settings) {
   Result<std::shared_ptr<net::TlsServer>> server = load_tls_server(setup, "", common, default_.rules);
   if (!server) return fail(std::move(server));
   default_.server = *server;
+  // Shorter keys come first, so a wildcard is loaded before the names that it covers.
+  std::vector<std::pair<std::string, const TlsHostSettings*>> keys;
   for (const TlsHostSettings& host : settings.hosts) {
-    ClientRules rules = client_rules_of(host.handshake, default_.rules);
+    for (const std::string& name : host.names) keys.emplace_back(name.substr(name.starts_with('*') ? 1 : 0), &host);
+  }
+  std::ranges::sort(keys, {}, [](const auto& key) { return key.first.size(); });
+  for (const auto& [key, host] : keys) {
+    const Entry& wider = entry_for(key);
+    ClientRules rules = client_rules_of(host->handshake, stricter_of(default_.rules, wider.rules));
     // The flag is a promise that no client gets in without a certificate.
     if (!flags.client_ca.empty()) rules = {flags.client_ca, false, rules.min_version};
-    const std::vector<net::TlsCertificate> own = host.handshake.files();
-    for (const std::string& name : host.names) {
-      server = load_tls_server(setup, host.names.front(), own.empty() ? common : own, rules);
-      if (!server) return fail(std::move(server).error().annotate(name));
-      named_[name.substr(name.starts_with('*') ? 1 : 0)] = {*server, rules};
-    }
+    const std::vector<net::TlsCertificate> own = host->handshake.files();
+    std::vector<net::TlsCertificate> inherited = common;
+    inherited.insert(inherited.end(), wider.files.begin(), wider.files.end());
+    server = load_tls_server(setup, host->names.front(), own.empty() ? inherited : own, rules);
+    if (!server) return fail(std::move(server).error().annotate(host->names.front()));
+    named_[key] = {*server, rules, own.empty() ? wider.files : own};
   }
   if (!settings.acme) return {};
   AcmeCertificates::Hosts wanted;

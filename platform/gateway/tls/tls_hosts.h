@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "platform/gateway/acme/acme_certificates.h"
 #include "platform/gateway/stage/setup.h"
@@ -41,6 +42,8 @@ class TlsHosts {
   struct Entry {
     std::shared_ptr<net::TlsServer> server;
     ClientRules rules;
+    /// Without those of the section.
+    std::vector<net::TlsCertificate> files;
   };
 
   Result<> load(Setup& setup, const TlsSettings& settings);

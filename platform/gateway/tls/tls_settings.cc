@@ -10,6 +10,18 @@
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
+namespace {
+
+/// Whether a wildcard with other CAs than the section's covers the name.
+bool has_wildcard_ca(const TlsSettings& tls, std::string_view name) {
+  const auto covers = [&](std::string_view wider) { return wider.starts_with('*') && name.ends_with(wider.substr(1)); };
+  return std::ranges::any_of(tls.hosts, [&](const TlsHostSettings& host) {
+    const std::string& ca = host.handshake.client_ca.value;
+    return !ca.empty() && ca != tls.handshake.client_ca.value && std::ranges::any_of(host.names, covers);
+  });
+}
+
+}  // namespace
 
 void CertificateSettings::declare(Fields& fields) {
   fields.required("cert", cert, "The certificate chain, as PEM.");
@@ -58,6 +70,13 @@ void TlsSettings::declare(Fields& fields) {
   fields.add("acme", acme, "Gets and renews certificates, by default from Let's Encrypt.");
   if (!fields.lookup("cert").is_set() && !fields.lookup("certificates").is_set() && hosts.empty() && !acme)
     fields.refuse("cert", "set cert and key, or acme");
+  for (const TlsHostSettings& host : hosts) {
+    if (handshake.client_ca.value.empty() || !host.handshake.client_ca.value.empty()) continue;
+    for (const std::string& name : host.names) {
+      if (has_wildcard_ca(*this, name))
+        object_to(fields, "hosts", name + " could inherit the client_ca of the section or of a wildcard; give it one");
+    }
+  }
 }
 
 Result<> TlsSettings::validate() const {
@@ -66,7 +85,8 @@ Result<> TlsSettings::validate() const {
   if (handshake.client_cert_optional && !has_ca) failed.refuse("client_cert_optional", "also set client_ca");
   std::set<std::string_view> names;
   for (const TlsHostSettings& host : hosts) {
-    if (host.handshake.client_cert_optional && !has_ca && host.handshake.client_ca.value.empty())
+    if (host.handshake.client_cert_optional && !has_ca && host.handshake.client_ca.value.empty() &&
+        !std::ranges::all_of(host.names, [this](const std::string& name) { return has_wildcard_ca(*this, name); }))
       failed.refuse("hosts", "client_cert_optional needs client_ca");
     const bool has_files = !host.handshake.files().empty();
     for (const std::string& name : host.names) {

@@ -83,6 +83,23 @@ TEST_F(GatewayTls, a_host_keeps_the_sections_client_rules_unless_it_says_otherwi
   });
 }
 
+TEST_F(GatewayTls, a_host_keeps_the_rules_and_certificate_of_its_wildcard_but_not_its_exception) {
+  const std::string start =
+      "routes: [{path: /, respond: true}]\ntls: {hosts: [{names: [pay.x.test], min_version: 1.3}, ";
+  with_gateway([&](Fixture* f) -> Task<> {
+    co_await f->start_yaml(
+        start +
+        fmt::format("{{names: [open.x.test], client_cert_optional: true}}, {{names: ['*.x.test'], {}, {}}}], {}}}",
+                    files_for("*.x.test"), ca_of(staff), files_for("other.test")));
+    EXPECT_EQ(co_await status_of(f, "pay.x.test", "pay.x.test"), 0);
+    EXPECT_EQ(co_await status_of(f, "pay.x.test", "pay.x.test", staff.issue({})), 200);
+    EXPECT_EQ(co_await status_of(f, "open.x.test", "open.x.test"), 200);
+    co_await f->reload_yaml(start + fmt::format("{{names: ['*.x.test'], client_cert_optional: true}}], {}, {}}}",
+                                                files_for("*.x.test"), ca_of(staff)));
+    EXPECT_EQ(co_await status_of(f, "pay.x.test", "pay.x.test"), 0);
+  });
+}
+
 TEST_F(GatewayTls, hosts_and_their_rules_change_without_a_restart_also_for_open_connections) {
   const std::string first = files_for("a.test");
   const std::string second = files_for("b.test");
