@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "platform/gateway/combinations/open_routes.h"
 #include "platform/gateway/combinations/unused_keys.h"
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/route_table.h"
@@ -77,6 +78,7 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   if (list.is_list()) routes = list.elements();
   if (list.is_mapping()) routes.push_back(list);
   object_to_unused_keys(whole, routes);
+  object_to_open_routes(whole, routes, options);
 }
 
 /// check_stages() finds these too, but not in a route with a reference.

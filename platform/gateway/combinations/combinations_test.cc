@@ -251,5 +251,38 @@ TEST(GatewayCombinations, a_host_says_which_of_two_client_cas_it_means) {
   expect_objection(start + "{names: [b.a.test], client_ca: c}, {names: [a.test]}]}", "");
 }
 
+TEST(GatewayCombinations, a_narrower_route_says_that_it_drops_a_protection) {
+  const std::tuple<const char*, const char*, const char*> cases[] = {
+      {"auth: a", "path: '/api/{id}'", "auth: none"},
+      {"auth: a", "path_prefix: /api, methods: [GET]", "auth: none"},
+      {"auth: a, hosts: ['*.a.test']", "path_prefix: /api/b, hosts: [b.a.test]", "auth: none"},
+      {"auth: a, allow: {roles: [a]}", "path: /api/b, auth: a", "allow: any"},
+      {"allow_addresses: ['::1']", "path: /api/b", "allow_addresses: [\"::/0\"]"},
+      {"deny_addresses: ['::1']", "path: /api/b", "deny_addresses: []"},
+      {"allow_addresses: ['::/0']", "path: /api/b", ""},
+      {"auth: a", "path: /api2", ""},
+      {"auth: a, hosts: [a.test]", "path: /api/b", ""},
+      {"auth: a, methods: [PUT]", "path: /api/b, methods: [GET]", ""},
+      {"auth: a, methods: [PUT]", "path_prefix: /api", ""}};
+  for (const auto& [wider, narrower, waiver] : cases) {
+    const std::string start = fmt::format("routes: [{{path_prefix: /api, {}}}, {{{}, ", wider, narrower);
+    expect_objection(start + "}]", waiver);
+    expect_objection(start + waiver + "}]", "");
+  }
+}
+
+TEST(GatewayCombinations, beside_a_provider_a_public_route_says_so) {
+  const std::string cut_off = "auth: {a: {api_key: true}}\nroutes:\n- path: /\n  service: a\n";
+  expect_objection(cut_off, "public without saying so");
+  for (const char* rest : {"  auth: a", "  auth: none", "defaults: {auth: a}", "default_access: allow"})
+    expect_objection(cut_off + rest, "");
+}
+
+TEST(GatewayCombinations, a_tcp_route_past_the_stages_says_who_may_connect) {
+  expect_objection("tcp_routes: [{service: a}]", "admin paths");
+  expect_objection("routes: [{path: /, url: 'http://a'}]\ntcp_routes: [{url: 'tcp://a:80'}]", "admin paths");
+  expect_objection("tcp_routes: [{service: a, allow_addresses: ['::/0']}, {url: 'tcp://a:80'}]", "");
+}
+
 }  // namespace combinations_test
 }  // namespace skerry::platform::gateway
