@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "platform/gateway/auth/auth_keys.h"
+#include "platform/gateway/auth/protections.h"
 #include "platform/gateway/cache/cache_store.h"
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
@@ -25,6 +25,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -125,18 +126,18 @@ Result<> check_listeners(const GatewayOptions& options) {
 }
 
 /// A file that was cut off may still be valid.
-std::vector<std::string> opened_routes(const Chain& previous, const Chain& next) {
-  std::vector<std::string> opened;
-  if (next.options().settings.get<GatewayAuthKeys>().default_access == DefaultAccess::kDeny) return opened;
-  std::set<std::string_view> guarded;
-  for (const Route& route : previous.routes()) {
-    const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
-    if (auth && !auth->any_of.empty()) guarded.insert(route.id);
-  }
+std::map<std::string, std::string> lost_protections(const Chain& previous, const Chain& next) {
+  std::map<std::string_view, const Route*> before;
+  for (const Route& route : previous.routes()) before.emplace(route.id, &route);
+  const DefaultAccess access = next.options().settings.get<GatewayAuthKeys>().default_access;
+  std::map<std::string, std::string> by_route;
   for (const Route& route : next.routes()) {
-    if (guarded.contains(route.id) && !route.settings.get<RouteAuthKeys>().auth) opened.push_back(route.id);
+    const auto found = before.find(route.id);
+    if (found == before.end()) continue;
+    if (const std::optional<Protection> lost = dropped_protection(*found->second, route, access))
+      by_route[route.id] = fmt::format("has lost its {}; restore the key, or write `{}`", lost->key, lost->waiver);
   }
-  return opened;
+  return by_route;
 }
 
 }  // namespace
@@ -247,18 +248,18 @@ Result<> Gateway::reconfigure(GatewayOptions options) {
 Task<> Gateway::reload(GatewayOptions options) {
   std::shared_ptr<const Chain> previous = chain();
   Chain::Remains remains;
-  std::vector<std::string> opened;
-  std::unique_ptr<const Chain> next = co_await blocking([&] {
+  std::map<std::string, std::string> opened;
+  std::unique_ptr<const Chain> next = co_await blocking([&]() -> Result<std::unique_ptr<const Chain>> {
     Result<std::unique_ptr<const Chain>> made = successor_of(*previous, std::move(options), metrics_);
     if (!made) return made;
-    opened = opened_routes(*previous, **made);
+    opened = lost_protections(*previous, **made);
+    if (!opened.empty() && edition::has("gateway.keeps_protections"))
+      return fail(Error::invalid_argument("the route {} {}", opened.begin()->first, opened.begin()->second));
     retire_removed_series(*previous, **made, metrics_);
     remains = previous->remains();
     return made;
   });
-  for (const std::string& id : opened)
-    log::warning("a route has lost its auth and is now public; restore the key, or write `auth: none`",
-                 {{"route", id}});
+  for (const auto& [id, problem] : opened) log::warning("a route " + problem, {{"route", id}});
   chain_.set(std::move(next));
   const std::weak_ptr<const Chain> former = std::exchange(previous, nullptr);
   co_await destroy_gradually(former, std::move(remains));

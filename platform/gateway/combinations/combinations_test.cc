@@ -284,5 +284,23 @@ TEST(GatewayCombinations, a_tcp_route_past_the_stages_says_who_may_connect) {
   expect_objection("tcp_routes: [{service: a, allow_addresses: ['::/0']}, {url: 'tcp://a:80'}]", "");
 }
 
+TEST(GatewayCombinations, a_file_that_is_cut_off_after_any_line_does_not_replace_a_protected_route) {
+  const edition::Scoped edition;
+  const std::string start = "routes:\n- path: /\n  respond: true\n";
+  const std::string providers = "default_access: allow\nauth: {a: {client_certificate: true}}\n";
+  with_gateway([&](Fixture* f) -> Task<> {
+    std::string yaml = providers + start + "  auth: a\n  allow: {roles: [a]}\n  allow_addresses: [127.0.0.1]";
+    co_await f->start_yaml(yaml);
+    for (const char* key : {"allow_addresses", "allow", "auth"}) {
+      yaml.erase(yaml.rfind('\n'));
+      const Result<> reloaded = co_await f->gateway->reload(f->options_of(yaml).value()).result();
+      EXPECT_TRUE(!reloaded && reloaded.error().message().contains(fmt::format("lost its {};", key))) << key;
+      EXPECT_EQ((co_await f->get("/")).status, 401);
+    }
+    co_await f->gateway->reload(f->options_of(start + "  auth: none\n  allow_addresses: ['::/0']").value());
+    EXPECT_EQ((co_await f->get("/")).status, 200);
+  });
+}
+
 }  // namespace combinations_test
 }  // namespace skerry::platform::gateway

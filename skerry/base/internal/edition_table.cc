@@ -34,6 +34,9 @@ constexpr Change kChanges[] = {
     {k2027, kGateway, "gateway.needs_values",
      "A key of the `gateway` section without a value, as a template may leave it, is an error unless it removes a "
      "default."},
+    {k2027, kGateway, "gateway.keeps_protections",
+     "A reload is refused if a route merely lacks the `auth`, `allow` or address list that it had. Write `auth: none` "
+     "or the like."},
 
     // Telemetry.
 
