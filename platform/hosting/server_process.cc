@@ -83,7 +83,7 @@ Task<net::Address> address_of(std::string text) {
 }
 
 int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&)> serve) {
-  SignalSet signals = stop_signals();
+  ServerSignals signals;
   std::signal(SIGPIPE, SIG_IGN);
   // At a limit on file sizes, a write then fails as on a full disk.
   std::signal(SIGXFSZ, SIG_IGN);
@@ -101,8 +101,7 @@ int run_server(ServerProcessOptions options, std::function<Task<>(ServerProcess&
     process.readiness_.stop();
     process.stop_.set();
   };
-  const Result<> outcome =
-      runtime.run([&] { return race(stop_by_signal(signals, stop), process.run(std::move(serve))); });
+  const Result<> outcome = runtime.run([&] { return race(signals.watch(stop), process.run(std::move(serve))); });
   return outcome ? 0 : report(outcome.error());
 }
 

@@ -4,17 +4,32 @@
 #pragma once
 
 #include <csignal>
+#include <functional>
 
 #include "skerry/async/signals.h"
 
 namespace skerry::platform {
 
-/// SIGINT, SIGTERM and, unless nohup has set it to be ignored, SIGHUP. Call it before starting any thread.
-inline SignalSet stop_signals() {
-  struct sigaction hangup{};
-  ::sigaction(SIGHUP, nullptr, &hangup);
-  if (hangup.sa_handler == SIG_IGN) return SignalSet({SIGINT, SIGTERM});
-  return SignalSet({SIGINT, SIGTERM, SIGHUP});
-}
+/// For a command that ends by itself: SIGINT, SIGTERM and, unless nohup has set it to be ignored, SIGHUP. Call it
+/// before starting any thread.
+SignalSet stop_signals();
+
+/// The same for a server. Without a terminal, SIGHUP is a request to reload, which the edition does not take for a
+/// stop. Create it before starting any thread.
+class ServerSignals {
+ public:
+  ServerSignals();
+
+  /// Like stop_by_signal().
+  Task<> watch(std::function<void(int)> stop);
+
+ private:
+  Task<> watch_hangups(std::function<void(int)> stop);
+
+  SignalSet stops_{SIGINT, SIGTERM};
+  SignalSet hangups_{SIGHUP};
+  const bool had_terminal_;
+  bool is_stopping_ = false;
+};
 
 }  // namespace skerry::platform

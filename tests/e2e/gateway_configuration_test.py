@@ -7,6 +7,7 @@ import json
 import os
 import re
 import resource
+import signal
 
 from running import ROOT, Answer, EndToEnd, Running, main, request, wait_until
 from standalone import Standalone, binary
@@ -40,8 +41,8 @@ class Configuration(Standalone):
 
     def in_edition(self, edition: str, section: object):
         """Returns the process, which has no terminal, its URL and that of its admin listener."""
-        gateway = self.start("env", "--default-signal=HUP", f"SKERRY_EDITION={edition}", binary("skerry"), "gateway",
-                             self.write(section), "--listen", "127.0.0.1:0", "--etcd", "none", "--otlp", "none")
+        gateway = self.start("setsid", "env", "--default-signal=HUP", f"SKERRY_EDITION={edition}", binary("skerry"),
+                             "gateway", self.write(section), "--listen", "127.0.0.1:0", "--etcd=none", "--otlp=none")
         return gateway, *gateway.wait_for(r"ready: gateway (\S+), admin (\S+)\n").groups()
 
     def test_follows_the_file_and_keeps_the_last_valid_version(self) -> None:
@@ -72,6 +73,14 @@ class Configuration(Standalone):
             self.write(says("two"))
             until_it_says(url, "two")
             until_state(admin, "file", "applied")
+
+    def test_the_reload_signal_of_other_proxies_does_not_stop_it(self) -> None:
+        gateway, url, _ = self.in_edition("2027", says("one"))
+        gateway.send_signal(signal.SIGHUP)
+        gateway.wait_for("ignoring SIGHUP")
+        self.write(says("two"))
+        until_it_says(url, "two")
+        self.assertEqual(gateway.stop(), 0)
 
     def test_a_reload_does_not_open_a_route_in_silence(self) -> None:
         section = says("one") | {"auth": {"main": {"jwt": {"issuer": "a", "secret": "s" * 32}}}}

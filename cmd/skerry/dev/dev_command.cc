@@ -42,7 +42,7 @@ int run_dev(platform::DevOptions options) {
     const Result<std::string> membership = config::internal::read_small_file("/proc/self/cgroup", kMaxMembershipBytes);
     options.controllers = platform::take_over_control_groups(membership.value_or(""), "/sys/fs/cgroup");
   }
-  SignalSet signals = platform::stop_signals();
+  platform::ServerSignals signals;
   // If the parent left SIGCHLD ignored, the kernel would discard the exit status of every service.
   std::signal(SIGCHLD, SIG_DFL);
   std::signal(SIGPIPE, SIG_IGN);
@@ -63,7 +63,7 @@ int run_dev(platform::DevOptions options) {
     if (handover && handover->is_for_stand_in) {
       Event stopping;
       co_return co_await race(
-          stop_by_signal(signals, [&stopping](int) { stopping.set(); }),
+          signals.watch([&stopping](int) { stopping.set(); }),
           platform::serve_as_stand_in(*std::move(settings), *handover, terminal, &own_telemetry, &stopping));
     }
     platform::DevSession session(*std::move(settings), terminal, own_telemetry, handover);
@@ -72,7 +72,7 @@ int run_dev(platform::DevOptions options) {
                                 options.is_production ? "" : "; press Ctrl-C to exit immediately"));
       session.request_stop();
     };
-    co_await race(stop_by_signal(signals, stop), session.run());
+    co_await race(signals.watch(stop), session.run());
   });
   own_telemetry = {};  // its loggers hold the terminal
   if (outcome) {

@@ -37,6 +37,9 @@ constexpr Change kChanges[] = {
     {k2027, kGateway, "gateway.keeps_protections",
      "A reload is refused if a route merely lacks the `auth`, `allow` or address list that it had. Write `auth: none` "
      "or the like."},
+    {k2027, kPlatform, "platform.survives_sighup",
+     "`skerry run`, `skerry gateway` and the other servers ignore SIGHUP instead of stopping, unless they were started "
+     "from a terminal."},
 
     // Telemetry.
 
