@@ -4,6 +4,7 @@
 #include "platform/dashboard/directory_registry.h"
 #include "platform/dashboard/etcd_registry.h"
 #include "platform/gateway/admin.h"
+#include "platform/gateway/key_folder.h"
 #include "platform/hosting/drain_timeout.h"
 #include "platform/hosting/gateway_events.h"
 #include "platform/hosting/port_access.h"
@@ -225,6 +226,7 @@ Task<> Platform::open_gateway() {
   base.upstream_tls = options_.service_tls;
   base.settings = options_.gateway_settings;
   base.settings.set(make_event_sink(broker_));
+  if (!options_.data.empty()) base.settings.set(gateway::KeyFolder{options_.data / "gateway.keys"});
   // The event broker opens after the gateway.
   const auto bus = [this] {
     return config::internal::BusOptions{"", process_variable("SKERRY_AMQP").value_or(options_.dashboard.amqp),

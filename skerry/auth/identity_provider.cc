@@ -4,9 +4,11 @@
 #include "skerry/async/go.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/claims.h"
+#include "skerry/auth/internal/key_copy.h"
 #include "skerry/auth/internal/provider_client.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::auth {
 namespace {
@@ -35,11 +37,16 @@ Result<ProviderMetadata> parse_metadata(std::string_view json, const std::string
   return metadata;
 }
 
+std::int64_t key_copy_time() {
+  return std::chrono::floor<std::chrono::milliseconds>(system_now()).time_since_epoch().count();
+}
+
 }  // namespace
 
 IdentityProvider::IdentityProvider(std::string issuer, JwksOptions options, const ProviderConnection& connection)
     : issuer_(std::move(issuer)),
       options_(std::move(options)),
+      copy_file_(internal::key_copy_file(connection.key_folder, issuer_, options_.url)),
       client_(std::make_unique<internal::ProviderClient>(connection)),
       waiters_(internal::kMaxProviderWaiters) {}
 
@@ -98,18 +105,45 @@ Task<> IdentityProvider::fetch(std::shared_ptr<IdentityProvider> self, Time not_
   const Defer finish([&] { self->finish_fetch(started, std::move(fetched)); });
   if (started < not_before) co_await sleep(not_before - started);
   started = steady_now();
-  fetched = co_await self->download().result();
+  internal::KeyCopy copy{.fetched_at = key_copy_time()};
+  fetched = co_await self->download(&copy).result();
+  if (self->copy_file_.empty()) co_return;
+  Result<> copied;
+  if (fetched) {
+    copied = co_await internal::write_key_copy(self->copy_file_, std::move(copy)).result();
+  } else if (self->version_ == 0 && !self->last_failure()) {
+    // Only now, because the copy may have a key that the issuer has withdrawn.
+    copied = co_await self->restore().result();
+  }
+  if (copied || copied.error().code() == Code::kCancelled || (!fetched && copied.error().code() == Code::kNotFound))
+    co_return;
+  log::warning("the copy of the issuer's keys is unusable, so tokens fail after a start during an outage",
+               {{"file", self->copy_file_}, {"error", copied.error().message()}});
 }
 
-Task<IdentityProvider::State> IdentityProvider::download() {
+Task<> IdentityProvider::restore() {
+  const internal::KeyCopy copy = co_await internal::read_key_copy(copy_file_);
+  const std::int64_t now = key_copy_time();
+  if (copy.fetched_at > now || copy.fetched_at <= now - options_.max_age.count())
+    co_await Error::failed_precondition("it is too old, or the clock has gone back");
+  State state{.metadata = {.issuer = issuer_, .jwks_uri = options_.url}};
+  if (options_.url.empty()) state.metadata = co_await parse_metadata(copy.discovery, issuer_);
+  state.keys = co_await Key::from_jwks(copy.jwks);
+  const std::lock_guard lock(mutex_);
+  state.version = ++version_;
+  state_ = std::make_shared<const State>(std::move(state));
+  trusted_until_ = steady_now() + options_.max_age - std::chrono::milliseconds(now - copy.fetched_at);
+}
+
+Task<IdentityProvider::State> IdentityProvider::download(internal::KeyCopy* documents) {
   State state{.metadata = {.issuer = issuer_, .jwks_uri = options_.url}};
   if (options_.url.empty()) {
-    const std::string document =
+    documents->discovery =
         co_await client_->get(issuer_ + (issuer_.ends_with('/') ? "" : "/") + ".well-known/openid-configuration");
-    state.metadata = co_await parse_metadata(document, issuer_);
+    state.metadata = co_await parse_metadata(documents->discovery, issuer_);
   }
-  const std::string jwks = co_await client_->get(state.metadata.jwks_uri);
-  state.keys = co_await Key::from_jwks(jwks);
+  documents->jwks = co_await client_->get(state.metadata.jwks_uri);
+  state.keys = co_await Key::from_jwks(documents->jwks);
   co_return std::move(state);
 }
 

@@ -21,7 +21,8 @@ namespace skerry::auth {
 
 namespace internal {
 class ProviderClient;
-}
+struct KeyCopy;
+}  // namespace internal
 
 struct JwksOptions {
   /// If empty, the URL is discovered from ISSUER/.well-known/openid-configuration.
@@ -76,11 +77,14 @@ class IdentityProvider : public std::enable_shared_from_this<IdentityProvider> {
   /// Requires the lock. Joins a fetch in progress.
   std::shared_ptr<Event> start_fetch();
   static Task<> fetch(std::shared_ptr<IdentityProvider> self, Time not_before);
-  Task<State> download();
+  Task<State> download(internal::KeyCopy* documents);
+  Task<> restore();
   void finish_fetch(Time started, Result<State> fetched);
 
   const std::string issuer_;
   const JwksOptions options_;
+  /// May be empty.
+  const std::string copy_file_;
   const std::unique_ptr<internal::ProviderClient> client_;
   Semaphore waiters_;
   std::atomic<Time> refresh_at_{};

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <memory>
+#include <string>
 
 #include "skerry/http/resolver.h"
 #include "skerry/net/tls.h"
@@ -18,6 +19,9 @@ struct ProviderConnection {
   std::shared_ptr<net::TlsClient> tls = nullptr;
   /// Lets a URL name a service, as in "http://user/jwks". If null, hosts are looked up in DNS.
   std::shared_ptr<http::Resolver> resolver = nullptr;
+  /// If set, the issuer's public keys are kept in this folder, for a start during an outage. JwksOptions::max_age
+  /// applies to them too. Whoever can write there can forge tokens.
+  std::string key_folder = {};
 };
 
 }  // namespace skerry::auth

@@ -28,7 +28,7 @@ void add_gateway_flags(CLI::App* command, GatewayCommand& options) {
   add_registry_option(*command, options.registry);
   command
       ->add_option("--registry-cache", options.registry_cache,
-                   "File for the last known instances, to start during a registry outage")
+                   "File for the last known instances and issuers' keys, to start during an outage")
       ->envname("SKERRY_REGISTRY_CACHE");
   command->add_option("--kafka", options.kafka, "host:port of the event brokers, for routes that publish")
       ->envname("SKERRY_KAFKA");

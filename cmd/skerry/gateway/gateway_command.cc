@@ -7,6 +7,7 @@
 
 #include "platform/gateway/admin.h"
 #include "platform/gateway/explain.h"
+#include "platform/gateway/key_folder.h"
 #include "platform/gateway/listener_flags.h"
 #include "platform/gateway/live_gateway.h"
 #include "platform/gateway/settings.h"
@@ -85,7 +86,10 @@ Task<LoadedGateway> load_gateway(GatewayCommand command, platform::ProjectFile p
   options.base.settings = command.settings;
   if (command.registry.empty()) command.registry = project.platform.registry.value_or("");
   options.zone = command.zone;
-  if (!command.registry_cache.empty()) options.copy_file = command.registry_cache + ".gateway";
+  if (!command.registry_cache.empty()) {
+    options.copy_file = command.registry_cache + ".gateway";
+    options.base.settings.set(platform::gateway::KeyFolder{command.registry_cache + ".keys"});
+  }
   options.copy_source = command.etcd;
   options.centre = process_variable("SKERRY_CONFIG").value_or("");
   if (options.centre.empty()) options.centre = project.platform.config.value_or("");

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/auth/login_session.h"
+#include "platform/gateway/key_folder.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/http/uri.h"
 #include "skerry/testing/eventually.h"
 
@@ -372,6 +374,33 @@ TEST_F(GatewayLogin, needs_no_discovery_if_the_endpoints_are_given) {
         co_await expect(303, callback, {{"cookie", pending}});
         EXPECT_EQ(issuer.calls(FakeIssuer::kDiscoveryPath), 0);
       });
+}
+
+Task<int> after_restart(Fixture* f, std::string token, std::string more) {
+  co_await f->gateway->stop(std::chrono::seconds(1));
+  co_await f->start_yaml(
+      "routes: [{path: /, service: app, auth: a}]\nauth: {a: {jwt: {issuer: 'http://issuer', audience: shop, "
+      "min_refresh_interval: 1ms, " +
+      more + "}}}");
+  const Answer answer = co_await f->get("/", {{"authorization", token}, {"connection", "close"}});
+  co_return answer.status;
+}
+
+TEST_F(GatewayLogin, a_start_during_an_outage_uses_the_stored_keys_unless_they_are_old_or_withdrawn) {
+  const disk::TemporaryDirectory folder;
+  run("routes: []", [&]() -> Task<> {
+    f->base.settings.set(KeyFolder{folder.path("keys")});
+    const std::string token = bearer({.subject = "user-1"});
+    EXPECT_EQ(co_await after_restart(f, token, ""), 200);
+    issuer.set("/jwks", "");
+    EXPECT_EQ(co_await after_restart(f, token, ""), 200);
+    EXPECT_EQ(co_await after_restart(f, token, "jwks_url: 'http://issuer/other'"), 503);
+    EXPECT_EQ(co_await after_restart(f, token, "refresh_interval: 1ms, max_key_age: 1ms"), 503);
+    issuer.publish({*auth::Key::generate()});
+    EXPECT_EQ(co_await after_restart(f, token, ""), 401);
+    issuer.set("/jwks", "");
+    EXPECT_EQ(co_await after_restart(f, token, ""), 503);
+  });
 }
 
 }  // namespace login_test

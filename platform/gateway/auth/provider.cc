@@ -3,6 +3,7 @@
 
 #include "platform/gateway/auth/forward_auth.h"
 #include "platform/gateway/auth/oidc_login.h"
+#include "platform/gateway/key_folder.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/setup.h"
 #include "skerry/async/sleep.h"
@@ -116,7 +117,8 @@ MadeProvider make_auth_provider(const GatewayOptions& options, const std::string
                                 const ProviderSettings& settings) {
   const auto& dry_run = options.settings.get<DryRun>();
   if (dry_run.incomplete_providers.contains(name)) return std::make_shared<CredentialsProvider>(nullptr);
-  auth::ProviderConnection connection{.timeout = settings.timeout, .resolver = options.resolver};
+  auth::ProviderConnection connection{
+      .timeout = settings.timeout, .resolver = options.resolver, .key_folder = options.settings.get<KeyFolder>().path};
   // Under mutual TLS, a provider that is a service accepts only the gateway's identity. Other hosts never see it.
   connection.tls = std::dynamic_pointer_cast<net::internal::ServiceTlsClient>(options.upstream_tls);
   if (!settings.ca.value.empty() && !dry_run.is_on) {
