@@ -79,10 +79,9 @@ const SettingValue* Fields::find(std::string_view key, std::string_view text) {
     ++found_;
     return &value;
   }
-  if (removes_default(key)) return nullptr;
-  if (rules().needs_values) {
+  if (rules().needs_values && !(rules().guards_access && removes_default(key))) {
     value.refuse("the key has no value; give it one or remove it");
-  } else {
+  } else if (!removes_default(key)) {
     // Typically a template variable that came out empty, which can leave a route open or shorten a retention.
     value.warn("the key has no value, so it is ignored; give it one or remove it");
   }
