@@ -5,10 +5,14 @@
 
 #include <utility>
 
+#include "platform/gateway/combinations/open_routes.h"
+#include "platform/gateway/combinations/unused_keys.h"
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
+#include "platform/gateway/stage/objection.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -64,7 +68,17 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   if (defaults.is_set() && !defaults.is_mapping()) defaults.refuse("expected a mapping of route keys");
   ReadingRules rules = section.rules();
   rules.defaults = &defaults;
-  read_setting(section.with(std::move(rules)), options);
+  if (edition::has("gateway.needs_values")) rules.needs_values = true;
+  if (defaults.is_written() && !defaults.is_set())
+    object_to(defaults, "the key has no value; give it one or remove it");
+  const SettingValue whole = section.with(std::move(rules));
+  read_setting(whole, options);
+  const SettingValue list = whole["routes"];
+  std::vector<SettingValue> routes;
+  if (list.is_list()) routes = list.elements();
+  if (list.is_mapping()) routes.push_back(list);
+  object_to_unused_keys(whole, routes);
+  object_to_open_routes(whole, routes, options);
 }
 
 /// check_stages() finds these too, but not in a route with a reference.

@@ -79,7 +79,7 @@ const SettingValue* Fields::find(std::string_view key, std::string_view text) {
     ++found_;
     return &value;
   }
-  if (rules().needs_values) {
+  if (rules().needs_values && !(rules().guards_access && removes_default(key))) {
     value.refuse("the key has no value; give it one or remove it");
   } else if (!removes_default(key)) {
     // Typically a template variable that came out empty, which can leave a route open or shorten a retention.

@@ -32,6 +32,8 @@ constexpr std::chrono::hours kMaxOrderDelay{6};
 constexpr std::chrono::hours kMaxRequestedPause{24};
 constexpr const char* kAccountEntry = "account.pem";
 constexpr const char* kChallengeEntry = "challenge.json";
+/// Begins a line before the PEM blocks. The certificate's own dates cannot tell, because CAs round and backdate them.
+constexpr std::string_view kObtainedLabel = "Obtained: ";
 
 std::int64_t acme_time() {
   return std::chrono::floor<std::chrono::milliseconds>(system_now()).time_since_epoch().count();
@@ -59,6 +61,15 @@ Result<> check_client_rules(const std::string& name, const ClientRules& rules) {
 
 }  // namespace
 
+bool AcmeCertificates::Certificate::has_expired() const {
+  return std::chrono::floor<std::chrono::seconds>(system_now()) >= validity.expires;
+}
+
+bool AcmeCertificates::Certificate::replaces(const Certificate* other) const {
+  return other == nullptr ||
+         std::pair(!has_expired(), obtained_at) > std::pair(!other->has_expired(), other->obtained_at);
+}
+
 bool AcmeCertificates::Host::is_due() const { return !certificate || system_now() >= certificate->validity.renewal(); }
 
 bool AcmeCertificates::Host::wants_order() const { return is_forced || (is_due() && acme_time() >= failure.retry_at); }
@@ -83,7 +94,12 @@ Result<std::shared_ptr<AcmeCertificates>> AcmeCertificates::make(const AcmeSetti
     const auto stored = load(name, rules, pem);
     if (!stored && !pem.empty())
       log::warning("replacing a damaged certificate", {{"host", name}, {"error", stored.error().message()}});
-    made->hosts_[name] = {.rules = rules, .certificate = stored.value_or(nullptr)};
+    Host& host = made->hosts_[name] = {.rules = rules, .certificate = stored.value_or(nullptr)};
+    if (stored) continue;
+    for (std::string& text : read_files_of_all_servers(settings, name + ".pem")) {
+      const auto former = load(name, rules, std::move(text));
+      if (former && (*former)->replaces(host.former.get())) host.former = *former;
+    }
   }
   return made;
 }
@@ -95,7 +111,10 @@ Result<std::shared_ptr<const AcmeCertificates::Certificate>> AcmeCertificates::l
   if (!validity) return fail(std::move(validity));
   Result<std::shared_ptr<net::TlsServer>> server = rules.make_server({{pem, pem}});
   if (!server) return fail(std::move(server));
-  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, *std::move(server)});
+  std::string_view note = pem.starts_with(kObtainedLabel) ? std::string_view(pem).substr(kObtainedLabel.size()) : "";
+  const std::chrono::milliseconds begins = validity->begins.time_since_epoch();
+  const std::int64_t obtained_at = parse_number<std::int64_t>(take_until(note, '\n')).value_or(begins.count());
+  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, *std::move(server), obtained_at});
 }
 
 AcmeCertificates::Host AcmeCertificates::state_of(const std::string& name) const {
@@ -109,10 +128,13 @@ void AcmeCertificates::change(const std::string& name, Change change) {
   change(hosts_.at(name));
 }
 
-std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view host) const {
+std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view host,
+                                                             const std::shared_ptr<net::TlsServer>& other) const {
   const std::lock_guard lock(mutex_);
   const auto found = hosts_.find(host);
-  return found != hosts_.end() && found->second.certificate ? found->second.certificate->server : nullptr;
+  if (found == hosts_.end()) return other;
+  const Certificate* best = (found->second.certificate ? found->second.certificate : found->second.former).get();
+  return best == nullptr || (other && best->has_expired()) ? other : best->server;
 }
 
 std::shared_ptr<net::TlsServer> AcmeCertificates::challenge_server(std::string_view host) const {
@@ -188,8 +210,7 @@ Task<> AcmeCertificates::exchange_with(AcmeStore* store, std::string name) {
     // One that cannot be loaded is replaced below, or by the next order.
     const auto stored = co_await blocking([name, rules = host.rules, pem] { return load(name, rules, pem); }).result();
     change(name, [&](Host& now) {
-      if (stored && (!now.certificate || (*stored)->validity.expires > now.certificate->validity.expires))
-        now.certificate = *stored;
+      if (stored && (*stored)->replaces(now.certificate.get())) now.certificate = *stored;
       host = now;
     });
   }
@@ -235,7 +256,10 @@ Task<> AcmeCertificates::order_unless_done(std::string name) {
 Task<> AcmeCertificates::order(std::string name, auth::Key account) {
   AcmeClient client(settings_, tls_, std::move(account),
                     [this](AcmeChallenge challenge) { return present(std::move(challenge)); });
-  const std::string pem = co_await client.obtain(name);
+  std::string pem = co_await client.obtain(name);
+  // The gateway that obtained the previous one may have a faster clock.
+  const std::shared_ptr<const Certificate> previous = state_of(name).certificate;
+  pem.insert(0, fmt::format("{}{}\n", kObtainedLabel, std::max(acme_time(), previous ? previous->obtained_at + 1 : 0)));
   const std::shared_ptr<const Certificate> certificate =
       co_await blocking([name, rules = state_of(name).rules, pem] { return load(name, rules, pem); });
   change(name, [&](Host& host) { host.certificate = certificate; });
@@ -284,7 +308,7 @@ void AcmeCertificates::report(std::vector<MechanismState>& states) const {
       if (host.is_due()) state.details["next_attempt"] = acme_time_text(next);
     }
     if (host.certificate) state.details["expires"] = acme_time_text(host.certificate->validity.expires);
-    if (!host.certificate || system_now() >= host.certificate->validity.expires) {
+    if (!host.certificate || host.certificate->has_expired()) {
       state.state = state.reason.empty() ? "pending" : "failing";
     } else if (!state.reason.empty()) {
       state.state = "renewal_failing";

@@ -87,6 +87,22 @@ constexpr Change kChanges[] = {
      "[x-forwarded-for, x-forwarded-proto]"},
     {k2027, kGateway, "gateway.defaults.preserve_host",
      "Upstreams get the client's `Host`, except on routes to an `https` URL.", "true"},
+    {k2027, kGateway, "gateway.session_grace",
+     "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
+    {k2027, kGateway, "gateway.whole_reloads",
+     "If a saved `gateway` section changes a key that needs a restart, its other changes wait for that restart too."},
+    {k2027, kGateway, "gateway.strict_keys",
+     "The gateway refuses, instead of warning about, a key that has no effect where it stands, an empty condition, and "
+     "a route or host that drops a protection without saying so."},
+    {k2027, kGateway, "gateway.needs_values",
+     "A key of the `gateway` section without a value, as a template may leave it, is an error unless it removes a "
+     "default."},
+    {k2027, kGateway, "gateway.keeps_protections",
+     "A reload is refused if a route merely lacks the `auth`, `allow` or address list that it had. Write `auth: none` "
+     "or the like."},
+    {k2027, kPlatform, "platform.survives_sighup",
+     "`skerry run`, `skerry gateway` and the other servers ignore SIGHUP instead of stopping, unless they were started "
+     "from a terminal."},
 
     // Telemetry.
     {k2027, kTelemetry, "telemetry.min_free_space", "The telemetry stores stop growing on a nearly full disk.",
