@@ -20,6 +20,8 @@ struct TargetColumn {
   bool is_limited = false;
   bool is_required = false;
   bool is_generated = false;
+  /// Also true of an identity column.
+  bool has_default = false;
 };
 
 /// Returns NULL, bytes for a bytea, or else text. FAILED_PRECONDITION says why the column cannot hold the value, and

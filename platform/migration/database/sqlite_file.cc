@@ -134,6 +134,12 @@ Result<std::vector<SourceColumn>> SqliteFile::columns(const std::string& table) 
     const std::int64_t hidden = std::get<std::int64_t>(row.at(6));
     if (hidden != 1) columns.push_back({std::get<std::string>(row[1]), std::get<std::int64_t>(row[5]) > 0, hidden > 1});
   }
+  // Every other primary key has an index.
+  Result<Rows> indexes = read_all(fmt::format("pragma index_list({})", sql_name(table)));
+  if (!indexes) return fail(std::move(indexes));
+  const bool has_key_index =
+      std::ranges::any_of(*indexes, [](const auto& index) { return std::get<std::string>(index.at(3)) == "pk"; });
+  for (SourceColumn& column : columns) column.is_row_id = column.is_key && !has_key_index;
   return columns;
 }
 

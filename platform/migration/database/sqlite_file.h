@@ -25,6 +25,8 @@ struct SourceColumn {
   std::string name;
   bool is_key = false;
   bool is_generated = false;
+  /// An `integer primary key`, which SQLite fills in if an insert leaves it out.
+  bool is_row_id = false;
 };
 
 /// A name as SQLite and PostgreSQL quote it.

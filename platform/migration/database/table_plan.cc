@@ -59,6 +59,8 @@ Result<TablePlan> plan_table(const std::string& table, const std::vector<SourceC
           "the table {} has no column {} on PostgreSQL; add a migration that creates it", plan.target, column.name));
     }
     if (counterpart == found->second.end() || counterpart->is_generated) continue;
+    if (column.is_row_id && !counterpart->has_default && !is_library_table(table))
+      plan.unnumbered_key = counterpart->name;
     plan.read.push_back(column);
     plan.written.push_back(*counterpart);
   }

@@ -23,6 +23,8 @@ struct TablePlan {
   std::vector<TargetColumn> written = {};
   /// Selects the rows that move, on both engines.
   std::string condition = "true";
+  /// The key that SQLite fills in and PostgreSQL does not, or empty.
+  std::string unnumbered_key = {};
 };
 
 /// False for the library's tables whose rows describe the engine that they are in.

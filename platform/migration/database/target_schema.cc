@@ -21,7 +21,8 @@ constexpr const char* kColumnsQuery = R"(
   select relation, number, typbasetype, typtypmod from typed join pg_type t on t.oid = type where typtype = 'd')
 select cast(relname as text) as "table", cast(attname as text) as name, format_type(atttypid, atttypmod) as type,
   format_type(type, -1) as base, modifier <> -1 and typnamespace = cast('pg_catalog' as regnamespace) as is_limited,
-  attnotnull as is_required, attgenerated <> '' as is_generated
+  attnotnull as is_required, attgenerated <> '' as is_generated,
+  atthasdef or attidentity <> '' as has_default
 from typed join own on own.oid = relation join pg_attribute on attrelid = relation and attnum = number
   join pg_type t on t.oid = type
 where typtype <> 'd' order by relation, number)";
@@ -58,8 +59,9 @@ struct ColumnRow {
   bool is_limited = false;
   bool is_required = false;
   bool is_generated = false;
+  bool has_default = false;
 };
-BOOST_DESCRIBE_STRUCT(ColumnRow, (), (table, name, type, base, is_limited, is_required, is_generated))
+BOOST_DESCRIBE_STRUCT(ColumnRow, (), (table, name, type, base, is_limited, is_required, is_generated, has_default))
 
 struct RuleRow {
   std::string suspend;
@@ -90,7 +92,8 @@ Task<TargetTables> read_tables(sql::Executor& executor) {
   const std::vector<ColumnRow> rows = co_await executor.query<ColumnRow>(about_own_relations(kColumnsQuery));
   TargetTables tables;
   for (const ColumnRow& row : rows) {
-    tables[row.table].push_back({row.name, row.type, row.base, row.is_limited, row.is_required, row.is_generated});
+    tables[row.table].push_back(
+        {row.name, row.type, row.base, row.is_limited, row.is_required, row.is_generated, row.has_default});
   }
   co_return tables;
 }
