@@ -12,6 +12,7 @@
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/verify.h"
 #include "platform/etcd/stored_data.h"
+#include "platform/kafka/stored_data.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
@@ -72,6 +73,7 @@ Result<> fill_directory(const Path& backup, const Manifest& manifest, const Path
   }
   // The registered instances belong to the original system, which may still be running.
   if (done && has_registry) done = etcd::revoke_stored_leases(disk, data / kRegistryFolder, kRegistrations);
+  if (done && manifest.has(kBrokerLogFolder)) done = kafka::mark_restored((data / kBrokerLogFolder).parent_path());
   if (done) done = sync_folders(data, manifest);
   if (done) done = disk.rename(data / kRestoreMarker, data / kSpentMarker);
   if (done) done = remove_tree(data / kSpentMarker);

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 
 namespace skerry::platform::kafka::log {
 
@@ -82,6 +83,8 @@ struct LogOptions {
   std::chrono::milliseconds maintenance_interval = std::chrono::seconds(30);
   /// The wall clock for retention. If empty, the system clock is used.
   std::function<std::chrono::sys_time<std::chrono::milliseconds>()> clock = nullptr;
+  /// When the log was first opened after a restore. No record or offset counts as older than that.
+  std::optional<std::chrono::sys_time<std::chrono::milliseconds>> restored_at = {};
 };
 
 }  // namespace skerry::platform::kafka::log

@@ -9,6 +9,7 @@
 #include "platform/kafka/broker/connection.h"
 #include "platform/kafka/group/group_coordinator.h"
 #include "platform/kafka/log/log_store.h"
+#include "platform/kafka/stored_data.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/defer.h"
@@ -84,6 +85,7 @@ Task<std::unique_ptr<Server>> Server::open(ServerOptions options) {
 Task<> Server::open_broker() {
   const std::string directory = options_.data_directory;
   std::string id = co_await blocking([this, directory] { return cluster_id(disk_, directory); });
+  options_.log.restored_at = co_await blocking([directory] { return time_of_restore(directory); });
   store_ = co_await log::LogStore::open(disk_, directory + "/log", options_.log);
   telemetry::Metrics& metrics = options_.metrics != nullptr ? *options_.metrics : no_metrics_;
   metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, *groups_);

@@ -196,6 +196,7 @@ class Contents(WithFolders):
             keys = running.etcdctl(copy.endpoints["etcd"], "get", "--prefix", "")
         self.assertIn("key\nbefore", keys)
         self.assertNotIn(gateway, keys)
+        self.assertRegex((self.restored / "kafka/restored_at").read_text(), r"^\d{4}-.*Z$")
         self.assertEqual(contents(self.restored / "mtls/authority"), contents(self.data / "mtls/authority"))
 
 

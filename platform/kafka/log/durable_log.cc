@@ -304,9 +304,10 @@ std::optional<storage::Entry> DurableLog::retention(Timestamp now) const {
   storage::Entry entry;
   auto& starts = *entry.mutable_set_log_starts();
   for (const auto& [name, topic] : state_.topics()) {
+    const bool is_spared = options_.restored_at && now - *options_.restored_at <= topic.config.retention;
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const PartitionLog& partition = topic.partitions[i];
-      const Offset start = partition.retention_start(topic.config, now);
+      const Offset start = partition.retention_start(topic.config, is_spared ? Timestamp() : now);
       if (start <= partition.log_start()) continue;
       auto& change = *starts.add_starts();
       change.set_topic_id(topic.topic.id);

@@ -622,6 +622,7 @@ Task<> LogStore::expire_offsets() {
       touched.mutable_touch_groups()->add_groups(group);
       continue;
     }
+    if (options_.restored_at && time - *options_.restored_at <= options_.offsets_retention) continue;
     std::lock_guard lock(mutex_);
     const OffsetTable::Group* found = log_->state().offsets().find(group);
     if (found != nullptr && found->active_at < time - options_.offsets_retention)

@@ -287,6 +287,28 @@ TEST(LogStore, growing_offset_metadata_cannot_outgrow_a_checkpoint) {
   }));
 }
 
+TEST(LogStore, retention_begins_anew_after_a_restore) {
+  disk::MemoryDisk disk;
+  std::atomic<std::int64_t> clock = 1000;
+  LogOptions options{.restored_at = at(1'000'000)};
+  options.defaults.retention = options.offsets_retention = std::chrono::seconds(8);
+  options.clock = [&] { return at(clock); };
+  ASSERT_TRUE(run_store(disk, options, [&](LogStore& store) -> Task<> {
+    co_await store.create_topic({"a", 1, {}});
+    co_await store.append({"a", 0}, make_batch(1));
+    std::vector<OffsetCommit> offsets(1);
+    offsets[0] = {{"a", 0}, 1, -1, ""};
+    co_await store.commit_offsets("stopped", offsets);
+    for (const bool is_kept : {true, false}) {
+      clock = is_kept ? 1'008'000 : 1'008'001;
+      co_await store.maintain();
+      const auto newest = co_await store.find_newest({"a", 0});
+      EXPECT_EQ(newest.has_value(), is_kept);
+      EXPECT_EQ(store.groups().empty(), !is_kept);
+    }
+  }));
+}
+
 TEST(LogStore, expires_offsets_of_empty_groups) {
   disk::MemoryDisk disk;
   std::atomic<std::int64_t> clock = 1'000'000;
