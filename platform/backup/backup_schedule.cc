@@ -92,12 +92,18 @@ Task<> BackupSchedule::back_up() {
   const Defer end([this] { child_.reset(); });
   co_await child_->started();
   std::string last_line;
+  std::string flaw;
   while (std::optional<std::string> line = co_await child_->read_line()) {
     terminal_->say(*line);
+    if (line->contains(kFlawMark)) flaw = line->substr(line->find(' ') + 1);
     last_line = *std::move(line);
   }
   const ProcessExit exit = co_await child_->wait();
-  if (exit.clean()) co_return;
+  if (exit.clean()) {
+    const std::lock_guard lock(mutex_);
+    flaw_ = std::move(flaw);
+    co_return;
+  }
   if (exit.signal != 0 || last_line.empty()) last_line = "skerry backup " + exit.to_string();
   co_await Error(Code::kInternal, last_line);
 }
@@ -110,6 +116,8 @@ Task<std::vector<dashboard::Problem>> BackupSchedule::problems() {
                      .cause = failure_,
                      .link = "#/logs?level=warning",
                      .link_text = "Show warnings"});
+  } else if (!flaw_.empty()) {
+    found.push_back({.id = "backup/flawed", .title = "The latest backup lacks a good copy of a file", .cause = flaw_});
   }
   co_return found;
 }

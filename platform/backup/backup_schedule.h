@@ -47,6 +47,7 @@ class BackupSchedule final : public dashboard::ApiGroup {
   std::unique_ptr<Process> child_;
   std::mutex mutex_;
   std::string failure_;  // under mutex_
+  std::string flaw_;     // of the latest backup; under mutex_
 };
 
 }  // namespace skerry::platform::backup

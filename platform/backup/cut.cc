@@ -43,8 +43,14 @@ class Cutter {
     for (const Item& item : before->items) {
       if (item.entry.kind != Kind::kDatabase) continue;
       Result<SqliteSnapshot> database = SqliteSnapshot::open(item.source);
-      if (!database) return fail(std::move(database));
-      cut.databases.push_back(*std::move(database));
+      if (database) {
+        cut.databases.push_back(*std::move(database));
+        continue;
+      }
+      const Code code = database.error().code();
+      if (item.is_essential || (code != Code::kDataLoss && code != Code::kUnimplemented))
+        return fail(std::move(database));
+      cut.unreadable[item.source] = database.error().message();
     }
     // A transaction may be waiting for a call to a service that is paused already, so its database must come first.
     std::ranges::sort(cut.databases, {},

@@ -5,6 +5,8 @@
 #pragma once
 
 #include <chrono>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "platform/backup/inventory.h"
@@ -22,6 +24,8 @@ inline constexpr std::chrono::seconds kMaxPause{4};
 struct Cut {
   Inventory inventory;
   std::vector<SqliteSnapshot> databases;
+  /// Why SQLite cannot read the inventory's other databases, by source.
+  std::map<Path, std::string> unreadable;
   std::vector<PinnedFile> logs;
   std::chrono::system_clock::time_point time;
   /// The longest of any attempt.

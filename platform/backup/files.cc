@@ -51,12 +51,14 @@ Result<Content> read_content(const Path& source, const Path& copy) {
   if (!file || ::fstat(file.get(), &status) != 0) return fail(system_error(errno, "cannot read " + source.string()));
   if (!S_ISREG(status.st_mode)) return fail(Error::failed_precondition("{} is not a regular file", source.string()));
   // The name may belong to another file by now, with another size.
-  auto reader = disk::PosixDisk().open_reader(fmt::format("/proc/self/fd/{}", file.get()));
+  auto reader = disk::PosixDisk().open_reader(path_of_descriptor(file.get()));
   if (!reader) return fail(Error::internal("{}: {}", source.string(), reader.error().message()));
   Result<Content> content = read_content(**reader, static_cast<std::uint64_t>(status.st_size), copy);
   if (!content) return fail(std::move(content).error().annotate(source.string()));
   return content;
 }
+
+Path path_of_descriptor(int descriptor) { return fmt::format("/proc/self/fd/{}", descriptor); }
 
 Result<> sync_gradually(const Path& file) {
   const UniqueFd opened(::open(file.c_str(), O_WRONLY | O_CLOEXEC));

@@ -29,6 +29,9 @@ Result<Content> read_content(const disk::Reader& source, std::uint64_t bytes, co
 /// The same for a whole regular file.
 Result<Content> read_content(const Path& source, const Path& copy = {});
 
+/// Leads to the open file, even after that has been replaced or removed.
+Path path_of_descriptor(int descriptor);
+
 /// Makes a file that another library has written durable.
 Result<> sync_gradually(const Path& file);
 

@@ -105,7 +105,9 @@ class Walk {
       return fail(Error::failed_precondition(
           "{} is a second hard link to a database, which SQLite does not support; remove one", source.string()));
     }
-    found_.items.push_back({source, std::move(entry)});
+    const bool is_essential = sources_.elsewhere.contains(source) || (name.parent_path().parent_path() == "services" &&
+                                                                      name.stem() == name.parent_path().filename());
+    found_.items.push_back({source, std::move(entry), *database && is_essential});
     return {};
   }
 
@@ -139,9 +141,7 @@ class Walk {
   Result<bool> is_database(const Path& file, const struct stat& status) const {
     if (in_use_.contains({status.st_dev, status.st_ino})) return true;
     if (!S_ISREG(status.st_mode) || file.native().ends_with("-shm")) return false;
-    Result<std::string> header = disk::PosixDisk().read(file, 0, kSqliteHeader.size());
-    if (!header) return fail(std::move(header));
-    return *header == kSqliteHeader;
+    return has_sqlite_header(file);
   }
 
   const Sources& sources_;
@@ -155,6 +155,12 @@ class Walk {
 };
 
 }  // namespace
+
+Result<bool> has_sqlite_header(const Path& file) {
+  Result<std::string> header = disk::PosixDisk().read(file, 0, kSqliteHeader.size());
+  if (!header) return fail(std::move(header));
+  return *header == kSqliteHeader;
+}
 
 Result<Inventory> take_inventory(const Sources& sources, const Databases& in_use) {
   return Walk(sources, in_use).run();

@@ -27,6 +27,8 @@ struct Item {
   Path source;
   /// Without a checksum.
   Entry entry;
+  /// A database that a service is known to use. Any other may be a file that somebody has uploaded.
+  bool is_essential = false;
 };
 
 /// Device and inode.
@@ -39,6 +41,8 @@ struct Inventory {
   Databases databases;
   std::vector<std::string> warnings;
 };
+
+Result<bool> has_sqlite_header(const Path& file);
 
 /// Does not open the databases that are `in_use`: closing any descriptor of a file ends the process's locks on it.
 Result<Inventory> take_inventory(const Sources& sources, const Databases& in_use = {});

@@ -20,6 +20,8 @@ inline constexpr const char* kDataFolder = "data";
 /// In data/, and after a restore: what was outside the data directory, under its absolute path.
 inline constexpr const char* kElsewhereFolder = "elsewhere";
 inline constexpr std::size_t kMaxEntries = 500'000;
+/// In a warning, this follows the path of a file that is damaged or kept changing.
+inline constexpr const char* kFlawMark = " may be unusable in this backup: ";
 
 enum class Kind : std::uint8_t { kFolder, kFile, kDatabase, kLink };
 BOOST_DESCRIBE_ENUM(Kind, kFolder, kFile, kDatabase, kLink)

@@ -83,7 +83,8 @@ Result<> SqliteSnapshot::pause_writes(std::chrono::steady_clock::time_point dead
   if (sqlite3_db_readonly(locker_.get(), "main") == 1) return {};
   for (;;) {
     const int code = sqlite3_exec(locker_.get(), "begin immediate", nullptr, nullptr, nullptr);
-    if (code == SQLITE_OK) return {};
+    // The header of a file can forbid writing, too.
+    if (code == SQLITE_OK || sqlite3_db_readonly(locker_.get(), "main") == 1) return {};
     if (code != SQLITE_BUSY || steady_now() >= deadline) return fail(sqlite_failure(locker_.get()));
     std::this_thread::sleep_for(kLockPollInterval);
   }

@@ -7,15 +7,19 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
+#include <set>
 
 #include "platform/backup/cut.h"
 #include "platform/backup/restore.h"
+#include "platform/backup/steady_copy.h"
 #include "platform/backup/stores_file.h"
 #include "platform/backup/verify.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/version.h"
+#include "skerry/disk/internal/replace_file.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
@@ -96,18 +100,57 @@ Result<> copy_databases(Cut& cut, const Path& data, Manifest& manifest) {
   return {};
 }
 
-Result<Content> save_item(const Item& item, const Path& copy) {
-  const Entry& entry = item.entry;
-  if (entry.kind == Kind::kFile && entry.bytes > 0) return read_content(item.source, copy);
-  Result<> done;
+void add_entry(Manifest& manifest, Entry entry, Content content) {
+  entry.bytes = content.bytes;
+  entry.sha256 = std::move(content.sha256);
+  manifest.entries.push_back(std::move(entry));
+}
+
+Result<> save_file(const Path& source, Entry entry, const Path& copy, Manifest& manifest) {
+  entry.kind = Kind::kFile;
+  Result<SteadyCopy> copied = copy_steadily(source, copy, entry.bytes);
+  // Its service may have deleted it since the cut.
+  if (!copied) return copied.error().code() == Code::kNotFound ? Result<>() : fail(std::move(copied));
   // An empty file may have become a database since the cut.
-  if (entry.kind == Kind::kFile) {
-    if (auto created = disk::PosixDisk().create(copy); !created) return fail(std::move(created));
+  if (entry.bytes == 0 && has_sqlite_header(copy).value_or(false)) {
+    add_entry(manifest, std::move(entry), {0, sha256_of("")});
+    return disk::internal::replace_file(copy, "");
+  }
+  if (!copied->is_whole) {
+    manifest.warnings.push_back(
+        entry.path + kFlawMark +
+        "it kept changing; let its service write a new file and rename it, or stop that service for the backup");
+  }
+  if (copied->content) add_entry(manifest, std::move(entry), *copied->content);
+  return {};
+}
+
+// Empty for an essential database, whose damage fails the verification.
+std::string damage_of(const Cut& cut, const Item& item, const Path& copy) {
+  if (item.entry.kind != Kind::kDatabase || item.is_essential) return {};
+  if (cut.unreadable.contains(item.source)) return cut.unreadable.at(item.source);
+  const Result<> checked = check_database(copy);
+  return !checked && checked.error().code() == Code::kDataLoss ? checked.error().message() : "";
+}
+
+Result<> save_item(const Cut& cut, const Item& item, const Path& copy, Manifest& manifest) {
+  const Entry& entry = item.entry;
+  if (entry.kind == Kind::kFile) return save_file(item.source, entry, copy, manifest);
+  Result<> done;
+  if (const std::string damage = damage_of(cut, item, copy); !damage.empty()) {
+    manifest.warnings.push_back(
+        fmt::format("{}{}it is saved as a plain file, because SQLite finds it damaged ({}); repair or remove it",
+                    entry.path, kFlawMark, damage));
+    done = remove_tree(copy);
+    return done ? save_file(item.source, entry, copy, manifest) : done;
   }
   if (entry.kind == Kind::kFolder) done = make_private_folder(copy);
   if (entry.kind == Kind::kDatabase) done = sync_gradually(copy);
-  if (!done) return fail(std::move(done));
-  return entry.has_content() ? read_content(copy) : Content();
+  if (!done) return done;
+  Result<Content> content = entry.has_content() ? read_content(copy) : Content();
+  if (!content) return fail(std::move(content));
+  add_entry(manifest, entry, *std::move(content));
+  return {};
 }
 
 Result<> save_cut(Cut cut, const Path& backup, Manifest manifest) {
@@ -119,25 +162,37 @@ Result<> save_cut(Cut cut, const Path& backup, Manifest manifest) {
   if (done) done = make_private_folder(data);
   if (done) done = copy_databases(cut, data, manifest);
   if (!done) return done;
-  const auto add = [&manifest](Entry entry, Content content) {
-    entry.bytes = content.bytes;
-    entry.sha256 = std::move(content.sha256);
-    manifest.entries.push_back(std::move(entry));
-  };
   for (const Item& item : cut.inventory.items) {
-    Result<Content> content = save_item(item, data / item.entry.path);
-    // Its service has deleted it since the cut.
-    if (!content && content.error().code() == Code::kNotFound && item.entry.kind == Kind::kFile) continue;
-    if (!content) return fail(std::move(content));
-    add(item.entry, *std::move(content));
+    if (Result<> saved = save_item(cut, item, data / item.entry.path, manifest); !saved) return saved;
   }
   for (const PinnedFile& file : cut.logs) {
     Result<Content> content = file.copy_to(data / file.path);
     if (!content) return fail(std::move(content));
-    add({.path = file.path, .modified = std::chrono::system_clock::to_time_t(cut.time)}, *std::move(content));
+    add_entry(manifest, {.path = file.path, .modified = std::chrono::system_clock::to_time_t(cut.time)},
+              *std::move(content));
   }
   done = sync_folders(data, manifest);
   return done ? write_manifest(backup, manifest) : done;
+}
+
+std::set<std::string> flawed_paths(const Manifest& manifest) {
+  std::set<std::string> paths;
+  for (const std::string& warning : manifest.warnings) {
+    if (warning.contains(kFlawMark)) paths.insert(warning.substr(0, warning.find(kFlawMark)));
+  }
+  return paths;
+}
+
+// The newest good copy of each flawed file does not expire.
+void spare_good_copies(const Path& directory, const std::vector<Listed>& backups, TakenBackup& taken) {
+  std::set<std::string> wanted = flawed_paths(taken.manifest);
+  for (const Listed& backup : std::views::reverse(backups)) {
+    if (wanted.empty() || backup.source != taken.manifest.source) continue;
+    const Manifest earlier = read_manifest(directory / backup.name).value_or(Manifest());
+    const std::set<std::string> flawed = flawed_paths(earlier);
+    const auto is_good = [&](const std::string& path) { return earlier.has(path) && !flawed.contains(path); };
+    if (std::erase_if(wanted, is_good) > 0) std::erase(taken.removed, backup.name);
+  }
 }
 
 Result<> remove_expired(const Path& directory, Retention retention, TakenBackup& taken) {
@@ -149,6 +204,7 @@ Result<> remove_expired(const Path& directory, Retention retention, TakenBackup&
           fmt::format("the backup {} cannot be read, and never expires: {}", backup.name, backup.problem));
   }
   taken.removed = expired_backups(*backups, taken.manifest, retention);
+  spare_good_copies(directory, *backups, taken);
   for (const std::string& name : taken.removed) {
     if (Result<> removed = remove_backup(directory, name); !removed) return removed;
   }

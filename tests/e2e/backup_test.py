@@ -165,6 +165,49 @@ class Contents(WithFolders):
         self.assertEqual([count_in(copy / name) for name in ("current", "old style?.sqlite3", "../b/b.db")], [1] * 3)
         self.assertIn("mount its disk", self.back_up(code=1))
 
+    def test_damaged_uploads_are_saved_as_they_are_and_the_last_good_copy_stays(self):
+        self.database("upload", journal="delete").close()
+        self.back_up()
+        good, = self.taken()
+        whole = (self.service / "upload").read_bytes()
+        damage(self.service / "upload", 4096)
+        for name, content in {"cut.db": whole[:5000], "header": whole[:16], "noise": whole[:16] + b"x" * 9000}.items():
+            (self.service / name).write_bytes(content)
+        for _ in range(2):
+            self.assertEqual(self.back_up("--keep", "1").count("saved as a plain file"), 4)
+        self.assertEqual(self.taken()[:-1], [good])
+        self.restore()
+        self.assertEqual(contents(self.restored), contents(self.data))
+        for at in range(16, 100):
+            (self.service / f"byte-{at}").write_bytes(whole[:at] + b"\xee" + whole[at + 1:])
+        self.back_up()
+        with self.system(backup={"directory": "scheduled"}):
+            wait_until("the problem", lambda: "lacks a good copy" in ctl("status", "--data", self.data))
+
+    def test_a_file_that_is_rewritten_is_whole_or_reported_and_one_that_grows_is_whole(self):
+        state, log = (self.enterContext((self.service / name).open("wb", buffering=0)) for name in ("state", "log"))
+        state.write(b"0" * 16)
+        log.write(b"line\n")
+        done = threading.Event()
+
+        def write():
+            """The halves never agree until it ends."""
+            count = 0
+            while not done.wait(0.001):
+                count += 1
+                os.pwrite(state.fileno(), b"%08d" % count, 0)
+                log.write(b"line\n")
+            os.pwrite(state.fileno(), b"%08d" % count, 8)
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(write)
+            try:
+                output = wait_until("a warning", lambda: re.findall(r"(\S+) may be unusable", self.back_up()))
+            finally:
+                done.set()
+        self.assertEqual(output, ["services/a/state"])
+        self.assertNotIn("warning", self.back_up())
+
     def test_an_empty_file_hides_no_other_and_an_empty_database_is_reported(self):
         for name, text in (("trade", ""), ("trade-journal", "sold"), ("lost.db", "")):
             (self.service / name).write_text(text)
