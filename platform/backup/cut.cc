@@ -55,11 +55,15 @@ class Cutter {
     // A transaction may be waiting for a call to a service that is paused already, so its database must come first.
     std::ranges::sort(cut.databases, {},
                       [this](const SqliteSnapshot& one) { return std::pair(-last_busy_[one.file()], one.file()); });
+    const LedgerTexts ledgers = read_ledger_texts(sources_.data);
     if (Result<> pinned = pause_and_pin(cut); !pinned) return fail(std::move(pinned));
     Result<Inventory> after = take_inventory(sources_, before->databases);
     if (!after) return fail(std::move(after));
     if (after->databases != before->databases)
       return fail(Error::aborted("the services keep creating or deleting databases"));
+    Result<std::vector<UniqueFd>> releases = pin_releases(sources_.data, ledgers, *after);
+    if (!releases) return fail(std::move(releases));
+    cut.releases = *std::move(releases);
     cut.inventory = *std::move(after);
     cut.pause = longest_pause_;
     return cut;

@@ -11,6 +11,7 @@
 
 #include "platform/backup/inventory.h"
 #include "platform/backup/log_snapshot.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/backup/sqlite_snapshot.h"
 
 namespace skerry::platform::backup {
@@ -27,6 +28,7 @@ struct Cut {
   /// Why SQLite cannot read the inventory's other databases, by source.
   std::map<Path, std::string> unreadable;
   std::vector<PinnedFile> logs;
+  std::vector<UniqueFd> releases;
   std::chrono::system_clock::time_point time;
   /// The longest of any attempt.
   std::chrono::steady_clock::duration pause{};

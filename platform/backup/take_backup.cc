@@ -248,6 +248,8 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   if (done) done = disk.sync_directory(directory);
   if (!done) return fail(std::move(done));
   TakenBackup taken{path, *std::move(verified)};
+  done = check_releases(path, taken.manifest);
+  if (!done) return fail(std::move(done).error().annotate(path.string() + " has the data, but would not start"));
   done = remove_expired(directory, options.retention, taken);
   if (!done) return fail(std::move(done).error().annotate(path.string() + " is complete, but older backups remain"));
   return taken;

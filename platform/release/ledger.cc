@@ -9,6 +9,7 @@
 #include <ranges>
 
 #include "platform/backup/files.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/image/elf_program.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/disk/internal/replace_file.h"
@@ -16,8 +17,9 @@
 namespace skerry::platform::release {
 namespace {
 
-constexpr const char* kReleasesFolder = "releases";
-constexpr const char* kLedgerFile = "releases.json";
+using backup::kLedgerFile;
+using backup::kReleasesFolder;
+
 constexpr std::size_t kMaxProgramBytes = std::size_t{4} << 30;
 #ifdef __aarch64__
 constexpr std::string_view kOwnArchitecture = "arm64";

@@ -6,6 +6,7 @@
 
 #include <fstream>
 
+#include "platform/backup/cut.h"
 #include "skerry/base/ids.h"
 
 namespace skerry::platform::release {
@@ -104,6 +105,22 @@ TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replace
   EXPECT_EQ(plans[1].instance.program.program, data_ / "releases/todo/3/todo");
   plan.entry.program = plan.instance.program.program = "other";
   EXPECT_EQ(plans_of_releases(data_, plan)->at(0).instance.program.program, "other");
+}
+
+TEST_F(StoredReleases, a_cut_keeps_the_ledger_and_the_programs_of_its_moment) {
+  Ledger ledger = ledger_with_original();
+  try_next(ledger, "");
+  ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  ASSERT_TRUE(write_ledger(data_, ledger));
+  const backup::LedgerTexts texts = backup::read_ledger_texts(data_);
+  backup::Cut cut = backup::take_cut({.data = data_}, {}).value();
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  std::map<std::string, std::string> sums;
+  for (const backup::Item& item : cut.inventory.items)
+    sums[item.entry.path] = backup::read_content(item.source).value_or(backup::Content()).sha256;
+  EXPECT_EQ(sums["releases/todo/releases.json"], backup::sha256_of(texts.at("releases/todo")));
+  EXPECT_EQ(sums["releases/todo/2/todo"], backup::sha256_of("#!/bin/sh\n"));
+  EXPECT_FALSE(backup::pin_releases(data_, texts, cut.inventory));
 }
 
 TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {

@@ -9,6 +9,7 @@
 
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/restore.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/backup/verify.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/settings/setting_types.h"
@@ -112,6 +113,11 @@ Result<std::string> BackupCommands::verify_or_restore() const {
                                  manifest.error().message()));
   }
   if (!manifest) return fail(std::move(manifest));
+  // The data of such a backup is still worth restoring.
+  if (Result<> starts = backup::check_releases(*chosen, *manifest); !starts) {
+    if (!restore_->parsed()) return fail(std::move(starts).error().annotate(name));
+    manifest->warnings.push_back(starts.error().message());
+  }
   const std::string contents = report_contents(*manifest);
   if (!restore_->parsed()) return fmt::format("{} is intact ({})\n", name, contents);
   const Result<> finished = backup::check_restore_finished(data_);
