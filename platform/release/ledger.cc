@@ -11,6 +11,7 @@
 #include "platform/backup/files.h"
 #include "platform/backup/saved_releases.h"
 #include "platform/image/elf_program.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/disk/internal/replace_file.h"
 
@@ -39,6 +40,15 @@ Result<> check_runs_here(const std::filesystem::path& program, std::uint64_t siz
   if (elf->architecture == kOwnArchitecture) return {};
   return fail(Error::invalid_argument("it is built for {}, but this machine is {}; build it for that",
                                       elf->architecture, kOwnArchitecture));
+}
+
+bool has_more_than_a_program(const std::filesystem::path& folder) {
+  return backup::names_in(folder).value_or(std::vector<std::string>()).size() > 1;
+}
+
+Result<> remove_release(const std::filesystem::path& folder) {
+  ::chmod(folder.c_str(), S_IRWXU);
+  return backup::remove_tree(folder);
 }
 
 Result<Ledger> parse_ledger(const std::string& text, const std::string& service) {
@@ -135,7 +145,7 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
                        const std::filesystem::path& program, Release& release) {
   const std::filesystem::path path = stored_program(data, service, release);
   const std::filesystem::path folder = path.parent_path();
-  Result<> done = backup::remove_tree(folder);
+  Result<> done = remove_release(folder);
   for (const auto& each : {data / kReleasesFolder, folder.parent_path(), folder}) {
     if (done) done = backup::make_private_folder(each);
   }
@@ -146,7 +156,25 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
   if (Result<> runs = check_runs_here(path, content->bytes); !runs)
     return fail(std::move(runs).error().annotate(release.source + " cannot be released"));
   if (::chmod(path.c_str(), S_IRWXU) != 0) return fail(system_error(errno, "cannot make executable " + path.string()));
-  return disk::PosixDisk().sync_directory(folder);
+  done = protect_program(path);
+  return done ? disk::PosixDisk().sync_directory(folder) : done;
+}
+
+Result<> protect_program(const std::filesystem::path& program) {
+  const std::filesystem::path folder = program.parent_path();
+  const bool is_writable = !edition::has("release.read_only") || has_more_than_a_program(folder);
+  if (::chmod(folder.c_str(), is_writable ? S_IRWXU : S_IRUSR | S_IXUSR) == 0 || errno == ENOENT || is_writable)
+    return {};
+  return fail(system_error(errno, "cannot make read-only " + folder.string()));
+}
+
+std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service) {
+  const std::filesystem::path folder = data / kReleasesFolder / service;
+  std::vector<std::string> found;
+  for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
+    if (has_more_than_a_program(folder / name)) found.push_back(folder / name);
+  }
+  return found;
 }
 
 Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger) {
@@ -162,8 +190,9 @@ void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& l
   const std::filesystem::path folder = data / kReleasesFolder / ledger.status.service;
   for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
     const std::optional<std::uint32_t> number = parse_number<std::uint32_t>(name);
-    if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0)
-      (void)backup::remove_tree(folder / name);
+    if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0 &&
+        !has_more_than_a_program(folder / name))
+      (void)remove_release(folder / name);
   }
 }
 

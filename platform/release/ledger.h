@@ -63,7 +63,11 @@ std::filesystem::path stored_program(const std::filesystem::path& data, const st
 /// cannot run it.
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
                        const std::filesystem::path& program, Release& release);
-/// Also removes the programs that it does not list.
+/// Makes the program's folder read-only if the edition says so, and the program has not written there yet.
+Result<> protect_program(const std::filesystem::path& program);
+/// The folders of the service's releases in which a program has left files.
+std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service);
+/// Also removes the programs that it does not list, except in folders_with_data().
 Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger);
 void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger);
 /// Of all services. Fails for a damaged one, because the service would otherwise fall back to an old program.

@@ -8,6 +8,7 @@
 
 #include "platform/backup/cut.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -88,6 +89,23 @@ TEST_F(StoredReleases, a_program_that_the_ledger_does_not_list_is_removed) {
   ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
   EXPECT_FALSE(std::filesystem::exists(data_ / "releases/todo/2"));
   EXPECT_EQ(read_ledgers(data_)->at(0).current()->number, 1U);
+}
+
+TEST_F(StoredReleases, what_a_program_has_written_beside_itself_is_never_removed) {
+  ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  std::ofstream(data_ / "releases/todo/2/todo.db") << "rows";
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  EXPECT_TRUE(std::filesystem::exists(data_ / "releases/todo/2/todo.db"));
+  EXPECT_EQ(folders_with_data(data_, "todo"), std::vector<std::string>{data_ / "releases/todo/2"});
+}
+
+TEST_F(StoredReleases, the_edition_makes_the_folder_read_only_until_it_is_removed) {
+  const edition::Scoped edition;
+  using std::filesystem::perms;
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  EXPECT_EQ(std::filesystem::status(data_ / "releases/todo/2").permissions(), perms::owner_read | perms::owner_exec);
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  EXPECT_FALSE(std::filesystem::exists(data_ / "releases/todo/2"));
 }
 
 TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replaced) {

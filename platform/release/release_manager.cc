@@ -2,6 +2,7 @@
 #include "platform/release/release_manager.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -138,6 +139,9 @@ Task<> ReleaseManager::load() {
       const Result<> saved = co_await save_ledger(&context_, ledger).result();
       if (!saved) context_.terminal->say("warning: cannot record the rollback: " + saved.error().message());
     }
+    // A restore makes every folder writable.
+    for (const Release& kept : ledger.status.releases)
+      co_await blocking([&] { return protect_program(stored_program(context_.data, name, kept)); });
     const std::string own = co_await own_checksum(&entry);
     const SupervisedService* service = context_.supervisor.find(name);
     const OwnProgram program{service != nullptr ? service->plan().own_program : "", own};
@@ -346,6 +350,8 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
   const std::string recent = dashboard::format_time(system_now() - kRollbackWarningTime);
   for (auto& [name, entry] : entries_) {
     const std::string own = co_await own_checksum(&entry);
+    const std::vector<std::string> written =
+        co_await blocking([this, owner = name] { return folders_with_data(context_.data, owner); });
     const SupervisedService* service = context_.supervisor.find(name);
     if (service == nullptr || service->version().number == 0 || entry.rollout != nullptr) continue;
     const auto add = [&found, &name](std::string_view kind, std::string title, std::string cause) {
@@ -360,6 +366,10 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
     if (last && last->phase == Phase::kRolledBack && !last->was_aborted && !last->notes.empty() &&
         last->notes.back().time > recent)
       add("rolled-back", fmt::format("Release {} of {} was rolled back", last->to, name), last->reason);
+    if (!written.empty())
+      add("files", name + " keeps files beside its program, and each release starts without them",
+          fmt::format("let it use the folder in SKERRY_DATA, and move its files there from {}",
+                      fmt::join(written, ", ")));
     if (ledger.shift)
       add("weights", name + " still has the weights of a release", "the registry or the disk does not take changes");
     const std::string& path = service->plan().own_program;
