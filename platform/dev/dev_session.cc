@@ -40,9 +40,9 @@ DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal,
       terminal_(std::move(terminal)),
       own_telemetry_(own_telemetry),
       supervisor_(settings_, terminal_),
-      follower_(std::make_shared<ProjectFollower>(supervisor_, terminal_,
-                                                  [this](const DevSettings* next) { return prepare(next); })),
       releases_(std::make_shared<release::ReleaseManager>(supervisor_, terminal_)),
+      follower_(std::make_shared<ProjectFollower>(supervisor_, *releases_, terminal_,
+                                                  [this](const DevSettings* next) { return prepare(next); })),
       upgrader_(std::make_shared<Upgrader>(supervisor_, *follower_, terminal_, std::move(handover))),
       manager_(settings_.options.is_production ? settings_.inherited : Environment(), terminal_) {}
 

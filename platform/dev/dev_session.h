@@ -68,8 +68,8 @@ class DevSession {
   std::optional<disk::DirectoryLock> lock_;
   std::optional<IdentityIssuer> issuer_;  // with mutual TLS
   Supervisor supervisor_;
-  const std::shared_ptr<ProjectFollower> follower_;
   const std::shared_ptr<release::ReleaseManager> releases_;
+  const std::shared_ptr<ProjectFollower> follower_;
   const std::shared_ptr<Upgrader> upgrader_;
   ServiceManager manager_;
   std::unique_ptr<Platform> platform_;

@@ -11,6 +11,7 @@
 
 #include "platform/dashboard/api_group.h"
 #include "platform/dev/source_files.h"
+#include "platform/release/release_manager.h"
 #include "platform/supervisor/supervisor.h"
 
 namespace skerry::platform {
@@ -20,8 +21,9 @@ class ProjectFollower final : public dashboard::ApiGroup {
   /// Provides what the services of a new version need before they start, such as certificates.
   using Prepare = std::function<Task<>(const DevSettings*)>;
 
-  /// Create it on the supervisor's worker. The supervisor must outlive the dashboard's last request.
-  ProjectFollower(Supervisor& supervisor, std::shared_ptr<Terminal> terminal, Prepare prepare);
+  /// Create it on the supervisor's worker. The references must outlive the dashboard's last request.
+  ProjectFollower(Supervisor& supervisor, release::ReleaseManager& releases, std::shared_ptr<Terminal> terminal,
+                  Prepare prepare);
 
   /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
   Task<> run();
@@ -42,6 +44,7 @@ class ProjectFollower final : public dashboard::ApiGroup {
   void report(const Result<ProjectChanges>& outcome, bool applies);
 
   Supervisor& supervisor_;
+  release::ReleaseManager& releases_;
   Worker& worker_;
   const std::shared_ptr<Terminal> terminal_;
   const Prepare prepare_;

@@ -51,6 +51,19 @@ Result<> remove_release(const std::filesystem::path& folder) {
   return backup::remove_tree(folder);
 }
 
+OwnProgram own_program_of(const LaunchPlan& plan) {
+  return {plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
+}
+
+// By its content, or as the same file.
+bool is_replaced_program(const Ledger& ledger, const OwnProgram& own) {
+  if (own.sha256.empty()) return false;
+  if (own.sha256 == ledger.own_sha256) return true;
+  const auto original = std::ranges::find_if(ledger.status.releases, &Release::is_original);
+  return original != ledger.status.releases.end() &&
+         (own.sha256 == original->sha256 || backup::resolved(own.path) == backup::resolved(original->source));
+}
+
 Result<Ledger> parse_ledger(const std::string& text, const std::string& service) {
   Result<Ledger> ledger = parse_json<Ledger>(text);
   if (!ledger) return ledger;
@@ -125,14 +138,46 @@ ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledge
           ledger.replaces};
 }
 
+ProgramChanges compare_programs(const DevSettings& settings) {
+  ProgramChanges changes;
+  if (settings.watch) return changes;
+  const std::vector<ServiceEntry>& services = settings.project.services;
+  const std::vector<Ledger> ledgers = read_ledgers(settings.data).value_or(std::vector<Ledger>());
+  for (const Ledger& ledger : ledgers) {
+    const std::string& name = ledger.status.service;
+    auto service = std::ranges::find(services, name, &ServiceEntry::name);
+    if (service == services.end()) {
+      // It may have been renamed.
+      service = std::ranges::find_if(services, [&](const ServiceEntry& other) {
+        return releasable_program(other) == ledger.replaces &&
+               std::ranges::none_of(ledgers, [&](const Ledger& one) { return one.status.service == other.name; });
+      });
+      if (service == services.end()) continue;
+    } else {
+      if (releasable_program(*service) == ledger.replaces) continue;
+      const Result<LaunchPlan> plan = plan_launch(settings, *service, {});
+      if (!plan) continue;
+      if (OwnProgram own = own_program_of(*plan); is_replaced_program(ledger, own)) {
+        changes.moved.push_back({name, releasable_program(*service), std::move(own)});
+        continue;
+      }
+    }
+    if (ledger.current()->is_original) continue;
+    changes.dropped.push_back(fmt::format("{} gets the project file's program instead of release {} of {}",
+                                          service->name, ledger.current()->number, name));
+  }
+  return changes;
+}
+
 Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan) {
   const Result<std::vector<Ledger>> ledgers = read_ledgers(data);
   if (!ledgers) return fail(ledgers.error());
-  const auto ledger = std::ranges::find_if(*ledgers, [&plan](const Ledger& one) {
-    return one.status.service == plan.entry.name && one.replaces == releasable_program(plan.entry);
-  });
+  const auto ledger =
+      std::ranges::find_if(*ledgers, [&plan](const Ledger& one) { return one.status.service == plan.entry.name; });
   if (ledger == ledgers->end()) return std::vector(1, plan);
-  const OwnProgram own{plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
+  const OwnProgram own = own_program_of(plan);
+  if (ledger->replaces != releasable_program(plan.entry) && !is_replaced_program(*ledger, own))
+    return std::vector(1, plan);
   std::vector<LaunchPlan> plans;
   for (const Release& release : std::views::reverse(ledger->status.releases)) {
     if (release.number < ledger->current()->number) continue;

@@ -51,7 +51,24 @@ struct OwnProgram {
 ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledger, const Release& release,
                           const OwnProgram& own);
 
+/// The program that a service's releases replace, under another path than the ledger knows.
+struct MovedProgram {
+  std::string service;
+  /// Its releasable_program().
+  std::string name;
+  OwnProgram own;
+};
+
+struct ProgramChanges {
+  std::vector<MovedProgram> moved;
+  /// A sentence for each current release that would not run.
+  std::vector<std::string> dropped;
+};
+
 // The functions below block.
+
+/// Compares the project's programs with the ledgers. Leaves out what is missing or damaged, which fails a start anyway.
+ProgramChanges compare_programs(const DevSettings& settings);
 
 /// The plan as `skerry run` would carry it out, and then with each later release that is kept, oldest first: these may
 /// have migrated the database before they were rolled back.

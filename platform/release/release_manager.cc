@@ -39,6 +39,13 @@ std::string obstacle_to_release(const SupervisedService& service) {
   return {};
 }
 
+std::string why_unused(const Ledger& ledger) {
+  return fmt::format(
+      "the releases replace {}, but the project file names another program; name that one again, make a new "
+      "release, or stop skerry and remove releases/{} from the data directory",
+      ledger.replaces, ledger.status.service);
+}
+
 struct RunningProcesses {
   std::vector<pid_t> pids;
   /// When the first of them became ready, or empty.
@@ -146,6 +153,25 @@ Task<> ReleaseManager::load() {
     const SupervisedService* service = context_.supervisor.find(name);
     const OwnProgram program{service != nullptr ? service->plan().own_program : "", own};
     context_.supervisor.set_version(name, version_of(context_.data, ledger, *ledger.current(), program));
+  }
+  ProgramChanges changes = co_await blocking([this] { return compare_programs(*context_.supervisor.settings()); });
+  co_await follow(std::move(changes.moved));
+}
+
+Task<> ReleaseManager::follow(std::vector<MovedProgram> moved) {
+  std::erase_if(moved, [this](const MovedProgram& one) { return entry_of(one.service).ledger.current() == nullptr; });
+  for (const MovedProgram& program : moved) {
+    Ledger& ledger = entry_of(program.service).ledger;
+    ledger.replaces = program.name;
+    ProgramVersion version = version_of(context_.data, ledger, *ledger.current(), program.own);
+    const SupervisedService* service = context_.supervisor.find(program.service);
+    if (service != nullptr && service->version().number != 0)
+      version.former_name = releasable_program(service->plan().entry);
+    context_.supervisor.set_version(program.service, version);
+  }
+  for (const MovedProgram& program : moved) {
+    const Result<> saved = co_await save_ledger(&context_, entry_of(program.service).ledger).result();
+    if (!saved) context_.terminal->say("warning: cannot record the program's new path: " + saved.error().message());
   }
 }
 
@@ -301,7 +327,9 @@ Task<ServiceReleases> ReleaseManager::roll_back(std::string name, RollbackReques
   const Defer unused([&] {
     if (entry.rollout == nullptr) service->set_releasing(false);
   });
-  if (service->version().number == 0) co_await Error::failed_precondition("{} has not been released yet", name);
+  if (entry.ledger.current() == nullptr) co_await Error::failed_precondition("{} has not been released yet", name);
+  if (service->version().number == 0)
+    co_await Error::failed_precondition("{} runs none of its releases: {}", name, why_unused(entry.ledger));
   const Release* target = request.to ? entry.ledger.find(*request.to) : entry.ledger.previous();
   if (target == nullptr || target == entry.ledger.current()) {
     const char* problem = target == nullptr ? "has no such release" : "runs that release already";
@@ -353,7 +381,7 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
     const std::vector<std::string> written =
         co_await blocking([this, owner = name] { return folders_with_data(context_.data, owner); });
     const SupervisedService* service = context_.supervisor.find(name);
-    if (service == nullptr || service->version().number == 0 || entry.rollout != nullptr) continue;
+    if (service == nullptr || entry.ledger.current() == nullptr || entry.rollout != nullptr) continue;
     const auto add = [&found, &name](std::string_view kind, std::string title, std::string cause) {
       found.push_back({.id = fmt::format("release/{}/{}", kind, name),
                        .title = std::move(title),
@@ -362,6 +390,12 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
                        .link_text = "Show the releases"});
     };
     const Ledger& ledger = entry.ledger;
+    if (service->version().number == 0) {
+      if (!ledger.current()->is_original)
+        add("unused", fmt::format("{} does not run its release {}", name, ledger.current()->number),
+            why_unused(ledger));
+      continue;
+    }
     const std::optional<RolloutStatus>& last = ledger.status.rollout;
     if (last && last->phase == Phase::kRolledBack && !last->was_aborted && !last->notes.empty() &&
         last->notes.back().time > recent)

@@ -22,6 +22,8 @@ class ReleaseManager final : public dashboard::ApiGroup {
 
   /// Tells the supervisor which programs to run. Call it between Supervisor::plan() and run().
   Task<> load();
+  /// Lets the releases apply under the new paths. Call it after Supervisor::apply(), without suspending in between.
+  Task<> follow(std::vector<MovedProgram> moved);
   /// Runs the rollouts until cancelled.
   Task<> run();
   /// Whether `pid` is one of its processes. Only on the supervisor's worker.

@@ -82,7 +82,7 @@ LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version) {
   if (plan.traits.version.empty()) plan.traits.version = name;
   std::vector<std::string>& command = plan.entry.command;
   if (is_shell_command(command)) {
-    command.back().replace(0, version.replaces.size(), quoted_for_shell(version.path));
+    command.back().replace(0, releasable_program(plan.entry).size(), quoted_for_shell(version.path));
   } else {
     process.program = version.path;
     if (!command.empty()) command.front() = version.path;

@@ -37,6 +37,8 @@ struct ProgramVersion {
   std::string path = {};
   /// The releasable_program() that it replaces. It does not apply to a service that names another.
   std::string replaces = {};
+  /// What a service that has not taken the latest project file yet calls the same program.
+  std::optional<std::string> former_name = {};
 };
 
 /// The file that a release replaces, as the project file writes it: the `program`, or the first word of a `command` if

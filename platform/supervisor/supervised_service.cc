@@ -143,7 +143,9 @@ ServiceGoal SupervisedService::goal() const {
 
 ProgramVersion SupervisedService::version() const {
   const auto found = context_.versions.find(entry_.name);
-  const bool applies = found != context_.versions.end() && found->second.replaces == releasable_program(plan_.entry);
+  if (found == context_.versions.end()) return {};
+  const std::string program = releasable_program(plan_.entry);
+  const bool applies = found->second.replaces == program || (next_plan_ && found->second.former_name == program);
   return applies ? found->second : ProgramVersion();
 }
 

@@ -61,7 +61,7 @@ class Supervisor {
   /// services are running.
   Result<> apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans);
 
-  /// Makes the service run a released program, also if it joins the project later. Call it before run().
+  /// Makes the service run a released program, also if it joins the project later. It restarts nothing.
   void set_version(const std::string& service, const ProgramVersion& version) { context_.versions[service] = version; }
 
   /// FAILED_PRECONDITION if the services are in the middle of a change that a successor could not finish.
