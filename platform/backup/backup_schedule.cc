@@ -4,8 +4,7 @@
 #include <algorithm>
 
 #include "platform/backup/catalog.h"
-#include "platform/backup/restore.h"
-#include "platform/backup/stores_file.h"
+#include "platform/backup/data_identity.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -29,9 +28,10 @@ Moment present() { return std::chrono::floor<std::chrono::milliseconds>(system_n
 // The beginning of 1970 if there is none. The backup that is then due reports an unreadable directory.
 Moment time_of_latest(const Path& directory, const Path& data) {
   Moment latest;
+  const Manifest own{.source = resolved(data), .data_id = read_identity(data).value_or(DataIdentity()).id};
   for (const Listed& backup : list_backups(directory).value_or(std::vector<Listed>())) {
     const std::optional<Rfc3339Time> time = parse_rfc3339(backup.taken_at);
-    if (time && backup.source == resolved(data) && time->whole <= present()) latest = time->whole;
+    if (time && backup.is_of(own) && time->whole <= present()) latest = time->whole;
   }
   return latest;
 }
@@ -39,11 +39,6 @@ Moment time_of_latest(const Path& directory, const Path& data) {
 double unix_seconds(Moment time) { return std::chrono::duration<double>(time.time_since_epoch()).count(); }
 
 }  // namespace
-
-Result<> prepare_data_directory(const DevSettings& settings) {
-  if (Result<> whole = check_restore_finished(settings.data); !whole) return whole;
-  return write_stores(settings);
-}
 
 BackupSchedule::BackupSchedule(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
     : entry_(settings.project.backup), data_(settings.data), terminal_(std::move(terminal)) {}

@@ -21,10 +21,6 @@
 
 namespace skerry::platform::backup {
 
-/// Call it when the data directory is locked, before anything starts. Refuses an unfinished restore, and records the
-/// system's stores.
-Result<> prepare_data_directory(const DevSettings& settings);
-
 /// Except for problems(), use it on one worker.
 class BackupSchedule final : public dashboard::ApiGroup {
  public:

@@ -5,6 +5,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <ranges>
 #include <set>
 
@@ -32,7 +33,8 @@ Result<std::vector<Listed>> list_backups(const Path& directory) {
   for (const std::string& name : *names) {
     if (!is_backup_name(name)) continue;
     const Result<Manifest> manifest = read_manifest(directory / name);
-    backups.push_back(manifest ? Listed{name, manifest->taken_at, manifest->source, manifest->bytes()}
+    backups.push_back(manifest ? Listed{name, manifest->taken_at, manifest->source, manifest->bytes(), "",
+                                        manifest->data_id.value_or("")}
                                : Listed{.name = name, .problem = manifest.error().message()});
   }
   return backups;
@@ -47,14 +49,17 @@ Result<Path> choose_backup(const Path& path) {
     return fail(Error::not_found("{} has no {} and holds no backups; name a directory that skerry backup wrote",
                                  path.string(), kManifestFile));
   }
-  std::set<std::string> sources;
+  std::map<std::pair<std::string, std::string>, std::string> newest;
   for (const Listed& backup : *backups) {
-    if (backup.problem.empty()) sources.insert(backup.source);
+    if (backup.problem.empty())
+      newest[{backup.source, backup.data_id}] =
+          fmt::format("{} of {} with {}", backup.name, backup.source, mebibytes(backup.bytes));
   }
-  if (sources.size() <= 1) return path / backups->back().name;
-  return fail(Error::failed_precondition(
-      "{} holds backups of several data directories ({}); name one that skerry backup list shows", path.string(),
-      fmt::format("{}", fmt::join(sources, ", "))));
+  if (newest.size() <= 1) return path / backups->back().name;
+  return fail(
+      Error::failed_precondition("{} holds backups of several data directories, or of one that has started anew (the "
+                                 "newest of each: {}); name one that skerry backup list shows",
+                                 path.string(), fmt::format("{}", fmt::join(std::views::values(newest), ", "))));
 }
 
 std::vector<std::string> expired_backups(const std::vector<Listed>& backups, const Manifest& latest,
@@ -65,7 +70,7 @@ std::vector<std::string> expired_backups(const std::vector<Listed>& backups, con
   std::size_t count = 0;
   for (const Listed& backup : std::views::reverse(backups)) {
     // Backups from a time when the clock was ahead must not displace those that are taken now.
-    if (backup.source != latest.source || backup.taken_at > latest.taken_at) continue;
+    if (!backup.is_of(latest) || backup.taken_at > latest.taken_at) continue;
     const bool ends_day = days.insert(backup.taken_at.substr(0, backup.taken_at.find('T'))).second;
     const bool is_recent = ++count <= retention.keep;
     if (!is_recent && !(ends_day && days.size() <= retention.keep_daily)) expired.push_back(backup.name);

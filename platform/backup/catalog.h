@@ -21,8 +21,12 @@ struct Listed {
   std::uint64_t bytes = 0;
   /// Why its manifest cannot be read. Only the name is set then.
   std::string problem = {};
+  std::string data_id = {};
+
+  /// A restored copy has the id of its original, and may run beside it, so the place counts too.
+  bool is_of(const Manifest& other) const { return source == other.source && data_id == other.data_id.value_or(""); }
 };
-BOOST_DESCRIBE_STRUCT(Listed, (), (name, taken_at, source, bytes, problem))
+BOOST_DESCRIBE_STRUCT(Listed, (), (name, taken_at, source, bytes, problem, data_id))
 
 /// With two zeros, nothing expires.
 struct Retention {
@@ -40,7 +44,7 @@ Result<std::vector<Listed>> list_backups(const Path& directory);
 /// `path` if it is a backup, or else the newest backup in it.
 Result<Path> choose_backup(const Path& path);
 
-/// Pure. Only readable backups of the same data directory expire, and only those from before `latest`.
+/// Pure. Only readable backups of the same data expire, and only those from before `latest`.
 std::vector<std::string> expired_backups(const std::vector<Listed>& backups, const Manifest& latest,
                                          Retention retention);
 

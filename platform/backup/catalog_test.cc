@@ -25,6 +25,15 @@ TEST(BackupRetention, counts_only_readable_backups_of_the_same_system) {
   EXPECT_EQ(expired(kLatest, {.keep = 2}), (Names{"c", "b", "a"}));
 }
 
+TEST(BackupRetention, never_expires_the_backups_of_other_data_at_the_same_path) {
+  const std::vector<Listed> backups{{"without id", "2026-01-01T10:00:00.000Z", "/shop"},
+                                    {"lost", "2026-01-02T10:00:00.000Z", "/shop", 0, "", "1"},
+                                    {"empty", "2026-01-03T10:00:00.000Z", "/shop", 0, "", "2"},
+                                    {"latest", kLatest, "/shop", 0, "", "2"}};
+  EXPECT_EQ(expired_backups(backups, {.taken_at = kLatest, .source = "/shop", .data_id = "2"}, {.keep = 1}),
+            Names{"empty"});
+}
+
 TEST(BackupRetention, keeps_the_last_of_each_day_that_has_one) {
   EXPECT_EQ(expired(kLatest, {.keep_daily = 2}), (Names{"d", "b", "a"}));
   EXPECT_EQ(expired(kLatest, {.keep = 2, .keep_daily = 3}), Names{"b"});

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 
+#include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
 #include "skerry/disk/posix_disk.h"
 
@@ -18,10 +19,10 @@ constexpr std::string_view kSqliteHeader("SQLite format 3\0", 16);
 // service would call the instances of the original system.
 bool is_left_out(const Path& name) {
   const std::string& text = name.native();
-  return text == "traces" || text == "lock" || text == kElsewhereFolder || text.starts_with("restore.") ||
-         text == "kafka/lock" || text.starts_with("endpoints.") || text.starts_with("incoming.") ||
-         (name.parent_path() == "mtls" && text != "mtls/authority") || name.filename() == "lost+found" ||
-         name.filename() == "registry-cache.json";
+  return text == "traces" || text == "lock" || is_note(text) || text == kElsewhereFolder ||
+         text.starts_with("restore.") || text == "kafka/lock" || text.starts_with("endpoints.") ||
+         text.starts_with("incoming.") || (name.parent_path() == "mtls" && text != "mtls/authority") ||
+         name.filename() == "lost+found" || name.filename() == "registry-cache.json";
 }
 
 /// "a.db" for "a.db-wal"; empty for a name that SQLite gives to none of its journals.

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,11 +56,13 @@ struct Manifest {
   std::vector<std::string> warnings = {};
   /// Each follows the folder that it is in.
   std::vector<Entry> entries = {};
+  /// DataIdentity::id. Release 0.2 wrote none.
+  std::optional<std::string> data_id = {};
 
   std::uint64_t bytes() const;
   bool has(std::string_view path) const;
 };
-BOOST_DESCRIBE_STRUCT(Manifest, (), (format, version, taken_at, source, pause_ms, warnings, entries))
+BOOST_DESCRIBE_STRUCT(Manifest, (), (format, version, taken_at, source, pause_ms, warnings, entries, data_id))
 
 /// Paths are percent-encoded, because a file's name need not be UTF-8.
 std::string encode_manifest(Manifest manifest);

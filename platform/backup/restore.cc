@@ -9,6 +9,7 @@
 #include <array>
 #include <cerrno>
 
+#include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/verify.h"
 #include "platform/etcd/stored_data.h"
@@ -29,7 +30,7 @@ Result<> check_unused(const Path& data) {
   if (!names) return names.error().code() == Code::kNotFound ? Result<>() : fail(std::move(names));
   std::error_code ignored;
   for (const std::string& name : *names) {
-    if (name == "lock" || name == "lost+found" || name == kRestoreMarker) continue;
+    if (name == "lock" || name == "lost+found" || name == kRestoreMarker || is_note(name)) continue;
     if (std::filesystem::exists(data / kRestoreMarker / name, ignored)) continue;
     return fail(Error::failed_precondition(
         "{} already holds data, such as {}; stop the system and move that directory aside, or name another with --data",

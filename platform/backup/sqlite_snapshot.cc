@@ -113,6 +113,11 @@ Result<> SqliteSnapshot::copy_to(const Path& copy) {
   return fail(sqlite_failure(target->get()).annotate("cannot copy " + file_.string()));
 }
 
+std::string database_id(const Path& file) {
+  const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY, "immutable=1");
+  return handle ? ask(*handle, "select id from skerry_identity limit 1").value_or("") : "";
+}
+
 Result<> check_database(const Path& file) {
   Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY, "immutable=1");
   if (!handle) return fail(std::move(handle));

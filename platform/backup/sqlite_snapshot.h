@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <string>
 #include <utility>
 
 #include "platform/backup/files.h"
@@ -48,5 +49,8 @@ class SqliteSnapshot {
 /// Checks the structure of a copy without changing it. Fails with DATA_LOSS if it is damaged, and with UNIMPLEMENTED if
 /// its schema needs an extension or a function of its service.
 Result<> check_database(const Path& file);
+
+/// The id that a subscriber's database has, or empty. It takes no lock, and so sees only what has been checkpointed.
+std::string database_id(const Path& file);
 
 }  // namespace skerry::platform::backup

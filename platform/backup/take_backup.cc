@@ -11,6 +11,7 @@
 #include <set>
 
 #include "platform/backup/cut.h"
+#include "platform/backup/data_identity.h"
 #include "platform/backup/restore.h"
 #include "platform/backup/steady_copy.h"
 #include "platform/backup/stores_file.h"
@@ -69,6 +70,20 @@ Result<Sources> find_sources(const BackupOptions& options, std::vector<std::stri
   stores->paths.insert(options.include.begin(), options.include.end());
   for (const std::string& path : stores->paths) sources.elsewhere.insert(resolved(path));
   return sources;
+}
+
+Result<> identify(const Path& data, Manifest& manifest) {
+  manifest.source = data;
+  Result<DataIdentity> identity = read_identity(data);
+  if (!identity) return identity.error().code() == Code::kNotFound ? Result<>() : fail(std::move(identity));
+  manifest.data_id = identity->id;
+  for (const auto& [role, store] : identity->stores) {
+    if (!store.is_local() || !store.holds_data || is_present(data / store.name)) continue;
+    manifest.warnings.push_back(fmt::format("{}{}{}{} is missing; restore it from an earlier backup",
+                                            store.name.starts_with('/') ? kElsewhereFolder : "", store.name, kFlawMark,
+                                            role));
+  }
+  return {};
 }
 
 std::uint64_t bytes_of(const Cut& cut) {
@@ -187,7 +202,7 @@ std::set<std::string> flawed_paths(const Manifest& manifest) {
 void spare_good_copies(const Path& directory, const std::vector<Listed>& backups, TakenBackup& taken) {
   std::set<std::string> wanted = flawed_paths(taken.manifest);
   for (const Listed& backup : std::views::reverse(backups)) {
-    if (wanted.empty() || backup.source != taken.manifest.source) continue;
+    if (wanted.empty() || !backup.is_of(taken.manifest)) continue;
     const Manifest earlier = read_manifest(directory / backup.name).value_or(Manifest());
     const std::set<std::string> flawed = flawed_paths(earlier);
     const auto is_good = [&](const std::string& path) { return earlier.has(path) && !flawed.contains(path); };
@@ -203,6 +218,15 @@ Result<> remove_expired(const Path& directory, Retention retention, TakenBackup&
       taken.manifest.warnings.push_back(
           fmt::format("the backup {} cannot be read, and never expires: {}", backup.name, backup.problem));
   }
+  const auto is_of_predecessor = [&taken](const Listed& one) {
+    return one.source == taken.manifest.source && !one.is_of(taken.manifest);
+  };
+  if (const auto other = std::ranges::find_if(backups->rbegin(), backups->rend(), is_of_predecessor);
+      other != backups->rend()) {
+    taken.manifest.warnings.push_back(fmt::format(
+        "backups such as {} are of other data that was in {}, and never expire; restore, move or delete them",
+        other->name, other->source));
+  }
   taken.removed = expired_backups(*backups, taken.manifest, retention);
   spare_good_copies(directory, *backups, taken);
   for (const std::string& name : taken.removed) {
@@ -217,7 +241,7 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   Manifest manifest{.version = std::string(kVersion)};
   Result<Sources> sources = find_sources(options, manifest.warnings);
   if (!sources) return fail(std::move(sources));
-  manifest.source = sources->data;
+  if (Result<> known = identify(sources->data, manifest); !known) return fail(std::move(known));
   const Path& directory = sources->destination;
   if (Result<> made = make_private_folder(directory); !made) return fail(std::move(made));
   Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(directory);

@@ -41,7 +41,7 @@ DevSession::DevSession(DevSettings settings, std::shared_ptr<Terminal> terminal,
       own_telemetry_(own_telemetry),
       supervisor_(settings_, terminal_),
       releases_(std::make_shared<release::ReleaseManager>(supervisor_, terminal_)),
-      follower_(std::make_shared<ProjectFollower>(supervisor_, *releases_, terminal_,
+      follower_(std::make_shared<ProjectFollower>(supervisor_, *releases_, *data_, terminal_,
                                                   [this](const DevSettings* next) { return prepare(next); })),
       upgrader_(std::make_shared<Upgrader>(supervisor_, *follower_, terminal_, std::move(handover))),
       manager_(settings_.options.is_production ? settings_.inherited : Environment(), terminal_) {}
@@ -50,9 +50,10 @@ Task<> DevSession::run() { return race(serve(), manager_.feed_watchdog()); }
 
 Task<> DevSession::serve() {
   Result<> prepared = lock_data_directory();
-  if (prepared) prepared = backup::prepare_data_directory(settings_);
+  if (prepared) prepared = co_await data_->open(&settings_).result();
   if (!prepared) upgrader_->give_back(prepared.error());
   co_await std::move(prepared);
+  supervisor_.guard_secrets([this](const DevSettings* current) { return data_->admit(current); });
   if (upgrader_->handover() == nullptr) remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();
@@ -62,6 +63,7 @@ Task<> DevSession::serve() {
     // This also ends the tasks in the scope.
     co_await stop_everything();
   });
+  if (announced_.is_set()) (void)co_await data_->look().result();
   remove_endpoints(settings_.data);
   if (failure_) co_await std::move(*failure_);
 }
@@ -88,6 +90,7 @@ PlatformOptions DevSession::platform_options() {
   platform.dashboard.groups.push_back(std::make_shared<ProjectRoutes>(supervisor_));
   platform.dashboard.groups.push_back(std::make_shared<DiskProblems>(settings_.data));
   platform.dashboard.groups.push_back(backups_);
+  platform.dashboard.groups.push_back(data_);
   platform.dashboard.groups.push_back(follower_);
   platform.dashboard.groups.push_back(releases_);
   platform.dashboard.groups.push_back(upgrader_);
@@ -129,6 +132,7 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope, [this] { return race(check_routes(), stop_.wait()); });
   run_beside(scope,
              [this] { return race(backups_->run(&announced_, &own_telemetry_.gateway->metrics()), stop_.wait()); });
+  run_beside(scope, [this] { return race(data_->run(&announced_), stop_.wait()); });
   run_beside(scope, [this] { return race(follower_->run(), stop_.wait()); });
   run_beside(scope, [this] { return race(releases_->run(), stop_.wait()); });
   run_beside(scope, [this] { return upgrader_->run(platform_.get(), &announced_, &stop_); });

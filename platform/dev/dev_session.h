@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "platform/backup/backup_schedule.h"
+#include "platform/dev/data_guard.h"
 #include "platform/dev/platform.h"
 #include "platform/dev/project_follower.h"
 #include "platform/dev/rebuilder.h"
@@ -67,6 +68,7 @@ class DevSession {
   /// Declared before everything that uses the data directory, so that it is released last.
   std::optional<disk::DirectoryLock> lock_;
   std::optional<IdentityIssuer> issuer_;  // with mutual TLS
+  const std::shared_ptr<DataGuard> data_ = std::make_shared<DataGuard>(terminal_);
   Supervisor supervisor_;
   const std::shared_ptr<release::ReleaseManager> releases_;
   const std::shared_ptr<ProjectFollower> follower_;

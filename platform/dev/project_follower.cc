@@ -113,10 +113,11 @@ std::string descriptions_of(const std::vector<ServiceChange>& changes) {
 
 }  // namespace
 
-ProjectFollower::ProjectFollower(Supervisor& supervisor, release::ReleaseManager& releases,
+ProjectFollower::ProjectFollower(Supervisor& supervisor, release::ReleaseManager& releases, DataGuard& data,
                                  std::shared_ptr<Terminal> terminal, Prepare prepare)
     : supervisor_(supervisor),
       releases_(releases),
+      data_(data),
       worker_(*Worker::current()),
       terminal_(std::move(terminal)),
       prepare_(std::move(prepare)),
@@ -194,12 +195,14 @@ Task<ProjectChanges> ProjectFollower::examine(bool applies) {
   if (applies) co_await prepare_(&next);
   std::map<std::string, LaunchPlan> plans =
       co_await blocking([this, &next] { return needed_to_start(supervisor_.plans_for(next)); });
-  const release::ProgramChanges programs = co_await blocking([&next] { return release::compare_programs(next); });
+  Result<DataGuard::Checked> verdict = co_await data_.check(&next).result();
+  DataGuard::Checked checked = co_await needed_to_start(std::move(verdict));
   if (!applies) co_return std::move(found);
   co_await check_registry(found.changes);
   co_await blocking([&next] { return backup::write_stores(next); });
   co_await supervisor_.apply(next, std::move(plans));
-  co_await releases_.follow(programs.moved);
+  co_await releases_.follow(checked.programs.moved);
+  co_await data_.record(std::move(checked));
   taken_ = after;
   files_ = followed_files(next);
   for (const std::string& warning : found.warnings) {

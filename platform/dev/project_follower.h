@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "platform/dashboard/api_group.h"
+#include "platform/dev/data_guard.h"
 #include "platform/dev/source_files.h"
 #include "platform/release/release_manager.h"
 #include "platform/supervisor/supervisor.h"
@@ -22,8 +23,8 @@ class ProjectFollower final : public dashboard::ApiGroup {
   using Prepare = std::function<Task<>(const DevSettings*)>;
 
   /// Create it on the supervisor's worker. The references must outlive the dashboard's last request.
-  ProjectFollower(Supervisor& supervisor, release::ReleaseManager& releases, std::shared_ptr<Terminal> terminal,
-                  Prepare prepare);
+  ProjectFollower(Supervisor& supervisor, release::ReleaseManager& releases, DataGuard& data,
+                  std::shared_ptr<Terminal> terminal, Prepare prepare);
 
   /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
   Task<> run();
@@ -45,6 +46,7 @@ class ProjectFollower final : public dashboard::ApiGroup {
 
   Supervisor& supervisor_;
   release::ReleaseManager& releases_;
+  DataGuard& data_;
   Worker& worker_;
   const std::shared_ptr<Terminal> terminal_;
   const Prepare prepare_;

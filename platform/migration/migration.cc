@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "platform/backup/data_identity.h"
 #include "platform/backup/inventory.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/restore.h"
@@ -85,6 +86,16 @@ Result<> check_not_moved_yet(const Path& data, const Targets& targets, const std
       "the system has last run on an external engine, so the source of {0} is out of date; leave out {0}. To move that "
       "old data all the same, remove {1}",
       flag, (data / backup::kStoresFile).string()));
+}
+
+// Spares the next start a confirmation.
+void note_targets(const Path& data, const Targets& targets, const Report& report) {
+  std::vector<backup::Store> stores;
+  if (!targets.database.empty()) stores.push_back(backup::server_store("PostgreSQL", targets.database));
+  if (!targets.kafka.empty()) stores.push_back(backup::server_store("Kafka", targets.kafka));
+  if (!targets.etcd.empty()) stores.push_back(backup::server_store("etcd", targets.etcd));
+  if (const Result<> noted = backup::add_move_targets(data, std::move(stores)); !noted)
+    report.note("the next start may ask you to confirm the move: " + noted.error().message());
 }
 
 Task<> about(std::string subject, Task<> work) {
@@ -227,6 +238,7 @@ Task<> migrate(DevSettings settings, MigrationOptions options, Report report) {
     co_return;
   }
   co_await migration.copy();
+  note_targets(settings.data, options.targets, report);
   report.line(fmt::format("telemetry and the services' other files stay in {}", settings.data.string()));
   report.line(
       fmt::format("both sides are equal; put this into {}: {}", settings.project_file, platform_line(options.targets)));

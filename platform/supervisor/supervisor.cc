@@ -229,7 +229,10 @@ void Supervisor::adopt(const std::vector<HandedService>& services) {
 }
 
 Task<DevSettings> Supervisor::read_secrets() const {
-  return blocking([applied = settings()] { return with_current_secrets(*applied); });
+  const std::shared_ptr<const DevSettings> applied = settings();
+  DevSettings current = co_await blocking([&applied] { return with_current_secrets(*applied); });
+  if (admit_secrets_ && applied == settings() && has_secret_files(current)) co_await admit_secrets_(&current);
+  co_return std::move(current);
 }
 
 bool Supervisor::is_current(const DevSettings& read) const {
@@ -389,6 +392,7 @@ Task<> Supervisor::restart_for_new_secrets(std::map<std::string, Environment>* s
       continue;
     const std::string trouble = co_await registry_trouble(registry(), entry.name);
     if (!trouble.empty()) co_await Error::unavailable("{}, so their restart waits for it", trouble);
+    if (admit_secrets_ && is_current(current)) co_await admit_secrets_(&current);
     if (!is_current(current) || find(entry.name)->environment() == wanted) co_return;
     context_.terminal->note_change(
         {"restart", entry.name}, entry.name,

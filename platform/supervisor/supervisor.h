@@ -86,6 +86,8 @@ class Supervisor {
   StartupProgress startup_progress() const;
   /// As of the last apply(). Any thread may call it.
   std::shared_ptr<const DevSettings> settings() const;
+  /// `admit` may refuse secrets that were read again, before a service gets them. Call this before all else.
+  void guard_secrets(std::function<Task<>(const DevSettings*)> admit) { admit_secrets_ = std::move(admit); }
   /// Runs with_current_secrets() on the blocking pool. Any worker may call it.
   Task<DevSettings> read_secrets() const;
   /// Restarts one of the services with the outcome of read_secrets().
@@ -129,6 +131,7 @@ class Supervisor {
   std::vector<ServicePtr> leaving_;
   std::vector<std::string> removed_;
   Publish publish_;
+  std::function<Task<>(const DevSettings*)> admit_secrets_;
   gateway::SupervisedServices published_;
   /// Set once the services run.
   Scope* scope_ = nullptr;

@@ -7,6 +7,7 @@
 
 #include "cmd/skerry/ctl/text_table.h"
 
+#include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/restore.h"
 #include "platform/backup/saved_releases.h"
@@ -34,6 +35,7 @@ std::string report_contents(const backup::Manifest& manifest) {
 BackupCommands::BackupCommands(CLI::App& app)
     : backup_(app.add_subcommand("backup", "Back up the registry, the broker and the SQLite databases of a system")),
       restore_(app.add_subcommand("restore", "Create a data directory from a backup")),
+      confirm_(app.add_subcommand("confirm", "Accept the change of a store or a release that a system has refused")),
       data_(platform::kDefaultDataDirectory),
       lock_timeout_(platform::duration_setting_text(options_.lock_timeout)) {
   backup_->require_subcommand(0, 1);
@@ -58,17 +60,21 @@ BackupCommands::BackupCommands(CLI::App& app)
   for (CLI::App* command : {verify, restore_})
     command->add_option("BACKUP", path_, "A backup, or a directory of backups for its newest")->required();
   restore_->add_option("--data", data_, "The data directory, which must be missing or empty")->capture_default_str();
+  confirm_->add_option("--data", data_, "The data directory; its system may be running")->capture_default_str();
 }
 
 std::optional<int> BackupCommands::run() const {
-  if (!backup_->parsed() && !restore_->parsed()) return std::nullopt;
+  const CLI::App* command = backup_->parsed() ? backup_ : restore_;
+  if (confirm_->parsed()) command = confirm_;
+  if (!command->parsed()) return std::nullopt;
   const Result<std::string> output = dispatch();
   if (output) return print_to(stdout, "{}", *output) ? 0 : 1;
-  print_to(stderr, "skerry {}: {}\n", backup_->parsed() ? "backup" : "restore", output.error().message());
+  print_to(stderr, "skerry {}: {}\n", command->get_name(), output.error().message());
   return output.error().code() == Code::kInvalidArgument ? 2 : 1;
 }
 
 Result<std::string> BackupCommands::dispatch() const {
+  if (confirm_->parsed()) return confirm();
   if (path_.empty()) return fail(Error::invalid_argument("name the directory of the backups; see --help"));
   if (data_.empty()) return fail(Error::invalid_argument("--data: expected a directory"));
   if (backup_->got_subcommand("list")) return list();
@@ -90,14 +96,22 @@ Result<std::string> BackupCommands::take() const {
   return output;
 }
 
+Result<std::string> BackupCommands::confirm() const {
+  Result<backup::Changes> changes = backup::confirm_changes(data_);
+  if (!changes) return fail(std::move(changes));
+  std::string output;
+  for (const std::string& change : *changes) output += fmt::format("confirmed: {}\n", change);
+  return output + "repeat the command that was refused; what applies by itself does so within seconds\n";
+}
+
 Result<std::string> BackupCommands::list() const {
   Result<std::vector<backup::Listed>> backups = backup::list_backups(path_);
   if (!backups) return fail(std::move(backups));
   if (json_) return to_json(*backups) + "\n";
-  TextTable table({"BACKUP", "SIZE", "DATA DIRECTORY"});
+  TextTable table({"BACKUP", "SIZE", "DATA DIRECTORY", "DATA ID"});
   for (const backup::Listed& one : *backups) {
     if (!one.problem.empty()) print_to(stderr, "warning: {}: {}\n", one.name, one.problem);
-    table.add({one.name, one.problem.empty() ? backup::mebibytes(one.bytes) : "unreadable", one.source});
+    table.add({one.name, one.problem.empty() ? backup::mebibytes(one.bytes) : "unreadable", one.source, one.data_id});
   }
   return table.empty() ? fmt::format("{} holds no backups\n", path_) : table.text();
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry backup`, with its commands `list` and `verify`, and `skerry restore`.
+// `skerry backup`, with its commands `list` and `verify`, `skerry restore` and `skerry confirm`.
 #pragma once
 
 #include <optional>
@@ -29,10 +29,12 @@ class BackupCommands {
   Result<std::string> dispatch() const;
   Result<std::string> take() const;
   Result<std::string> list() const;
+  Result<std::string> confirm() const;
   Result<std::string> verify_or_restore() const;
 
   CLI::App* backup_;
   CLI::App* restore_;
+  CLI::App* confirm_;
   platform::backup::BackupOptions options_;
   std::string path_;
   std::string data_;

@@ -30,6 +30,9 @@ constexpr Change kChanges[] = {
     // Ports.
 
     // Data and releases.
+    {k2027, kPlatform, "data.confirm",
+     "A start or a reload that would leave a database, the broker, the registry or a release behind waits for `skerry "
+     "confirm` instead of logging a warning."},
     {k2027, kPlatform, "release.read_only",
      "The folder of a released program is read-only, so a program that keeps data beside itself fails instead of "
      "starting without that data."},

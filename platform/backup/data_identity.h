@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// DATA/identity.json says which data this is, and which stores the system has last run on. Notes beside it carry a
+// refused change to `skerry confirm`, and its answer or that of `skerry migrate` back. All calls block.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/backup/store.h"
+
+namespace skerry::platform::backup {
+
+struct DataIdentity {
+  /// Random. Data of release 0.2 and earlier keeps the empty id, which its backups have too.
+  std::string id = {};
+  StoreMap stores = {};
+  /// The accepted sentences of ProgramChanges::dropped.
+  std::vector<std::string> dropped_releases = {};
+
+  bool operator==(const DataIdentity&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(DataIdentity, (), (id, stores, dropped_releases))
+
+/// NOT_FOUND if no system has run in the directory.
+Result<DataIdentity> read_identity(const Path& data);
+Result<> write_identity(const Path& data, const DataIdentity& identity);
+
+/// Each change as a sentence.
+using Changes = std::set<std::string>;
+
+Result<> ask_to_confirm(const Path& data, const Changes& changes);
+/// Confirms what was last asked, and returns it.
+Result<Changes> confirm_changes(const Path& data);
+Changes confirmed_changes(const Path& data);
+
+/// Notes that these servers have got the data of the local stores.
+Result<> add_move_targets(const Path& data, std::vector<Store> targets);
+std::vector<Store> move_targets(const Path& data);
+
+/// Whether this is the name of a note. Notes are no data: backups and restores ignore them.
+bool is_note(std::string_view name);
+Result<> remove_notes(const Path& data);
+
+}  // namespace skerry::platform::backup

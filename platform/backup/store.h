@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A Store describes one place where a system keeps data, so that a later start can tell whether it is still the same.
+// It holds no credentials.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/backup/stores_file.h"
+
+namespace skerry::platform::backup {
+
+/// The engine of a database of which only this much is known.
+inline constexpr const char* kSomeServer = "a server";
+
+struct Store {
+  /// Empty for a file or a folder.
+  std::string engine = {};
+  /// The name of a server's database, or a path. A path inside the data directory is relative to it.
+  std::string name = {};
+  std::set<std::string> hosts = {};
+  /// What the store calls itself, if that is known.
+  std::string id = {};
+  /// The path exists, or the system has run on the server.
+  bool holds_data = false;
+
+  bool is_local() const { return engine.empty(); }
+  /// "services/todo/todo.db", "PostgreSQL at db-1/shop"
+  std::string text() const;
+  bool operator==(const Store&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data))
+
+/// By role, such as "the broker" or "the database of todo".
+using StoreMap = std::map<std::string, Store>;
+inline constexpr const char* kDatabaseRole = "the database of ";
+
+/// `address` is a URL, or a list of hosts or URLs.
+Store server_store(std::string engine, std::string_view address);
+/// The same database, with a host or the id in common.
+bool is_same_server(const Store& one, const Store& other);
+/// Whether the file or folder is there, and is no empty file. Blocks.
+bool is_present(const Path& path);
+
+/// The stores that these settings lead to. Asks no server. Blocks.
+StoreMap observe_stores(const DevSettings& settings, const StoreMap& known);
+
+struct StoreChange {
+  std::string role;
+  std::string text;
+  /// The settings are as before, but the data was deleted or replaced.
+  bool is_in_place = false;
+};
+
+/// The changes that leave data behind. Blocks.
+std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known, const StoreMap& found);
+
+}  // namespace skerry::platform::backup

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/store.h"
+
+#include <gtest/gtest.h>
+
+namespace skerry::platform::backup {
+namespace {
+
+bool is_same_address(std::string_view one, std::string_view other) {
+  return is_same_server(server_store("S", one), server_store("S", other));
+}
+
+TEST(Store, holds_no_credentials) {
+  for (const char* url : {"postgres://u:secret@db/shop", "postgres://u:se/cr?et@db/shop?sslmode=require",
+                          "postgres://u:se@cret@db:5432/shop", "postgres://db/shop?password=se@cret",
+                          "postgres:///?host=db&password=secret&dbname=shop"})
+    EXPECT_EQ(server_store("S", url).text(), "S at db/shop") << url;
+}
+
+TEST(Store, stays_the_same_with_other_credentials_options_or_further_hosts) {
+  EXPECT_TRUE(is_same_address("postgres://a:1@localhost/shop", "postgresql://b:2@127.0.0.1:5432/shop?sslmode=require"));
+  EXPECT_TRUE(is_same_address("postgres://a,b/shop", "postgres://c,B/shop"));
+  EXPECT_TRUE(is_same_address("a:9092, b:9092", "b"));
+  EXPECT_TRUE(is_same_address("http://a:2379/,http://b:2379", "https://b:2379"));
+}
+
+TEST(Store, differs_by_host_port_database_and_schema) {
+  for (const char* url : {"x://b/shop", "x://a:5433/shop", "x://a/test", "x://a/shop?options=-csearch_path%3Dold",
+                          "x://a/shop?database-prefix=test_"})
+    EXPECT_FALSE(is_same_address("x://a/shop", url)) << url;
+}
+
+}  // namespace
+}  // namespace skerry::platform::backup

@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dev/data_guard.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "platform/backup/catalog.h"
+#include "platform/backup/restore.h"
+#include "skerry/async/blocking.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/sql/database.h"
+#include "skerry/telemetry/telemetry.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr std::chrono::seconds kStoreLookInterval{10};
+constexpr std::chrono::seconds kServerIdTimeout{2};
+
+// A standby has the id of its primary.
+Task<std::string> postgres_id(std::string url) {
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  const sql::DatabaseOptions options{.url = std::move(url)};
+  const std::unique_ptr<sql::Database> server = co_await sql::Database::open(options);
+  co_return co_await server->exactly_one<std::string>(
+      "select cast(system_identifier as text) from pg_control_system()");
+}
+
+// Blocks. The schedule reports a directory that cannot be read.
+bool has_backups(const DevSettings& settings) {
+  if (!settings.project.backup) return false;
+  const auto backups = backup::list_backups(settings.project.backup->directory.value);
+  return backups && std::ranges::count(*backups, backup::resolved(settings.data).string(), &backup::Listed::source) > 0;
+}
+
+// Blocks.
+bool is_confirmed(const DataGuard::Checked& checked) {
+  return checked.guarded.empty() ||
+         std::ranges::includes(backup::confirmed_changes(checked.settings->data), checked.guarded);
+}
+
+std::string refusal_text(const DataGuard::Checked& checked) {
+  return fmt::format(
+      "{}. If that is a mistake, correct the settings or restore the data; otherwise run skerry confirm --data {}",
+      fmt::join(checked.guarded, "; "), checked.settings->data.string());
+}
+
+// Blocks.
+Error ask_about(const DataGuard::Checked& checked) {
+  const Result<> asked = backup::ask_to_confirm(checked.settings->data, checked.guarded);
+  return Error::failed_precondition("{}{}", refusal_text(checked),
+                                    asked ? "" : ", once the data directory can be written to");
+}
+
+}  // namespace
+
+Task<> DataGuard::open(const DevSettings* settings) {
+  co_await backup::check_restore_finished(settings->data);
+  Result<backup::DataIdentity> stored = backup::read_identity(settings->data);
+  is_new_ = !stored && stored.error().code() == Code::kNotFound;
+  if (is_new_) stored = backup::DataIdentity{.id = random_id()};
+  identity_ = co_await std::move(stored);
+  co_await admit(settings);
+}
+
+Task<> DataGuard::admit(const DevSettings* next) {
+  Checked checked = co_await check(next);
+  // The id comes first, because a directory with other files and no id counts as that of an earlier release.
+  if (is_new_) {
+    co_await backup::write_identity(next->data, identity_);
+    is_new_ = false;
+  }
+  co_await blocking([next] { return backup::write_stores(*next); });
+  co_await record(std::move(checked));
+}
+
+Task<DataGuard::Checked> DataGuard::check(const DevSettings* next) {
+  const Mutex::Guard guard = co_await mutex_.lock();
+  Checked checked{.settings = std::make_shared<DevSettings>(*next)};
+  // A service may have created its database since the last look.
+  if (has_started_) co_await blocking([this] { look_now(); });
+  checked.stores = co_await blocking([&] { return backup::observe_stores(*next, identity_.stores); });
+  if (edition::has("data.confirm")) co_await identify_servers(&checked);
+  co_await blocking([&]() -> Result<> {
+    checked.programs = release::compare_programs(*next);
+    find_changes(checked);
+    return is_confirmed(checked) ? Result<>() : fail(ask_about(checked));
+  });
+  co_return std::move(checked);
+}
+
+// A server that does not tell its id is known by its address alone.
+Task<> DataGuard::identify_servers(Checked* checked) {
+  std::map<std::string, std::string> ids;
+  for (const ServiceEntry& service : checked->settings->project.services) {
+    const std::string role = backup::kDatabaseRole + service.name;
+    backup::Store& store = checked->stores.at(role);
+    if (store.engine != "PostgreSQL") continue;
+    const auto known = identity_.stores.find(role);
+    if (known != identity_.stores.end() && !known->second.id.empty() && backup::is_same_server(known->second, store))
+      continue;
+    if (!ids.contains(store.text())) {
+      Task<std::string> asking = postgres_id(backup::storage_of(*checked->settings, service).database);
+      const Result<std::string> id = co_await with_timeout(kServerIdTimeout, std::move(asking)).result();
+      ids[store.text()] = id.value_or("");
+    }
+    store.id = ids[store.text()];
+  }
+}
+
+void DataGuard::find_changes(Checked& checked) const {
+  const DevSettings& settings = *checked.settings;
+  backup::Changes& serious = edition::has("data.confirm") ? checked.guarded : checked.tolerated;
+  if (is_new_ && has_backups(settings)) {
+    serious.insert(fmt::format("{} is empty, although {} has backups of it", settings.data.string(),
+                               settings.project.backup->directory.value));
+  }
+  const std::vector<backup::Store> targets = backup::move_targets(settings.data);
+  for (const backup::StoreChange& change : backup::compare_stores(settings.data, identity_.stores, checked.stores)) {
+    const auto is_its_target = [&](const backup::Store& target) {
+      return checked.stores.contains(change.role) && backup::is_same_server(target, checked.stores.at(change.role));
+    };
+    if (identity_.stores.at(change.role).is_local() && std::ranges::any_of(targets, is_its_target)) continue;
+    // Developers delete a database to start afresh.
+    (change.is_in_place && !settings.options.is_production ? checked.tolerated : serious).insert(change.text);
+  }
+  for (const std::string& dropped : checked.programs.dropped) {
+    if (std::ranges::count(identity_.dropped_releases, dropped) == 0) serious.insert(dropped);
+  }
+}
+
+Task<> DataGuard::record(Checked checked) {
+  const Mutex::Guard guard = co_await mutex_.lock();
+  co_await blocking([&] { accept(std::move(checked), true); });
+}
+
+void DataGuard::accept(Checked checked, bool spends_notes) {
+  for (const std::string& change : checked.tolerated) terminal_->say("warning: " + change);
+  for (const std::string& change : checked.guarded) terminal_->note_change({"restart"}, {}, "confirmed: " + change);
+  for (auto& [role, store] : checked.stores) {
+    const backup::Store& known = identity_.stores[role];
+    const bool is_same =
+        store.is_local() ? store.holds_data && store.name == known.name : backup::is_same_server(known, store);
+    if (is_same && store.id.empty()) store.id = known.id;
+    // A mistyped address, on which the first start fails, can be corrected freely.
+    if (!store.is_local()) store.holds_data = has_started_ || known.holds_data;
+  }
+  identity_.stores = std::move(checked.stores);
+  identity_.dropped_releases = std::move(checked.programs.dropped);
+  settings_ = std::move(checked.settings);
+  loss_.set(std::string());
+  Result<> saved = backup::write_identity(settings_->data, identity_);
+  if (saved && spends_notes) saved = backup::remove_notes(settings_->data);
+  if (std::exchange(is_saved_, saved.has_value()) && !saved)
+    terminal_->say("warning: cannot record which stores the system uses: " + saved.error().message());
+}
+
+void DataGuard::look_now() {
+  has_started_ = true;
+  Checked checked{.settings = settings_,
+                  .stores = backup::observe_stores(*settings_, identity_.stores),
+                  .programs = {.moved = {}, .dropped = identity_.dropped_releases}};
+  find_changes(checked);
+  // Otherwise the notes are about settings that wait.
+  if (is_confirmed(checked)) return accept(std::move(checked), !loss_.get()->empty());
+  if (*loss_.get() == refusal_text(checked)) return;
+  const Error loss = ask_about(checked);
+  terminal_->say("warning: " + loss.message());
+  loss_.set(loss.message());
+}
+
+Task<> DataGuard::look() {
+  const Mutex::Guard guard = co_await mutex_.lock();
+  co_await blocking([this] { look_now(); });
+}
+
+Task<> DataGuard::run(Event* started) {
+  co_await started->wait();
+  // A look fails only while the blocking pool is overloaded.
+  for (;; co_await sleep(kStoreLookInterval)) (void)co_await look().result();
+}
+
+Task<std::vector<dashboard::Problem>> DataGuard::problems() {
+  std::vector<dashboard::Problem> found;
+  if (const auto loss = loss_.get(); !loss->empty()) {
+    found.push_back({.id = "data/lost",
+                     .severity = dashboard::Severity::kError,
+                     .title = "Data has been deleted or replaced",
+                     .cause = *loss});
+  }
+  co_return found;
+}
+
+}  // namespace skerry::platform
