@@ -85,8 +85,9 @@ Task<std::unique_ptr<Server>> Server::open(ServerOptions options) {
 Task<> Server::open_broker() {
   const std::string directory = options_.data_directory;
   std::string id = co_await blocking([this, directory] { return cluster_id(disk_, directory); });
-  options_.log.restored_at = co_await blocking([directory] { return time_of_restore(directory); });
-  store_ = co_await log::LogStore::open(disk_, directory + "/log", options_.log);
+  log::LogOptions log_options = options_.log;
+  log_options.restored_at = co_await blocking([directory] { return time_of_restore(directory); });
+  store_ = co_await log::LogStore::open(disk_, directory + "/log", std::move(log_options));
   telemetry::Metrics& metrics = options_.metrics != nullptr ? *options_.metrics : no_metrics_;
   metrics_ = std::make_unique<BrokerMetrics>(metrics, *store_, *groups_);
   users_ = co_await Users::open(*store_, options_.sasl);
