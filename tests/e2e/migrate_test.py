@@ -84,7 +84,8 @@ class WithTargets(unittest.TestCase):
     def migrate(self, *words: str, code: int = 0) -> str:
         before = contents(self.data)
         output: str = skerry(*self.command(*words), code=code)
-        self.assertTrue(contents(self.data) == before, "the source has changed")
+        changed = {str(path) for path, _ in contents(self.data).items() ^ before.items()}
+        self.assertLessEqual(changed, {"moved.json"} if "both sides are equal" in output else set())
         self.assertNotIn(self.postgres.password, output)
         return output
 
@@ -92,9 +93,9 @@ class WithTargets(unittest.TestCase):
         return subprocess.check_output([PSQL, "-XqAt", "-c", script, self.postgres.url], text=True,
                                        timeout=LIMIT_SECONDS).strip()
 
-    def system(self) -> Running:
+    def system(self, **variables: str) -> Running:
         return Running(self.project, running.EndToEnd.binaries, data=self.data,
-                       environment={"DATABASE_PASSWORD": self.postgres.password})
+                       environment={"DATABASE_PASSWORD": self.postgres.password, **variables})
 
     def follow_last_line(self, output: str) -> None:
         [line] = (line for line in output.splitlines() if "put this into" in line)
@@ -391,6 +392,34 @@ class Refusals(WithTargets):
             self.assertIn("would be rounded", self.migrate(*words, "--replace", code=1))
             self.change(path, f"update x set v = {exact}")
             self.migrate(*words, "--replace")
+
+    def test_a_key_that_only_sqlite_numbers_gets_a_warning_whose_remedy_works(self) -> None:
+        self.change(self.make_service("keys"), "create table x (id integer primary key); insert into x values (5);"
+                                               "create table y (id bigint primary key)")
+        self.sql("create schema keys create table x (id integer primary key) create table y (id bigint primary key)")
+        words = ("--database", self.postgres.url, "--skip-table", "keys.search")
+        _, remedy, _ = self.migrate(*words).split("`")
+        self.sql(remedy)
+        self.assertNotIn("SQLite numbers", self.migrate(*words, "--replace"))
+        self.assertEqual(self.sql("insert into keys.x default values returning id"), "6")
+
+    def test_only_the_way_back_needs_a_confirmation(self) -> None:
+        self.make_service("back")
+        migrating = self.project.read_text()
+        serving = "services: [{name: back, command: [sleep, '600'], health_check: none}]\n"
+        self.project.write_text(serving)
+        with self.system(SKERRY_EDITION="2027"):
+            pass
+        self.project.write_text(migrating)
+        output = self.migrate("--database", self.postgres.url, "--skip-table", "back.search",
+                              "--kafka", self.start_kafka(), "--etcd", self.start_etcd())
+        self.project.write_text(serving)
+        self.follow_last_line(output)
+        with self.system(SKERRY_EDITION="2027"):
+            pass
+        self.project.write_text(serving)
+        with self.system(SKERRY_EDITION="2027").start().process as refused:
+            refused.wait_for("changes from PostgreSQL.*skerry confirm")
 
     def test_wrong_arguments_and_unreachable_targets(self) -> None:
         self.assertIn("name it with --data", skerry(*self.command("--kafka", "a:1"), code=1))

@@ -36,7 +36,8 @@ class External(unittest.TestCase):
         with project.open("a") as file:
             file.write(f'platform: {{database: "{server.url}", kafka: "{self.kafka.address}"}}\n')
         books.SERVERS[self.data] = server
-        return running.Running(project, running.EndToEnd.binaries, data=self.data)
+        return running.Running(project, running.EndToEnd.binaries, data=self.data,
+                               environment={"SKERRY_EDITION": "2027"})
 
     def script(self, text, server):
         path = f"{running.EndToEnd.binaries.resolve()}:{postgres_server.PROGRAMS}:{os.environ['PATH']}"
@@ -67,6 +68,7 @@ class External(unittest.TestCase):
             self.assertEqual(len(books.completed(self.data)), 10)
             self.kafka.process.stop()
             self.assertEqual(self.script(SAVE, server), 0)
+        first_address = server.url.rpartition("@")[2]
         shutil.rmtree(self.data)
         shutil.rmtree(self.kafka_data)
 
@@ -75,6 +77,10 @@ class External(unittest.TestCase):
             self.kafka.process.close()
             self.kafka.start()
             self.assertGreaterEqual(self.payment_commands(), 20)
+            if server.url.rpartition("@")[2] != first_address:
+                with self.shop(server).start().process as refused:
+                    self.assertEqual(refused.wait(running.LIMIT_SECONDS), 1)
+                self.assertIn("the database of order changes", skerry("confirm", "--data", self.data))
             with self.shop(server) as shop:
                 accepted |= self.orders(shop, 5)
                 books.wait_until_they_add_up(self.data, SETTLING_SECONDS)

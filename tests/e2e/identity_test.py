@@ -1,0 +1,192 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A system notices when a start or a reload would leave its data or its release behind, and `skerry confirm`."""
+
+import contextlib
+import json
+import shutil
+import sqlite3
+import sys
+
+import postgres_server
+from backup_test import skerry
+from projects import Project
+from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, free_address, main, wait_until
+from supervision import app
+
+WEB = app("web")
+
+
+class WithData(Project):
+    def setUp(self):
+        super().setUp()
+        self.data, self.backups = self.folder / "data", self.folder / "backups"
+        self.file = self.data / "services/web/web.db"
+
+    def launch(self, command="run", edition="2027"):
+        self.start(command, data=self.data, SKERRY_EDITION=edition)
+
+    def run_once(self, *words):
+        self.launch(*words)
+        self.assertEqual(self.dev.stop(), 0)
+        return self.dev.output()
+
+    def refusal(self, *options):
+        system = Running(self.folder / "skerry.yaml", EndToEnd.binaries, options, self.data,
+                         {"SKERRY_EDITION": "2027"}, "run").start()
+        with system.process:
+            system.process.wait_for("skerry confirm --data")
+            self.assertEqual(system.process.wait(LIMIT_SECONDS), 1)
+        return system.output()
+
+    def confirm(self, code=0):
+        return skerry("confirm", "--data", self.data, code=code)
+
+    def make_database(self, name="first"):
+        self.file.parent.mkdir(parents=True, exist_ok=True)
+        with contextlib.closing(sqlite3.connect(self.file)) as database:
+            database.execute(f"create table skerry_identity as select '{name}' id")
+
+    def back_up(self, code=0):
+        return skerry("backup", self.backups, "--data", self.data, "--keep", "1", code=code)
+
+
+class Stores(WithData):
+    def test_a_server_is_left_only_when_confirmed_but_its_address_may_change(self):
+        server = self.enterContext(postgres_server.PostgresServer())
+        self.write(".env", f"URL={server.url}\n")
+        self.save(WEB | {"restart_order": "start_first"}, env_file={"path": ".env", "required": False},
+                  platform={"database": "${URL:-}"})
+        self.launch()
+        moved = server.url.replace("127.0.0.1", "127.1")
+        self.write(".env", f"URL={moved}\n")
+        wait_until("the new address", lambda: "127.1:" in self.variables()["SKERRY_DATABASE"])
+        (self.folder / ".env").unlink()
+        self.wait_for_cause("project/refused", "the database of web changes from PostgreSQL at 127.1")
+        self.assertIn("SKERRY_DATABASE", self.variables())
+        self.assertNotIn(server.password, "".join(path.read_text() for path in self.data.glob("*.json")))
+        self.assertIn("to services/web/web.db", self.confirm())
+        self.ctl("apply")
+        wait_until("the change", lambda: "SKERRY_DATABASE" not in self.variables())
+        self.assertIn("no change waits", self.confirm(code=1))
+
+    def test_a_secret_changes_the_password_but_not_the_database(self):
+        address = free_address()
+        self.write("url", f"mysql://u:old@{address}/a")
+        self.save(WEB | {"restart_on_secret_change": True, "restart_order": "start_first"},
+                  platform={"database": "file:url"})
+        self.launch()
+        self.write("url", f"mysql://u:new@{address}/a")
+        wait_until("the password", lambda: "u:new" in self.variables()["SKERRY_DATABASE"])
+        self.write("url", f"mysql://u:new@{address}/b")
+        self.dev.process.wait_for("keep their previous secrets: the database of web changes")
+        self.ctl("restart", "web")
+        self.assertTrue(self.variables()["SKERRY_DATABASE"].endswith("/a"))
+
+    def test_a_start_refuses_what_is_missing_replaced_swapped_or_renamed(self):
+        self.save(WEB)
+        self.launch()
+        self.make_database()
+        self.dev.stop()
+        self.back_up()
+        self.assertIn("the broker changes from kafka/log to Kafka", self.refusal("--kafka", free_address()))
+        self.assertIn("the registry changes", self.refusal("--etcd", "http://" + free_address()))
+        self.save(app("extra"))
+        self.assertIn("renamed without its folder", self.refusal())
+        self.save(WEB | {"env": {"SKERRY_DATA": "other"}})
+        self.assertIn("the folder of web changes", self.refusal())
+        self.save(WEB)
+        self.file.unlink()
+        self.assertIn("(services/web/web.db) is missing", self.refusal())
+        self.assertIn("the database of web is missing", self.back_up())
+        self.assertEqual(len(list(self.backups.rglob("web.db"))), 1)
+        self.confirm()
+        self.make_database("second")
+        self.assertIn("has been replaced", self.refusal())
+        self.confirm()
+        self.launch()
+        self.file.unlink()
+        self.assertIn("is missing", self.ctl("apply", code=1))
+        self.wait_for_cause("data/lost", "is missing")
+        self.dev.stop()
+        self.assertIn("warning: the database of web", self.run_once("dev"))
+
+    def test_data_that_moves_along_needs_no_confirmation(self):
+        self.make_database()
+        self.save(WEB)
+        self.run_once()
+        self.file.rename(self.folder / "moved.db")
+        self.data = self.data.rename(self.folder / "moved")
+        self.save(WEB | {"env": {"SKERRY_DATABASE": "moved.db"}})
+        self.assertNotIn("the database of", self.run_once())
+
+    def test_data_of_an_earlier_release_is_checked_and_keeps_its_backups_in_turn(self):
+        self.data.mkdir()
+        stores = {"paths": [], "coupled": [], "independent": [], "on_servers": ["web"]}
+        (self.data / "stores.json").write_text(json.dumps(stores))
+        self.back_up()
+        self.save(WEB)
+        self.assertIn("changes from a server", self.refusal())
+        self.assertIn("changes from a server", self.run_once("run", "none"))
+        self.assertIn("removed the expired backup", self.back_up())
+
+    def test_an_empty_system_displaces_no_backup(self):
+        self.make_database()
+        self.save(WEB)
+        self.run_once()
+        self.back_up()
+        shutil.rmtree(self.data)
+        self.save(WEB, backup={"directory": "backups", "schedule": "0 0 29 2 *", "keep": 1})
+        self.assertIn("has backups of it", self.refusal())
+        skerry("restore", self.backups, "--data", self.data)
+        self.run_once()
+        shutil.rmtree(self.data)
+        self.launch(edition="none")
+        self.dev.process.wait_for("are of other data")
+        self.assertEqual(len(list(self.backups.rglob("web.db"))), 1)
+        self.assertIn("started anew", skerry("restore", self.backups, "--data", self.folder / "restored", code=1))
+
+
+class Releases(WithData):
+    def setUp(self):
+        super().setUp()
+        for name in ("first", "second", "other"):
+            self.write(name, f"#!/bin/sh\nWHICH={name} exec {sys.executable} -B {ROOT}/tests/e2e/supervised/app.py\n")
+            (self.folder / name).chmod(0o755)
+        self.save(WEB | {"command": ["./first"]})
+        self.launch()
+        self.ctl("release", "web", str(self.folder / "second"), "--step-duration", "0s")
+
+    def test_a_release_follows_its_program_and_is_dropped_only_when_confirmed(self):
+        self.dev.stop()
+        moved = (self.folder / "first").rename(self.folder / "moved")
+        self.save(WEB | {"command": [str(moved)]})
+        self.launch()
+        self.assertEqual(self.variables()["WHICH"], "second")
+        self.save(WEB | {"command": "./moved --flag", "env": {"AGAIN": "1"}})
+        wait_until("the reload", lambda: "AGAIN" in self.variables())
+        self.assertEqual(self.variables()["WHICH"], "second")
+        for service in ({"name": "extra", "command": "./moved"}, {"name": "web", "command": "./other"}):
+            self.save(service)
+            self.assertIn("instead of release 2 of web", self.ctl("apply", code=1))
+        self.confirm()
+        self.ctl("apply")
+        self.wait_for_cause("release/unused/web", "the releases replace ./moved")
+        self.assertIn("runs none of its releases", self.ctl("rollback", "web", code=1))
+        self.dev.stop()
+        self.run_once()
+
+    def test_stray_files_and_a_missing_program_are_reported(self):
+        self.back_up()
+        folder = self.data / "releases/web/2"
+        folder.chmod(0o700)
+        (folder / "notes").write_text("data")
+        self.wait_for_cause("release/files/web", str(folder))
+        (folder / "first").unlink()
+        self.assertIn("would not start", self.back_up(code=1))
+        self.assertEqual(len(list(self.backups.glob("*Z"))), 2)
+        self.assertIn("releases/web/2/first is missing", skerry("backup", "verify", self.backups, code=1))
+        self.assertIn("warning: releases/web/2", skerry("restore", self.backups, "--data", self.folder / "restored"))
+
+
+if __name__ == "__main__":
+    main()
