@@ -144,6 +144,9 @@ Result<> save_file(const Path& source, Entry entry, const Path& copy, Manifest& 
 std::string damage_of(const Cut& cut, const Item& item, const Path& copy) {
   if (item.entry.kind != Kind::kDatabase || item.is_essential) return {};
   if (cut.unreadable.contains(item.source)) return cut.unreadable.at(item.source);
+  // SQLite would fill the rest with zeros, and might find nothing wrong.
+  constexpr std::uint64_t kSmallestPageBytes = 512;
+  if (item.entry.bytes % kSmallestPageBytes != 0) return "it ends within a page";
   const Result<> checked = check_database(copy);
   return !checked && checked.error().code() == Code::kDataLoss ? checked.error().message() : "";
 }
@@ -154,7 +157,7 @@ Result<> save_item(const Cut& cut, const Item& item, const Path& copy, Manifest&
   Result<> done;
   if (const std::string damage = damage_of(cut, item, copy); !damage.empty()) {
     manifest.warnings.push_back(
-        fmt::format("{}{}it is saved as a plain file, because SQLite finds it damaged ({}); repair or remove it",
+        fmt::format("{}{}it is saved as a plain file, because the database is damaged ({}); repair or remove it",
                     entry.path, kFlawMark, damage));
     done = remove_tree(copy);
     return done ? save_file(item.source, entry, copy, manifest) : done;
