@@ -4,8 +4,7 @@
 #include <algorithm>
 
 #include "platform/backup/catalog.h"
-#include "platform/backup/restore.h"
-#include "platform/backup/stores_file.h"
+#include "platform/backup/data_identity.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -29,9 +28,10 @@ Moment present() { return std::chrono::floor<std::chrono::milliseconds>(system_n
 // The beginning of 1970 if there is none. The backup that is then due reports an unreadable directory.
 Moment time_of_latest(const Path& directory, const Path& data) {
   Moment latest;
+  const Manifest own{.source = resolved(data), .data_id = read_identity(data).value_or(DataIdentity()).id};
   for (const Listed& backup : list_backups(directory).value_or(std::vector<Listed>())) {
     const std::optional<Rfc3339Time> time = parse_rfc3339(backup.taken_at);
-    if (time && backup.source == resolved(data) && time->whole <= present()) latest = time->whole;
+    if (time && backup.is_of(own) && time->whole <= present()) latest = time->whole;
   }
   return latest;
 }
@@ -39,11 +39,6 @@ Moment time_of_latest(const Path& directory, const Path& data) {
 double unix_seconds(Moment time) { return std::chrono::duration<double>(time.time_since_epoch()).count(); }
 
 }  // namespace
-
-Result<> prepare_data_directory(const DevSettings& settings) {
-  if (Result<> whole = check_restore_finished(settings.data); !whole) return whole;
-  return write_stores(settings);
-}
 
 BackupSchedule::BackupSchedule(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
     : entry_(settings.project.backup), data_(settings.data), terminal_(std::move(terminal)) {}
@@ -92,12 +87,18 @@ Task<> BackupSchedule::back_up() {
   const Defer end([this] { child_.reset(); });
   co_await child_->started();
   std::string last_line;
+  std::string flaw;
   while (std::optional<std::string> line = co_await child_->read_line()) {
     terminal_->say(*line);
+    if (line->contains(kFlawMark)) flaw = line->substr(line->find(' ') + 1);
     last_line = *std::move(line);
   }
   const ProcessExit exit = co_await child_->wait();
-  if (exit.clean()) co_return;
+  if (exit.clean()) {
+    const std::lock_guard lock(mutex_);
+    flaw_ = std::move(flaw);
+    co_return;
+  }
   if (exit.signal != 0 || last_line.empty()) last_line = "skerry backup " + exit.to_string();
   co_await Error(Code::kInternal, last_line);
 }
@@ -110,6 +111,8 @@ Task<std::vector<dashboard::Problem>> BackupSchedule::problems() {
                      .cause = failure_,
                      .link = "#/logs?level=warning",
                      .link_text = "Show warnings"});
+  } else if (!flaw_.empty()) {
+    found.push_back({.id = "backup/flawed", .title = "The latest backup lacks a good copy of a file", .cause = flaw_});
   }
   co_return found;
 }

@@ -21,10 +21,6 @@
 
 namespace skerry::platform::backup {
 
-/// Call it when the data directory is locked, before anything starts. Refuses an unfinished restore, and records the
-/// system's stores.
-Result<> prepare_data_directory(const DevSettings& settings);
-
 /// Except for problems(), use it on one worker.
 class BackupSchedule final : public dashboard::ApiGroup {
  public:
@@ -47,6 +43,7 @@ class BackupSchedule final : public dashboard::ApiGroup {
   std::unique_ptr<Process> child_;
   std::mutex mutex_;
   std::string failure_;  // under mutex_
+  std::string flaw_;     // of the latest backup; under mutex_
 };
 
 }  // namespace skerry::platform::backup

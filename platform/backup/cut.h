@@ -5,10 +5,13 @@
 #pragma once
 
 #include <chrono>
+#include <map>
+#include <string>
 #include <vector>
 
 #include "platform/backup/inventory.h"
 #include "platform/backup/log_snapshot.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/backup/sqlite_snapshot.h"
 
 namespace skerry::platform::backup {
@@ -22,7 +25,10 @@ inline constexpr std::chrono::seconds kMaxPause{4};
 struct Cut {
   Inventory inventory;
   std::vector<SqliteSnapshot> databases;
+  /// Why SQLite cannot read the inventory's other databases, by source.
+  std::map<Path, std::string> unreadable;
   std::vector<PinnedFile> logs;
+  std::vector<UniqueFd> releases;
   std::chrono::system_clock::time_point time;
   /// The longest of any attempt.
   std::chrono::steady_clock::duration pause{};

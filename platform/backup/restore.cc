@@ -9,9 +9,11 @@
 #include <array>
 #include <cerrno>
 
+#include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
 #include "platform/backup/verify.h"
 #include "platform/etcd/stored_data.h"
+#include "platform/kafka/stored_data.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
@@ -28,7 +30,7 @@ Result<> check_unused(const Path& data) {
   if (!names) return names.error().code() == Code::kNotFound ? Result<>() : fail(std::move(names));
   std::error_code ignored;
   for (const std::string& name : *names) {
-    if (name == "lock" || name == "lost+found" || name == kRestoreMarker) continue;
+    if (name == "lock" || name == "lost+found" || name == kRestoreMarker || is_note(name)) continue;
     if (std::filesystem::exists(data / kRestoreMarker / name, ignored)) continue;
     return fail(Error::failed_precondition(
         "{} already holds data, such as {}; stop the system and move that directory aside, or name another with --data",
@@ -72,6 +74,7 @@ Result<> fill_directory(const Path& backup, const Manifest& manifest, const Path
   }
   // The registered instances belong to the original system, which may still be running.
   if (done && has_registry) done = etcd::revoke_stored_leases(disk, data / kRegistryFolder, kRegistrations);
+  if (done && manifest.has(kBrokerLogFolder)) done = kafka::mark_restored((data / kBrokerLogFolder).parent_path());
   if (done) done = sync_folders(data, manifest);
   if (done) done = disk.rename(data / kRestoreMarker, data / kSpentMarker);
   if (done) done = remove_tree(data / kSpentMarker);

@@ -83,7 +83,8 @@ Result<> SqliteSnapshot::pause_writes(std::chrono::steady_clock::time_point dead
   if (sqlite3_db_readonly(locker_.get(), "main") == 1) return {};
   for (;;) {
     const int code = sqlite3_exec(locker_.get(), "begin immediate", nullptr, nullptr, nullptr);
-    if (code == SQLITE_OK) return {};
+    // The header of a file can forbid writing, too.
+    if (code == SQLITE_OK || sqlite3_db_readonly(locker_.get(), "main") == 1) return {};
     if (code != SQLITE_BUSY || steady_now() >= deadline) return fail(sqlite_failure(locker_.get()));
     std::this_thread::sleep_for(kLockPollInterval);
   }
@@ -110,6 +111,11 @@ Result<> SqliteSnapshot::copy_to(const Path& copy) {
   const int code = copying != nullptr ? sqlite3_backup_step(copying, -1) : SQLITE_ERROR;
   if (sqlite3_backup_finish(copying) == SQLITE_OK && code == SQLITE_DONE) return {};
   return fail(sqlite_failure(target->get()).annotate("cannot copy " + file_.string()));
+}
+
+std::string database_id(const Path& file) {
+  const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY, "immutable=1");
+  return handle ? ask(*handle, "select id from skerry_identity limit 1").value_or("") : "";
 }
 
 Result<> check_database(const Path& file) {

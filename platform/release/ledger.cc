@@ -9,15 +9,18 @@
 #include <ranges>
 
 #include "platform/backup/files.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/image/elf_program.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::platform::release {
 namespace {
 
-constexpr const char* kReleasesFolder = "releases";
-constexpr const char* kLedgerFile = "releases.json";
+using backup::kLedgerFile;
+using backup::kReleasesFolder;
+
 constexpr std::size_t kMaxProgramBytes = std::size_t{4} << 30;
 #ifdef __aarch64__
 constexpr std::string_view kOwnArchitecture = "arm64";
@@ -37,6 +40,28 @@ Result<> check_runs_here(const std::filesystem::path& program, std::uint64_t siz
   if (elf->architecture == kOwnArchitecture) return {};
   return fail(Error::invalid_argument("it is built for {}, but this machine is {}; build it for that",
                                       elf->architecture, kOwnArchitecture));
+}
+
+bool has_more_than_a_program(const std::filesystem::path& folder) {
+  return backup::names_in(folder).value_or(std::vector<std::string>()).size() > 1;
+}
+
+Result<> remove_release(const std::filesystem::path& folder) {
+  ::chmod(folder.c_str(), S_IRWXU);
+  return backup::remove_tree(folder);
+}
+
+OwnProgram own_program_of(const LaunchPlan& plan) {
+  return {plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
+}
+
+// By its content, or as the same file.
+bool is_replaced_program(const Ledger& ledger, const OwnProgram& own) {
+  if (own.sha256.empty()) return false;
+  if (own.sha256 == ledger.own_sha256) return true;
+  const auto original = std::ranges::find_if(ledger.status.releases, &Release::is_original);
+  return original != ledger.status.releases.end() &&
+         (own.sha256 == original->sha256 || backup::resolved(own.path) == backup::resolved(original->source));
 }
 
 Result<Ledger> parse_ledger(const std::string& text, const std::string& service) {
@@ -113,14 +138,46 @@ ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledge
           ledger.replaces};
 }
 
+ProgramChanges compare_programs(const DevSettings& settings) {
+  ProgramChanges changes;
+  if (settings.watch) return changes;
+  const std::vector<ServiceEntry>& services = settings.project.services;
+  const std::vector<Ledger> ledgers = read_ledgers(settings.data).value_or(std::vector<Ledger>());
+  for (const Ledger& ledger : ledgers) {
+    const std::string& name = ledger.status.service;
+    auto service = std::ranges::find(services, name, &ServiceEntry::name);
+    if (service == services.end()) {
+      // It may have been renamed.
+      service = std::ranges::find_if(services, [&](const ServiceEntry& other) {
+        return releasable_program(other) == ledger.replaces &&
+               std::ranges::none_of(ledgers, [&](const Ledger& one) { return one.status.service == other.name; });
+      });
+      if (service == services.end()) continue;
+    } else {
+      if (releasable_program(*service) == ledger.replaces) continue;
+      const Result<LaunchPlan> plan = plan_launch(settings, *service, {});
+      if (!plan) continue;
+      if (OwnProgram own = own_program_of(*plan); is_replaced_program(ledger, own)) {
+        changes.moved.push_back({name, releasable_program(*service), std::move(own)});
+        continue;
+      }
+    }
+    if (ledger.current()->is_original) continue;
+    changes.dropped.push_back(fmt::format("{} gets the project file's program instead of release {} of {}",
+                                          service->name, ledger.current()->number, name));
+  }
+  return changes;
+}
+
 Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan) {
   const Result<std::vector<Ledger>> ledgers = read_ledgers(data);
   if (!ledgers) return fail(ledgers.error());
-  const auto ledger = std::ranges::find_if(*ledgers, [&plan](const Ledger& one) {
-    return one.status.service == plan.entry.name && one.replaces == releasable_program(plan.entry);
-  });
+  const auto ledger =
+      std::ranges::find_if(*ledgers, [&plan](const Ledger& one) { return one.status.service == plan.entry.name; });
   if (ledger == ledgers->end()) return std::vector(1, plan);
-  const OwnProgram own{plan.own_program, backup::read_content(plan.own_program).value_or(backup::Content()).sha256};
+  const OwnProgram own = own_program_of(plan);
+  if (ledger->replaces != releasable_program(plan.entry) && !is_replaced_program(*ledger, own))
+    return std::vector(1, plan);
   std::vector<LaunchPlan> plans;
   for (const Release& release : std::views::reverse(ledger->status.releases)) {
     if (release.number < ledger->current()->number) continue;
@@ -133,7 +190,7 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
                        const std::filesystem::path& program, Release& release) {
   const std::filesystem::path path = stored_program(data, service, release);
   const std::filesystem::path folder = path.parent_path();
-  Result<> done = backup::remove_tree(folder);
+  Result<> done = remove_release(folder);
   for (const auto& each : {data / kReleasesFolder, folder.parent_path(), folder}) {
     if (done) done = backup::make_private_folder(each);
   }
@@ -144,7 +201,25 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
   if (Result<> runs = check_runs_here(path, content->bytes); !runs)
     return fail(std::move(runs).error().annotate(release.source + " cannot be released"));
   if (::chmod(path.c_str(), S_IRWXU) != 0) return fail(system_error(errno, "cannot make executable " + path.string()));
-  return disk::PosixDisk().sync_directory(folder);
+  done = protect_program(path);
+  return done ? disk::PosixDisk().sync_directory(folder) : done;
+}
+
+Result<> protect_program(const std::filesystem::path& program) {
+  const std::filesystem::path folder = program.parent_path();
+  const bool is_writable = !edition::has("release.read_only") || has_more_than_a_program(folder);
+  if (::chmod(folder.c_str(), is_writable ? S_IRWXU : S_IRUSR | S_IXUSR) == 0 || errno == ENOENT || is_writable)
+    return {};
+  return fail(system_error(errno, "cannot make read-only " + folder.string()));
+}
+
+std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service) {
+  const std::filesystem::path folder = data / kReleasesFolder / service;
+  std::vector<std::string> found;
+  for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
+    if (has_more_than_a_program(folder / name)) found.push_back(folder / name);
+  }
+  return found;
 }
 
 Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger) {
@@ -160,8 +235,9 @@ void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& l
   const std::filesystem::path folder = data / kReleasesFolder / ledger.status.service;
   for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
     const std::optional<std::uint32_t> number = parse_number<std::uint32_t>(name);
-    if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0)
-      (void)backup::remove_tree(folder / name);
+    if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0 &&
+        !has_more_than_a_program(folder / name))
+      (void)remove_release(folder / name);
   }
 }
 

@@ -51,7 +51,24 @@ struct OwnProgram {
 ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledger, const Release& release,
                           const OwnProgram& own);
 
+/// The program that a service's releases replace, under another path than the ledger knows.
+struct MovedProgram {
+  std::string service;
+  /// Its releasable_program().
+  std::string name;
+  OwnProgram own;
+};
+
+struct ProgramChanges {
+  std::vector<MovedProgram> moved;
+  /// A sentence for each current release that would not run.
+  std::vector<std::string> dropped;
+};
+
 // The functions below block.
+
+/// Compares the project's programs with the ledgers. Leaves out what is missing or damaged, which fails a start anyway.
+ProgramChanges compare_programs(const DevSettings& settings);
 
 /// The plan as `skerry run` would carry it out, and then with each later release that is kept, oldest first: these may
 /// have migrated the database before they were rolled back.
@@ -63,7 +80,11 @@ std::filesystem::path stored_program(const std::filesystem::path& data, const st
 /// cannot run it.
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
                        const std::filesystem::path& program, Release& release);
-/// Also removes the programs that it does not list.
+/// Makes the program's folder read-only if the edition says so, and the program has not written there yet.
+Result<> protect_program(const std::filesystem::path& program);
+/// The folders of the service's releases in which a program has left files.
+std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service);
+/// Also removes the programs that it does not list, except in folders_with_data().
 Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger);
 void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger);
 /// Of all services. Fails for a damaged one, because the service would otherwise fall back to an old program.

@@ -6,7 +6,9 @@
 
 #include <fstream>
 
+#include "platform/backup/cut.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -89,6 +91,23 @@ TEST_F(StoredReleases, a_program_that_the_ledger_does_not_list_is_removed) {
   EXPECT_EQ(read_ledgers(data_)->at(0).current()->number, 1U);
 }
 
+TEST_F(StoredReleases, what_a_program_has_written_beside_itself_is_never_removed) {
+  ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  std::ofstream(data_ / "releases/todo/2/todo.db") << "rows";
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  EXPECT_TRUE(std::filesystem::exists(data_ / "releases/todo/2/todo.db"));
+  EXPECT_EQ(folders_with_data(data_, "todo"), std::vector<std::string>{data_ / "releases/todo/2"});
+}
+
+TEST_F(StoredReleases, the_edition_makes_the_folder_read_only_until_it_is_removed) {
+  const edition::Scoped edition;
+  using std::filesystem::perms;
+  for (int i = 0; i < 2; ++i) ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  EXPECT_EQ(std::filesystem::status(data_ / "releases/todo/2").permissions(), perms::owner_read | perms::owner_exec);
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  EXPECT_FALSE(std::filesystem::exists(data_ / "releases/todo/2"));
+}
+
 TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replaced) {
   Ledger ledger = ledger_with_original();
   ledger.replaces = "todo";
@@ -104,6 +123,22 @@ TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replace
   EXPECT_EQ(plans[1].instance.program.program, data_ / "releases/todo/3/todo");
   plan.entry.program = plan.instance.program.program = "other";
   EXPECT_EQ(plans_of_releases(data_, plan)->at(0).instance.program.program, "other");
+}
+
+TEST_F(StoredReleases, a_cut_keeps_the_ledger_and_the_programs_of_its_moment) {
+  Ledger ledger = ledger_with_original();
+  try_next(ledger, "");
+  ASSERT_EQ(refusal_of("#!/bin/sh\n"), "");
+  ASSERT_TRUE(write_ledger(data_, ledger));
+  const backup::LedgerTexts texts = backup::read_ledger_texts(data_);
+  backup::Cut cut = backup::take_cut({.data = data_}, {}).value();
+  ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
+  std::map<std::string, std::string> sums;
+  for (const backup::Item& item : cut.inventory.items)
+    sums[item.entry.path] = backup::read_content(item.source).value_or(backup::Content()).sha256;
+  EXPECT_EQ(sums["releases/todo/releases.json"], backup::sha256_of(texts.at("releases/todo")));
+  EXPECT_EQ(sums["releases/todo/2/todo"], backup::sha256_of("#!/bin/sh\n"));
+  EXPECT_FALSE(backup::pin_releases(data_, texts, cut.inventory));
 }
 
 TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {
