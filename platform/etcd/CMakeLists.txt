@@ -18,7 +18,7 @@ skerry_library(platform_etcd
     state/kv_executor.cc state/lease_table.cc state/state_machine.cc
     storage/durable_log.cc storage/snapshot_file.cc storage/snapshot_source.cc
     watch/watch_hub.cc watch/watch_output.cc
-    stored_data.cc
+    stored_data.cc auth/fixed_login.cc
   DEPS skerry::async skerry::base skerry::disk skerry::grpc skerry::grpc_services skerry::http skerry::net
     skerry::resilience skerry::telemetry skerry_platform_etcd_storage
   PRIVATE_DEPS skerry::auth OpenSSL::Crypto

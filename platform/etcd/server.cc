@@ -48,6 +48,11 @@ Result<> check_options(const ServerOptions& options) {
   return {};
 }
 
+Task<> admit_fixed_user(const FixedLogin* login, std::string_view method, grpc::ServerNext next) {
+  if (login != nullptr) co_await login->admit(method, credentials_of_call().token);
+  co_await next();
+}
+
 }  // namespace
 
 Server::Server(disk::DirectoryLock lock, ServerOptions options)
@@ -84,6 +89,12 @@ Task<std::unique_ptr<Server>> Server::open(ServerOptions options) {
 }
 
 void Server::serve_over_grpc() {
+  if (!options_.login.empty()) {
+    engine_->set_fixed_login(options_.login);
+    grpc_.add_interceptor([this](grpc::ServerCall& call, grpc::ServerNext next) {
+      return admit_fixed_user(engine_->fixed_login(), call.method().path, next);
+    });
+  }
   for (auto& service :
        make_services(*engine_, {.name = options_.name, .client_urls = [this] { return client_urls(); }}))
     grpc_.add(std::move(service));

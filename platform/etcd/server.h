@@ -53,6 +53,9 @@ struct ServerOptions {
   /// The registry behind /metrics; it must outlive the server. Pass that of the telemetry that is attached to the
   /// opening task to include the gRPC metrics. If null, the server has a registry of its own.
   telemetry::Metrics* metrics = nullptr;
+  /// "NAME:PASSWORD", or empty. While authentication with stored users is disabled, clients must log in with this, and
+  /// may then do everything. It is not stored, so it reaches neither a snapshot nor the next start.
+  std::string login = {};
 };
 
 class Server {

@@ -542,6 +542,7 @@ std::optional<std::string> Engine::assign_token(const std::string& user, std::ui
 }
 
 Task<std::string> Engine::authenticate(std::string user, std::string password) {
+  if (const FixedLogin* fixed = fixed_login()) co_return co_await fixed->authenticate(user, password);
   while (true) {
     const KnownPassword known = co_await password_of(user);
     if (!co_await is_password(password, known.hash)) co_await errors::auth_failed();

@@ -19,6 +19,7 @@
 #include <chrono>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -27,6 +28,7 @@
 #include "proto/etcd/maintenance.pb.h"
 
 #include "platform/etcd/auth/credentials.h"
+#include "platform/etcd/auth/fixed_login.h"
 #include "platform/etcd/auth/password.h"
 #include "platform/etcd/auth/token_table.h"
 #include "platform/etcd/backup/bolt_file.h"
@@ -106,6 +108,10 @@ class Engine {
   Task<std::string> authenticate(std::string user, std::string password);
   /// For requests without keys: rejects callers without the root role.
   Result<> require_root();
+  /// Sets ServerOptions::login. Call it before the first request.
+  void set_fixed_login(std::string_view login) { fixed_login_.emplace(login); }
+  /// Null if there is none, or while the stored users apply.
+  const FixedLogin* fixed_login() const { return fixed_login_ && !auth_enabled_ ? &*fixed_login_ : nullptr; }
 
   // Maintenance.
 
@@ -213,6 +219,7 @@ class Engine {
   std::unique_ptr<Committer> committer_;
   Bulkhead passwords_{kPasswordLimits};
   storage::Start start_;  // immutable once set
+  std::optional<FixedLogin> fixed_login_;
 
   std::mutex mutex_;  // guards the following members
   StateMachine machine_;
