@@ -44,6 +44,12 @@ auth::internal::PortGuard query_guard(const CollectorOptions& options) {
   return auth::internal::PortGuard(options.query_token, std::move(hosts));
 }
 
+http::Handler otlp_handler(const CollectorOptions& options, OtlpReceiver* receiver) {
+  http::Handler handler = [receiver](http::Request request) { return receiver->handle(std::move(request)); };
+  if (options.otlp_token.empty()) return handler;
+  return auth::internal::PortGuard(options.otlp_token, options.allowed_hosts).around(std::move(handler));
+}
+
 // The names under which the project's own programs send. Other senders cannot take their places in a store.
 std::vector<std::string> project_services(const TelemetrySettings& settings) {
   std::vector<std::string> names;
@@ -176,7 +182,7 @@ Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options
       query_api_(std::make_unique<QueryApi>(*store_)),
       background_(std::make_unique<BackgroundTasks>()),
       parts_(std::make_unique<Parts>()),
-      otlp_server_([this](http::Request request) { return receiver_->handle(std::move(request)); },
+      otlp_server_(otlp_handler(options_, receiver_.get()),
                    otlp_server_options(options_.tls, export_limit(options_.settings))),
       query_server_(query_guard(options_).around(query_routes_.handler()), {.tls = options_.tls}) {
   query_api_->add_routes(query_routes_);

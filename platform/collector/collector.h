@@ -57,6 +57,8 @@ struct CollectorOptions {
   std::string query_token = {};
   /// Host names by which the query port is reached, besides IP addresses and localhost.
   std::vector<std::string> allowed_hosts = {};
+  /// The token that senders must present at the OTLP ports. May be empty.
+  std::string otlp_token = {};
 };
 
 /// The bound addresses: those in the options, with port 0 replaced by the port that the system assigned.
