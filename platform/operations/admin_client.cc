@@ -44,6 +44,7 @@ Error AdminClient::error_of(int status, const std::string& body) {
 Task<AdminClient::Answer> AdminClient::ask(std::string admin_address, std::string method, std::string target) {
   const net::HostPort endpoint = co_await net::HostPort::parse(admin_address);
   http::Request request({.method = std::move(method), .target = std::move(target), .authority = admin_address});
+  if (request.method != "GET" && !token_.empty()) co_await request.headers.set("authorization", "Bearer " + token_);
   http::Response response = co_await with_timeout(kAdminLimit, client_.send(std::move(request), endpoint));
   std::string body = co_await with_timeout(kAdminLimit, response.body.read_all(kMaxAdminAnswerBytes));
   co_return Answer{.status = response.status, .body = std::move(body)};

@@ -31,6 +31,8 @@ class AdminClient {
   AdminClient(const AdminClient&) = delete;
   AdminClient& operator=(const AdminClient&) = delete;
 
+  /// Sets the service token, which is sent with changes. May be empty.
+  void set_token(std::string token) { token_ = std::move(token); }
   /// Finds the services with the subject, or checks only the named one. Call this first. Errors: NOT_FOUND, listing the
   /// alternatives; UNAVAILABLE if no candidate instance responds.
   Task<> find_services(std::string service);
@@ -73,6 +75,7 @@ class AdminClient {
   http::Client& client_;
   const std::vector<discovery::Instance> instances_;
   const std::chrono::nanoseconds probe_timeout_;
+  std::string token_;
   std::vector<std::string> warnings_;
   std::vector<discovery::Instance> without_subject_;
 };

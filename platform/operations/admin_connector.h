@@ -17,13 +17,15 @@ namespace skerry::platform {
 template <class Admin>
 class AdminConnector {
  public:
-  explicit AdminConnector(dashboard::ReadRegistry read_registry) : read_registry_(std::move(read_registry)) {}
+  AdminConnector(dashboard::ReadRegistry read_registry, std::string token)
+      : read_registry_(std::move(read_registry)), token_(std::move(token)) {}
 
   /// For an empty `service`, finding no service is not an error.
   Task<std::unique_ptr<Admin>> connect(std::string service) {
     std::vector<discovery::Instance> instances = co_await registered_instances(read_registry_);
     if (!service.empty()) {
       auto admin = std::make_unique<Admin>(client_, std::move(instances));
+      admin->set_token(token_);
       co_await admin->find_services(std::move(service));
       co_return admin;
     }
@@ -35,6 +37,7 @@ class AdminConnector {
       });
     }
     auto admin = std::make_unique<Admin>(client_, std::move(instances), kProbeTimeout);
+    admin->set_token(token_);
     // The instances that do not respond are among the warnings.
     (void)co_await admin->find_services("").result();
     for (const discovery::Instance& instance : admin->without_subject()) skipped.insert(process_of(instance));
@@ -54,6 +57,7 @@ class AdminConnector {
   }
 
   const dashboard::ReadRegistry read_registry_;
+  const std::string token_;
   http::Client client_;
   std::mutex mutex_;
   std::set<std::string> without_subject_;

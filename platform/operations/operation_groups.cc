@@ -51,7 +51,7 @@ std::set<std::string> groups_scaled_to_zero(const ProjectFile& project) {
 }
 
 void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero,
-                          const std::string& admin_token) {
+                          const std::string& admin_token, const std::string& service_token) {
   const skerry::kafka::ConnectionOptions connection{options.kafka, "skerry-dashboard", options.kafka_properties};
   const auto broker = std::make_shared<BrokerAccess>(
       [connection, registry = options.read_registry] { return BrokerSession::open(connection, registry); });
@@ -69,9 +69,9 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
     const auto open = [broker, connection] { return opened(kafka_work_queues(broker, connection)); };
     options.groups.push_back(std::make_shared<QueueRoutes>(open, scaled_to_zero));
   }
-  options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry));
-  options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry));
-  options.groups.push_back(std::make_shared<WaitingRoutes>(options.read_registry));
+  options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry, service_token));
+  options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry, service_token));
+  options.groups.push_back(std::make_shared<WaitingRoutes>(options.read_registry, service_token));
   if (options.etcd) options.groups.push_back(std::make_shared<ConfigRoutes>(options.etcd));
   if (!options.gateway_admin.empty())
     options.groups.push_back(std::make_shared<GatewayRoutes>(options.gateway_admin, admin_token));

@@ -18,6 +18,6 @@ std::set<std::string> groups_scaled_to_zero(const ProjectFile& project);
 
 /// Adds a group to `options.groups` for each part that the options name.
 void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero,
-                          const std::string& admin_token = {});
+                          const std::string& admin_token = {}, const std::string& service_token = {});
 
 }  // namespace skerry::platform

@@ -4,6 +4,7 @@ skerry_library(service
        lifecycle/grpc_refusal.cc internal/service_jobs.cc lifecycle/migrations.cc lifecycle/load_shedder.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule
+  PRIVATE_DEPS skerry::auth_crypto
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc overload_test.cc
   TEST_DEPS skerry::auth skerry::disk skerry_grpc_testing skerry::testing)
 skerry_header_samples(service SRC header_samples.cc)

@@ -16,6 +16,7 @@
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/kafka/properties.h"
+#include "skerry/process/internal/service_token.h"
 
 namespace skerry::cmd {
 namespace {
@@ -65,7 +66,8 @@ Task<DashboardOptions> dashboard_options(DashboardCommand command, std::shared_p
   }
   options.allowed_hosts = co_await platform::allowed_hosts_of(command.allowed_hosts, command.listen);
   options.tls = co_await make_tls_server(command.tls);
-  platform::add_operation_groups(options, platform::groups_scaled_to_zero(project));
+  platform::add_operation_groups(options, platform::groups_scaled_to_zero(project), {},
+                                 internal::service_token_in(process_variable(internal::kServiceTokenVariable)));
   co_return options;
 }
 

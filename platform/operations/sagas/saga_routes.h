@@ -13,7 +13,8 @@ namespace skerry::platform {
 
 class SagaRoutes final : public dashboard::ApiGroup {
  public:
-  explicit SagaRoutes(dashboard::ReadRegistry read_registry) : admins_(std::move(read_registry)) {}
+  explicit SagaRoutes(dashboard::ReadRegistry read_registry, std::string token = {})
+      : admins_(std::move(read_registry), std::move(token)) {}
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the sagas"; }

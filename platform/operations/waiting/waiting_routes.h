@@ -16,8 +16,8 @@ namespace skerry::platform {
 
 class WaitingRoutes final : public dashboard::ApiGroup {
  public:
-  explicit WaitingRoutes(const dashboard::ReadRegistry& read_registry)
-      : admins_(read_registry), types_(read_registry) {}
+  explicit WaitingRoutes(const dashboard::ReadRegistry& read_registry, std::string token = {})
+      : admins_(read_registry, std::move(token)), types_(read_registry) {}
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the services' events"; }

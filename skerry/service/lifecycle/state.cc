@@ -12,6 +12,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/auth/internal/crypto.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/quantity.h"
@@ -33,6 +34,7 @@
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
+#include "skerry/process/internal/service_token.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/telemetry/runtime_metrics.h"
@@ -114,6 +116,19 @@ http::Handler refuse_rebinding(const std::atomic<bool>& is_local, http::Handler 
   };
 }
 
+// Probes and scrapers only read, and need no token.
+http::Handler guard_changes(const std::string& token, http::Handler handler) {
+  if (token.empty()) return handler;
+  return [expected = "Bearer " + token, handler = std::move(handler)](http::Request&& request) {
+    if (request.method == "GET" || request.method == "HEAD" ||
+        auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), expected)) {
+      return handler(std::move(request));
+    }
+    return http_refusal(Error::unauthenticated(
+        "a change needs the service's {}; send it as \"Authorization: Bearer TOKEN\"", kServiceTokenVariable));
+  };
+}
+
 }  // namespace
 
 ServiceState::ServiceState(std::string service, const std::vector<std::string>& arguments,
@@ -125,7 +140,8 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       name_(std::move(service)),
       started_(readiness_.add("started")),
       admin_server_(http::wrap(http::internal::show_private_messages(),
-                               refuse_rebinding(admin_is_local_, admin_routes_.handler()))) {
+                               guard_changes(service_token_in(variable(kServiceTokenVariable)),
+                                             refuse_rebinding(admin_is_local_, admin_routes_.handler())))) {
   read_options(arguments);
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
