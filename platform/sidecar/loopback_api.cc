@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/auth/internal/crypto.h"
+#include "skerry/base/encoding.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -55,7 +57,8 @@ LoopbackApi::LoopbackApi(const SidecarSettings& settings, http::ClientOptions cl
   });
 }
 
-Task<std::string> LoopbackApi::start(skerry::kafka::ConnectionOptions connection) {
+Task<std::string> LoopbackApi::start(skerry::kafka::ConnectionOptions connection, std::string token) {
+  token_ = std::move(token);
   if (!connection.brokers.empty())
     publisher_ = co_await events::internal::EventPublisher::create(std::move(connection));
   const net::Address wanted = co_await net::Address::from_ip("127.0.0.1", settings_.api_port);
@@ -68,8 +71,29 @@ Task<std::string> LoopbackApi::start(skerry::kafka::ConnectionOptions connection
 
 Task<> LoopbackApi::stop() { return server_.stop(kApiStopTimeout); }
 
+// Removes the token, which is not for the service that is called.
+Result<> LoopbackApi::take_token(http::Request& request) const {
+  using skerry::auth::internal::is_same_secret;
+  if (token_.empty()) return {};
+  const auto take = [&request](const char* header, std::string_view expected) {
+    const bool is_there = is_same_secret(request.headers.get(header).value_or(""), expected);
+    request.headers.remove(header);
+    return is_there;
+  };
+  const bool is_in_header = take("x-skerry-sidecar-token", token_);
+  const bool is_password = take("proxy-authorization", "Basic " + base64_encode("skerry:" + token_));
+  const std::string segment = "/" + token_ + "/";
+  const bool is_in_path = is_same_secret(std::string_view(request.target).substr(0, segment.size()), segment);
+  if (is_in_path) request.target.erase(0, segment.size() - 1);
+  if (is_in_header || is_password || is_in_path) return {};
+  return fail(Error::unauthenticated(
+      "the sidecar needs its token; append your path to the whole of SKERRY_SIDECAR_URL, or send SKERRY_SIDECAR_TOKEN "
+      "in the header x-skerry-sidecar-token"));
+}
+
 Task<http::Response> LoopbackApi::handle(http::Request request) {
   const SwitchTelemetry traced(telemetry_);
+  co_await take_token(request);
   if (is_proxy_request(request)) co_return co_await calls_.call(std::move(request));
   co_await refuse_web_pages(request);
   if (request.target.starts_with(kCallPrefix)) co_return co_await call_by_path(std::move(request));

@@ -6,7 +6,8 @@
 //   POST /publish/{topic}         publishes events
 //   GET  /config                  the service's live configuration
 //
-// It acts with the service's identity, so it refuses what a web page can send.
+// It acts with the service's identity, so it refuses what a web page can send. With a token, a request must have that
+// as the first segment of its path, as the password of the proxy user "skerry", or in x-skerry-sidecar-token.
 #pragma once
 
 #include <functional>
@@ -30,16 +31,18 @@ class LoopbackApi {
               ReadConfig read_config);
 
   /// Starts listening and returns the URL. Without brokers, publishing fails.
-  Task<std::string> start(skerry::kafka::ConnectionOptions connection);
+  Task<std::string> start(skerry::kafka::ConnectionOptions connection, std::string token = {});
   Task<> stop();
 
  private:
+  Result<> take_token(http::Request& request) const;
   Task<http::Response> handle(http::Request request);
   Task<http::Response> call_by_path(http::Request request);
   Task<http::Response> publish(http::Request request);
 
   const SidecarSettings& settings_;
   telemetry::Telemetry& telemetry_;
+  std::string token_;
   OutgoingCalls calls_;
   std::shared_ptr<events::internal::EventPublisher> publisher_;
   http::Routes routes_;

@@ -5,7 +5,10 @@
 
 #include <utility>
 
+#include "skerry/auth/internal/crypto.h"
+#include "skerry/base/encoding.h"
 #include "skerry/base/internal/saved_text.h"
+#include "skerry/process/internal/service_token.h"
 
 namespace skerry::platform {
 namespace {
@@ -51,9 +54,18 @@ Sidecar::Sidecar(Service& app, const SidecarSettings& settings)
 }
 
 Task<> Sidecar::start() {
-  const std::string url = co_await api_.start(kafka_connection_of(app_));
+  // URLs end up in logs, so the API has a token of its own, which ends with this process.
+  const bool is_guarded = !internal::service_token_in(process_variable(internal::kServiceTokenVariable)).empty();
+  const std::string token = is_guarded ? hex_encode(skerry::auth::internal::random_bytes()) : "";
+  const std::string url = co_await api_.start(kafka_connection_of(app_), token);
   Environment environment{{"SKERRY_SIDECAR_URL", url}, {"SKERRY_SERVICE", settings_.service}};
-  if (settings_.http_proxy) environment.insert({{"HTTP_PROXY", url}, {"http_proxy", url}});
+  std::string proxy = url;
+  if (is_guarded) {
+    environment["SKERRY_SIDECAR_URL"] += "/" + token;
+    environment["SKERRY_SIDECAR_TOKEN"] = token;
+    proxy.insert(std::string_view("http://").size(), "skerry:" + token + "@");
+  }
+  if (settings_.http_proxy) environment.insert({{"HTTP_PROXY", proxy}, {"http_proxy", proxy}});
   co_await program_.start(std::move(environment));
   log::info("the program is healthy", {{"program", program_.address().to_string()}, {"api", url}});
 }
