@@ -10,6 +10,7 @@
 
 #include "platform/dev/disk_problems.h"
 #include "platform/dev/platform_options.h"
+#include "platform/hosting/service_login.h"
 #include "platform/identity/authority_problems.h"
 #include "platform/supervisor/project_routes.h"
 #include "skerry/async/race.h"
@@ -105,6 +106,7 @@ Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
 
 Task<> DevSession::start(Scope& scope) {
   for (const std::string& warning : settings_.project.warnings) terminal_->say("warning: " + warning);
+  co_await store_service_token(settings_.data, settings_.options.service_token);
   PlatformOptions platform = platform_options();
   if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
   platform_ = co_await Platform::start(std::move(platform));

@@ -52,6 +52,8 @@ struct Handover {
   HandedController cpu = {};
   std::optional<HandedProcess> stand_in = {};
   std::vector<HandedService> services = {};
+  /// The token that those services have, if any.
+  std::optional<std::string> service_token = {};
 
   /// All that it refers to.
   std::vector<int> descriptors() const;
@@ -59,7 +61,7 @@ struct Handover {
 };
 BOOST_DESCRIBE_STRUCT(Handover, (),
                       (format, is_for_stand_in, program, arguments, previous_program, failure, workers, listeners,
-                       endpoints, gateway_listen, has_routes, memory, cpu, stand_in, services))
+                       endpoints, gateway_listen, has_routes, memory, cpu, stand_in, services, service_token))
 
 /// Takes the handover out of the environment, and offers its sockets to the servers that are yet to start. Unset in a
 /// normal start. Call it before starting any thread.

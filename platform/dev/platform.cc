@@ -9,6 +9,7 @@
 #include "platform/hosting/port_access.h"
 #include "platform/hosting/registry_access.h"
 #include "platform/hosting/server_process.h"
+#include "platform/hosting/service_login.h"
 #include "platform/operations/operation_groups.h"
 #include "platform/supervisor/activator.h"
 #include "platform/supervisor/supervised_instance.h"
@@ -58,9 +59,11 @@ Error cannot_start(std::string_view what, const Error& error) {
 
 // Where the gateway's spans and everybody's output go. Headers and certificates for an external collector come from the
 // shell, as they do for the services.
-Result<otlp::Settings> export_settings(const std::string& external, const std::string& embedded) {
-  const auto variable = [&external](const std::string& name) -> std::optional<std::string> {
+Result<otlp::Settings> export_settings(const std::string& external, const std::string& embedded,
+                                       const std::string& token) {
+  const auto variable = [&](const std::string& name) -> std::optional<std::string> {
     if (name == "OTEL_LOGS_EXPORTER") return "otlp";
+    if (name == "OTEL_EXPORTER_OTLP_HEADERS" && external.empty() && !token.empty()) return otlp_login(token);
     const bool applies = !external.empty() && name.starts_with("OTEL_EXPORTER_OTLP_") && !name.ends_with("_ENDPOINT");
     return applies ? process_variable(name) : std::nullopt;
   };
@@ -144,11 +147,14 @@ Task<> Platform::open_registry() {
     etcd_ = co_await platform::etcd::Server::open({.data_directory = options_.data / "etcd",
                                                    .listen = loopback(options_.ports.etcd),
                                                    .name = "skerry",
-                                                   .engine = {}});
+                                                   .engine = {},
+                                                   .login = options_.registry_login});
     endpoints_.etcd = etcd_->url();
+    if (!options_.registry_login.empty()) endpoints_.etcd_needs_login = true;
   }
   const std::shared_ptr<net::TlsClient> tls = co_await make_etcd_tls_client(options_.etcd_tls);
-  const std::string user = process_variable("SKERRY_ETCD_USER").value_or("");
+  const std::string user =
+      options_.registry_login.empty() ? process_variable("SKERRY_ETCD_USER").value_or("") : options_.registry_login;
   skerry::etcd::ConnectOptions connection{.endpoints = {endpoints_.etcd}, .tls = tls, .user = user};
   registry_ = co_await skerry::etcd::connect(std::move(connection));
   endpoints_.config = options_.config;
@@ -173,6 +179,11 @@ Task<> Platform::open_broker() {
   platform::kafka::ServerOptions options{.data_directory = options_.data / "kafka",
                                          .listen = loopback(options_.ports.kafka)};
   options.set_limits(options_.broker.limits);
+  if (!options_.broker_password.empty()) {
+    options.sasl = {
+        .required = true, .passwords = {{kServiceUser, options_.broker_password}}, .super_users = {kServiceUser}};
+    endpoints_.kafka_needs_login = true;
+  }
   // In development, do not wait for more consumer group members.
   options.groups.initial_rebalance_delay = 0ms;
   options.groups.max_pending_member_wait = 250ms;
@@ -196,6 +207,7 @@ Task<> Platform::open_collector() {
                                       .registry = registry_,
                                       .directory = directory_};
   options.query_token = query_token_;
+  options.otlp_token = options_.service_token;
   options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, "");
   collector_ = co_await collector::Collector::open(std::move(options));
   const collector::CollectorEndpoints listening = co_await collector_->listen();
@@ -214,7 +226,7 @@ Task<> Platform::open_gateway() {
   options_.own_telemetry->gateway =
       std::make_unique<telemetry::Telemetry>(inherited.limits.applied_to(std::move(options)));
   telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
-  const otlp::Settings exported = co_await export_settings(options_.otlp, endpoints_.otlp_grpc);
+  const otlp::Settings exported = co_await export_settings(options_.otlp, endpoints_.otlp_grpc, options_.service_token);
   output_exporter_ =
       std::make_unique<OutputExporter>(options_.terminal->output(), otlp::make_transport(*exported.logs));
   exporter_ =
@@ -272,7 +284,7 @@ Task<> Platform::open_dashboard() {
   const bool is_exposed = options_.requires_token || !address.is_loopback() || !options_.allowed_hosts.empty();
   const PortToken access = co_await port_token(kDashboardTokenVariable, is_exposed, options.data);
   options.token = access.token;
-  add_operation_groups(options, options_.groups_scaled_to_zero, admin_token_);
+  add_operation_groups(options, options_.groups_scaled_to_zero, admin_token_, options_.service_token);
   dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
   endpoints_.dashboard = url_of(as_seen_locally(co_await dashboard_->listen(address)));
   if (!access.token.empty()) options_.terminal->say("the dashboard asks for the token in " + access.source);

@@ -98,6 +98,11 @@ struct PlatformOptions {
   bool is_successor = false;
   /// If set, only the gateway runs, and uses these servers.
   std::optional<Endpoints> stands_in_for = {};
+  /// For the OTLP ports and the services' admin listeners. Each of these three is empty if its ports are open.
+  std::string service_token = {};
+  /// What the embedded servers ask for.
+  std::string registry_login = {};
+  std::string broker_password = {};
 };
 
 /// Belongs to the worker that started it.

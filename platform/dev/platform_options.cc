@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "platform/dashboard/find_page.h"
+#include "platform/hosting/service_login.h"
 #include "platform/hosting/this_program.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/operations/operation_groups.h"
+#include "platform/supervisor/port_credentials.h"
 #include "skerry/process/internal/identity.h"
 
 namespace skerry::platform {
@@ -27,17 +29,20 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
   platform.kafka = settings.project.platform.kafka;
   platform.telemetry = settings.project.telemetry;
   platform.broker = settings.project.broker;
-  platform.dashboard.kafka_properties = settings.project.platform.kafka_properties;
+  platform.service_token = settings.options.service_token;
+  platform.registry_login = embedded_registry_login(settings);
+  platform.broker_password = embedded_broker_password(settings);
+  platform.kafka_properties = with_broker_login(settings.project.platform.kafka_properties, platform.broker_password);
+  platform.dashboard.kafka_properties = platform.kafka_properties;
   platform.dashboard.amqp = settings.project.platform.amqp.value_or("");
   platform.dashboard.boards = std::filesystem::absolute(settings.project_file).parent_path() / "boards";
   platform.triggers = settings.project.triggers;
-  platform.kafka_properties = settings.project.platform.kafka_properties;
   platform.groups_scaled_to_zero = groups_scaled_to_zero(settings.project);
   platform.dashboard_listen = settings.dashboard_listen;
   platform.allowed_hosts = settings.allowed_hosts;
   platform.page = dashboard::find_page(this_program());
   platform.listen = settings.options.listen;
-  platform.requires_token = settings.options.is_production;
+  platform.requires_token = settings.options.is_production || !platform.service_token.empty();
   if (handover == nullptr) return platform;
   platform.ports = handover->ports();
   platform.listen = handover->gateway_listen;

@@ -179,6 +179,7 @@ Handover Upgrader::describe_platform(const std::vector<UniqueFd>& listeners) con
                     .has_routes = !platform_->gateway_routes().empty(),
                     .memory = HandedController::of(settings->options.controllers.memory),
                     .cpu = HandedController::of(settings->options.controllers.cpu)};
+  handover.service_token = settings->options.service_token;
   for (const UniqueFd& listener : listeners) handover.listeners.push_back(listener.get());
   return handover;
 }

@@ -26,9 +26,13 @@ struct Endpoints {
   std::optional<std::string> registry = {};
   /// The URL of the services' configuration centre.
   std::optional<std::string> config = {};
+  /// Set if that server is the embedded one and asks for a login.
+  std::optional<bool> etcd_needs_login = {};
+  std::optional<bool> kafka_needs_login = {};
 };
 BOOST_DESCRIBE_STRUCT(Endpoints, (),
-                      (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin, registry, config))
+                      (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin, registry, config,
+                       etcd_needs_login, kafka_needs_login))
 
 /// Appears when startup is complete: scripts take it to mean that the healthy services are ready.
 inline constexpr const char* kEndpointsFile = "endpoints.json";

@@ -48,6 +48,8 @@ struct DevOptions {
   /// --cgroups, and what has come of it.
   bool uses_cgroups = false;
   Controllers controllers = {};
+  /// Set by with_service_token(), and the same for a whole run. Empty if the ports are open.
+  std::string service_token = {};
 };
 
 }  // namespace skerry::platform

@@ -12,6 +12,7 @@
 #include "platform/hosting/registry_access.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/supervisor/port_credentials.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/caller_rules.h"
 #include "skerry/process/internal/identity.h"
@@ -22,11 +23,6 @@ namespace {
 constexpr int kMaxStartTimeoutSeconds = 86'400;
 constexpr const char* kProductionUnresponsiveTimeout = "1m";
 constexpr const char* kOtlpEndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
-
-std::string variable_in(const Environment& environment, const std::string& name) {
-  const auto found = environment.find(name);
-  return found == environment.end() ? std::string() : found->second;
-}
 
 // A wrapper script may change its directory. The text may also be the PEM itself.
 std::string absolute_if_file(const std::string& text) {
@@ -130,6 +126,11 @@ std::vector<std::filesystem::path> secret_files(const DevSettings& settings) {
 }
 
 }  // namespace
+
+std::string variable_in(const Environment& environment, const std::string& name) {
+  const auto found = environment.find(name);
+  return found == environment.end() ? std::string() : found->second;
+}
 
 Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
                                      const Environment& inherited) {
@@ -269,6 +270,7 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   }
   const bool own_collector = !variable_in(options.environment, kOtlpEndpointVariable).empty();
   if (!own_collector) add_embedded_collector(options.environment, endpoints);
+  add_credentials(options.environment, settings, endpoints);
   for (const auto& [name, value] : settings.inherited) {
     if (is_withheld(name, own_collector)) options.withheld.push_back(name);
     if (name == "OTEL_RESOURCE_ATTRIBUTES") options.environment.try_emplace(name, without_service_name(value));

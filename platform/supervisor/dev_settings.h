@@ -37,6 +37,9 @@ struct DevSettings {
   DevOptions options = {};
 };
 
+/// Empty if the variable is not set.
+std::string variable_in(const Environment& environment, const std::string& name);
+
 /// Why an entry of the service's `env` cannot take effect under `skerry dev`; empty if it can.
 std::string_view env_conflict(const PlatformEntry& platform, const ServiceEntry& service, const std::string& name,
                               const std::string& value);

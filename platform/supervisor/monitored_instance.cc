@@ -7,6 +7,7 @@
 #include "platform/dashboard/api_group.h"
 #include "platform/scaling/autoscaler.h"
 #include "platform/supervisor/dead_instance.h"
+#include "platform/supervisor/dev_settings.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
@@ -15,6 +16,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/utf8.h"
+#include "skerry/process/internal/service_token.h"
 
 namespace skerry::platform {
 namespace {
@@ -240,7 +242,19 @@ Task<> MonitoredInstance::watch_own_registration() {
   const std::string target = plan_.health_check ? address_ : admin_address_;
   if (!target.empty()) co_await wait_until_healthy(check, target);
   mark_ready();
+  co_await warn_of_open_admin_listener();
   if (!target.empty()) co_await keep_probing(check, target);
+}
+
+Task<> MonitoredInstance::warn_of_open_admin_listener() {
+  const std::string given = variable_in(plan_.instance.program.environment, internal::kServiceTokenVariable);
+  if (admin_address_.empty() || internal::service_token_in(given).empty()) co_return;
+  const Result<bool> is_open = co_await context_.prober.admits_changes(admin_address_, kMetricsReadTimeout).result();
+  if (!is_open.value_or(false)) co_return;
+  context_.terminal->note(
+      process_.options().label,
+      "warning: its admin listener accepts changes without the service token; rebuild it with Skerry 0.3 or later",
+      Tone::kWarning);
 }
 
 Task<> MonitoredInstance::register_and_watch() {

@@ -97,6 +97,7 @@ class MonitoredInstance {
   void withdraw_ended_process();
   Task<> watch_health();
   Task<> watch_own_registration();
+  Task<> warn_of_open_admin_listener();
   Task<> register_and_watch();
   Task<> wait_until_reachable();
   Task<> wait_for_registration();

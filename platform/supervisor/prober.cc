@@ -39,4 +39,13 @@ Task<std::string> Prober::read(std::string address, std::string path, std::chron
   co_return co_await with_timeout(timeout, read_admin_body(&http1_, "http://" + address + path));
 }
 
+Task<bool> Prober::admits_changes(std::string address, std::chrono::seconds timeout) {
+  constexpr int kUnauthorized = 401;
+  const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
+  const net::HostPort target = co_await net::HostPort::parse(address);
+  http::Request request({.method = "POST", .target = "/health", .authority = address});
+  const http::Response response = co_await with_timeout(timeout, http1_.send(std::move(request), target));
+  co_return response.status != kUnauthorized;
+}
+
 }  // namespace skerry::platform

@@ -19,6 +19,8 @@ class Prober {
   Task<> probe(discovery::HealthCheck check, std::string address);
   /// The body of a 2xx response to GET `path`.
   Task<std::string> read(std::string address, std::string path, std::chrono::seconds timeout);
+  /// Whether an admin listener lets a change without a token through to its routes.
+  Task<bool> admits_changes(std::string address, std::chrono::seconds timeout);
 
   /// "HTTP GET 127.0.0.1:40001/ready"
   static std::string describe(const discovery::HealthCheck& check, const std::string& address);

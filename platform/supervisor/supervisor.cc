@@ -9,7 +9,9 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/hosting/service_login.h"
 #include "platform/supervisor/listing.h"
+#include "platform/supervisor/port_credentials.h"
 #include "platform/supervisor/service_change.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
@@ -295,8 +297,8 @@ Task<> Supervisor::run_services(Scope& scope) {
 void Supervisor::launch(const ServicePtr& service) {
   skerry::kafka::ConnectionOptions broker;
   broker.brokers = endpoints_.kafka;
-  const auto& properties = settings_->project.platform.kafka_properties;
-  broker.properties.insert(properties.begin(), properties.end());
+  broker.properties =
+      with_broker_login(settings_->project.platform.kafka_properties, embedded_broker_password(*settings_));
   scope_->go([service, broker] { return service->run(broker); });
 }
 

@@ -13,9 +13,7 @@ namespace skerry::cmd {
 Task<> run_on_broker(CtlOptions options, std::function<Task<>(kafka::ConnectionOptions)> command) {
   const std::string broker = co_await broker_of(options);
   kafka::ConnectionOptions connection{.brokers = broker, .client_id = "skerry-ctl"};
-  connection.properties = co_await blocking([&options] {
-    return kafka::load_properties({.file = options.kafka_config, .assignments = options.kafka_properties});
-  });
+  connection.properties = co_await blocking([&options] { return broker_properties_of(options); });
   Result<> ended = co_await command(std::move(connection)).result();
   if (ended) co_return;
   const Code code = ended.error().code();

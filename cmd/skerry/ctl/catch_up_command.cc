@@ -72,6 +72,7 @@ Task<> run_catch_up_command(CatchUpArguments arguments, std::string& output) {
   const std::shared_ptr<discovery::Registry> registry = co_await instance_registry_of(options);
   http::Client client;
   platform::WaitingAdmin service(client, co_await platform::read_instances(registry));
+  service.set_token(service_token_of(options));
   co_await service.find_services(arguments.service);
   const events::internal::EventGaps gaps = co_await service.gaps(arguments.service);
   if (!arguments.dismiss) {

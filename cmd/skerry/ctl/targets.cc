@@ -2,16 +2,19 @@
 #include "cmd/skerry/ctl/targets.h"
 
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "platform/dev/dev_finder.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/port_access.h"
 #include "platform/hosting/registry_access.h"
+#include "platform/hosting/service_login.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/config/internal/small_file.h"
 #include "skerry/etcd/connect.h"
+#include "skerry/process/internal/service_token.h"
 #include "skerry/process/options.h"
 #include "skerry/process/tls_files.h"
 
@@ -55,10 +58,53 @@ Result<std::string> address_of_part(const CtlOptions& options, std::string_view 
                        data->string(), option));
 }
 
+struct LocalPlatform {
+  std::filesystem::path data;
+  platform::Endpoints endpoints;
+};
+
+// A stored token is only for the platform that stored it, so an address that the user has `given` must be its `part`.
+std::optional<LocalPlatform> local_platform(const CtlOptions& options, const std::string& given,
+                                            std::string platform::Endpoints::* part) {
+  const std::filesystem::path data = given.empty() ? data_directory_of(options).value_or(options.data) : options.data;
+  Result<platform::Endpoints> endpoints = platform::read_endpoints(data);
+  if (!endpoints || (!given.empty() && given != (*endpoints).*part)) return std::nullopt;
+  return LocalPlatform{data, *std::move(endpoints)};
+}
+
+Result<std::string> registry_user_of(const CtlOptions& options) {
+  std::string given = process_variable("SKERRY_ETCD_USER").value_or("");
+  if (!given.empty()) return given;
+  const std::optional<LocalPlatform> local = local_platform(options, options.etcd, &platform::Endpoints::etcd);
+  if (!local || local->endpoints.etcd_needs_login != true) return given;
+  Result<std::string> token = platform::read_service_token(local->data);
+  if (!token) return token;
+  return platform::registry_login(*token);
+}
+
 }  // namespace
 
 Result<std::string> broker_of(const CtlOptions& options) {
   return address_of_part(options, "--kafka", options.kafka, &platform::Endpoints::kafka);
+}
+
+Result<kafka::Properties> broker_properties_of(const CtlOptions& options) {
+  Result<kafka::Properties> given =
+      kafka::load_properties({.file = options.kafka_config, .assignments = options.kafka_properties});
+  if (!given || given->contains("security.protocol")) return given;
+  const std::optional<LocalPlatform> local = local_platform(options, options.kafka, &platform::Endpoints::kafka);
+  if (!local || local->endpoints.kafka_needs_login != true) return given;
+  Result<std::string> token = platform::read_service_token(local->data);
+  if (!token) return fail(std::move(token));
+  return platform::with_broker_login(*std::move(given), *token);
+}
+
+std::string service_token_of(const CtlOptions& options) {
+  std::string given = internal::service_token_in(process_variable(internal::kServiceTokenVariable));
+  if (!given.empty() || !options.registry.empty()) return given;
+  const std::optional<LocalPlatform> local = local_platform(options, options.etcd, &platform::Endpoints::etcd);
+  // A service that needs the token says so.
+  return local ? platform::read_service_token(local->data).value_or("") : given;
 }
 
 Result<std::string> gateway_admin_of(const CtlOptions& options, const std::string& admin) {
@@ -122,8 +168,9 @@ Result<std::shared_ptr<etcd::Client>> registry_of(const CtlOptions& options) {
   if (!url) return fail(std::move(url));
   auto tls = make_etcd_tls_client({.ca = options.etcd_ca, .cert = options.etcd_cert, .key = options.etcd_key});
   if (!tls) return fail(std::move(tls));
-  Result<std::shared_ptr<etcd::Client>> client =
-      etcd::connect({.endpoints = {*url}, .tls = *tls, .user = process_variable("SKERRY_ETCD_USER").value_or("")});
+  Result<std::string> user = registry_user_of(options);
+  if (!user) return fail(std::move(user));
+  Result<std::shared_ptr<etcd::Client>> client = etcd::connect({.endpoints = {*url}, .tls = *tls, .user = *user});
   if (!client) return fail(std::move(client).error().annotate("--etcd"));
   return client;
 }

@@ -13,6 +13,7 @@
 #include "skerry/discovery/registry.h"
 #include "skerry/etcd/client.h"
 #include "skerry/http/headers.h"
+#include "skerry/kafka/properties.h"
 
 namespace skerry::cmd {
 
@@ -44,6 +45,12 @@ Result<std::filesystem::path> data_directory_of(const CtlOptions& options);
 /// Returns the broker address. Errors: NOT_FOUND, with a hint, if the option is unset and no platform is running;
 /// INVALID_ARGUMENT for "none", which means no broker.
 Result<std::string> broker_of(const CtlOptions& options);
+
+/// Returns the client properties, with the login that the broker of `skerry run` asks for. Blocks.
+Result<kafka::Properties> broker_properties_of(const CtlOptions& options);
+
+/// For the admin listeners of services: SKERRY_SERVICE_TOKEN, or else the token of `skerry run`. May be empty.
+std::string service_token_of(const CtlOptions& options);
 
 /// Returns `admin`, or else the admin listener of `skerry dev`. Errors: as for broker_of.
 Result<std::string> gateway_admin_of(const CtlOptions& options, const std::string& admin);

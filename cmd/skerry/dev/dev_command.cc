@@ -9,6 +9,7 @@
 #include "platform/dev/stand_in.h"
 #include "platform/hosting/stop_signals.h"
 #include "platform/supervisor/dev_settings.h"
+#include "platform/supervisor/port_credentials.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/signals.h"
@@ -52,6 +53,8 @@ int run_dev(platform::DevOptions options) {
       platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
   if (settings && handover && handover->has_routes && settings->project.gateway.is_null())
     settings = fail(Error::invalid_argument("{}: the gateway section is missing", options.project_file));
+  settings = platform::with_service_token(
+      std::move(settings), handover ? std::optional(handover->service_token.value_or("")) : std::nullopt);
   if (!settings) {
     if (handover) platform::return_to_previous_program(*handover, settings.error());
     print_to(stderr, "skerry {}: {}\n", command, settings.error().message());

@@ -28,6 +28,9 @@ constexpr Change kChanges[] = {
     // Telemetry.
 
     // Ports.
+    {k2027, kPlatform, "ports.credentials",
+     "Under `skerry run`, the registry, the broker, the OTLP ports, the services' admin listeners and the sidecars' "
+     "APIs ask for credentials, which Skerry generates and gives to the services and to `skerry ctl`."},
 
     // Data and releases.
 
