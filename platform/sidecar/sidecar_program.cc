@@ -18,6 +18,7 @@
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/http/limit.h"
+#include "skerry/process/internal/start_progress.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -70,8 +71,12 @@ Task<> SidecarProgram::start(Environment environment) {
   go_named("program", [this] { return accompany(); });
 
   std::string last_failure = "no response";
-  const Result<> started =
-      co_await with_timeout(settings_.start_timeout, race(probe_until_healthy(&last_failure), exited_.wait())).result();
+  Result<> started;
+  for (auto since = steady_now();; since = progressing_until_) {
+    const auto deadline = since + settings_.start_timeout;
+    started = co_await with_deadline(deadline, race(probe_until_healthy(&last_failure), exited_.wait())).result();
+    if (started || progressing_until_ <= since) break;
+  }
   if (exit_) co_await Error::failed_precondition("{} {} before it became healthy", command.front(), exit_->to_string());
   if (!started) {
     co_await Error::deadline_exceeded(
@@ -101,6 +106,8 @@ Task<> SidecarProgram::accompany() {
 
 Task<> SidecarProgram::copy_output() {
   while (std::optional<std::string> line = co_await process_->read_line()) {
+    if (line->contains(internal::kStartProgressMark))
+      progressing_until_ = steady_now() + internal::kStartProgressLifetime;
     // A slow reader then holds up the program, as it would without a sidecar, and not the requests.
     co_await blocking([text = *std::move(line)] { print_to(stdout, "{}\n", text); });
   }

@@ -59,6 +59,7 @@ class SidecarProgram {
   UniqueFd port_claim_;
   std::unique_ptr<Process> process_;
   std::optional<ProcessExit> exit_;
+  std::chrono::steady_clock::time_point progressing_until_;
   bool is_stopping_ = false;
   Event exited_;
   /// The whole process group has ended, and its output is copied.

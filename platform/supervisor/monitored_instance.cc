@@ -15,6 +15,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/utf8.h"
 #include "skerry/process/internal/service_token.h"
 
@@ -28,6 +29,7 @@ constexpr std::chrono::seconds kInstanceStopGrace{15};
 constexpr std::chrono::milliseconds kDirectCallPollInterval{50};
 constexpr std::chrono::milliseconds kMinHangPollInterval{250};
 constexpr int kHangPollsPerTimeout = 50;
+constexpr int kMaxStartPatience = 32;
 // The time for callers to notice that an entry has left the registry.
 constexpr std::chrono::milliseconds kWithdrawalDelay{100};
 constexpr std::chrono::milliseconds kDrainPollInterval{5};
@@ -227,10 +229,16 @@ Task<> MonitoredInstance::restart_when_hung() {
   for (answered_at_ = launched_at_; !is_retiring(); co_await sleep(interval)) {
     if (kernel_state_of(process_.pid()) == 't') answered_at_ = steady_now();
     const bool is_silent = steady_now() - answered_at_ >= timeout;
-    const bool is_stuck = step_ != Step::kRunning && steady_now() - launched_at_ >= options_.start_timeout + timeout;
+    const bool is_stuck =
+        step_ != Step::kRunning && time_without_progress() >= start_patience_ * (options_.start_timeout + timeout);
     if (!is_silent || !(is_stuck || is_unresponsive())) continue;
+    const auto waited =
+        is_stuck ? start_patience_ * (options_.start_timeout + timeout) - options_.start_timeout : timeout;
     process_.kill(
-        fmt::format("was killed after {} without a response (see unresponsive_timeout)", seconds_text(timeout)));
+        fmt::format("was killed after {} without a response (see unresponsive_timeout)", seconds_text(waited)));
+    // It may have been migrating in silence, and would never finish within the same time.
+    if (is_stuck && edition::has("supervisor.start_patience"))
+      start_patience_ = std::min(2 * start_patience_, kMaxStartPatience);
     co_return;
   }
 }
@@ -374,6 +382,7 @@ Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string
 
 void MonitoredInstance::mark_ready() {
   has_served_ = !address_.empty();
+  start_patience_ = 1;
   step_ = Step::kRunning;
   step_since_ = system_now();
   const std::string& label = process_.options().label;
@@ -442,8 +451,15 @@ bool MonitoredInstance::has_failed_to_start() const {
 }
 
 bool MonitoredInstance::hangs_at_start() const {
-  return !process_.was_ready() && step_ != Step::kNotRunning &&
-         steady_now() - launched_at_ >= 2 * options_.start_timeout;
+  return !process_.was_ready() && step_ != Step::kNotRunning && time_without_progress() >= 2 * options_.start_timeout;
+}
+
+bool MonitoredInstance::is_progressing() const {
+  return (step_ == Step::kRegistering || step_ == Step::kProbing) && steady_now() < process_.progressing_until();
+}
+
+std::chrono::nanoseconds MonitoredInstance::time_without_progress() const {
+  return steady_now() - std::max(launched_at_, process_.progressing_until());
 }
 
 Task<ServedRequests> MonitoredInstance::take_served_requests() {
@@ -478,7 +494,8 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
   const bool is_launching = step_ == Step::kRegistering || step_ == Step::kProbing;
   const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
   const std::string obstacle = probe_ && !probe_->passed ? probe_->result : registry_trouble_;
-  const std::string cause = obstacle.empty() ? "" : ": " + obstacle;
+  std::string cause = obstacle.empty() ? "" : ": " + obstacle;
+  if (is_progressing()) cause = ": it is still working on its start; see its log";
   if (is_retiring()) {
     status.state = RunState::kStopping;
   } else if (process_.has_succeeded()) {

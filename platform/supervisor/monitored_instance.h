@@ -61,6 +61,8 @@ class MonitoredInstance {
   bool has_failed_to_start() const;
   /// Whether it has never been ready, and its current process has taken twice the start timeout.
   bool hangs_at_start() const;
+  /// Whether the process is not ready yet, and says that it is working on that.
+  bool is_progressing() const;
   /// Whether it has never been ready, and has not failed yet either.
   bool is_starting() const { return !process_.was_ready() && !has_failed_to_start(); }
   /// Whether it has been ready, and now fails its probes.
@@ -110,6 +112,7 @@ class MonitoredInstance {
   Task<> report_slow_start();
   Task<> restart_when_hung();
   bool is_unresponsive() const;
+  std::chrono::nanoseconds time_without_progress() const;
   Task<> drain(std::chrono::milliseconds limit);
   Task<bool> has_direct_call(CallTest is_call);
   std::string_view awaited_step() const;
@@ -129,6 +132,8 @@ class MonitoredInstance {
   bool has_timed_out_ = false;
   bool has_ended_ = false;
   bool can_list_connections_ = true;
+  /// Multiplies the time that a silent start may take.
+  int start_patience_ = 1;
 
   // About the current process.
   Step step_ = Step::kNotRunning;

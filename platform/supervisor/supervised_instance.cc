@@ -15,6 +15,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/process/internal/start_progress.h"
 #include "skerry/resilience/backoff.h"
 
 namespace skerry::platform {
@@ -121,6 +122,7 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   std::string id =
       is_adopted ? *id_.get() : fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
   last_lines_ = {};
+  progressing_until_ = {};
   terminated_ = false;
   stop_timeout_ = {};
   CommandPort port;
@@ -179,6 +181,8 @@ Task<> SupervisedInstance::show_output() {
       std::optional<std::string> line = co_await process_->read_line();
       if (!line) co_return;
       bytes += line->size();
+      if (line->contains(internal::kStartProgressMark))
+        progressing_until_ = steady_now() + internal::kStartProgressLifetime;
       terminal_->show(options_.label, *line);
       if (!options_.exports_logs || !line->starts_with('{')) terminal_->output().add(source, *line);
       last_lines_.add(std::move(*line));

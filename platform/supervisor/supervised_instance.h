@@ -114,6 +114,8 @@ class SupervisedInstance {
   std::uint16_t port() const { return port_; }
   /// How long the last process that exited had run.
   std::chrono::nanoseconds last_run() const { return last_run_; }
+  /// The time until which the current process has said that its start is making progress.
+  std::chrono::steady_clock::time_point progressing_until() const { return progressing_until_; }
   /// Whether `pid` is the current process of this instance.
   bool owns(pid_t pid) const { return process_ != nullptr && process_->pid() == pid; }
   const InstanceOptions& options() const { return options_; }
@@ -138,6 +140,7 @@ class SupervisedInstance {
   LastLines last_lines_;
   std::uint16_t port_ = 0;
   std::chrono::nanoseconds last_run_{0};
+  std::chrono::steady_clock::time_point progressing_until_;
   bool was_ready_ = false;
   int failed_starts_ = 0;
   bool has_finished_ = false;

@@ -284,10 +284,11 @@ Task<> SupervisedService::keep_scaling() {
       co_await sleep(autoscaler_->interval());
     }
     const auto now = steady_now();
-    const ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
+    ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
     if (!autoscaler_) continue;
     const std::uint32_t before = autoscaler_->decision().instances;
     if (load.is_active || load.has_jobs || load.lag.records > 0) replace_hanging();
+    if (std::ranges::any_of(instances_, &MonitoredInstance::is_progressing)) load.is_active = true;
     const auto ready = static_cast<std::uint32_t>(std::ranges::count_if(instances_, &MonitoredInstance::is_serving));
     const ScaleDecision& decision = autoscaler_->decide(now, load, ready);
     if (decision.instances == before || pinned_ || is_stopped_) continue;

@@ -155,6 +155,26 @@ class HungAtStart(Stops):
         self.wait_for_output(r"slow-1 +was killed after 100ms without a response")
 
 
+class LongStart(Stops):
+    REPORTING = "echo skerry_starting; exec sleep 600"
+    SERVICES = [{"name": "moody", "program": "e2e-moody", "env": {"MOOD": "endless"}, "unresponsive_timeout": "5s"},
+                {"name": "plain", "command": REPORTING, "unresponsive_timeout": "3s"},
+                {"name": "relayed", "command": REPORTING, "sidecar": {"start_timeout": "3s"}},
+                {"name": "scaled", "command": REPORTING, "scale": {"start_timeout": "1s", "idle_timeout": "2s"}},
+                {"name": "silent", "command": "exec sleep 600", "unresponsive_timeout": "2s"}]
+    ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "1", "SKERRY_EDITION": "2027"}
+    UNTIL = "running without"
+
+    def test_a_migration_is_no_hang_and_a_silent_start_gets_more_time(self) -> None:
+        self.addCleanup(self.dev.kill)  # a stop would wait for the migration
+        self.dev.request("GET", "/scaled")
+        before = {name: self.pids(name) for name in ("moody", "plain", "relayed", "scaled")}
+        self.wait_for_output(r"(?s)silent-1 +was killed after 2s .*silent-1 +was killed after 5s ")
+        for name, pids in before.items():
+            self.assertEqual(self.pids(name), pids, name)
+            self.assertIn("still working on its start", self.service(name)["instances"][0]["reason"])
+
+
 class SharedPort(Stops):
     (PORT,) = free_ports(1)
     SERVICES = [app("slow", port=PORT, scale={"max": 1, "start_timeout": "10m"}),

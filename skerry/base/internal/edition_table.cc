@@ -31,6 +31,8 @@ constexpr Change kChanges[] = {
     {k2027, kPlatform, "ports.credentials",
      "Under `skerry run`, the registry, the broker, the OTLP ports, the services' admin listeners and the sidecars' "
      "APIs ask for credentials, which Skerry generates and gives to the services and to `skerry ctl`."},
+    {k2027, kPlatform, "supervisor.start_patience",
+     "A process that `unresponsive_timeout` ends during its start gets twice as long for its next attempt."},
 
     // Data and releases.
 

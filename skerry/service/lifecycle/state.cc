@@ -357,7 +357,8 @@ Task<> ServiceState::open_database() {
   co_await check_setup();
   Result<> connected = co_await runtime_settings_.connect(database_.get()).result();
   if (!connected) co_await std::move(connected).error().annotate("--database");
-  co_await migrations_.prepare(*database_);
+  if (embedding_ && !embedding_->owns_process) co_return co_await migrations_.prepare(*database_);
+  co_await race(migrations_.prepare(*database_), keep_reporting_migration());
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver(const std::string& service) {

@@ -36,6 +36,11 @@ int main(int argc, char** argv) {
   std::vector<sql::Migration> migrations{{1, "seen", "create table seen (key text not null, mood text not null)"}};
   if (mood == "migrating") migrations.push_back({2, "more", "create table more (n integer)"});
   if (mood == "misspelt") migrations.push_back({3, "typo", "create tabel less (n integer)"});
+  if (mood == "endless") {
+    migrations.push_back(
+        {4, "count",
+         "create table c as with recursive r(n) as (select 1 union all select 1 from r) select max(n) from r"});
+  }
   sql::Database& db = app.database(std::move(migrations));
   if (listens) {
     app.subscribe<Note>("notes", [mood](Note note, events::EventContext, sql::Transaction& tx) -> Task<> {

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A program that has work to do before it listens, such as a migration, has no port to answer probes on. It shows that
+// it is alive by printing lines with a mark (docs/operate/dev.md#services-that-hang).
+#pragma once
+
+#include <chrono>
+
+namespace skerry::internal {
+
+inline constexpr const char* kStartProgressMark = "skerry_starting";
+/// How long such a line vouches for its program.
+inline constexpr std::chrono::seconds kStartProgressLifetime{30};
+
+}  // namespace skerry::internal
