@@ -7,4 +7,4 @@ gateway:
   routes:
     - {path_prefix: /orders, service: orders, protocol: http1}
 services:
-  - {name: pricing, program: spring-pricing}
+  - {name: pricing, program: spring-pricing, env: {SKERRY_PLACEHOLDER_VARIABLES: SHOP_CURRENCY}}

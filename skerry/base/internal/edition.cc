@@ -25,7 +25,7 @@ constinit std::atomic<int> scoped_edition{kUndecided};
 const Change& change_named(std::string_view name) {
   // Never destroyed, because threads may still ask while the process exits.
   static const auto* const by_name = [] {
-    auto* map = new std::unordered_map<std::string_view, const Change*>();
+    auto* map = new std::unordered_map<std::string_view, const Change*>();  // tidy: allow(new) see above
     for (const Change& change : changes()) map->emplace(change.name, &change);
     return map;
   }();
