@@ -21,6 +21,9 @@ KINDS = ("grpc", "events", "http")
 CONFIGURE = ("cmake", "--preset", "debug", "-DCMAKE_CXX_FLAGS_DEBUG=-g0")
 # ccache cannot keep what uses a precompiled header, so only one project has it.
 CONFIGURE_CACHED = (*CONFIGURE, "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
+# These tests each build a further project.
+# tidy: allow(skip) ./dev conformance long runs them
+long_form = unittest.skipUnless("SKERRY_LONG_TESTS" in os.environ, "run ./dev conformance long")
 MAILER = """
 #include "service.h"
 
@@ -146,6 +149,7 @@ class Projects(unittest.TestCase):
 
 
 class NewTest(Projects):
+    @long_form
     def test_added_services_share_a_proto_and_an_event_and_follow_their_changes(self) -> None:
         self.command(self.folder, "skerry", "new", "office", "--empty")
         project = self.folder / "office"
@@ -175,6 +179,7 @@ class NewTest(Projects):
             expect_mail("Grace")
             self.assertEqual(pids("greeter"), {unaffected})
 
+    @long_form
     def test_skerry_simulate_keeps_a_failure_until_it_is_corrected(self) -> None:
         self.command(self.folder, "skerry", "new", "notes", "--kind", "events")
         project = self.folder / "notes"
@@ -197,6 +202,7 @@ class NewTest(Projects):
         for output in ("Generating C++", "no work to do"):
             self.assertIn(output, self.command(project / "build/debug", "ninja", "generated/spaced_api/api.pb.h"))
 
+    @long_form
     def test_a_project_of_the_first_release_takes_a_service(self) -> None:
         project = self.folder / "released"
         shutil.copytree(Path(__file__).resolve().parents[1] / "compat/13b4c32/new/my-http", project)
@@ -249,6 +255,7 @@ class NewTest(Projects):
         self.assertRegex(str(failure.exception), "error: .*return-type")
         self.assertRegex(str(failure.exception), "error: .*lacks a member")
 
+    @long_form
     def test_the_test_preset_passes_and_finds_the_use_of_a_finished_task(self) -> None:
         self.command(self.folder, "skerry", "new", "sanitized")
         project = self.folder / "sanitized"
@@ -257,6 +264,7 @@ class NewTest(Projects):
         self.command(project, "cmake", "--preset", "test", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
         self.assertIn("100% tests passed", self.command(project, "cmake", "--workflow", "--preset", "test"))
 
+    @long_form
     def test_the_optimised_library_reports_a_blocking_call_of_a_debug_build(self) -> None:
         if "CMAKE_BUILD_TYPE:STRING=Debug" in (Path(BUILD) / "CMakeCache.txt").read_text():
             self.skipTest("a debug library aborts")  # tidy: allow(skip) debug_checks_test.cc covers that
