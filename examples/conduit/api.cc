@@ -3,15 +3,12 @@
 
 #include "skerry/auth/jwt_authenticator.h"
 #include "skerry/http/error_format.h"
-#include "skerry/sql/database.h"
 
 namespace conduit {
 
 using Errors = Keyed<"errors", std::map<std::string, std::vector<std::string>>>;
 
 Result<auth::Key> set_up_api(Service& app) {
-  app.database_options().strict = true;
-  app.routes().reject_broken_routes();
   const auto errors_of = [](const Error& error) { return Errors{http::messages_by_field(error, "body")}; };
   app.routes().format_errors(http::error_format(errors_of, {.invalid_status = 422}));
 
