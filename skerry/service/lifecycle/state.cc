@@ -71,7 +71,7 @@ Task<net::Address> listen_untraced(http::Server& server, net::Address address) {
 }
 
 // The error names the option that the address came from.
-Task<net::Address> naming(std::string_view option, Task<net::Address> listening) {
+Task<net::Address> for_flag(std::string_view option, Task<net::Address> listening) {
   Result<net::Address> address = co_await std::move(listening).result();
   if (!address) co_return std::move(address).error().annotate(option);
   co_return *address;
@@ -727,12 +727,12 @@ Task<> ServiceState::listen() {
   if (shedder_ != nullptr) shedder_->start(has_database() ? &routes_ : nullptr);
   add_debug_routes(admin_routes_);
   add_call_route(admin_routes_, grpc_.dispatcher(), listed_channels_);
-  const net::Address wanted = co_await naming("--admin", net::resolve_first(options_.admin));
+  const net::Address wanted = co_await for_flag("--admin", net::resolve_first(options_.admin));
   admin_is_local_ = wanted.is_loopback();
-  const net::Address admin = co_await naming("--admin", listen_untraced(admin_server_, wanted));
+  const net::Address admin = co_await for_flag("--admin", listen_untraced(admin_server_, wanted));
   admin_address_ = admin.to_string();
   const net::Address served =
-      co_await naming("--listen", server_->listen(co_await net::resolve_first(options_.listen)));
+      co_await for_flag("--listen", server_->listen(co_await net::resolve_first(options_.listen)));
   address_ = served.to_string();
   if (options_.advertise) {
     net::HostPort advertised = *options_.advertise;
