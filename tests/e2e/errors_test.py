@@ -7,6 +7,9 @@ import running
 
 
 class Errors(running.EndToEnd):
+    # Every order of a burst must reach the inventory, however busy the machine is.
+    ENVIRONMENT = {"SKERRY_SHED_LOAD": "none"}
+
     def test_what_is_not_there(self):
         self.assert_error(self.shop.request("GET", "/api/users/u999999"), 404, "NOT_FOUND")
         self.assert_error(self.shop.request("GET", "/api/orders/none"), 404, "NOT_FOUND")

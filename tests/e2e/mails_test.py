@@ -2,6 +2,7 @@
 """The shop's order mails, while the broker and the order service are killed."""
 
 import os
+import re
 import signal
 import tempfile
 
@@ -42,8 +43,10 @@ class Mails(running.EndToEnd):
         self.assertEqual(self.mails(order, 1), [{"recipient": "u1@example.com", "subject": COMPLETED, "body": total}])
         self.shop.request("POST", order.headers["location"] + "/cancel")
         self.assertEqual([mail["subject"] for mail in self.mails(order, 2)], [COMPLETED, "Your order is cancelled"])
-        self.assertIn(order.json["order_id"].encode(),
-                      on_events.kcat(self.broker.address, "-C", "-e", "-t", "shop.order-mails"))
+        # Workers delete finished tasks, so only the offsets show that these went through the broker.
+        count = on_events.kcat(self.broker.address, "-L", "-t", "shop.order-mails").count(b" partition ")
+        ends = on_events.kcat(self.broker.address, "-Q", *(f"-tshop.order-mails:{n}:-1" for n in range(count)))
+        self.assertGreaterEqual(sum(map(int, re.findall(rb"offset (\d+)", ends))), 2)
 
     def test_no_mail_is_lost_when_the_broker_and_the_service_are_killed(self) -> None:
         orders = [self.buy() for _ in range(5)]
