@@ -29,14 +29,14 @@ class MetricTest(unittest.TestCase):
 
 
 class EditionTest(unittest.TestCase):
-    def page(self, code):
+    def page(self, code: str) -> str:
         table = '{k2027, kGateway, "a.b",\n "One, "\n "two.", "[x, y]"},'
         return edition_page.page(Tree({edition_page.TABLE: table, "skerry/a/b.cc": code}))
 
-    def test_an_entry_is_listed_with_its_default(self):
+    def test_an_entry_is_listed_with_its_default(self) -> None:
         self.assertIn("### The gateway\n\n- `a.b: [x, y]`. One, two.\n", self.page('edition::has("a.b")'))
 
-    def test_the_names_in_the_table_and_in_the_code_must_agree(self):
+    def test_the_names_in_the_table_and_in_the_code_must_agree(self) -> None:
         with self.assertRaisesRegex(SystemExit, "lacks a.c\nno code asks for a.b"):
             self.page('edition::has("a.c")')
 
