@@ -4,6 +4,7 @@
 #include "platform/gateway/testing/auth_fixture.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/json.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/http/uri.h"
 #include "skerry/testing/eventually.h"
