@@ -13,12 +13,16 @@ class Editions(Project):
         return subprocess.run([EndToEnd.binaries.resolve() / program, *words], cwd=self.folder, text=True, check=False,
                               env=clean_environment() | variables, capture_output=True, timeout=LIMIT_SECONDS)
 
+    def assert_no_advice(self, done):
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertNotIn("edition", done.stderr)
+
     def test_check_lists_the_changes_until_the_edition_is_chosen(self):
         self.save(app("web"))
         self.assertIn("(service_defaults.restart_order: start_first)", self.command("skerry", "check").stderr)
-        self.assertNotIn("edition", self.command("skerry", "check", SKERRY_EDITION="2027").stderr)
+        self.assert_no_advice(self.command("skerry", "check", SKERRY_EDITION="2027"))
         self.write("skerry.new.yaml", "edition: 2027")
-        self.assertNotIn("edition", self.command("skerry", "check", "--overlay", "new").stderr)
+        self.assert_no_advice(self.command("skerry", "check", "--overlay", "new"))
 
     def test_an_unknown_edition_stops_every_program(self):
         self.save(app("web"))

@@ -35,7 +35,7 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
           "restart_order", "`stop_first`, or `start_first` to stop an instance only when its replacement is ready."));
   if (SettingShape* shape = fields.described()) shape->words = {"start_first", "stop_first"};
   if (order.is_written()) order.read(service.restart_order);
-  if (!service.restart_order.empty()) order.one_of({"start_first", "stop_first"});
+  if (order.is_written() && !service.restart_order.empty()) order.one_of({"start_first", "stop_first"});
   const auto add_timeout = [&](std::string_view key, std::string& out, std::string_view text) {
     const SettingValue value = choose(key, fields.custom<std::chrono::milliseconds>(key, text));
     if (value.is_written()) value.read(out);
