@@ -35,6 +35,7 @@ An explicit setting wins over the edition. Services of different editions work t
 3. Add `edition: 2027` to `skerry.yaml`, and restart `skerry`. A running system refuses a file with another edition.
 
 To hold one service back, build it without `EDITION` and give it `env: {SKERRY_EDITION: none}`.
+A simulation runs all services in one process, and so in one edition: that of its project file, if it names one.
 
 Two protections delete data, so no edition includes them:
 [`telemetry.evict_when_full`](../operate/observability/storage.md) and [`Barrier::keep_pruned`](../build/sagas.md).
