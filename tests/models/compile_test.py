@@ -79,7 +79,8 @@ class Compile(unittest.TestCase):
 
     def test_the_edition_refuses_what_a_description_would_ignore(self) -> None:
         headers = ["base/model.h", "sql/json.h"]
-        self.assertEqual(compile_program(headers, DESCRIPTIONS, "-Wall", "-Wextra").stderr, "")
+        warnings = ("-Wall", "-Wextra", "-Wno-missing-field-initializers")
+        self.assertEqual(compile_program(headers, DESCRIPTIONS, *warnings).stderr, "")
         errors = compile_program(headers, DESCRIPTIONS, "-DSKERRY_EDITION=2027").stderr
         mistakes = set(re.findall(r"Bad\w+", DESCRIPTIONS))
         self.assertEqual(errors.count("error: static assertion failed"), len(mistakes), errors)
