@@ -110,8 +110,13 @@ function(skerry_set_edition target edition)
   set(library skerry_edition_${edition})
   if(NOT TARGET ${library})
     set(source ${CMAKE_BINARY_DIR}/generated/${library}.cc)
-    file(CONFIGURE OUTPUT ${source} CONTENT "extern \"C\" const char skerry_built_edition[] = \"${edition}\";\n")
+    file(CONFIGURE OUTPUT ${source} CONTENT [[
+#include "skerry/base/result.h"
+template class std::expected<void, skerry::Error>;
+extern "C" const char skerry_built_edition[] = "@edition@";
+]])
     add_library(${library} STATIC EXCLUDE_FROM_ALL ${source})
+    target_link_libraries(${library} PUBLIC skerry::base)
     set_target_properties(${library} PROPERTIES EXPORT_COMPILE_COMMANDS OFF POSITION_INDEPENDENT_CODE ON)
     # Skerry's own reference is weak, which takes nothing from an archive.
     target_link_options(${library} INTERFACE LINKER:--undefined=skerry_built_edition)
@@ -121,7 +126,8 @@ function(skerry_set_edition target edition)
   set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${library})
   target_compile_definitions(${target} PRIVATE SKERRY_EDITION=${edition})
   target_compile_options(${target} PRIVATE
-    "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>")
+    "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>"
+    "$<$<COMPILE_LANGUAGE:CXX>:SHELL:-include skerry/base/internal/nodiscard_result.h>")
 endfunction()
 
 function(_skerry_find_gtest)

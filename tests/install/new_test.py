@@ -63,6 +63,8 @@ Task<int> without_co_return() { co_await Result<>(); }
 int without_return() {}
 void without_co_await() { without_co_return(); }
 void dropped() { Error::permission_denied("no"); }
+Result<int> user_of_request();
+void unchecked() { user_of_request(); }
 struct Half { int a, b; };
 BOOST_DESCRIBE_STRUCT(Half, (), (a))
 std::string half() { return to_json(Half{}); }
@@ -251,7 +253,7 @@ class NewTest(Projects):
         source.write_text(source.read_text() + MISTAKES)
         with self.assertRaises(AssertionError) as failure:
             self.command(project, "cmake", "--build", "--preset", "debug", "--target", "my-http_lib")
-        self.assertEqual(str(failure.exception).count("error: ignoring return"), 2, failure.exception)
+        self.assertEqual(str(failure.exception).count("error: ignoring return"), 3, failure.exception)
         self.assertRegex(str(failure.exception), "error: .*return-type")
         self.assertRegex(str(failure.exception), "error: .*lacks a member")
 

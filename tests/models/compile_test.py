@@ -92,6 +92,20 @@ class Compile(unittest.TestCase):
         for flags, count in (((), 1), (("-DSKERRY_EDITION=2027",), 2)):
             self.assertEqual(compile_program(["base/error.h"], text, *flags).stderr.count("[-Wunused-result]"), count)
 
+    def test_the_edition_reports_a_dropped_result(self) -> None:
+        text = """skerry::Result<int> user(); skerry::Result<> check();
+            void f() {
+              user();
+            #ifdef __clang__
+              check();
+            #else
+              user();
+            #endif
+              (void)check();
+            }"""
+        result = compile_program(["base/internal/nodiscard_result.h"], text)
+        self.assertEqual(result.stderr.count("[-Wunused-result]"), 2, result.stderr)
+
     def test_without_the_model_header_its_names_belong_to_the_program(self) -> None:
         names = ("Uuid", "Date", "Timestamp", "Decimal", "Blob", "Patch", "Mapping", "FieldError", "FieldRules",
                  "JsonNames", "JsonNulls", "field", "field_errors", "invalid_fields", "rules", "model")

@@ -23,7 +23,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "mapping.ambiguous_columns",
      "Reading a column by a name that the result has twice, as after `select *` with a join, fails."},
     {k2027, kBuild, "build.compile_errors",
-     "With `EDITION 2027` in CMake, a dropped `Error`, a forgotten `co_await` or `co_return`, and a member that its "
+     "With `EDITION 2027` in CMake, a dropped `Error` or `Result`, a forgotten `co_await` or `co_return`, and a member "
+     "that its "
      "struct's description lacks stop the build."},
 
     // SQL.
