@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <array>
 #include <string>
-#include <string_view>
 
+#include "skerry/base/rules.h"
 #include "skerry/service/service.h"
 
 struct Todo {
@@ -12,7 +11,7 @@ struct Todo {
   std::string owner;
   std::string title;
   bool done = false;
-  static constexpr std::array<std::string_view, 2> kRequiredFields{"owner", "title"};
+  static constexpr auto kRules = skerry::rules(skerry::field(&Todo::id).defaulted());
 };
 BOOST_DESCRIBE_STRUCT(Todo, (), (id, owner, title, done))
 
