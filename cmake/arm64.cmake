@@ -1,5 +1,5 @@
 # A toolchain file that cross-compiles for arm64 with clang, against Debian's arm64 packages.
-# See docs/operate/installation.md.
+# See docs/reference/platforms.md.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
 set(CMAKE_LIBRARY_ARCHITECTURE aarch64-linux-gnu)

@@ -231,7 +231,7 @@ class Configuration(Standalone):
 
     def test_the_documented_configurations_are_valid(self) -> None:
         registry = self.server("etcd", "--data", str(self.folder / "etcd"))
-        for page in ["gateway.md", "gateway/routing.md", "gateway/releases.md", "gateway/configuration.md",
+        for page in ["gateway.md", "gateway/routing.md", "gateway/canaries.md", "gateway/configuration.md",
                      "gateway/cache.md"]:
             samples = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/operate" / page).read_text(), re.DOTALL)
             self.assertTrue(samples, page)
