@@ -6,8 +6,6 @@
 namespace skerry::cache::internal {
 namespace {
 
-constexpr std::string_view kHitRatio = "cache_hit_ratio";
-
 // Never unregisters. The cache cannot own the registration, because it may be destroyed after the metrics.
 union PermanentCallback {
   telemetry::MetricCallback registration;
@@ -16,7 +14,7 @@ union PermanentCallback {
 
 bool has_hit_ratio(const telemetry::Metrics& metrics, std::string_view cache) {
   for (const telemetry::MetricSnapshot& metric : metrics.snapshot()) {
-    if (metric.name != kHitRatio) continue;
+    if (metric.name != "cache_hit_ratio") continue;
     for (const telemetry::MetricSnapshot::Sample& sample : metric.samples) {
       if (sample.label_values.front() == cache) return true;
     }
@@ -37,7 +35,7 @@ void register_hit_ratio(telemetry::Metrics& metrics, std::string_view cache, std
     return count == 0 ? 0 : count / (count + misses.value());
   };
   const PermanentCallback callback{metrics.gauge_callback(
-      kHitRatio, "Fraction of cache lookups since the start that ran no load", {{"cache", cache}}, ratio)};
+      "cache_hit_ratio", "Fraction of cache lookups since the start that ran no load", {{"cache", cache}}, ratio)};
 }
 
 }  // namespace skerry::cache::internal
