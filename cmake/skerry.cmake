@@ -45,8 +45,9 @@ endfunction()
 # With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
 # ON_POSTGRES is a filter for the cases that run again on PostgreSQL (skerry/sql/testing/test_databases.h), in the one
 # entry NAME.postgres. Suites whose names end in OnPostgres then run only there.
+# LONG_FORM marks a program whose cases do more in `./dev conformance long` (tests/support/long_form.h).
 function(skerry_test name)
-  cmake_parse_arguments(arg "ONE_PROCESS" "TIMEOUT;ON_POSTGRES" "SRCS;DEPS" ${ARGN})
+  cmake_parse_arguments(arg "ONE_PROCESS;LONG_FORM" "TIMEOUT;ON_POSTGRES" "SRCS;DEPS" ${ARGN})
   add_executable(${name} ${arg_SRCS})
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PRIVATE ${arg_DEPS} GTest::gtest GTest::gtest_main)
@@ -71,8 +72,12 @@ function(skerry_test name)
     skerry_long_tests(${name}.postgres)
     set(filter TEST_FILTER -*OnPostgres.*)
   endif()
+  set(labels "")
+  if(arg_LONG_FORM)
+    set(labels LABELS long)
+  endif()
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_MODE PRE_TEST ${filter}
-    PROPERTIES TIMEOUT ${arg_TIMEOUT})
+    PROPERTIES TIMEOUT ${arg_TIMEOUT} ${labels})
 endfunction()
 
 # Runs the cases of NAME_test that match the filter again, without the system calls that Linux 4.18 lacks.
@@ -128,8 +133,11 @@ function(skerry_syntax_test name source)
   if(NOT SKERRY_BUILD_TESTS OR SKERRY_SANITIZE)
     return()
   endif()
+  # With -MD, ccache compares the files themselves, and so also the comments that name the expected errors.
+  cmake_path(GET source STEM stem)
   add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
-    COMMAND ${SKERRY_IN_BACKGROUND} ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror -fsyntax-only ${ARGN}
+    COMMAND ${SKERRY_IN_BACKGROUND} ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror
+      -fsyntax-only -MD -MF ${name}_${stem}.d ${ARGN}
       "-I$<JOIN:$<TARGET_PROPERTY:${name}_test,INCLUDE_DIRECTORIES>,;-I>" ${CMAKE_CURRENT_SOURCE_DIR}/${source})
   # This Ninja target generates headers without compiling the test program.
   set_tests_properties(${name}_test.${source} PROPERTIES SKERRY_NEEDS cmake_object_order_depends_target_${name}_test)

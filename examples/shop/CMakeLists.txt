@@ -64,7 +64,7 @@ add_subdirectory(order)
 add_subdirectory(risk)
 
 if(SKERRY_BUILD_TESTS)
-  skerry_test(shop_simulation_test SRCS simulation_test.cc TIMEOUT 900
+  skerry_test(shop_simulation_test SRCS simulation_test.cc TIMEOUT 900 LONG_FORM
     DEPS shop_inventory shop_logistics shop_order shop_payment shop_points shop_user skerry::simulator)
   target_compile_definitions(shop_simulation_test PRIVATE SHOP_FOLDER="${CMAKE_CURRENT_SOURCE_DIR}"
     SKERRY_REGRESSIONS_FILE="${CMAKE_CURRENT_SOURCE_DIR}/simulation_test.seeds")

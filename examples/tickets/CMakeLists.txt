@@ -1,5 +1,5 @@
 if(SKERRY_BUILD_TESTS)
-  skerry_test(tickets_test SRCS board.cc order.cc payment.cc stock.cc simulation_test.cc TIMEOUT 900
+  skerry_test(tickets_test SRCS board.cc order.cc payment.cc stock.cc simulation_test.cc TIMEOUT 900 LONG_FORM
     DEPS skerry::cache skerry::saga skerry::simulator)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_test(NAME tickets_test.simulate_command COMMAND ${Python3_EXECUTABLE} -B

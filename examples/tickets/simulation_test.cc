@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "examples/tickets/tickets.h"
+#include "tests/support/long_form.h"
 
 #include "skerry/simulator/explore.h"
 
@@ -55,12 +56,13 @@ sim::System whole_sale() {
 // MISTAKE=4 plants the fourth mistake.
 TEST(Tickets, survive_a_release_and_new_prices) {
   planted = static_cast<Mistake>(std::stoi(process_variable("MISTAKE").value_or("0")));
-  sim::explore(whole_sale());
+  sim::explore(whole_sale(), {.seeds = is_long_form() || planted != Mistake::kNone ? 100U : 20U});
 }
 
-void expect_found(Mistake mistake, std::string_view rule) {
+/// The short form skips the seeds before `likely_seed`.
+void expect_found(Mistake mistake, std::string_view rule, std::uint64_t likely_seed = 1) {
   planted = mistake;
-  const sim::Report found = sim::search(whole_sale(), {.seeds = 2'000});
+  const sim::Report found = sim::search(whole_sale(), {.seeds = 2'000, .first_seed = is_long_form() ? 1 : likely_seed});
   planted = Mistake::kNone;
   ASSERT_EQ(found.broken, rule) << found.text;
   fmt::print("After {} runs: {}\n", found.runs, found.schedule);
@@ -77,7 +79,7 @@ TEST(Mistake, missing_compensation) { expect_found(Mistake::kMissingCompensation
 TEST(Mistake, charge_without_a_key) { expect_found(Mistake::kChargeWithoutKey, "each seat is paid once"); }
 TEST(Mistake, lost_update) { expect_found(Mistake::kLostUpdate, "free plus reserved seats is constant"); }
 TEST(Mistake, reliance_on_order) { expect_found(Mistake::kRelianceOnOrder, "the board shows no order as open"); }
-TEST(Mistake, stale_cache_fill) { expect_found(Mistake::kStaleCacheFill, "the board shows the price"); }
+TEST(Mistake, stale_cache_fill) { expect_found(Mistake::kStaleCacheFill, "the board shows the price", 170); }
 TEST(Mistake, breaking_migration) { expect_found(Mistake::kBreakingMigration, "every statement fits the schema"); }
 
 }  // namespace

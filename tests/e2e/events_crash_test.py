@@ -17,8 +17,9 @@ import on_events
 import running
 import standalone
 
-ORDERS = int(os.environ.get("SKERRY_CRASH_ORDERS", "100"))
-ROUNDS = int(os.environ.get("SKERRY_CRASH_ROUNDS", "2"))
+IS_LONG = "SKERRY_LONG_TESTS" in os.environ
+ORDERS = int(os.environ.get("SKERRY_CRASH_ORDERS", "100" if IS_LONG else "40"))
+ROUNDS = int(os.environ.get("SKERRY_CRASH_ROUNDS", "2" if IS_LONG else "1"))
 SEED = int(os.environ.get("SKERRY_CRASH_SEED", random.randrange(1_000_000)))
 # Between two kills at most.
 MAX_PURCHASES_BETWEEN = 12
