@@ -28,17 +28,19 @@ bool is_too_large(const Error& error) {
 RecordSender::RecordSender(std::shared_ptr<Producer> producer, ProducerOptions options)
     : producer_(std::move(producer)), unbatched_options_(without_batches(std::move(options))) {}
 
-Task<> RecordSender::send(Record record) {
+Task<> RecordSender::send(Record record, std::int64_t* offset) {
   if (!is_likely_too_large(record)) {
     co_await producer_->prepare(record.topic);
     const Result<Delivery> sent = co_await producer_->send(record).result();
+    if (sent && offset != nullptr) *offset = sent->offset;
     if (sent) co_return;
     if (!is_too_large(sent.error()) && sent.error().code() != Code::kInvalidArgument) co_await sent.error();
   }
-  co_await send_alone(std::move(record));
+  const Delivery alone = co_await send_alone(std::move(record));
+  if (offset != nullptr) *offset = alone.offset;
 }
 
-Task<> RecordSender::send_alone(Record record) {
+Task<Delivery> RecordSender::send_alone(Record record) {
   co_await unbatched_created_.run([this]() -> Task<> { unbatched_ = co_await Producer::create(unbatched_options_); });
   const std::string topic = record.topic;
   const std::size_t bytes = record.size_bytes();
@@ -50,7 +52,7 @@ Task<> RecordSender::send_alone(Record record) {
     if (!sent) refused->second = std::min(refused->second, bytes);
     if (sent && bytes >= refused->second) refused_bytes_.erase(refused);
   }
-  (void)co_await std::move(sent);
+  co_return co_await std::move(sent);
 }
 
 bool RecordSender::is_likely_too_large(const Record& record) {

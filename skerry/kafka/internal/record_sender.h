@@ -26,12 +26,13 @@ class RecordSender {
   RecordSender(std::shared_ptr<Producer> producer, ProducerOptions options);
 
   /// Like Producer::send, but concurrent sends keep no order, and a record may be stored twice.
-  Task<> send(Record record);
+  /// Stores the record's offset in `offset`, unless that is null.
+  Task<> send(Record record, std::int64_t* offset = nullptr);
   /// Closes both producers.
   Task<> close();
 
  private:
-  Task<> send_alone(Record record);
+  Task<Delivery> send_alone(Record record);
   bool is_likely_too_large(const Record& record);
 
   const std::shared_ptr<Producer> producer_;

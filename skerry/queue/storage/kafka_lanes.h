@@ -1,16 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // KafkaLanes creates the topics of a queue, and decides how long their records stay. Kafka's retention cannot tell a
-// waiting task from a finished one, so in the edition the topics have none, and the workers delete what is finished.
+// waiting task from a finished one, so in the edition the workers take its place.
+//
+// A topic's name does not prove that it is the queue's alone. So the workers delete only in a topic whose retention.ms
+// says that they should, and only records that they have finished: a queue's own at once, and any other when Kafka
+// would have deleted it.
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <string>
-#include <vector>
+#include <string_view>
 
 #include "skerry/kafka/admin.h"
 #include "skerry/queue/storage/envelope.h"
 
 namespace skerry::queue::internal {
+
+/// A retention.ms of this (126 years) plus the usual retention hands a topic to the workers. Kafka has no other place
+/// for a mark that is deleted with the topic, and that ends when an operator sets a retention.
+inline constexpr std::chrono::milliseconds kRetentionMark{4'000'000'000'000};
+/// Marks a record as a task.
+inline constexpr std::string_view kTaskHeader = "skerry-task";
+
+bool is_event(const kafka::Record& record);
 
 /// Thread-safe. The admin client must outlive each call.
 class KafkaLanes {
@@ -20,12 +34,14 @@ class KafkaLanes {
   const std::string& queue() const { return queue_; }
   Task<> create_missing(kafka::Admin& admin) const;
 
-  /// Whether the workers use the next two functions.
+  /// Whether pushers and workers use the functions below.
   static bool keeps_tasks();
-  /// Turns off the broker's default retention for a topic that somebody else has created. Its own settings stay.
-  static Task<> lift_retention(kafka::Admin& admin, std::string topic);
-  /// Deletes the records before these commits of the workers.
-  static Task<> delete_finished(kafka::Admin& admin, std::vector<kafka::PartitionOffset> commits);
+  /// Replaces the broker's default retention, unless the topic holds events. Returns how long the workers keep what is
+  /// not marked as a task, or nothing if they must not delete in this topic.
+  static Task<std::optional<std::chrono::milliseconds>> take_over_retention(kafka::Admin& admin, std::string topic);
+  static Task<bool> is_left_to_workers(kafka::Admin& admin, std::string topic);
+  static Task<> delete_finished(kafka::Admin& admin, kafka::PartitionOffset commit,
+                                std::chrono::milliseconds retention);
 
  private:
   Result<kafka::TopicSpec> topic_spec(Lane lane, const kafka::Properties& properties) const;

@@ -4,8 +4,10 @@
 #include <algorithm>
 #include <set>
 
+#include "skerry/async/context.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/json.h"
 #include "skerry/kafka/internal/model.h"
 #include "skerry/kafka/internal/record_sender.h"
@@ -21,6 +23,14 @@ constexpr std::string_view kContentTypeHeader = "content-type";
 // A metadata request cannot be cancelled, so a worker's shutdown may have to wait this long.
 constexpr std::chrono::seconds kTopicRequestTimeout{2};
 constexpr std::chrono::milliseconds kMinRevokeTimeout = std::chrono::minutes(1);
+constexpr std::chrono::nanoseconds kRetentionCheckTimeout = std::chrono::seconds(10);
+constexpr std::chrono::minutes kRetentionRetryDelay{1};
+
+Task<> check_retention(kafka::ConnectionOptions connection, std::string topic) {
+  const kafka::AdminOptions options{.connection = std::move(connection), .timeout = kTopicRequestTimeout};
+  const auto admin = co_await kafka::Admin::create(options);
+  co_await KafkaLanes::take_over_retention(*admin, std::move(topic));
+}
 
 Task<> read_partition(kafka::Admin& admin, kafka::TopicPartition partition, kafka::Watermarks range,
                       std::function<Task<bool>(kafka::Record)> wants_more) {
@@ -61,7 +71,7 @@ class KafkaBroker final : public Broker {
       : connection{std::move(options.kafka), std::move(options.name), std::move(options.kafka_properties)},
         timeout(options.timeout) {}
 
-  Task<> send(kafka::Record record) {
+  Task<std::int64_t> send(kafka::Record record) {
     co_await created_.run([this]() -> Task<> {
       kafka::ProducerOptions options{
           .connection = connection, .delivery_timeout = timeout, .close_limit = kHandBackTimeout};
@@ -70,7 +80,9 @@ class KafkaBroker final : public Broker {
       std::shared_ptr<kafka::Producer> producer = co_await kafka::Producer::create(options);
       sender_ = std::make_unique<kafka::internal::RecordSender>(std::move(producer), options);
     });
-    co_await sender_->send(std::move(record));
+    std::int64_t offset = -1;
+    co_await sender_->send(std::move(record), &offset);
+    co_return offset;
   }
 
   Task<> close() override {
@@ -99,6 +111,7 @@ kafka::Record pack_record(std::string topic, Envelope task) {
     record.headers.push_back({std::string(name), std::move(value)});
   });
   record.headers.push_back({std::string(kContentTypeHeader), std::move(task.content_type)});
+  record.headers.push_back({std::string(kTaskHeader), "true"});
   record.key = std::move(task.id);
   record.value = std::move(task.body);
   return record;
@@ -129,20 +142,43 @@ Task<> KafkaStorage::ensure_topics() {
   });
 }
 
-Task<> KafkaStorage::send(kafka::Record record) {
+Task<std::int64_t> KafkaStorage::send(kafka::Record record) {
   if (!topics_.is_done()) co_await with_timeout(broker_.timeout, ensure_topics());
-  co_await broker_.send(std::move(record));
+  co_return co_await broker_.send(std::move(record));
 }
 
 Task<> KafkaStorage::put(Lane lane, Envelope task) {
   kafka::Record record = pack_record(name_of(lane), std::move(task));
   if (lane == kDeadLane) record.partition = 0;
-  Result<> sent = co_await send(std::move(record)).result();
+  Result<std::int64_t> sent = co_await send(std::move(record)).result();
   if (!sent && sent.error().code() == Code::kDeadlineExceeded) {
     co_await Error::unavailable("Kafka at {} did not confirm the task: {}", connection().brokers,
                                 sent.error().message());
   }
-  co_await std::move(sent);
+  const std::int64_t offset = co_await std::move(sent);
+  if (KafkaLanes::keeps_tasks() && kafka::internal::current_model() == nullptr)
+    co_await keep_from_expiring(lane, offset == 0);
+}
+
+Task<> KafkaStorage::keep_from_expiring(Lane lane, bool may_be_new) {
+  {
+    const std::lock_guard lock(mutex_);
+    auto& next = next_retention_check_[lane.suffix];
+    if (!may_be_new && steady_now() < next) co_return;
+    next = steady_now() + kRetentionRetryDelay;
+  }
+  // The task is stored, so the check must not make its push fail.
+  const auto timeout = std::min(kRetentionCheckTimeout, time_left().value_or(2 * kRetentionCheckTimeout) / 2);
+  const Result<> checked = co_await with_timeout(timeout, check_retention(connection(), name_of(lane))).result();
+  // A pusher that may only write leaves the topic to the workers.
+  if (checked || checked.error().code() == Code::kPermissionDenied) {
+    const std::lock_guard lock(mutex_);
+    next_retention_check_[lane.suffix] = std::chrono::steady_clock::time_point::max();
+  }
+  if (!checked) {
+    log::info("cannot check whether Kafka lets a queue's tasks expire; a worker does so when it runs",
+              {{"topic", name_of(lane)}, {"error", checked.error().to_string()}});
+  }
 }
 
 std::unique_ptr<Subscription> KafkaStorage::subscribe(const WorkOptions& options) {

@@ -3,7 +3,9 @@
 // Work queues on the Kafka protocol: a lane is a topic (docs/adr/0023-work-queues-on-the-kafka-protocol.md).
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
 
 #include "skerry/async/once.h"
 #include "skerry/kafka/admin.h"
@@ -33,11 +35,17 @@ class KafkaStorage final : public Storage {
   Task<> ensure_topics();
   const kafka::ConnectionOptions& connection() const;
   Task<std::unique_ptr<GroupMember>> join(std::chrono::milliseconds drain_timeout);
-  Task<> send(kafka::Record record);
+  /// Returns the record's offset.
+  Task<std::int64_t> send(kafka::Record record);
+  /// No worker may run before the task expires, so a pusher checks each topic once, and again if it may be new.
+  Task<> keep_from_expiring(Lane lane, bool may_be_new);
 
   KafkaBroker& broker_;
   const KafkaLanes lanes_;
   Once topics_;
+  std::mutex mutex_;
+  /// By the lane's suffix.
+  std::map<std::string_view, std::chrono::steady_clock::time_point> next_retention_check_;
 };
 
 kafka::Record pack_record(std::string topic, Envelope task);

@@ -30,6 +30,10 @@ Task<std::optional<kafka::Incoming>> WatchfulMember::receive() {
     std::optional<kafka::Incoming> incoming = co_await member_->receive();
     const auto* record = incoming ? std::get_if<kafka::Record>(&*incoming) : nullptr;
     if (record == nullptr) co_return incoming;
+    if (is_event(*record) && !std::exchange(has_warned_of_events_, true)) {
+      log::warning("a queue runs the events of a topic with its name as tasks; rename the queue, or subscribe instead",
+                   {{"topic", record->topic}});
+    }
     co_await look_for_replaced_topics();
     const auto found = assigned_.find(record->where());
     if (found == assigned_.end()) co_return incoming;
@@ -105,7 +109,6 @@ Task<std::vector<kafka::PartitionOffset>> WatchfulMember::committed(std::vector<
     if (marks) co_await skip_deleted(stored, marks->at(at).first);
     assigned_[stored.partition] = {.next = std::max<std::int64_t>(stored.offset, 0), .has_commit = stored.offset >= 0};
   }
-  is_retention_lifted_ = false;
   co_return commits;
 }
 
@@ -120,7 +123,10 @@ Task<> WatchfulMember::skip_deleted(kafka::PartitionOffset& commit, std::int64_t
   co_await member_->commit(std::vector(1, commit));
   if (had_commit) {
     report_lost(commit.partition, lost);
-  } else {
+    co_return;
+  }
+  const Result<bool> by_workers = co_await KafkaLanes::is_left_to_workers(*admin_, commit.partition.topic).result();
+  if (!by_workers.value_or(false)) {
     log::warning(
         "Kafka has deleted tasks, and has no record of whether they were finished; a queue's workers must run before "
         "its topics' retention.ms and the broker's offsets.retention.minutes have passed",
@@ -173,13 +179,15 @@ Task<> WatchfulMember::tidy_topics() {
   if (!KafkaLanes::keeps_tasks() || assigned_.empty()) co_return;
   std::vector<kafka::TopicPartition> partitions;
   for (const auto& [name, partition] : assigned_) partitions.push_back(name);
-  auto commits = co_await with_timeout(kLookTimeout, member_->committed(partitions));
-  co_await KafkaLanes::delete_finished(*admin_, std::move(commits));
-  if (is_retention_lifted_) co_return;
-  for (const kafka::TopicPartition& partition : partitions) {
-    if (partition.partition == 0) co_await KafkaLanes::lift_retention(*admin_, partition.topic);
+  const auto commits = co_await with_timeout(kLookTimeout, member_->committed(partitions));
+  std::string_view topic;
+  std::optional<std::chrono::milliseconds> retention;
+  for (const kafka::PartitionOffset& commit : commits) {
+    if (std::exchange(topic, commit.partition.topic) != commit.partition.topic) {
+      retention = co_await KafkaLanes::take_over_retention(*admin_, commit.partition.topic);
+    }
+    if (retention) co_await KafkaLanes::delete_finished(*admin_, commit, *retention);
   }
-  is_retention_lifted_ = true;
 }
 
 }  // namespace skerry::queue::internal

@@ -58,7 +58,7 @@ class WatchfulMember final : public GroupMember {
   Mutex looking_;
   std::chrono::steady_clock::time_point next_look_;
   Event replaced_;
-  bool is_retention_lifted_ = false;
+  bool has_warned_of_events_ = false;
 };
 
 }  // namespace skerry::queue::internal

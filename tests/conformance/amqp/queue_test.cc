@@ -42,6 +42,12 @@ std::string variable(const char* name, const char* fallback = "") {
   return value != nullptr ? value : fallback;
 }
 
+struct Lines final : telemetry::LogSink {
+  explicit Lines(std::string& into) : text(into) {}
+  void write(std::string_view line) override { text += line; }
+  std::string& text;
+};
+
 class WorkQueue : public ::testing::Test {
  protected:
   explicit WorkQueue(const char* default_program = "") {
@@ -377,11 +383,6 @@ TEST_F(WorkQueue, misuse_and_an_absent_broker_are_reported) {
 }
 
 TEST_F(WorkQueue, a_name_that_is_part_of_another_queue_gets_a_warning) {
-  struct Lines final : telemetry::LogSink {
-    explicit Lines(std::string& into) : text(into) {}
-    void write(std::string_view line) override { text += line; }
-    std::string& text;
-  };
   std::string logged;
   telemetry::Telemetry observed({.log = {.sink = std::make_unique<Lines>(logged)}});
   with_queue([&](Jobs) -> Task<> {
@@ -490,6 +491,7 @@ class KafkaQueue : public WorkQueue {
         .value();
   }
 
+  static constexpr std::string_view kWeekByWorkers = "4000604800000";
   const kafka::AdminOptions admin_options_{.connection = {.brokers = options_.kafka}};
   const kafka::TopicPartition lane_{test_name(), 0};
 };
@@ -505,7 +507,7 @@ TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
         co_await admin->create_topic(limited);
         for (const char* name : {"a", "b", "slow", "c"}) co_await jobs.push({name});
         const std::string created = co_await retention_of("");
-        EXPECT_EQ(created, "-1");
+        EXPECT_EQ(created, kWeekByWorkers);
         const auto handler = record([&](std::string name) -> Task<> {
           if (name == "slow") co_await gate_.wait();
         });
@@ -514,7 +516,7 @@ TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
                             [&]() -> Task<bool> {
                               const kafka::Watermarks marks = co_await admin->watermarks(lane_);
                               const std::string lifted = co_await retention_of(".isolated");
-                              co_return marks.first == 2 && lifted == "-1";
+                              co_return marks.first == 2 && lifted == kWeekByWorkers;
                             },
                             {.poll_interval = 200ms});
                         gate_.set();
@@ -524,6 +526,84 @@ TEST_F(KafkaQueue, in_the_edition_only_finished_tasks_are_deleted) {
         EXPECT_EQ(lost(), 0);
       },
       {.partitions = 1});
+}
+
+TEST_F(KafkaQueue, workers_delete_no_record_of_others_before_kafka_would) {
+  const edition::Scoped edition;
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        const auto admin = co_await kafka::Admin::create(admin_options_);
+        const kafka::TopicSpec events{.name = jobs.name()};
+        const kafka::TopicSpec archive{.name = jobs.name() + ".high", .config = {{"retention.ms", "-1"}}};
+        co_await admin->create_topic(events);
+        co_await admin->create_topic(archive);
+        co_await jobs.push({"archived"}, {.priority = queue::Priority::kHigh});
+        const kafka::ProducerOptions options{.connection = admin_options_.connection};
+        const auto producer = co_await kafka::Producer::create(options);
+        const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
+        // The workers come to this lane last.
+        const kafka::TopicPartition mixed{jobs.name() + ".isolated", 0};
+        const std::vector records{std::tuple(events.name, "ce_specversion", 0h),
+                                  {mixed.topic, "other", 200h},
+                                  {mixed.topic, "skerry-task", 0h},
+                                  {mixed.topic, "other", 0h},
+                                  {mixed.topic, "skerry-task", 0h}};
+        for (const auto& [topic, header, age] : records) {
+          kafka::Record record{.topic = topic, .value = R"({"name":"x"})"};
+          record.headers.push_back({header, "1.0"});
+          record.timestamp = now - age;
+          co_await producer->send(std::move(record));
+        }
+        co_await producer->close();
+        co_await race(until_finished(4), jobs.work(record()));
+        co_await race(jobs.work(record()),
+                      skerry::testing::eventually(
+                          [&]() -> Task<bool> { co_return (co_await admin->watermarks(mixed)).first > 0; },
+                          {.poll_interval = 200ms}));
+        const std::vector<kafka::TopicPartition> partitions{lane_, {archive.name, 0}, mixed};
+        const auto marks = co_await admin->all_watermarks(partitions);
+        EXPECT_EQ(marks, (std::vector<kafka::Watermarks>{{0, 1}, {0, 1}, {2, 4}}));
+        const std::string of_events = co_await retention_of("");
+        EXPECT_EQ(of_events, "604800000");
+      },
+      {.partitions = 1});
+}
+
+TEST_F(KafkaQueue, without_commits_only_what_kafka_may_have_deleted_gets_a_warning) {
+  const edition::Scoped edition;
+  std::string logged;
+  telemetry::Telemetry observed({.log = {.sink = std::make_unique<Lines>(logged)}});
+  with_queue(
+      [&](Jobs jobs) -> Task<> {
+        const telemetry::AttachTelemetry attached(observed);
+        const auto admin = co_await kafka::Admin::create(admin_options_);
+        const kafka::TopicSpec limited{.name = jobs.name() + ".high", .config = {{"retention.ms", "3600000"}}};
+        const kafka::TopicPartition high{limited.name, 0};
+        co_await admin->create_topic(limited);
+        co_await jobs.push({"expired"}, {.priority = queue::Priority::kHigh});
+        co_await push_many(jobs, 2);
+        co_await kafka::internal::delete_records_before(admin_options_, high, 1);
+        co_await kafka::internal::delete_records_before(admin_options_, lane_, 1);
+        co_await race(until_seen(1), jobs.work(record()));
+      },
+      {.partitions = 1});
+  EXPECT_TRUE(logged.contains("Kafka has deleted tasks"));
+  EXPECT_EQ(logged.find("Kafka has deleted tasks"), logged.rfind("Kafka has deleted tasks")) << logged;
+}
+
+TEST_F(KafkaQueue, a_pusher_keeps_the_tasks_of_an_older_and_of_a_replaced_topic) {
+  const edition::Scoped edition;
+  with_queue([&](Jobs jobs) -> Task<> {
+    const auto admin = co_await kafka::Admin::create(admin_options_);
+    const kafka::TopicSpec plain{.name = jobs.name()};
+    for (int round = 0; round < 2; ++round) {
+      co_await admin->ensure_topic(plain);
+      co_await jobs.push({"waits"});
+      co_await skerry::testing::eventually(
+          [&]() -> Task<bool> { co_return co_await retention_of("") == kWeekByWorkers; }, {.poll_interval = 200ms});
+      co_await admin->delete_topic(plain.name);
+    }
+  });
 }
 
 TEST_F(KafkaQueue, tasks_that_expire_without_a_worker_are_counted_once) {
