@@ -9,6 +9,7 @@
 #include "skerry/base/check.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_error.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/resilience/retry_after.h"
 
 namespace skerry::grpc {
@@ -133,6 +134,7 @@ Task<> Dispatcher::run(Entry entry, std::shared_ptr<ServerCall> call, Task<> met
     result = fail(panic_error());
   }
   record.finish(result);
+  if (!result && served.is_local()) http::internal::RefusedCalls::note(http_status(result.error().code()));
   // A panic is logged already.
   if (!result) co_await (panic ? result.error() : visible_error(result.error()));
 }

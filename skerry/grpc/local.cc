@@ -4,6 +4,7 @@
 #include "skerry/async/internal/recycled.h"
 #include "skerry/base/defer.h"
 #include "skerry/grpc/internal/untraced_call.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::grpc {
@@ -85,6 +86,7 @@ void UntracedCall::cancel() { record_failure(*method_->metrics, Error::cancelled
 Error UntracedCall::fail(const Error& error) {
   under_way_ = false;
   record_failure(*method_->metrics, error);
+  http::internal::RefusedCalls::note(http_status(error.code()));
   return visible_error(error);
 }
 

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "skerry/async/go.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
@@ -10,6 +11,7 @@
 #include "skerry/auth/identity_headers.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/grpc/client.h"
+#include "skerry/grpc/local.h"
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/http/compress.h"
 #include "skerry/http/json_client.h"
@@ -24,6 +26,18 @@ namespace skerry::http {
 namespace {
 
 using namespace std::chrono_literals;
+
+// A call without an interceptor takes a shorter way.
+Task<> call_locally(bool is_plain) {
+  const auto dispatcher = std::make_shared<grpc::Dispatcher>();
+  dispatcher->add(
+      grpc::ServiceTraits<testing::EchoService>::definition(std::make_shared<testing::EchoImplementation>()));
+  if (!is_plain)
+    dispatcher->add_interceptor([](grpc::ServerCall&, grpc::ServerNext next) -> Task<> { co_await next(); });
+  testing::EchoRequest request;
+  request.set_fail_code(static_cast<int>(Code::kUnauthenticated));
+  co_await grpc::make_client<testing::EchoService>(grpc::local_channel(dispatcher))->Echo(request);
+}
 
 class Idempotent : public ::testing::Test {
  protected:
@@ -61,6 +75,22 @@ class Idempotent : public ::testing::Test {
         scope.go([&]() -> Task<> { co_await echo->Echo({}); });
         co_return;
       });
+    }
+    if (order.starts_with("local")) co_await call_locally(order == "local");
+    if (order == "open") {
+      const Request asking = co_await request_to("GET", "http://" + partner);
+      Exchange exchange = co_await client.open(static_cast<const RequestHead&>(asking), true);
+      co_return Response((co_await exchange.head()).status);
+    }
+    if (order == "detached") {
+      int status = 0;
+      Event answered;
+      go([&]() -> Task<> {
+        status = (co_await client.get("http://" + partner)).status;
+        answered.set();
+      });
+      co_await answered.wait();
+      co_return Response(status);
     }
     if (order == "break") co_await db->execute("drop table skerry_idempotency");
     Response response = text(std::string("\n\0\xff", 3) + request.body.bytes(), 201);
@@ -228,7 +258,8 @@ TEST_F(Idempotent, refusal_by_another_server_does_not_free_the_key) {
   });
   run({}, [&]() -> Task<> {
     partner = (co_await server.listen(net::Address::from_ip("127.0.0.1", 0).value())).to_string();
-    for (const char* order : {"pass on", "relay", "grpc in a child"}) {
+    for (const char* order :
+         {"pass on", "relay", "grpc in a child", "local", "local intercepted", "open", "detached"}) {
       runs = 0;
       co_await expect({order, order}, 401);
       co_await send({order, order});

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/http/internal/failing_endpoints.h"
+#include "skerry/http/internal/refused_calls.h"
 
 namespace skerry::http::internal {
 namespace {
@@ -44,6 +45,7 @@ void ClientExchange::deliver_interim() {
 
 void ClientExchange::on_head(ResponseHead head) {
   head_seen_ = true;
+  RefusedCalls::note(head.status);
   report(nullptr, status_for_balancer(head));
   head_ = std::move(head);
   head_arrived_.notify();

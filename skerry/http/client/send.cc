@@ -9,7 +9,6 @@
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/client_span.h"
 #include "skerry/http/internal/outside_hosts.h"
-#include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/transport/trace.h"
 
 namespace skerry::http::internal {
@@ -86,7 +85,6 @@ void set_content_length(Headers& headers, std::optional<std::uint64_t> size) {
 }
 
 void note_error_response(std::string_view authority, Response& response) {
-  RefusedCalls::note(response.status);
   response.headers.remove(kOutsideHeader);
   if (SystemBoundary::hides_errors_of(authority)) response.headers.add_validated(kOutsideHeader, authority);
 }

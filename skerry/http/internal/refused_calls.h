@@ -1,31 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells a handler's own 401 or 403 from one that it may have taken over from a server that it called. The calls are
-// watched instead of the error, because a handler can reword that, or return the other server's response.
+// Tells whether a handler's 401 or 403 is certainly its own, which it is only if no call of the whole process was
+// refused meanwhile. Neither the error nor the task tells: a handler can reword an error, return another server's
+// response, or have another task make the call.
 #pragma once
 
-#include <atomic>
-
-#include "skerry/async/internal/fiber.h"
+#include <cstdint>
 
 namespace skerry::http::internal {
 
-/// Watches the running task and the children of its scopes. Must be a local variable of that task.
 class RefusedCalls {
  public:
-  RefusedCalls();
-  ~RefusedCalls();
-  RefusedCalls(const RefusedCalls&) = delete;
-  RefusedCalls& operator=(const RefusedCalls&) = delete;
+  /// Whether a call was refused since the construction.
+  bool any() const { return count() != before_; }
 
-  bool any() const { return any_; }
-
-  /// Clients call it with the status of each error that a server answers with.
+  /// Clients call it with the status that a server answers with, also one in this process. Thread-safe.
   static void note(int status);
 
  private:
-  const skerry::internal::Fiber* const fiber_ = skerry::internal::Fiber::current();
-  std::atomic<bool> any_ = false;
+  static std::uint64_t count();
+
+  const std::uint64_t before_ = count();
 };
 
 }  // namespace skerry::http::internal
