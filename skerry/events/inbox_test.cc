@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "skerry/events/bus/pruning.h"
 #include "skerry/events/testing/bench.h"
 
 namespace skerry::events {
@@ -65,6 +66,26 @@ TEST_F(InboxTest, prunes_only_entries_older_than_window) {
     const bool new_known = co_await Inbox::was_handled(bench.database, "payment", "order", "new");
     EXPECT_FALSE(old_known);
     EXPECT_TRUE(new_known);
+  });
+}
+
+TEST_F(InboxTest, ids_outlast_a_long_stop_until_events_have_been_handled_for_a_day) {
+  run([](Bench& bench) -> Task<> {
+    const BusOptions options{.database = &bench.database};
+    const std::function<Task<bool>(std::chrono::milliseconds)> let_pass(
+        [&](std::chrono::milliseconds time) -> Task<bool> {
+          co_await bench.database.execute("update skerry_inbox set handled_at = handled_at - ?", time.count());
+          co_await internal::prune_some(&options);
+          co_return co_await Inbox::was_handled(bench.database, "payment", "order", "old");
+        });
+    co_await claim(bench, "payment", "order", "old");
+    const bool after_stop = co_await let_pass(std::chrono::days(30));
+    co_await claim(bench, "payment", "order", "new");
+    const bool while_catching_up = co_await let_pass(std::chrono::hours(23));
+    const bool later = co_await let_pass(std::chrono::hours(2));
+    EXPECT_TRUE(after_stop);
+    EXPECT_TRUE(while_catching_up);
+    EXPECT_FALSE(later);
   });
 }
 

@@ -7,6 +7,8 @@
 
 namespace skerry::events::internal {
 
+/// One round. True if there may be more.
+Task<bool> prune_some(const BusOptions* options);
 /// Runs until cancelled. `options` has a database, and outlives the task.
 Task<> keep_pruned(const BusOptions* options);
 
