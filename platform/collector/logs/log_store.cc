@@ -214,7 +214,7 @@ void LogStore::maintain() {
   const RetentionClock::Time now = clock_.read();
   const std::lock_guard lock(mutex_);
   for (const auto& [name, service] : services_) {
-    service->seal_if_old(std::chrono::nanoseconds(now.time_since_epoch()).count());
+    service->seal_if_due(std::chrono::nanoseconds(now.time_since_epoch()).count());
     (void)rule_.keep_retention_and_quota(*service, now);
   }
   check_free_space();

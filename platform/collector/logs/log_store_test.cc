@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <sys/fsuid.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
 #include <set>
 #include <thread>
 
@@ -8,6 +12,8 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
+#include "skerry/disk/posix_disk.h"
+#include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -296,6 +302,25 @@ TEST_F(LogStoreTest, a_crash_at_any_write_loses_and_repeats_no_accepted_line) {
     reopen();
     fill(service, accepted, 100);
     EXPECT_EQ(all({.services = {service}}), numbered(0, accepted + 100)) << changes;
+  }
+}
+
+TEST_F(LogStoreTest, goes_on_in_new_files_if_its_files_are_read_only) {
+  // Root may write to any file. This changes nothing for other users.
+  constexpr uid_t kNobody = 65534;
+  ::setfsuid(kNobody);
+  const Defer restore([] { ::setfsuid(::geteuid()); });
+  const disk::TemporaryDirectory directory;
+  disk::PosixDisk disk;
+  for (int round = 0; round < 3; ++round) {
+    store_ = LogStore::open(disk, directory.path("logs"), options_).value();
+    EXPECT_EQ(fill("order", 5 * round, 5), 5U);
+    EXPECT_TRUE(store_->sync());
+    EXPECT_EQ(all(), numbered(0, 5 * round + 5));
+    store_.reset();
+    for (const auto& file : std::filesystem::directory_iterator(directory.path("logs"))) {
+      std::filesystem::permissions(file, std::filesystem::perms::owner_read);
+    }
   }
 }
 

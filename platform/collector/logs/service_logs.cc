@@ -20,6 +20,12 @@ bool header_admits(const BlockHeader& header, const LogQuery& query) {
          header.max_severity >= query.min_severity;
 }
 
+// As after a run or a restore by another user.
+bool is_read_only(disk::Disk& disk, const LogFile& file) {
+  const Result<std::unique_ptr<disk::File>> opened = disk.open(file.path());
+  return !opened && opened.error().code() == Code::kPermissionDenied;
+}
+
 StoredService::Time last_arrival_in(const LogFile& file) {
   return StoredService::Time(std::chrono::nanoseconds(file.blocks().back().header.arrival_time));
 }
@@ -85,7 +91,7 @@ Result<> ServiceLogs::append_sealed(std::string_view block) {
   const std::uint64_t limit = std::min({quota_bytes_ / kFilesPerService, share, kMaxLogSegmentBytes});
   const std::int64_t since = read_block_header(block)->arrival_time - retention_ / kFilesPerService;
   if (segments_.empty() || segments_.back().bytes() + block.size() > limit ||
-      segments_.back().blocks().front().header.arrival_time < since) {
+      segments_.back().blocks().front().header.arrival_time < since || is_read_only(disk_, segments_.back())) {
     segments_.push_back(file_for(block, kSegmentSuffix));
   }
   Result<> written = append_to(segments_.back(), block, true);
@@ -117,10 +123,10 @@ Result<> ServiceLogs::seal() {
   return {};
 }
 
-void ServiceLogs::seal_if_old(std::int64_t now) {
+void ServiceLogs::seal_if_due(std::int64_t now) {
   const std::int64_t since = now - std::min(kMaxHeadAge, retention_ / kFilesPerService);
   // After a failure the lines stay in the head.
-  if (head_ && head_->blocks().front().header.arrival_time < since) (void)seal();
+  if (head_ && (head_->blocks().front().header.arrival_time < since || is_read_only(disk_, *head_))) (void)seal();
 }
 
 ServiceLogs::Time ServiceLogs::last_written() const {

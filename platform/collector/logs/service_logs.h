@@ -49,8 +49,8 @@ class ServiceLogs final : public StoredService {
   /// Appends an uncompressed block to the head.
   Result<> append(std::string_view block);
   Result<> seal();
-  /// Seals the head if it is old.
-  void seal_if_old(std::int64_t now);
+  /// Seals the head if it is old or read-only.
+  void seal_if_due(std::int64_t now);
 
   std::uint64_t bytes() const override { return segment_bytes_ + (head_ ? head_->bytes() : 0); }
   Time last_written() const override;
