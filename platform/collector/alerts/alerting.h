@@ -32,7 +32,7 @@ struct AlertingOptions {
 /// Belongs to one worker. Its routes may be called on any.
 class Alerting {
  public:
-  /// Fails if a rule file, a certificate or the file of silences is invalid.
+  /// Fails if a rule file or a certificate is invalid.
   static Task<std::unique_ptr<Alerting>> open(AlertingOptions options);
   Alerting(AlertingOptions options, std::vector<Destination> destinations, std::unique_ptr<SilenceStore> silences);
 

@@ -9,7 +9,9 @@
 #include "platform/collector/alerts/alert.h"
 #include "platform/collector/alerts/notify/alert_matchers.h"
 #include "platform/collector/alerts/prometheus_values.h"
+#include "platform/collector/storage/damage.h"
 #include "skerry/base/ids.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -91,16 +93,19 @@ std::vector<std::string> silenced_by(const Silences& silences, const Labels& lab
 
 Result<std::unique_ptr<SilenceStore>> SilenceStore::open(StateFile file) {
   const Result<std::string> text = file.read();
-  if (!text) return fail(text.error());
+  if (!text && !is_unreadable_file(text.error())) return fail(text.error());
   const Result<SettingsDocument> document =
-      SettingsDocument::from_json(text->empty() ? "[]" : *text, kMaxStateFileBytes);
+      text ? SettingsDocument::from_json(text->empty() ? "[]" : *text, kMaxStateFileBytes) : fail(text.error());
   Silences silences;
   if (document) {
     for (const SettingValue& field : document->root().elements()) silences.push_back(read_silence(field));
   }
   if (const Result<> valid = document ? document->check() : fail(document.error()); !valid) {
-    return fail(Error::data_loss("{} is damaged ({}); repair it, or remove it to start without silences", file.path(),
-                                 valid.error().message()));
+    const Result<std::string> aside = file.set_aside();
+    if (!aside) return fail(Error(aside.error()).annotate("cannot set aside the unreadable file of silences"));
+    log::error("cannot read the silences, so their alerts are notified; add them again",
+               {{"moved_to", *aside}, {"error", valid.error().message()}});
+    silences.clear();
   }
   return std::make_unique<SilenceStore>(std::move(file), std::move(silences));
 }

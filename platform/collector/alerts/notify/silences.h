@@ -46,7 +46,7 @@ std::vector<std::string> silenced_by(const Silences& silences, const Labels& lab
 /// Thread-safe. Changes block until they are durable.
 class SilenceStore {
  public:
-  /// Fails with DATA_LOSS if the file is damaged.
+  /// Sets an unreadable file aside, logs that, and starts without silences.
   static Result<std::unique_ptr<SilenceStore>> open(StateFile file);
   SilenceStore(StateFile file, Silences silences);
 

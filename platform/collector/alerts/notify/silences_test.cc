@@ -54,10 +54,11 @@ TEST_F(SilencesTest, refuses_what_would_silence_everything_or_nothing) {
   EXPECT_EQ(store->put(silence_, 1000).error().code(), Code::kInvalidArgument);
 }
 
-TEST_F(SilencesTest, a_damaged_file_is_reported_and_kept) {
+TEST_F(SilencesTest, a_damaged_file_is_set_aside_and_stops_nothing) {
   ASSERT_TRUE(file().write("[{"));
-  EXPECT_EQ(SilenceStore::open(file()).error().code(), Code::kDataLoss);
-  EXPECT_EQ(file().read().value(), "[{");
+  EXPECT_TRUE(open()->put(silence_, 1000));
+  EXPECT_EQ(open()->all()->size(), 1U);
+  EXPECT_EQ(disk_->read("data/silences.json.damaged", 0, 100).value(), "[{");
 }
 
 }  // namespace

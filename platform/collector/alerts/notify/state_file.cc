@@ -17,6 +17,12 @@ Result<std::string> StateFile::read() const {
   return disk_->read(path_, 0, *size);
 }
 
+Result<std::string> StateFile::set_aside() const {
+  std::string aside = path_ + ".damaged";
+  if (Result<> renamed = disk_->rename(path_, aside); !renamed) return fail(std::move(renamed));
+  return aside;
+}
+
 Result<> StateFile::write(std::string_view content) const {
   if (content.size() > kMaxStateFileBytes) {
     return fail(Error::resource_exhausted("{} would exceed {} bytes", path_, kMaxStateFileBytes));

@@ -24,6 +24,8 @@ class StateFile {
   Result<std::string> read() const;
   /// After a failure or a crash, the file has its old content or the new one.
   Result<> write(std::string_view content) const;
+  /// Renames the file, so that no write replaces it, and returns its new path.
+  Result<std::string> set_aside() const;
   const std::string& path() const { return path_; }
 
  private:
