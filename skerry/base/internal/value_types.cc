@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
@@ -65,7 +66,12 @@ Result<sql::Blob> StandardMapping<sql::Blob>::decode(std::string_view text) {
 }
 
 const char* StandardMapping<sql::Decimal>::unreadable(const sql::Decimal& number) {
-  return number.text.empty() ? "a Decimal that is unset; set it, or make it a std::optional" : nullptr;
+  if (number.text.empty()) return "a Decimal that is unset; set it, or make it a std::optional";
+  // Wider than decode(), because the databases take and return exponents, NaN and Infinity.
+  const std::string_view text = std::string_view(number.text).substr(number.text.starts_with('+') ? 1 : 0);
+  double ignored = 0;
+  const bool is_number = !text.empty() && std::from_chars(text.begin(), text.end(), ignored).ptr == text.end();
+  return is_number ? nullptr : "a Decimal whose text is not a number; write it like \"1234.50\"";
 }
 
 Result<sql::Decimal> StandardMapping<sql::Decimal>::decode(std::string text) {
