@@ -14,15 +14,15 @@
 namespace skerry {
 
 namespace internal {
-/// Reports the panic that ended the running task with its origin, and aborts.
-[[noreturn]] void detached_panic(const std::exception_ptr& panic);
+/// Reports the panic that ended the running task with its origin, and aborts unless it is an UnreadableJson.
+void detached_panic(const std::exception_ptr& panic);
 /// Reports the error that ended the running task, which has no caller to receive it. Cancellation is not reported.
 void detached_error(const Error& error);
 
 template <class T>
 struct DetachedEnd {
   void operator()(SpawnEnd<T> end) const noexcept {
-    if (end.panic) detached_panic(end.panic);
+    if (end.panic) return detached_panic(end.panic);
     if (!*end.result) detached_error(end.result->error());
   }
 };

@@ -21,6 +21,7 @@
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/standard_streams.h"
+#include "skerry/base/internal/unreadable_json.h"
 
 namespace skerry {
 namespace {
@@ -140,10 +141,16 @@ void Runtime::check_stop_limit() {
 namespace internal {
 
 void detached_panic(const std::exception_ptr& panic) {
-  // Bypasses on_report, whose output may not be flushed before the process exits.
-  print_to(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),
-           panic_origin(panic));
-  std::abort();
+  try {
+    std::rethrow_exception(panic);
+  } catch (const UnreadableJson& unreadable) {
+    detached_error(Error::internal("{}", unreadable.what()));
+  } catch (...) {
+    // Bypasses on_report, whose output may not be flushed before the process exits.
+    print_to(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),
+             panic_origin(panic));
+    std::abort();
+  }
 }
 
 void detached_error(const Error& error) {

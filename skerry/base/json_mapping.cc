@@ -6,12 +6,12 @@
 
 #include <algorithm>
 #include <cmath>
-#include <stdexcept>
 
 #include "skerry/base/check.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/error_list.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/base/internal/unreadable_json.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json/tape.h"
 
@@ -328,7 +328,7 @@ std::string WrittenJson::take(JsonWriter& out, std::string_view type) {
   if (json_purpose == JsonPurpose::kUnchecked) return text;
   if (unreadable != nullptr) {
     const std::string problem = fmt::format("the JSON of {} could not be read back: it has {}", type, unreadable);
-    if (refuses_unreadable(problem)) throw std::logic_error(problem);  // tidy: allow(throw) panic() is a layer above
+    if (refuses_unreadable(problem)) throw UnreadableJson(problem);  // tidy: allow(throw) panic() is a layer above
   }
   if (json_purpose == JsonPurpose::kStorage || is_utf8(text)) return text;
   if (json_purpose != JsonPurpose::kResponse && !edition::has("mapping.invalid_utf8")) {
