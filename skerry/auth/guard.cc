@@ -8,6 +8,7 @@
 #include "skerry/auth/internal/guarded_request.h"
 #include "skerry/auth/internal/test_callers.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/route_signature.h"
 
 namespace skerry::auth {
@@ -86,7 +87,7 @@ http::Middleware Guard::identify() const {
     const internal::GuardedRequest& guarded = internal::GuardedRequest::attach(request, guard);
     return guarded.must_check_now() ? run_if_admitted(&guarded, std::move(request), next) : next(std::move(request));
   };
-  return described(attach_guard, false);
+  return described(http::internal::no_guard<http::internal::AdmitsAll>(attach_guard), false);
 }
 
 grpc::ServerInterceptor Guard::interceptor(std::vector<std::string> public_prefixes) const {

@@ -10,6 +10,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/internal/counted_body.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::http {
@@ -83,8 +84,8 @@ Task<Response> logged(Request request, Next next) {
 
 }  // namespace
 
-Middleware request_id() { return with_id; }
+Middleware request_id() { return internal::no_guard<internal::AdmitsAll>(with_id); }
 
-Middleware access_log() { return logged; }
+Middleware access_log() { return internal::no_guard<internal::HttpOnly>(logged); }
 
 }  // namespace skerry::http

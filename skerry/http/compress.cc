@@ -12,6 +12,7 @@
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/characters.h"
 #include "skerry/http/internal/counted_body.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/media_type.h"
 
@@ -187,13 +188,13 @@ Task<Response> refuse_coding(std::string coding) {
 Middleware compress(std::size_t min_bytes) { return compress_with_limit(min_bytes, kDefaultMaxEncoders); }
 
 Middleware compress_with_limit(std::size_t min_bytes, std::size_t max_encoders) {
-  return [min_bytes, max_encoders](Request&& request, Next next) {
+  return internal::no_guard<internal::HttpOnly>([min_bytes, max_encoders](Request&& request, Next next) {
     return compressed(min_bytes, max_encoders, std::move(request), next);
-  };
+  });
 }
 
 Middleware decompress(std::uint64_t max_bytes) {
-  return [max_bytes](Request&& request, Next next) {
+  return internal::no_guard<internal::HttpOnly>([max_bytes](Request&& request, Next next) {
     const std::optional<std::string_view> name = request.headers.get("content-encoding");
     if (!name || internal::equals_ignoring_case(*name, "identity")) return next(std::move(request));
     const std::optional<ContentCoding> coding = internal::coding_from_name(*name);
@@ -204,7 +205,7 @@ Middleware decompress(std::uint64_t max_bytes) {
     // The count starts again, because even an empty body has bytes when it is compressed.
     if (request.attached<internal::ReceivedBody>() != nullptr) internal::count_received_body(request);
     return next(std::move(request));
-  };
+  });
 }
 
 }  // namespace skerry::http

@@ -9,6 +9,7 @@
 #include "skerry/base/check.h"
 #include "skerry/http/http1/framing.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/guard_collector.h"
 
 namespace skerry::http {
 namespace {
@@ -114,9 +115,10 @@ Task<Response> answer(std::shared_ptr<const Policy> policy, Request request, Nex
 }  // namespace
 
 Middleware cors(const CorsOptions& options) {
-  return [policy = std::make_shared<const Policy>(make_policy(options))](Request&& request, Next next) {
-    return answer(policy, std::move(request), next);
-  };
+  return internal::no_guard<internal::HttpOnly>(
+      [policy = std::make_shared<const Policy>(make_policy(options))](Request&& request, Next next) {
+        return answer(policy, std::move(request), next);
+      });
 }
 
 }  // namespace skerry::http

@@ -4,6 +4,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/route_signature.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/typed.h"
@@ -65,23 +66,24 @@ Middleware map_errors(ErrorAnswer answer) {
 }
 
 Middleware limit_time(std::chrono::nanoseconds limit) {
-  return [limit](Request&& request, Next next) { return with_timeout(limit, next(std::move(request))); };
+  return internal::no_guard<internal::HttpOnly>(
+      [limit](Request&& request, Next next) { return with_timeout(limit, next(std::move(request))); });
 }
 
 Middleware limit_body(std::uint64_t max_bytes) {
-  return [max_bytes](Request&& request, Next next) {
+  return internal::no_guard<internal::HttpOnly>([max_bytes](Request&& request, Next next) {
     const std::optional<std::uint64_t> size = request.body.size();
     if (size.value_or(0) > max_bytes) return refuse(too_large(max_bytes));
     if (!size) request.body = Body(std::make_unique<LimitedReader>(std::move(request.body), max_bytes));
     return next(std::move(request));
-  };
+  });
 }
 
 Middleware limit_parsed_body(std::size_t max_bytes) {
-  return [max_bytes](Request&& request, Next next) {
+  return internal::no_guard<internal::HttpOnly>([max_bytes](Request&& request, Next next) {
     request.attach(internal::ParsedBodyLimit{max_bytes});
     return next(std::move(request));
-  };
+  });
 }
 
 }  // namespace skerry::http

@@ -66,14 +66,20 @@ Error broken_route(std::string_view method, std::string_view pattern, std::strin
   return Error::invalid_argument("the route {} {} cannot work: {}", method, pattern, problem);
 }
 
-std::vector<Middleware> guards_in(const std::vector<Middleware>& chain) {
-  std::vector<Middleware> guards;
+internal::PossibleGuards guards_in(const std::vector<Middleware>& chain) {
+  internal::PossibleGuards guards;
+  bool may_refuse = false;
   for (const Middleware& middleware : chain) {
     internal::RouteSignature signature;
     Middleware run = internal::apply_description(middleware, signature);
-    if (!signature.authentications.empty() && signature.authentications.back().is_required)
-      guards.push_back(std::move(run));
+    const auto is = [&](std::type_index role) { return std::ranges::count(signature.provided, role) > 0; };
+    if (!run || signature.maps_errors || signature.replays_responses || is(typeid(internal::HttpOnly))) continue;
+    guards.chain.push_back(std::move(run));
+    may_refuse |= !is(typeid(internal::AdmitsAll));
+    guards.is_certain |=
+        std::ranges::any_of(signature.authentications, [](const auto& one) { return one.is_required; });
   }
+  if (!may_refuse) guards.chain.clear();
   return guards;
 }
 
@@ -96,8 +102,9 @@ Result<> RouteGroup::add(std::string_view method, std::string_view pattern, Rout
   std::vector<Middleware> chain = chain_;
   chain.insert(chain.end(), around.begin(), around.end());
   if (const auto* collector = chain.empty() ? nullptr : chain.back().target<internal::GuardCollector>()) {
-    *collector->guards = guards_in(chain);
+    internal::PossibleGuards* const guards = collector->guards;
     chain.pop_back();
+    *guards = guards_in(chain);
   }
   internal::DescribedHandler& described = handler.described_;
   if (!is_strict_) described.make_strict = nullptr;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <deque>
 #include <fstream>
 #include <mutex>
 
@@ -16,9 +17,12 @@
 #include "skerry/auth/identity_headers.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/model.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/http/access_log.h"
 #include "skerry/http/compress.h"
+#include "skerry/http/cors.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/hang_up.h"
 #include "skerry/http/internal/method_field.h"
@@ -205,6 +209,16 @@ TEST_P(Boundaries, tls_ca_is_for_internal_hosts_and_the_systems_authorities_are_
   }
 }
 
+TEST_P(Boundaries, unreadable_json_fails_only_its_request_or_task) {
+  create();
+  app->get("/price", []() -> Task<http::Response> { co_return http::json(to_json(Decimal{})); });
+  run([this]() -> Task<> {
+    go([]() -> Task<std::string> { co_return to_json(Decimal{}); });
+    EXPECT_EQ(std::stoi(co_await fetch("/price")), in_edition ? 500 : 200);
+  });
+  EXPECT_EQ(has_logged("detached task go failed"), in_edition);
+}
+
 class HangUps : public Boundaries {
  protected:
   void create_waiting(std::string drain_timeout) {
@@ -292,6 +306,38 @@ TEST_P(HangUps, write_without_a_deadline_ends_after_the_drain_timeout) {
   EXPECT_EQ(has_logged("outlasted the drain timeout"), in_edition);
 }
 
+TEST_P(HangUps, only_a_limited_number_of_writes_go_on) {
+  constexpr int kLimit = 1024;
+  constexpr int kClients = 11;
+  constexpr int kStreams = 100;
+  create({{"SKERRY_DRAIN_TIMEOUT", "5m"}, {"SKERRY_SHED_LOAD", "1m"}});
+  int running = 0;
+  int finished = 0;
+  app->post("/work", [&]() -> Task<> {
+    ++running;
+    const Defer gone([&] { --running; });
+    co_await proceed.wait();
+    ++finished;
+  });
+  run([&]() -> Task<> {
+    {
+      std::deque<http::Client> clients;
+      std::vector<http::Exchange> exchanges;
+      const http::Request request = co_await http::request_to("POST", url("/work"));
+      for (int i = 0; i < kClients * kStreams; ++i) {
+        if (i % kStreams == 0) clients.emplace_back(http::ClientOptions{.protocol = http::Protocol::kHttp2});
+        exchanges.push_back(co_await clients.back().open(static_cast<const http::RequestHead&>(request), true));
+      }
+      co_await testing::eventually([&] { return running == kClients * kStreams; });
+    }
+    co_await testing::eventually([&] { return running <= (in_edition ? kLimit : 0); });
+    proceed.set();
+    co_await testing::eventually([&] { return running == 0; });
+  });
+  EXPECT_EQ(finished, in_edition ? kLimit : 0);
+  EXPECT_EQ(has_logged("too many others run without a client"), in_edition);
+}
+
 TEST_P(HangUps, write_does_not_outlive_its_runtime) {
   const http::Handler write([this](http::Request) -> Task<http::Response> {
     (void)co_await with_timeout(20s, work()).result();
@@ -347,6 +393,32 @@ TEST_P(Boundaries, every_guard_of_the_routes_checks_native_grpc_whatever_interce
   });
   EXPECT_EQ(echo->started(), in_edition ? 2 : 6);
   EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition);
+}
+
+TEST_P(Boundaries, own_middleware_may_refuse_native_grpc_and_http_limits_do_not) {
+  const auth::Guard guard(std::make_shared<auth::GatewayAuthenticator>());
+  for (const std::string_view own : {"none", "admits", "wraps", "answers"}) {
+    create();
+    for (const auto& known : {http::request_id(), http::access_log(), http::cors({}), http::compress(),
+                              http::decompress(1), http::limit_body(1), http::limit_time(0s), guard.identify()}) {
+      app->routes().use(known);
+    }
+    if (own != "none") {
+      app->routes().use(
+          [own, wrapped = guard.middleware()](http::Request request, http::Next next) -> Task<http::Response> {
+            EXPECT_EQ(request.route, "/skerry.testing.EchoService/Echo");
+            if (own == "answers") co_return http::text("log in", 401);
+            if (own == "wraps") co_return co_await wrapped(std::move(request), next);
+            co_return co_await next(std::move(request));
+          });
+    }
+    run([&]() -> Task<> {
+      const auto echoed = co_await remote()->Echo({}).result();
+      EXPECT_EQ(echoed.has_value(), !in_edition || own == "none" || own == "admits") << own;
+      EXPECT_TRUE(echoed || echoed.error().code() == Code::kUnauthenticated) << own;
+    });
+    EXPECT_EQ(has_logged("does not protect native gRPC"), !in_edition && own != "none") << own;
+  }
 }
 
 class Peers : public Boundaries {

@@ -16,7 +16,8 @@ constexpr Change kChanges[] = {
      "In JSON and parameters, a member that is neither optional nor a collection is required unless it has a default. "
      "Events, tasks, saga data, cache entries and `sql::Json` are read as before."},
     {k2027, kService, "mapping.unreadable_values",
-     "An unset `Date` or `Decimal`, or an enumerator that its description lacks, is an error as an SQL argument and a "
+     "An invalid `Date` or `Decimal`, or an enumerator that its description lacks, is an error as an SQL argument and "
+     "a "
      "panic in JSON, because it could not be read back."},
     {k2027, kService, "mapping.invalid_utf8",
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
@@ -51,7 +52,8 @@ constexpr Change kChanges[] = {
      "A client that hangs up does not cancel the handler of a POST, PUT, PATCH, DELETE or unary gRPC call. The handler "
      "goes on until its deadline, and at most for the service's drain timeout."},
     {k2027, kService, "grpc.guarded",
-     "A `guard.middleware()` of the whole service also checks native gRPC calls, except health checks and reflection."},
+     "Guards and your own middleware, if added to the whole service, also run for native gRPC calls, except health "
+     "checks and reflection."},
     {k2027, kService, "idempotency.host",
      "Without a `scope`, an `Idempotency-Key` that is repeated under another host name gets 422 instead of the first "
      "response, which may be another tenant's."},
@@ -65,8 +67,7 @@ constexpr Change kChanges[] = {
     {k2027, kService, "queue.reserved_names",
      "A queue that is named like a part of another queue, such as `email.high`, refuses pushes and workers."},
     {k2027, kService, "queue.keep_tasks",
-     "Tasks on Kafka do not expire. A queue's topics have no retention, unless they set their own, and the workers "
-     "delete the finished tasks."},
+     "Tasks on Kafka do not expire, unless their topic sets its own retention. The workers delete the finished ones."},
     {k2027, kService, "events.order_moved_keys",
      "A key's events stay in order when partitions are added to their topic (the Kafka property "
      "`skerry.order.moved.keys`)."},

@@ -31,8 +31,11 @@ Task<http::Response> grpc_refusal(Error error) {
 }
 
 http::Handler behind_guards(const std::vector<http::Middleware>& guards, http::Handler calls) {
-  for (auto guard = guards.rbegin(); guard != guards.rend(); ++guard) calls = http::wrap(*guard, std::move(calls));
-  return http::wrap(http::map_errors(status_only_response), std::move(calls));
+  for (auto guard = guards.rbegin(); guard != guards.rend(); ++guard) {
+    // Each on its own, or outer middleware could turn an error into a response that is not gRPC.
+    calls = http::wrap(http::map_errors(status_only_response), http::wrap(*guard, std::move(calls)));
+  }
+  return calls;
 }
 
 }  // namespace skerry::internal

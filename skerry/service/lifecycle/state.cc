@@ -511,8 +511,9 @@ Task<http::Response> ServiceState::proxy_post(http::Request request) {
 Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
   if (is_grpc_call(request)) {
-    if (guarded_grpc_ && !is_standard_method(request.path())) return guarded_grpc_(std::move(request));
-    return grpc_.handle(std::move(request));
+    if (!guarded_grpc_ || is_standard_method(request.path())) return grpc_.handle(std::move(request));
+    if (const auto* called = grpc_.dispatcher()->find(request.path()).definition) request.route = called->method.path;
+    return guarded_grpc_(std::move(request));
   }
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
   return routes_.handle(std::move(request));
@@ -533,15 +534,22 @@ discovery::Instance ServiceState::instance() const {
   return entry;
 }
 
-void ServiceState::guard_native_grpc(const std::vector<http::Middleware>& guards) {
+void ServiceState::guard_native_grpc(const http::internal::PossibleGuards& guards) {
   const auto is_own = [](const auto& entry) { return !is_standard_method(entry.definition->method.path); };
-  if (guards.empty() || std::ranges::none_of(grpc_.dispatcher()->methods(), is_own)) return;
+  if (guards.chain.empty() || std::ranges::none_of(grpc_.dispatcher()->methods(), is_own)) return;
   if (edition::has("grpc.guarded")) {
-    guarded_grpc_ = behind_guards(guards, [this](http::Request&& call) { return grpc_.handle(std::move(call)); });
+    guarded_grpc_ = behind_guards(guards.chain, [this](http::Request&& call) { return grpc_.handle(std::move(call)); });
     return;
   }
   const bool has_interceptors = grpc_.dispatcher()->has_interceptors();
   if (has_interceptors && auth::internal::process_has_guard_interceptor()) return;
+  if (!guards.is_certain) {
+    return telemetry_->logger().write(
+        telemetry::LogLevel::kWarning,
+        "the service's middleware does not protect native gRPC calls; if it checks callers, do so in an interceptor "
+        "too, or use edition 2027",
+        {});
+  }
   constexpr std::string_view kProblem =
       "guard.middleware() does not protect native gRPC calls; add app.add_interceptor(guard.interceptor()), or use "
       "edition 2027";
@@ -552,7 +560,7 @@ void ServiceState::guard_native_grpc(const std::vector<http::Middleware>& guards
 
 void ServiceState::add_grpc_routes() {
   const std::size_t own = routes_.names().size();
-  std::vector<http::Middleware> guards;
+  http::internal::PossibleGuards guards;
   http::RouteGroup methods = routes_.group("");
   methods.use(http::internal::GuardCollector{&guards});
   grpc_.add_routes(methods);

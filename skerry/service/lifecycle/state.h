@@ -20,6 +20,7 @@
 #include "skerry/async/sync.h"
 #include "skerry/discovery/instance.h"
 #include "skerry/grpc/health.h"
+#include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
@@ -139,7 +140,7 @@ class ServiceState {
   std::string registered_name() const;
   discovery::Instance instance() const;
   void add_grpc_routes();
-  void guard_native_grpc(const std::vector<http::Middleware>& guards);
+  void guard_native_grpc(const http::internal::PossibleGuards& guards);
 
   std::unique_ptr<SignalSet> signals_;  // declared first: must be constructed before any thread starts
   const std::optional<Embedding> embedding_;
