@@ -10,7 +10,6 @@
 #include "skerry/sql/mysql/error.h"
 #include "skerry/sql/mysql/script.h"
 #include "skerry/sql/sqlite/error.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::mysql {
 namespace {
@@ -157,9 +156,11 @@ Task<Answer> MysqlTurn::watch_program(Task<Answer> work) {
   is_checked = true;
   may_have_committed_ = had_committed || has_committed;
   if (std::exchange(has_written_, true) && has_committed) {
-    log::warning(
+    const Result<> allowed = report_hazard(
+        database_.strict,
         "a procedure has ended the transaction that called it, so the earlier writes are not atomic with the later "
         "ones; call it on its own, or remove its transaction statements");
+    if (!allowed && answer) co_return partly_committed(allowed.error());
   }
   co_return co_await std::move(answer);
 }

@@ -6,10 +6,10 @@
 
 #include "skerry/base/encoding.h"
 #include "skerry/sql/backend/binding.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/postgres/error.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::postgres {
 namespace {
@@ -115,8 +115,19 @@ void PostgresTurn::add_commit() {
 // Only the server knows whether a procedure commits. In a transaction, it refuses that, and nothing has happened.
 Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
   Result<> done = co_await run_alone(call, check, result).result();
-  if (done || !is_program_ || session_.in_transaction() || !needs_own_transactions(done.error()))
-    co_return co_await std::move(done);
+  if (done || !is_program_ || !needs_own_transactions(done.error())) co_return co_await std::move(done);
+  sent_commit_ = false;
+  if (session_.in_transaction())
+    co_await record_failure(
+        Error::unavailable("the connection to PostgreSQL failed before a procedure could commit; try again"));
+  const bool has_settings = !database_.schema.empty() || options_.isolation != Isolation::kReadCommitted;
+  // A setting for the whole session would reach the pooler's other clients.
+  if (!session_.keeps_state() && has_settings &&
+      (database_.strict || !std::exchange(session_.statement(call->sql).has_warned, true))) {
+    co_await report_hazard(database_.strict,
+                           "behind a pooler, a procedure loses the service's schema and isolation level when it "
+                           "commits; remove its commit, or connect to the server directly");
+  }
   failure_.reset();
   co_await run_committing_program(call, result);
 }
@@ -135,9 +146,6 @@ Task<> PostgresTurn::run_committing_program(const Call* call, StatementResult* r
     co_await session_.run_simple(fmt::format("set default_transaction_isolation = '{}'", level),
                                  *options_.statement_timeout);
   } else {
-    log::warning(
-        "behind a pooler, a procedure that commits has the chosen isolation level only until its first commit; use "
-        "`commit and chain` in it, or connect to the server directly");
     session_.add(fmt::format("set transaction_isolation = '{}'", level));
     if (!database_.schema.empty()) session_.add_local_settings();
   }
