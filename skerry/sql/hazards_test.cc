@@ -135,6 +135,54 @@ TEST_F(HazardsTest, dropping_a_table_outside_a_migration_when_that_changes_other
   });
 }
 
+constexpr const char* kSessionsSchema =
+    "create table s (at timestamptz default current_timestamp, ms bigint, p numeric, tx text, d text collate decimal)";
+
+TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
+  for (const char* sql : {"delete from s where at + ? < current_timestamp", "select current_timestamp - ?",
+                          "select datetime(at, ?) from s", "select tx + ? from s", "select unixepoch() * 1000 - ?",
+                          "select ms = ?1, unixepoch() - ?1 from s"}) {
+    SCOPED_TRACE(sql);
+    expect_hazard(".count()", [sql](Database& db) -> Task<> {
+      co_await db.execute(kSessionsSchema);
+      co_await db.query(sql, std::chrono::hours(24));
+    });
+  }
+  const auto with_values = [](Database& db) -> Task<> {
+    co_await db.query("select unixepoch() - ?", values(std::chrono::hours(4321)));
+  };
+  EXPECT_TRUE(outcome(false, with_values).contains("sql::values()"));
+}
+
+TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
+  for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s"}) {
+    expect_hazard("collate decimal", [sql](Database& db) -> Task<> {
+      co_await db.execute(kSessionsSchema);
+      co_await db.query(sql, Decimal{"9.5"});
+    });
+  }
+}
+
+TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
+  expect_harmless([](Database& db) -> Task<> {
+    const std::chrono::milliseconds span(3000);
+    const Decimal five{"5"};
+    co_await db.execute(kSessionsSchema);
+    co_await db.execute("insert or replace into s (ms, p, tx, d) values (?1, ?2, ?2, ?2)", span, Decimal{"19.90"});
+    co_await db.execute("update s set ms = max(0, ms + 2 * ?1) - ?1 where ?1 is null or ms in (?1)", span);
+    co_await db.execute("update s set p = p - ?1 where p - ?1 >= 0 and p >= ?1", five);
+    for (const std::string test : {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3",
+                                   "ms is not ?", "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
+      EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", span), 1) << test;
+    for (const std::string test : {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10",
+                                   "tx collate decimal > ?", "sum(tx) > ?", "tx > cast(? as numeric)"})
+      EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", five), 1) << test;
+    co_await expect_equal(db.exactly_one<std::string>("select tx from s where tx = ?", Decimal{"19.90"}), "19.90");
+    co_await expect_equal(db.exactly_one<std::chrono::milliseconds>("select 3000.0"), span);
+    co_await expect_equal(db.exactly_one<bool>("select json('true')"), true);
+  });
+}
+
 TEST(SqlEdition, makes_strict_and_utc_the_defaults) {
   EXPECT_FALSE(DatabaseOptions().strict);
   EXPECT_EQ(DatabaseOptions().postgres.time_zone, "");

@@ -34,6 +34,10 @@ Error type_error(std::string_view expected, const Value& value) {
 
 Result<std::int64_t> value_as_integer(const Value& value, std::int64_t min, std::int64_t max) {
   const auto* number = std::get_if<std::int64_t>(&value);
+  // A bool in a JSON column.
+  if (const auto* word = std::get_if<std::string>(&value); word != nullptr && max == 1) {
+    if (*word == "true" || *word == "false") return *word == "true" ? 1 : 0;
+  }
   if (number == nullptr) return fail(type_error("an integer", value));
   if (*number < min || *number > max) return fail(Error::internal("{} is out of range ({} to {})", *number, min, max));
   return *number;

@@ -179,7 +179,8 @@ void remove_marks(Engine engine, std::vector<Value>& arguments) {
       auto& text = std::get<std::string>(argument);
       text.resize(without_list_mark(text).size());
       if (engine == Engine::kPostgres && type.kind == Kind::kDuration) argument = with_type(std::move(argument), type);
-    } else if (engine == Engine::kSqlite && type.kind != Kind::kPlain) {
+    } else if (engine == Engine::kSqlite && type.kind != Kind::kPlain && type.kind != Kind::kDuration &&
+               type.kind != Kind::kDecimal) {
       argument = plain_value(argument);
     }
   }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads from the tokens around each placeholder how a statement uses it. This is no parser: what it does not recognise
-// is kComputed, without a column. Pure.
+// Finds out what each placeholder meets. It follows the value outwards through whatever keeps its meaning, such as
+// parentheses, sums and `coalesce`, and stops at anything that it does not know. An engine must treat the lack of an
+// answer as a hazard wherever the form of the argument matters. Pure.
 #pragma once
 
 #include <optional>
@@ -9,6 +10,11 @@
 #include "skerry/sql/backend/tokens.h"
 
 namespace skerry::sql::internal {
+
+enum class Operand : std::uint8_t { kUnknown, kNumber, kTime, kDate, kText, kSixteenBytes };
+
+/// For a type as it is written in a declaration or a cast.
+Operand operand_of(std::string_view type);
 
 struct ParameterUse {
   /// Ordered by how much the place says about the type.
@@ -21,19 +27,31 @@ struct ParameterUse {
   /// The index of its argument.
   std::size_t argument = 0;
   Place place = Place::kComputed;
-  /// The column that it is stored in, compared with or added to, also through `coalesce` or `case`: its name, or its
-  /// position in an INSERT without names. `tables` has those that may own it, as written and the nearest first.
+  /// The column that it meets: its name, or its position in an INSERT without names or in a CALL. `tables` has those
+  /// that may own it, as written and the nearest first. Without a column, it has all of the statement's.
   std::string column = {};
   std::optional<std::size_t> position = std::nullopt;
   std::vector<std::string> tables = {};
-  /// In upper case: the function that it is a whole argument of, the one whose result is its other operand, the type of
-  /// its `cast`, and the unit of `interval ? unit`.
-  std::string function = {}, other_function = {}, cast = {}, unit = {};
-  bool is_added = false;
+  /// What a function, a cast or a literal shows of the type. An engine replaces it with that of the column.
+  Operand type = Operand::kUnknown;
+  /// If a number there counts time, as in `interval ? second`, the microseconds in its unit.
+  std::int64_t unit = 0;
+  bool is_arithmetic = false;  // it, or what it meets
+  bool is_in_division = false;
   bool is_concatenated = false;
+  bool is_compared = false;
+  bool is_ordered = false;  // compared for more than equality
+  bool is_collated = false;
+  bool is_null_test = false;
+  bool meets_difference = false;
+  bool meets_unknown = false;  // a function, an operator or a string
+
+  bool has_column() const { return !column.empty() || position; }
+  /// Whether any form of the argument will do.
+  bool is_indifferent() const { return is_null_test || place == Place::kSelected; }
 };
 
-/// One for each placeholder. Precondition: the engine is not SQLite.
+/// One for each placeholder.
 std::vector<ParameterUse> find_parameter_uses(std::span<const Token> tokens, Engine engine);
 
 }  // namespace skerry::sql::internal

@@ -26,6 +26,7 @@ struct Token {
   /// The keywords are in upper case.
   bool is(std::initializer_list<std::string_view> keywords) const;
   bool is_word() const;
+  bool is_number() const { return text[0] >= '0' && text[0] <= '9'; }
   bool is_name() const { return is_word() || text[0] == '"'; }
   /// The text, without the quotes of a name.
   std::string name() const;

@@ -4,6 +4,9 @@
 #include <sys/random.h>
 
 #include <algorithm>
+#include <array>
+#include <atomic>
+#include <cmath>
 #include <cstring>
 
 #include "skerry/base/internal/edition.h"
@@ -21,6 +24,15 @@ constexpr std::int64_t kMicrosPerSecond = 1'000'000;
 const std::string& type_mark() {
   static const std::string kMark = random_mark();
   return kMark;
+}
+
+struct DroppedUnit {
+  std::atomic<std::int64_t> count, microseconds;
+};
+
+DroppedUnit& dropped_unit_of(std::int64_t count) {
+  static std::array<DroppedUnit, 61> recent;
+  return recent.at(static_cast<std::uint64_t>(count) % recent.size());
 }
 
 // Reads "[N day[s]][ ][[+-]H:MM:SS[.ffffff]]". Months have no fixed length, so they are refused.
@@ -88,7 +100,34 @@ std::vector<Value> without_types(std::vector<Value> arguments) {
 
 std::vector<Value> as_public_values(std::vector<Value> arguments) {
   if (edition::has("sql.typed_values")) return arguments;
+  for (const Value& argument : arguments) {
+    if (type_of(argument).kind != Kind::kDuration || is_list(argument)) continue;
+    const std::int64_t count = std::get<std::int64_t>(plain_value(argument));
+    dropped_unit_of(count).microseconds = microseconds_of(1, type_of(argument));
+    dropped_unit_of(count).count = count;
+  }
   return without_types(std::move(arguments));
+}
+
+bool may_be_duration(const Value& argument) {
+  const auto* count = std::get_if<std::int64_t>(&argument);
+  return count != nullptr && *count != 0 && dropped_unit_of(*count).count == *count;
+}
+
+bool has_lost_unit(const Value& argument, std::int64_t unit, bool meets_time) {
+  if (!may_be_duration(argument)) return false;
+  return unit == 0 ? meets_time : unit != dropped_unit_of(std::get<std::int64_t>(argument)).microseconds;
+}
+
+std::string argument_problem(std::size_t index, std::string_view problem, std::string_view statement) {
+  return fmt::format("argument {} {}: {}", index + 1, problem, statement);
+}
+
+std::string count_in_unit(const Value& duration, std::int64_t unit) {
+  const std::int64_t microseconds = microseconds_of(std::get<std::int64_t>(plain_value(duration)), type_of(duration));
+  if (microseconds % unit == 0) return std::to_string(microseconds / unit);
+  return fmt::format("{:.{}f}", static_cast<long double>(microseconds) / static_cast<long double>(unit),
+                     unit > kMicrosPerSecond ? 14 : 6);
 }
 
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type) {
@@ -105,7 +144,11 @@ std::string duration_text(std::int64_t microseconds) {
 }
 
 Value count_of(const Value& value, ArgumentType type) {
+  const auto* real = std::get_if<double>(&value);
+  if (real != nullptr && std::trunc(*real) == *real && std::abs(*real) < 0x1p63)
+    return static_cast<std::int64_t>(*real);
   const auto* text = std::get_if<std::string>(&value);
+  if (const auto whole = text != nullptr ? parse_number<std::int64_t>(*text) : std::nullopt) return *whole;
   const auto microseconds = text != nullptr ? interval_microseconds(*text) : std::nullopt;
   if (!microseconds || *microseconds > INT64_MAX || *microseconds < INT64_MIN) return value;
   const __int128_t count = *microseconds * type.denominator / type.numerator / kMicrosPerSecond;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Value has no alternative for a bool, a duration and the like, so such an argument travels as a list does (lists.h):
-// its text, then its ArgumentType, then a random mark that never leaves the process. SQLite gets the plain value. The
-// other engines choose its form when they know where the statement puts it.
+// its text, then its ArgumentType, then a random mark that never leaves the process. An engine chooses its
+// form when it knows where the statement puts it.
 #pragma once
 
 #include "skerry/sql/types.h"
@@ -22,5 +22,18 @@ Value plain_value(const Value& argument);
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type);
 /// "-25:00:01.500000", which PostgreSQL reads as an interval or a time.
 std::string duration_text(std::int64_t microseconds);
+/// The duration as the text of a number of units, each of so many microseconds.
+std::string count_in_unit(const Value& duration, std::int64_t unit);
+
+/// Without an edition, values() must return the plain count of a duration. It remembers some recent ones, so that an
+/// equal integer can cause a warning where a time or another unit is expected. Thread-safe.
+bool may_be_duration(const Value& argument);
+bool has_lost_unit(const Value& argument, std::int64_t unit, bool meets_time);
+
+inline constexpr std::string_view kUnknownUnit =
+    "is a duration, but the statement does not show which unit it needs; convert it to that unit and pass `.count()`";
+inline constexpr std::string_view kLostUnit =
+    "may be a duration whose unit sql::values() has dropped; pass it directly, or use edition 2027";
+std::string argument_problem(std::size_t index, std::string_view problem, std::string_view statement);
 
 }  // namespace skerry::sql::internal

@@ -10,19 +10,11 @@
 
 namespace skerry::sql::internal::mysql {
 
-/// What the form of an argument depends on.
-struct Target {
-  enum class Type : std::uint8_t { kUnknown, kNumber, kTime, kDate, kText, kSixteenBytes };
-  Type type = Type::kUnknown;
-  bool is_added = false;
-  /// Of `interval ? unit`; otherwise zero.
-  std::int64_t unit_microseconds = 0;
-};
-
-/// `column` is null if it is not known. `inferred` is the type that the server gave the parameter.
-Target target_of(const ParameterUse& use, const ColumnType* column, FieldType inferred);
+Operand type_of_column(const ColumnType& column);
 bool depends_on_target(const Value& argument);
+/// Says why no form of the argument is known to be right, or is empty.
+std::string_view hazard_of(const Value& argument, const ParameterUse& target);
 /// The result is plain, except for a decimal or a time. Sets `warning` if the argument may not arrive as it was meant.
-Result<Value> form_for(const Value& argument, const Target& target, std::string_view& warning);
+Result<Value> form_for(const Value& argument, const ParameterUse& target, std::string_view& warning);
 
 }  // namespace skerry::sql::internal::mysql

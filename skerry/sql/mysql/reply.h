@@ -26,7 +26,7 @@ struct KnownStatement {
   bool has_open_cursor = false;
   bool is_on_mariadb = false;
   /// One for each parameter, or none while no argument has needed them.
-  std::vector<Target> targets = {};
+  std::vector<ParameterUse> targets = {};
   std::chrono::steady_clock::time_point targets_found_at = {};
   bool has_warned = false;
 };

@@ -13,6 +13,7 @@
 #include "skerry/base/byte_order.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/streams.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
@@ -298,14 +299,30 @@ Task<> Session::prepare(StatementPtr statement, std::span<const Value> arguments
   if (needs_targets(*statement, arguments)) co_await find_targets(statement, timeout);
 }
 
+Task<Operand> Session::procedure_parameter(const ParameterUse* use, Timeout timeout) {
+  const std::vector<Token> name = tokenize(use->tables.front(), Engine::kMysql);
+  const auto literal = [](const Token& token) { return fmt::format("_utf8mb4 x'{}'", hex_encode(token.name())); };
+  std::string sql = fmt::format(
+      "select cast(dtd_identifier as char) from information_schema.parameters where specific_schema = {} and "
+      "specific_name = {} and routine_type = 'PROCEDURE' and ordinal_position = {}",
+      name.size() > 1 ? literal(name.front()) : "database()", literal(name.back()), use->position.value_or(0) + 1);
+  const std::vector<Row> rows = co_await query_text(std::move(sql), timeout);
+  co_return rows.empty() ? Operand::kUnknown : operand_of(rows[0].as<std::string>().value_or(""));
+}
+
 Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
-  const std::vector<ParameterUse> uses =
-      find_parameter_uses(tokenize(statement->text.sql, Engine::kMysql), Engine::kMysql);
+  std::vector<ParameterUse> uses = find_parameter_uses(tokenize(statement->text.sql, Engine::kMysql), Engine::kMysql);
+  uses.resize(statement->parameters.size());
   std::map<std::string, StatementPtr> tables;
-  std::vector<Target> targets;
-  for (std::size_t i = 0; i < std::min(uses.size(), statement->parameters.size()); ++i) {
+  for (std::size_t i = 0; i < uses.size(); ++i) {
+    ParameterUse& use = uses[i];
+    if (use.position && statement->text.operation == "CALL") {
+      use.type = co_await procedure_parameter(&use, timeout);
+      continue;
+    }
     const ColumnType* column = nullptr;
-    for (const std::string& name : uses[i].tables) {
+    bool may_meet_bytes = use.has_column();
+    for (const std::string& name : use.tables) {
       StatementPtr& table = tables[name];
       if (table == nullptr) {
         table = std::make_shared<KnownStatement>();
@@ -315,12 +332,20 @@ Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
         if (!read && !read.error().detail("sqlstate").starts_with("42") && read.error().detail("mysql") != "1046")
           co_await read.error();
       }
-      column = column_of(*table, uses[i]);
+      column = column_of(*table, use);
       if (column != nullptr) break;
+      may_meet_bytes |= std::ranges::count(table->types, Operand::kSixteenBytes, type_of_column) > 0;
     }
-    targets.push_back(target_of(uses[i], column, statement->parameters[i].type));
+    if (use.has_column()) use.type = column != nullptr ? type_of_column(*column) : Operand::kUnknown;
+    if (use.type != Operand::kUnknown) continue;
+    const Operand inferred = type_of_column(statement->parameters[i]);
+    if (inferred == Operand::kTime || inferred == Operand::kDate) {
+      use.type = inferred;
+    } else if (!may_meet_bytes) {
+      use.type = Operand::kText;
+    }
   }
-  statement->targets = std::move(targets);
+  statement->targets = std::move(uses);
   statement->targets_found_at = steady_now();
 }
 
@@ -369,9 +394,15 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
     if (arguments[index].index() != 0) statement->argument_kinds[index] = kind_of_argument(arguments[index]);
     const std::size_t at = parameters.size();
     std::string_view warning;
-    Result<Value> form =
-        form_for(arguments[index], at < statement->targets.size() ? statement->targets[at] : Target(), warning);
+    static const ParameterUse kNoTarget;
+    const ParameterUse& target = at < statement->targets.size() ? statement->targets[at] : kNoTarget;
+    Result<Value> form = form_for(arguments[index], target, warning);
     if (!form) return fail(std::move(form));
+    const std::string_view hazard = hazard_of(arguments[index], target);
+    if (!hazard.empty() && (options_.strict || !std::exchange(statement->has_warned, true))) {
+      Result<> allowed = report_hazard(options_.strict, argument_problem(index, hazard, statement->text.summary));
+      if (!allowed) return allowed;
+    }
     if (statement->parameters[at].type == FieldType::kTime && std::holds_alternative<std::int64_t>(*form))
       warning = "a time takes a number for its digits; pass a duration, which in sql::values() needs edition 2027";
     if (!warning.empty() && !std::exchange(statement->has_warned, true)) {

@@ -33,7 +33,10 @@ TypeOid own_type(const Value& argument) {
   return type == kInterval && std::get<std::string>(argument).starts_with('{') ? kIntervalArray : type;
 }
 
+// For a time, of a day. One at midnight may be a std::chrono::sys_days, which stands for a date.
 bool has_fraction(const Value& argument) {
+  if (type_of(argument).kind == Kind::kTimestamp)
+    return !surprising_conversion(std::to_underlying(TypeOid::kDate), plain_value(argument)).empty();
   if (const auto* real = std::get_if<double>(&argument)) return std::trunc(*real) != *real;
   return type_of(argument).kind == Kind::kDecimal && without_type(std::get<std::string>(argument)).contains('.');
 }
@@ -46,12 +49,34 @@ TypeOid open_type(const Value& argument, Place place) {
                                                                                               : TypeOid::kNone;
 }
 
-// Whether the argument would lose its meaning, or be refused, as the inferred type.
-bool is_misread(TypeOid own, TypeOid inferred, ParameterPlace at) {
+// `range @> ?` expects another range. Returns kNone for a type that is no built-in range or multirange.
+TypeOid element_of_range(unsigned type) {
   using enum TypeOid;
+  constexpr auto kRanges = std::to_array<std::tuple<unsigned, unsigned, TypeOid>>({{3904, 4451, kInt4},
+                                                                                   {3906, 4532, kNumeric},
+                                                                                   {3908, 4533, kTimestamp},
+                                                                                   {3910, 4534, kTimestampTz},
+                                                                                   {3912, 4535, kDate},
+                                                                                   {3926, 4536, kInt8}});
+  for (const auto& [range, multirange, element] : kRanges) {
+    if (type == range || type == multirange) return element;
+  }
+  return kNone;
+}
+
+bool takes_duration(TypeOid type) {
+  using enum TypeOid;
+  return is_among(type, {kInterval, kTime, kIntervalArray, kTimeArray});
+}
+
+// Whether the argument would lose its meaning, or be refused, as the inferred type.
+bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
+  using enum TypeOid;
+  const TypeOid own = open_type(argument, at.place);
   const bool is_integer = is_among(inferred, {kInt2, kInt4, kInt8});
   const bool is_point = is_among(inferred, {kDate, kTimestamp, kTimestampTz});
   if (at.place == Place::kStored || own == inferred) return false;
+  if (own == kTimestampTz && inferred == kDate) return has_fraction(argument);
   if (at.place == Place::kCompared) return is_integer && is_among(own, {kFloat8, kNumeric});
   // `(? || ' seconds')::interval` needs the count of a duration, and stored keys may contain the 1 of a bool.
   const bool is_text = inferred == kText && !at.is_concatenated;
@@ -65,7 +90,8 @@ bool is_misread(TypeOid own, TypeOid inferred, ParameterPlace at) {
     case kFloat8:
       return is_text || is_integer || inferred == kFloat8;
     case kInterval:
-      return is_text || is_point || inferred == kTime;
+      return is_text || is_point || inferred == kTime ||
+             (at.unit == ParameterPlace::kUnclear && !at.is_concatenated && edition::has("sql.typed_select"));
     case kTimestampTz:
     case kDate:
       return is_integer || inferred == kInterval;
@@ -130,6 +156,7 @@ std::string type_signature(const StatementText& text, std::span<const Value> arg
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const TypeOid type = open_type(arguments[i], text.places[i].place);
     if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
+    if (type == TypeOid::kTimestampTz && !has_fraction(arguments[i])) signature += "midnight ";
   }
   return signature;
 }
@@ -153,7 +180,9 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const ParameterPlace at = text->places[i];
     const TypeOid type = open_type(arguments[i], at.place), inferred{plan.actual[i]};
-    if (!is_misread(type, inferred, at)) continue;
+    if (const TypeOid element = element_of_range(plan.actual[i]); element != TypeOid::kNone && own[i] != 0)
+      wanted[i] = std::to_underlying(element);
+    if (!is_misread(arguments[i], inferred, at)) continue;
     if (at.place == Place::kSelected && !edition::has("sql.typed_select")) {
       log::warning("`select ?` returns its argument as text, but in its own type from edition 2027; add a cast",
                    {{"statement", text->summary}, {"argument", i + 1}});
@@ -162,6 +191,12 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
     }
   }
   if (wanted != plan.declared) co_await try_types(&plan, wanted, &describe);
+  // Parameters that meet only each other, as in the rows of VALUES, must change together.
+  TypeList together = plan.declared;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (!text->places[i].is_constrained) together[i] = wanted[i];
+  }
+  if (together != plan.declared && together != wanted) co_await try_types(&plan, std::move(together), &describe);
   for (std::size_t i = 0, trials = 0; i < wanted.size(); ++i) {
     if (wanted[i] == plan.declared[i]) continue;
     if (++trials > kMaxTypeTrials) {
@@ -180,6 +215,27 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
   co_return plan;
 }
 
+std::string find_hazard(const StatementText& text, std::span<const Value> arguments, const TypeList& types) {
+  using enum TypeOid;
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const TypeOid own = own_type(arguments[i]), type{types[i]};
+    const ParameterPlace at = text.places[i];
+    // The difference of two dates is an int4 of days.
+    const bool is_unclear =
+        at.unit == ParameterPlace::kUnclear || (at.unit == 0 && at.meets_difference && type == kInt4);
+    const bool is_unclear_list = own == kIntervalArray && at.unit.value_or(0) != 0 && at.place != Place::kStored;
+    if (((own == kInterval && is_unclear) || is_unclear_list) && !takes_duration(type))
+      return argument_problem(i, kUnknownUnit, text.summary);
+    if (is_among(own, {kInt4, kInt8, kFloat8, kNumeric}) && type == kText && at.is_ordered &&
+        (at.place == Place::kComputed || (at.place == Place::kCompared && own == kNumeric)))
+      return argument_problem(i,
+                              "is a number that would be compared as text, where 10 is less than 9; cast the other "
+                              "side to a number, or pass a string",
+                              text.summary);
+  }
+  return {};
+}
+
 std::vector<Value> wire_values(const StatementText& text, std::span<const Value> arguments, const TypeList& types) {
   using enum TypeOid;
   std::vector<Value> plain;
@@ -189,9 +245,12 @@ std::vector<Value> wire_values(const StatementText& text, std::span<const Value>
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const ArgumentType own = type_of(arguments[i]);
     const TypeOid type = i < types.size() ? TypeOid{types[i]} : kNone;
+    const std::int64_t unit = i < text.places.size() ? text.places[i].unit.value_or(0) : 0;
     const bool meets_words = type == kText && text.converts_to_text && text.places[i].place == Place::kComputed;
-    if (own.kind == Kind::kDuration && is_among(type, {kInterval, kTime, kIntervalArray, kTimeArray})) {
+    if (own.kind == Kind::kDuration && takes_duration(type)) {
       plain.emplace_back(as_intervals(without_type(std::get<std::string>(arguments[i])), own));
+    } else if (unit > 0 && own_type(arguments[i]) == kInterval) {
+      plain.emplace_back(count_in_unit(arguments[i], unit));
     } else if (own.kind == Kind::kBool && (meets_words || is_among(type, {kJson, kJsonb}))) {
       plain.emplace_back(std::get<std::string>(arguments[i]).starts_with('1') ? "true" : "false");
     } else {

@@ -33,6 +33,8 @@ using DescribeTypes = std::function<Task<TypeList>(TypeList declared)>;
 /// Whether other types might avoid the error. A DescribeTypes must leave the transaction usable after it.
 bool is_type_error(const Error& error);
 Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> arguments, DescribeTypes describe);
+/// Says which argument may lose its meaning as a parameter of these types, or is empty.
+std::string find_hazard(const StatementText& text, std::span<const Value> arguments, const TypeList& types);
 
 /// Whether the form of the argument depends on the type of its parameter.
 bool has_several_forms(const Value& argument);

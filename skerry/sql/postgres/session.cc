@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
 #include "skerry/sql/postgres/cancel.h"
@@ -44,8 +45,12 @@ bool is_utc(const char* zone) {
 
 // The types arrive with the statement's first result, so it is too late to refuse it.
 void warn_of_conversions(CachedStatement& cached, std::span<const Value> arguments) {
-  for (std::size_t i = 0; !cached.has_warned && i < std::min(cached.parameter_types.size(), arguments.size()); ++i) {
-    const std::string_view problem = surprising_conversion(cached.parameter_types[i], arguments[i]);
+  const TypeList& types = cached.parameter_types.empty() ? cached.plan.actual : cached.parameter_types;
+  for (std::size_t i = 0; !cached.has_warned && i < std::min(types.size(), arguments.size()); ++i) {
+    const std::int64_t unit = cached.text.places[i].unit.value_or(0);
+    const std::string_view problem = unit > 0 && has_lost_unit(arguments[i], unit, false)
+                                         ? kLostUnit
+                                         : surprising_conversion(types[i], arguments[i]);
     if (problem.empty()) continue;
     cached.has_warned = true;
     log::warning("PostgreSQL changes an argument to fit the type of its parameter",
@@ -118,6 +123,7 @@ Task<> Session::log_in() {
 }
 
 Task<> Session::configure(DatabaseOptions options) {
+  is_strict_ = options.strict;
   StatementResult process;
   add(statement("select pg_backend_pid()"), {}, &process);
   // Poolers keep these two settings for each client.
@@ -209,6 +215,8 @@ Task<> Session::learn_types(CachedStatement* statement, std::span<const Value> a
   TypePlan plan = co_await plan_types(&statement->text, arguments, [&](TypeList declared) {
     return describe(&statement->text, std::move(declared), timeout);
   });
+  std::string hazard = find_hazard(statement->text, arguments, plan.actual);
+  if (!hazard.empty()) co_await report_hazard(is_strict_, std::move(hazard));
   variants_.push_back({.text = statement->text, .prepared_in = turn_, .plan = std::move(plan)});
   statement->variants[type_signature(statement->text, arguments)] = &variants_.back();
 }

@@ -167,6 +167,7 @@ class Session final : public PooledSession {
   std::size_t sent_bytes_ = 0;
   ReplyBuffer input_;
   bool keeps_state_ = false;
+  bool is_strict_ = false;
   Statement settings_;
   std::unordered_map<std::string, CachedStatement, TextHash, std::equal_to<>> statements_;
   std::deque<CachedStatement> variants_;

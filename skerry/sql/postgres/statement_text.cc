@@ -85,7 +85,14 @@ void find_places(std::span<const Token> tokens, StatementText& out) {
   for (const ParameterUse& use : find_parameter_uses(tokens, Engine::kPostgres)) {
     if (use.argument >= out.places.size()) continue;
     ParameterPlace& known = out.places[use.argument];
-    known = {std::max(known.place, use.place), known.is_concatenated || use.is_concatenated};
+    known.place = std::max(known.place, use.place);
+    known.is_concatenated |= use.is_concatenated;
+    known.is_ordered |= use.is_ordered;
+    known.meets_difference |= use.meets_difference;
+    known.is_constrained |= use.has_column() || use.meets_unknown;
+    if (use.is_indifferent()) continue;
+    const bool is_clear = (use.unit != 0 || use.has_column()) && known.unit.value_or(use.unit) == use.unit;
+    known.unit = is_clear ? use.unit : ParameterPlace::kUnclear;
   }
   const auto converts = [](const Token& a, const Token& b) {
     return (a.text == ">" && b.text == ">") || (a.is({":", "AS"}) && b.is({"TEXT"})) ||

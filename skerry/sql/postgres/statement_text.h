@@ -26,6 +26,13 @@ inline constexpr std::size_t kMaxArguments = 65'535;
 struct ParameterPlace {
   ParameterUse::Place place = ParameterUse::Place::kComputed;
   bool is_concatenated = false;
+  bool is_ordered = false;
+  bool meets_difference = false;
+  /// Whether something other than a parameter may decide its type.
+  bool is_constrained = false;
+  /// What a duration counts if it must be a number: so many microseconds, its own unit (zero), or kUnclear.
+  std::optional<std::int64_t> unit = std::nullopt;
+  static constexpr std::int64_t kUnclear = -1;
 };
 
 struct StatementText {

@@ -318,10 +318,13 @@ void Connection::log_wal_growth() {
 
 Result<> Connection::note_hazard(std::string problem) {
   if (options_.strict) return fail(hazard_error(std::move(problem)));
-  if (hazards_.size() < kMaxLoggedHazards && std::ranges::find(hazards_, problem) == hazards_.end()) {
-    hazards_.push_back(std::move(problem));
-  }
+  keep_for_log(std::move(problem));
   return {};
+}
+
+void Connection::keep_for_log(std::string problem) {
+  if (hazards_.size() < kMaxLoggedHazards && std::ranges::find(hazards_, problem) == hazards_.end())
+    hazards_.push_back(std::move(problem));
 }
 
 void Connection::log_hazards() {
@@ -404,12 +407,18 @@ Result<Answer> Connection::execute_once(Statement& statement, std::span<const Va
   return answer;
 }
 
-Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parameters) {
+Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parameters, ArgumentForms& forms,
+                          std::vector<Value>& converted) {
   const auto expected = static_cast<std::size_t>(sqlite3_bind_parameter_count(statement));
   if (expected != parameters.size()) {
     return fail(Error::internal("got {} arguments for {} SQL parameters: {}", parameters.size(), expected,
                                 sqlite3_sql(statement)));
   }
+  std::string hazard, doubt;
+  converted = forms.choose(statement, parameters, hazard, doubt);
+  if (!converted.empty()) parameters = converted;
+  if (!doubt.empty()) keep_for_log(std::move(doubt));
+  if (Result<> allowed = hazard.empty() ? Result<>() : note_hazard(std::move(hazard)); !allowed) return allowed;
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     if (const auto* real = std::get_if<double>(&parameters[i]); real != nullptr && std::isnan(*real)) {
       return fail(Error::invalid_argument("argument {} is NaN, which SQLite would turn into NULL", i + 1));
@@ -509,12 +518,14 @@ std::optional<Result<Answer>> Connection::run_at_once(std::string_view sql, std:
 }
 
 Result<Answer> Connection::execute(Statement& statement, std::span<const Value> parameters) {
+  std::vector<Value> converted;
   // The reset also releases the statement's locks and its references to the bound values.
   Defer reset([handle = statement.handle] {
     sqlite3_reset(handle);
     sqlite3_clear_bindings(handle);
   });
-  Result<> bound = bind(statement.handle, parameters);
+  Result<> bound = bind(statement.handle, parameters, statement.forms, converted);
+  if (!converted.empty()) parameters = converted;
   if (!bound) return fail(std::move(bound));
   const auto begun = steady_now();
   auto answer = step_without_rounding(statement.handle, parameters);
@@ -579,7 +590,8 @@ Result<> Connection::open_cursor(Cursor& cursor, const Call& call) {
     return fail(cannot_stream());
   }
   if (Result<> named = check_quoted_names(text->sql); !named) return named;
-  return bind(*handle, call.arguments);
+  ArgumentForms forms;
+  return bind(*handle, call.arguments, forms, cursor.converted);
 }
 
 Result<Answer> Connection::read_batch(Cursor& cursor, const Call& call, Deadline deadline) {

@@ -18,6 +18,7 @@
 #include "skerry/base/internal/lru_map.h"
 #include "skerry/base/result.h"
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/sqlite/argument_forms.h"
 #include "skerry/sql/sqlite/foreign_keys.h"
 
 struct sqlite3;
@@ -72,6 +73,7 @@ class Connection {
     std::shared_ptr<sqlite3_stmt> handle;  // null before the first batch
     Columns columns;
     bool is_done = false;
+    std::vector<Value> converted;  // bound in place of the arguments
   };
 
   /// Opens the file, creating it unless read_only. Enables WAL, synchronous=FULL and foreign keys.
@@ -144,6 +146,7 @@ class Connection {
     bool control;
     bool rolls_back;         // see AdaptedText
     int slow_runs_left = 0;  // quick while positive
+    ArgumentForms forms = {};
   };
   // What the authorizer has seen of the statement that was compiled last.
   struct Compiled {
@@ -164,7 +167,10 @@ class Connection {
   Result<> open_cursor(Cursor& cursor, const Call& call);
   bool must_stop() const;
   Result<> check_quoted_names(std::string_view sql);
-  Result<> bind(sqlite3_stmt* statement, std::span<const Value> parameters);
+  // Binds `converted` instead of the parameters if it fills it.
+  Result<> bind(sqlite3_stmt* statement, std::span<const Value> parameters, ArgumentForms& forms,
+                std::vector<Value>& converted);
+  void keep_for_log(std::string problem);
   Result<Answer> execute(Statement& statement, std::span<const Value> parameters);
   Result<Answer> execute_once(Statement& statement, std::span<const Value> parameters);
   Result<Answer> step_without_rounding(sqlite3_stmt* statement, std::span<const Value> parameters);

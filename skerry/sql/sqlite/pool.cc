@@ -35,6 +35,7 @@ std::unique_ptr<Connection> Pool::take_idle() {
 
 void Pool::give_back(std::unique_ptr<Connection> reader) {
   if (reader == nullptr) return;
+  reader->log_hazards();
   std::lock_guard lock(mutex_);
   idle_.push_back(std::move(reader));
 }

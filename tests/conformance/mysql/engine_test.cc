@@ -391,6 +391,36 @@ TEST_F(Mysql, an_argument_takes_the_form_of_its_column) {
   });
 }
 
+TEST_F(Mysql, an_argument_finds_its_column_in_every_kind_of_write) {
+  options_.strict = true;
+  with_database([this](Database& db) -> Task<> {
+    co_await db.execute("create table x (id binary(16), span time, ms bigint, price text)");
+    co_await db.execute("create procedure put(i binary(16), s time, m bigint, p text) insert x values (i, s, m, p)");
+    const Uuid id = Uuid::random();
+    for (const char* sql : {"insert x values (?, ?, ?, ?)", "replace x (id, span, ms, price) value (?, ?, ?, ?)",
+                            "insert into x (select ?, ?, ?, ?)", "insert x set id = ?, span = ?, ms = ?, price = ?",
+                            "call put(?, ?, ?, ?)"}) {
+      co_await db.execute(sql, id, 2h, 1500ms, Decimal{"10.00"});
+      co_await db.execute("update x set ms = ms + ? where price > ?", 1ms, Decimal{"9.5"});
+      EXPECT_EQ(co_await db.execute("delete from x where id = ? and span = '02:00' and ms = 1501", id), 1) << sql;
+    }
+    co_await db.execute("insert x (ms) values (?)", values(37h));
+    EXPECT_EQ(log_.take(), "");
+    co_await db.execute("insert x (span) values (?)", values(37h));
+    EXPECT_TRUE(log_.take().contains("sql::values()"));
+  });
+}
+
+TEST_F(Mysql, a_strict_transaction_fails_when_a_procedure_has_rolled_it_back) {
+  options_.strict = true;
+  with_counter([](Database& db) -> Task<> {
+    co_await db.execute("create procedure give_up() rollback");
+    const Statement add{"update t set v = v + 1"};
+    co_await expect_error_with("a procedure has ended", db.batch({add, {"call give_up()"}, add}));
+    co_await expect_equal(counter(db), 0);
+  });
+}
+
 TEST_F(Mysql, text_in_the_form_of_a_timestamp_keeps_its_zone) {
   with_database([this](Database& db) -> Task<> {
     co_await db.execute("create table x (note text, at datetime(6))");

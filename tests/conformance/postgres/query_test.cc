@@ -273,6 +273,16 @@ TEST_P(CommonSql, a_procedure_is_isolated_and_repeated_only_if_it_cannot_have_co
   EXPECT_EQ(counter(db), 11);
 }
 
+TEST_P(CommonSql, a_strict_database_refuses_a_procedure_that_would_lose_its_settings) {
+  const edition::Scoped edition;
+  Database& db = open(options());
+  if (db.engine() != Engine::kPostgres) return;
+  const auto done =
+      start(discard(db.execute("do $$ begin insert into t values ('n', 1); commit; update t set v = 2; end $$"))).get();
+  if (GetParam() == "transaction") expect_error(Code::kFailedPrecondition, done);
+  EXPECT_EQ(counter(db), GetParam() == "transaction" ? 0 : 2);
+}
+
 TEST_P(CommonSql, an_argument_takes_the_type_of_its_column) {
   EXPECT_TRUE(values(true, 2h, Decimal{"1.5"}) == values(1, 2, "1.5"));
   const edition::Scoped edition;
@@ -300,12 +310,16 @@ TEST_P(CommonSql, an_argument_keeps_its_meaning_on_postgresql) {
   holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '[4,5]'::jsonb -> ? = '5')", true, 1);
   holds("(? || ' seconds')::interval = ? * interval '1 ms' and repeat('a', ?) = 'aa'", 2s, 2000ms, std::int64_t{2});
   holds("interval '2 hours' in (?)", std::vector{1h, 2h});
+  holds("(select min(x)::int = 10 from (values (greatest(?, ?)), (greatest(?, ?))) v(x)) and lower('7') = ?", 9, 10, 9,
+        10, 7);
+  holds("(select d < ? from (values (date '1970-01-01')) v(d))", Timestamp(20h));
   holds("? is null", std::optional<int>());
   EXPECT_EQ(await(db.one<std::string>("select ?", 7)), "7");
   EXPECT_EQ(await(db.one<std::chrono::minutes>("select interval '-1 day +02:00'")), -22h);
 
   const edition::Scoped edition;
   EXPECT_EQ(await(db.one<int>("select ? as n", 7)), 7);
+  EXPECT_EQ(await(db.one<std::chrono::minutes>("select ? / 2", 3h)), 90min);
   await(db.batch(
       {{"create domain span as interval"}, {"create table x (d span)"}, {"insert into x values (?)", values(1500ms)}}));
   await(db.transaction([](Transaction& tx) { return tx.copy_rows("x", {"d"}, {values(1h)}); }));
@@ -551,7 +565,8 @@ TEST_F(Postgres, an_argument_that_its_parameter_type_changes_is_reported_once) {
     EXPECT_EQ(log.take(), "");
     for (const Statement& changed :
          {Statement{"select current_date < ?", values(midnight + 1h)}, Statement{"select ?::bytea", values(R"(a\\b)")},
-          Statement{"select ?::interval", values(1h)}, Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
+          Statement{"select ?::interval", values(1h)}, Statement{"select make_interval(secs => ?)", values(24h)},
+          Statement{"select ?::bigint", values(Blob{"12345678"})}}) {
       co_await db.query(changed.sql, changed.arguments);
       EXPECT_TRUE(log.take().contains("changes an argument")) << changed.sql;
       co_await db.query(changed.sql, changed.arguments);

@@ -30,7 +30,7 @@ Task<> answer_lines() {
   using Text = std::optional<std::string>;
   std::string line;
   std::getline(std::cin, line);
-  const auto db = co_await Database::open({.url = line, .postgres = {.time_zone = "UTC"}});
+  const auto db = co_await Database::open({.url = line, .postgres = {.time_zone = "UTC"}, .strict = true});
   while (std::getline(std::cin, line)) {
     std::string_view rest = line;
     Query query(take_until(rest, '\t'));

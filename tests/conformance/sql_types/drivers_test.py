@@ -2,7 +2,8 @@
 """Passes each type of argument to many kinds of expression, through Skerry and through psycopg or PyMySQL.
 
 Wherever the other driver gets a result, Skerry must get the same. An expression has the arguments :a and :b, and may
-use the column c, which holds the value of :a in the type's own kind of column.
+use the column c, which holds the value of :a in the type's own kind of column. Skerry is strict here, so a
+needless hazard fails too.
 """
 
 import datetime
@@ -42,8 +43,11 @@ COMMON = {
         "c = :a", ":b > c", "x.c <> :a", "c in (:b, :a)", "c not in (:a)", "c between :a and :b", ":a is null",
         "(n, c) = (3, :a)", "(n, c) in ((3, :b), (3, :a))", "coalesce(:a, c) = c", "greatest(c, :b) = c",
         "c = case when n = 3 then :a else :b end", "case c when :a then 1 else 0 end", "nullif(c, :a) is null",
-        "max(c) = :a", "c = least(:a, :b)", "exists (select 1 from {table} y where y.c = :a)"),
-    f"{NUMBERS} bool duration timestamp date uuid": (":a < :b",),
+        "max(c) = :a", "c = least(:a, :b)", "exists (select 1 from {table} y where y.c = :a)",
+        "(c) = (:a)", ":a in (select c from {table})", ":a in (c, c)", "c between x.c and :b", "greatest(c, c) < :b",
+        "(select k = :a from (select c k from {table}) z)", "(with z as (select * from {table}) select c < :b from z)",
+        "(select count(*) from ({table} y join {table} z on true) where y.c = :a)", "(select c from {table}) < :b"),
+    f"{NUMBERS} bool timestamp date uuid": (":a < :b",),
     NUMBERS: ("greatest(:a, :b)", "n * :b", "round(n * :b, 2)", "round(:a)", "abs(:a)", ":a + :b", "c - :b", "-:a",
               "case when n = 3 then :a else :b end < 3", "mod(:b, :a)", "coalesce(:a, 0)"),
     "int real decimal": ("n < :b", "n / :a = 1.5", "power(:a, 2)", "sum(:a)"),
@@ -56,22 +60,37 @@ POSTGRES = {
                       "c = any(array[ :a, :b])", "(select count(*) from (values (:a), (:b)) v(k) where k = c)"),
     "int": ("'[4,5,6]'::jsonb -> :a", "'[4,5,6]'::jsonb - :a", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
             "(select sum(g) from generate_series(:a, :b) g)", "make_interval(days => :a)", ":a * interval '1 hour'",
-            "(select max(k) from (values (:a), (:b)) v(k))", "substring(s, :a)", "s || :a", "n << :a"),
+            "(select max(k) from (values (:a), (:b)) v(k))", "substring(s, :a)", "s || :a", "n << :a",
+            "int4range(1, 5) @> :a", "to_jsonb(n) ->> 0 > :b ~ hazard",
+            "(select max(k) from (values (greatest(:a, :b)), (least(:a, :b))) v(k))"),
     "bool": ("""'{{"on":true}}'::jsonb ->> 'on' = :a ~ true""", "jsonb_set('{{}}', '{{on}}', :a) ~ '{{\"on\": true}}'",
-             "bool_and(:a)"),
+             "bool_and(:a)", ":a = to_jsonb(c) ->> 0 ~ true"),
     "duration": ("at - :a", "at + :b", "at - (at - interval '1 minute') > :b", ":a + :b", "greatest(:a, :b)",
                  "extract(epoch from :a)", "date_bin(:b, at, '2000-01-01')", "time '10:00' - :b",
-                 "cast(:a as interval)", "at - :a * 2"),
+                 "cast(:a as interval)", "at - :a * 2", ":a < :b", "at - make_interval(secs => :a) ~ at - :a",
+                 "extract(epoch from c) = :a ~ true", "at - :a * interval '1 second' ~ at - :a",
+                 "interval '1 minute' * :b::int ~ :b", "(:b || ' hours')::interval ~ :b", "n + :a ~ 9503",
+                 ":a / 2 ~ hazard", "make_interval(secs => :a / 1000) ~ hazard", "at::date - at::date > :a ~ hazard",
+                 "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard"),
+    "timestamp": ("at::date < :a", ":a - at::date", "coalesce(:a, at::date)", "tstzrange(c, null) @> :b"),
     "timestamp date": (":b - c", ":b - :a", "date_trunc('month', :a)", "age(:b, :a)", "to_char(:a, 'YYYY')",
                        ":a - interval '1 hour'"),
-    "date": (":a + 1",),
+    "date": (":a + 1", "daterange(c, null) @> :b"),
     "big": ("sum(:a)",),  # MySQL sums a parameter in floating point
 }
 MYSQL = {
     "int decimal": ("json_extract(json_object('k', :b), '$.k') + 0", "json_type(json_extract(json_array(:b), '$[0]'))"),
     "duration": ("addtime(at, :a)", "subtime(at, :a)", "time_to_sec(:b)", "timediff(at, at - interval 3 hour) > :b",
                  "cast(:b as time)", "hour(:b)", "at - interval :a second ~ at - interval 9.5 second",
-                 "at + interval :b minute ~ at + interval 2 hour"),
+                 "at + interval :b minute ~ at + interval 2 hour", "n + :a ~ 9503", "time_to_sec(c) = :a ~ 1",
+                 "date_add(at, interval -:b second) ~ subtime(at, :b)", "at - interval (:b) second ~ subtime(at, :b)",
+                 "at - interval coalesce(:b, 60) second ~ subtime(at, :b)", "cast(at as time) > :b",
+                 "timestampadd(second, :b, at) ~ addtime(at, :b)", "timestampdiff(hour, at, addtime(at, :b)) = :b ~ 1",
+                 "(select max(c) longest from {table} having longest = :a)", "at - interval :b * 2 second ~ hazard",
+                 ":a < :b ~ hazard", "repeat(s, :a) ~ hazard"),
+    "decimal": ("concat(n) < :b",),
+    "bytes": ("(select count(*) from {table} y straight_join {table} z where z.c = :a)",
+              "(select k = c from (select :a k) z) ~ hazard"),
     "timestamp date": ("datediff(:b, :a)", "timestampdiff(hour, c, :b)", "unix_timestamp(:a)", "year(:a)"),
 }
 
@@ -88,6 +107,8 @@ def field(name, value):
 
 def meaning(text):
     """MySQL pads a number with zeros to the scale of its parameter."""
+    if re.match(r"FAILED_PRECONDITION.*argument \d is a", text):
+        return "hazard"
     return decimal.Decimal(text) if re.fullmatch(r"-?\d+(\.\d+)?", text) else text
 
 
@@ -95,7 +116,7 @@ class Arguments(unittest.TestCase):
     maxDiff = None
 
     def compare(self, url, cursor, refusal, own):
-        """After " ~ ", an expression says what to ask the other driver, which cannot pass the argument there."""
+        """After " ~ ", an expression says what to ask the other driver, or that Skerry must report a hazard."""
         select = "select cast(({}) as " + ("text" if own is POSTGRES else "char") + ") from {{table}} x"
         expected = {}
         refused = []
@@ -111,6 +132,9 @@ class Arguments(unittest.TestCase):
                                for each in group):
                 forms = [select.format(form).format(table=f"of_{kind}") for form in expression.split(" ~ ")]
                 line = forms[0] + "".join(field(name, values[name]) for name in re.findall(r":([ab])\b", forms[0]))
+                if expression.endswith(" ~ hazard"):
+                    expected[line] = "hazard"
+                    continue
                 try:
                     cursor.execute(re.sub(r":([ab])\b", r"%(\1)s", forms[-1].replace("%", "%%")), theirs)
                     expected[line] = str(cursor.fetchone()[0])
