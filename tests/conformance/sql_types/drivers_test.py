@@ -61,7 +61,7 @@ POSTGRES = {
     "int": ("'[4,5,6]'::jsonb -> :a", "'[4,5,6]'::jsonb - :a", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
             "(select sum(g) from generate_series(:a, :b) g)", "make_interval(days => :a)", ":a * interval '1 hour'",
             "(select max(k) from (values (:a), (:b)) v(k))", "substring(s, :a)", "s || :a", "n << :a",
-            "int4range(1, 5) @> :a", "to_jsonb(n) ->> 0 > :b ~ hazard",
+            "int4range(1, 5) @> :a ~ true", "to_jsonb(n) ->> 0 > :b ~ hazard",
             "(select max(k) from (values (greatest(:a, :b)), (least(:a, :b))) v(k))"),
     "bool": ("""'{{"on":true}}'::jsonb ->> 'on' = :a ~ true""", "jsonb_set('{{}}', '{{on}}', :a) ~ '{{\"on\": true}}'",
              "bool_and(:a)", ":a = to_jsonb(c) ->> 0 ~ true"),
