@@ -82,7 +82,7 @@ MYSQL = {
     "int decimal": ("json_extract(json_object('k', :b), '$.k') + 0", "json_type(json_extract(json_array(:b), '$[0]'))"),
     "duration": ("addtime(at, :a)", "subtime(at, :a)", "time_to_sec(:b)", "timediff(at, at - interval 3 hour) > :b",
                  "cast(:b as time)", "hour(:b)", "at - interval :a second ~ at - interval 9.5 second",
-                 "at + interval :b minute ~ at + interval 2 hour", "n + :a ~ 9503", "time_to_sec(c) = :a ~ 1",
+                 "at + interval :b minute ~ at + interval 2 hour", "n + :a ~ 9503", "time_to_sec(:b) = :b ~ 1",
                  "date_add(at, interval -:b second) ~ subtime(at, :b)", "at - interval (:b) second ~ subtime(at, :b)",
                  "at - interval coalesce(:b, 60) second ~ subtime(at, :b)", "cast(at as time) > :b",
                  "timestampadd(second, :b, at) ~ addtime(at, :b)", "timestampdiff(hour, at, addtime(at, :b)) = :b ~ 1",
