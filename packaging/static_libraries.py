@@ -88,7 +88,7 @@ PINS = {
     # Debian 12's 2.0.2 has faults (docs/operate/kafka.md).
     "librdkafka": Pin("2.8.0", "pool/main/libr/librdkafka/librdkafka_2.8.0.orig.tar.gz",
                       "5bd1c46f63265f31c6bfcedcde78703f77d28238eadf23821c2b43fc30be3e25", "LICENSES.txt"),
-    # Debian 12's 3.40.1 can lose commits (skerry/sql/sqlite/wal_reset_guard.h).
+    # Debian 12's 3.40.1 can lose commits (skerry/sql/internal/wal_reset_guard.h).
     "sqlite3": Pin("3.53.4", "pool/main/s/sqlite3/sqlite3_3.53.4.orig.tar.xz",
                    "05366adc8ee80c6b1faa71285b49d133c2121238ca58934b077fdeb95934abd4", "LICENSE.md"),
 }

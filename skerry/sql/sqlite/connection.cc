@@ -20,10 +20,10 @@
 #include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/backend/unreadable.h"
 #include "skerry/sql/internal/sqlite_values.h"
+#include "skerry/sql/internal/wal_reset_guard.h"
 #include "skerry/sql/sqlite/adapted_text.h"
 #include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/sqlite/error.h"
-#include "skerry/sql/sqlite/wal_reset_guard.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/sql/sqlite/wal_reset_guard.h"
+#include "skerry/sql/internal/wal_reset_guard.h"
 
 #include <sqlite3.h>
 
