@@ -212,9 +212,8 @@ Result<> Rollout::check_instances() {
       return fail(Error::aborted("it registers as {}; is it another service's program?", instance->registered_as()));
     }
     const bool has_exited = !instance->exit_cause().empty();
-    if (!has_exited && !instance->has_failed_to_start() && !instance->is_unhealthy() &&
-        !instance->process().has_finished())
-      continue;
+    const bool is_late = instance->has_failed_to_start() && !instance->is_progressing();
+    if (!has_exited && !is_late && !instance->is_unhealthy() && !instance->process().has_finished()) continue;
     const ProcessStatus seen = instance->status(true);
     const std::vector<ExitStatus> exits = service_.status(true).exits;
     const auto exit = std::ranges::find(exits, seen.name, &ExitStatus::instance);

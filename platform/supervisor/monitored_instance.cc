@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
+#include "platform/project/sidecar_settings.h"
 #include "platform/scaling/autoscaler.h"
 #include "platform/supervisor/dead_instance.h"
 #include "platform/supervisor/dev_settings.h"
@@ -400,6 +401,18 @@ void MonitoredInstance::mark_ready() {
   options_.on_change();
 }
 
+// A sidecar ends a silent start before restart_when_hung() does. Its key start_timeout wins over the variable.
+void MonitoredInstance::extend_sidecar_start(const std::vector<std::string>& last_lines) {
+  const auto tells_of_timeout = [](const std::string& line) { return line.contains("did not become healthy within"); };
+  if (std::ranges::none_of(last_lines, tells_of_timeout) || !edition::has("supervisor.start_patience")) return;
+  constexpr const char* kVariable = "SKERRY_SIDECAR_START_TIMEOUT";
+  const auto doubled = std::chrono::duration_cast<std::chrono::milliseconds>(2 * process_.last_run());
+  const auto longest = kMaxStartPatience * SidecarSettings().start_timeout;
+  if (process_.last_run() >= longest) return;
+  start_patience_ = std::min(2 * start_patience_, kMaxStartPatience);
+  process_.set_variable(kVariable, fmt::format("{}ms", std::min(doubled, longest).count()));
+}
+
 void MonitoredInstance::record_exit(const std::string& cause) {
   if (process_.has_succeeded()) {
     step_since_ = system_now();
@@ -410,6 +423,7 @@ void MonitoredInstance::record_exit(const std::string& cause) {
   if (crashes_++ == 0) crashing_since_ = system_now();
   const std::vector<std::string> lines = process_.output().readable();
   exit_cause_ = cause + last_error_in(lines);
+  if (plan_.entry.sidecar) extend_sidecar_start(lines);
   if (process_.failure() && !started_.is_set()) {
     context_.terminal->say(process_.failure()->message(), Tone::kError);
     started_.set();

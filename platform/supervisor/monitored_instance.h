@@ -108,6 +108,7 @@ class MonitoredInstance {
   Task<> keep_probing(discovery::HealthCheck check, std::string address);
   Task<> probe(discovery::HealthCheck check, std::string address);
   void mark_ready();
+  void extend_sidecar_start(const std::vector<std::string>& last_lines);
   void record_exit(const std::string& cause);
   Task<> report_slow_start();
   Task<> restart_when_hung();

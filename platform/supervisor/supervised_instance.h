@@ -119,6 +119,8 @@ class SupervisedInstance {
   /// Whether `pid` is the current process of this instance.
   bool owns(pid_t pid) const { return process_ != nullptr && process_->pid() == pid; }
   const InstanceOptions& options() const { return options_; }
+  /// For the processes that start from now on.
+  void set_variable(const std::string& name, const std::string& value) { options_.program.environment[name] = value; }
 
  private:
   Task<ProcessExit> run_once();
@@ -132,7 +134,7 @@ class SupervisedInstance {
   void report_exit(const std::string& text);
   void count_failed_start(const Result<ProcessExit>& exit);
 
-  const InstanceOptions options_;
+  InstanceOptions options_;
   const std::shared_ptr<Terminal> terminal_;
   const InstanceHooks hooks_;
   const Live<std::string> id_{std::string()};

@@ -325,6 +325,18 @@ Task<ServiceLoad> SupervisedService::measure_load(std::chrono::nanoseconds elaps
 }
 
 void SupervisedService::record_exit(ExitStatus exit) {
+  const auto has_failed = [&exit](const auto& one) {
+    return one->process().options().label == exit.instance && !one->process().was_ready();
+  };
+  const auto is_in_the_way = [this](const auto& one) { return one->is_serving() && is_to_be_replaced(*one); };
+  const bool is_second_exit = std::ranges::count(exits_, exit.instance, &ExitStatus::instance) == 1;
+  if (supervision_.starts_first && is_second_exit && std::ranges::any_of(instances_, has_failed) &&
+      std::ranges::any_of(instances_, is_in_the_way)) {
+    context_.terminal->note(exit.instance,
+                            "the old instance is still running; if the program holds a lock or cannot run twice, set "
+                            "restart_order: stop_first",
+                            Tone::kWarning);
+  }
   ++restarts_;
   exits_.push_front(std::move(exit));
   if (exits_.size() > kMaxKeptExits) exits_.pop_back();

@@ -8,9 +8,11 @@ import pathlib
 import re
 import signal
 import socket
+import sys
 import urllib.parse
 
-from running import LIMIT_SECONDS, Answer, Running, free_ports, is_alive, main, request, wait_until
+from projects import Project
+from running import LIMIT_SECONDS, ROOT, Answer, Running, free_ports, is_alive, main, request, wait_until
 from standalone import Standalone, binary
 from supervision import Json, Supervised, app
 
@@ -161,6 +163,8 @@ class LongStart(Stops):
                 {"name": "plain", "command": REPORTING, "unresponsive_timeout": "3s"},
                 {"name": "relayed", "command": REPORTING, "sidecar": {"start_timeout": "3s"}},
                 {"name": "scaled", "command": REPORTING, "scale": {"start_timeout": "1s", "idle_timeout": "2s"}},
+                {"name": "hushed", "command": "exec sleep 600", "sidecar": True,
+                 "env": {"SKERRY_SIDECAR_START_TIMEOUT": "500ms"}},
                 {"name": "silent", "command": "exec sleep 600", "unresponsive_timeout": "2s"}]
     ENVIRONMENT = {"SKERRY_DEV_START_TIMEOUT": "1", "SKERRY_EDITION": "2027"}
     UNTIL = "running without"
@@ -170,9 +174,35 @@ class LongStart(Stops):
         self.dev.request("GET", "/scaled")
         before = {name: self.pids(name) for name in ("moody", "plain", "relayed", "scaled")}
         self.wait_for_output(r"(?s)silent-1 +was killed after 2s .*silent-1 +was killed after 5s ")
+        self.wait_for_output(r"(?s)healthy within 500 ms.*healthy within \d{4,} ms")
         for name, pids in before.items():
             self.assertEqual(self.pids(name), pids, name)
             self.assertIn("still working on its start", self.service(name)["instances"][0]["reason"])
+
+
+class BesideTheOldInstance(Project):
+    SERVER = f"{sys.executable} -B {ROOT}/tests/e2e/supervised/app.py"
+
+    def test_a_release_that_reports_progress_outlasts_the_start_timeout(self) -> None:
+        for name, work in (("first", ""), ("second", "until [ -e migrated ]; do sleep 0.1; done")):
+            self.write(name, f"#!/bin/sh\necho skerry_starting\n{work}\nexec {self.SERVER}\n")
+            (self.folder / name).chmod(0o755)
+        self.save(app("web") | {"command": ["./first"]})
+        self.start("run", "--output", "text", SKERRY_DEV_START_TIMEOUT="2")
+        self.dev.process.wait_for("web-1 +ready")
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            release = pool.submit(self.ctl, "release", "web", str(self.folder / "second"), "--step-duration", "0s")
+            self.dev.process.wait_for("web-2 did not pass its health check")
+            self.assertRaises(TimeoutError, release.result, 1)
+            self.write("migrated", "")
+            release.result()
+
+    def test_a_program_that_holds_a_lock_is_pointed_to_stop_first(self) -> None:
+        locking = app("web", restart_order="start_first") | {"command": f"exec flock -nF lock {self.SERVER}"}
+        self.save(locking)
+        self.start("run", "--output", "text")
+        self.save(locking | {"env": {"NEW": "1"}})
+        self.dev.process.wait_for("web-2 .*set restart_order: stop_first")
 
 
 class SharedPort(Stops):
