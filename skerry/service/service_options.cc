@@ -233,6 +233,8 @@ Result<ServiceOptions> read_service_options(const std::string& service, int argc
                                             std::optional<CommandLineAnswer>& answer,
                                             std::vector<std::string>* others) {
   OptionTexts texts = default_texts({argv, static_cast<std::size_t>(argc)}, environment);
+  // The sidecar sets its own default through the variable.
+  if (const auto workers = environment("SKERRY_WORKERS"); workers && !workers->empty()) texts.workers = *workers;
   CLI::App parser("The service '" + service + "'", service);
   parser.set_version_flag("--version", std::string(kVersion));
   for (const OptionName& option : kOptions) {

@@ -164,6 +164,10 @@ class Options(Standalone):
             text = subprocess.check_output([*command, "--help"], env=secrets, text=True, timeout=LIMIT_SECONDS)
             self.assertNotIn("hunter2", text)
 
+    def test_help_shows_the_sidecars_own_number_of_workers(self) -> None:
+        text = subprocess.check_output([binary("skerry"), "sidecar", "--help"], env={}, timeout=LIMIT_SECONDS)
+        self.assertIn(b"--workers TEXT=1", text)
+
     def test_dev_does_not_suggest_other_ports_for_a_locked_directory(self) -> None:
         self.server("etcd", "--data", "data/etcd")
         dev = self.start("env", "-u", "SKERRY_ETCD", "-u", "SKERRY_KAFKA", binary("skerry"), "dev", self.project(),
