@@ -71,7 +71,7 @@ boost::json::object comparable_sections(const ProjectFile& project) {
 // The running system hides that the next start, as after a reboot, would fail.
 template <class T>
 Result<T> needed_to_start(Result<T> outcome) {
-  if (outcome) return outcome;
+  if (outcome || outcome.error().message().contains("; restart skerry")) return outcome;
   return fail(Error::make(outcome.error().code(), "{}; until this is corrected, skerry cannot start again",
                           outcome.error().message()));
 }

@@ -115,6 +115,8 @@ class Changes(Project):
                    lambda: self.api("/api/overview")["summary"].endswith(" healthy"))
         save(3, {"name": "new", "program": "absent"})
         self.wait_for_cause("project/refused", "skerry cannot start again")
+        self.save(edition=2027)
+        self.assertRegex(self.ctl("apply", code=1), "(?s)to 2027; restart skerry(?!.*cannot start again)")
 
     def test_dev_only_reports_a_change_and_a_failed_migration_holds_it_back(self):
         def save(migration, mode, **entry):
