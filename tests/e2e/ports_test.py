@@ -2,6 +2,7 @@
 """Under `skerry run` in edition 2027, a change needs a credential, which the system's own parts have."""
 
 import contextlib
+import json
 import os
 import pathlib
 import re
@@ -15,6 +16,7 @@ import uuid
 
 from projects import Project
 from running import LIMIT_SECONDS, EndToEnd, etcdctl, main, process_table, request, wait_until
+from standalone import binary
 from supervision import app
 
 MOODY = [{"name": "moody", "program": "e2e-moody"},
@@ -70,6 +72,23 @@ class Ports(Project):
             for process in trace["processes"].values()})
         self.assertIn("moody", self.ctl("services"))
         self.ctl("dlq", "list")
+
+    def test_ctl_and_mcp_find_the_credentials(self):
+        self.save(app("web"))
+        self.launch()
+        for command, part in (("config", "etcd"), ("dlq", "kafka")):
+            self.ctl(command, "list", "--" + part, self.dev.endpoints[part].replace("127.0.0.1", "localhost"))
+
+        def ask(method, **params):
+            call = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
+            return json.loads(subprocess.check_output([binary("skerry"), "mcp", "--data", self.dev.data],
+                                                      input=call, text=True, timeout=LIMIT_SECONDS))["result"]
+
+        tools = [tool["name"] for tool in ask("tools/list")["tools"] if not tool["inputSchema"].get("required")]
+        self.assertTrue(tools)
+        for tool in tools:
+            answer = ask("tools/call", name=tool, arguments={"query": "up"} if tool == "chart_metric" else {})
+            self.assertFalse(answer.get("isError"), (tool, answer))
 
     def test_no_port_takes_a_change_without_a_credential(self):
         self.save(*MOODY, app("web", sidecar={"http_proxy": True}), app("extra"), app("asleep", scale={"min": 0}),

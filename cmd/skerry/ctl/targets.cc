@@ -40,10 +40,30 @@ Result<std::filesystem::path> data_directory_of(const CtlOptions& options) {
 
 namespace {
 
+struct LocalPlatform {
+  std::filesystem::path data;
+  platform::Endpoints endpoints;
+};
+
+// A stored token is only for the platform that stored it, so an address that the user has `given` must be its `part`.
+std::optional<LocalPlatform> local_platform(const CtlOptions& options, std::string given,
+                                            std::string platform::Endpoints::* part) {
+  const std::filesystem::path data = given.empty() ? data_directory_of(options).value_or(options.data) : options.data;
+  Result<platform::Endpoints> endpoints = platform::read_endpoints(data);
+  constexpr std::string_view kLocalhost = "localhost:";
+  if (given.contains(kLocalhost)) given.replace(given.find(kLocalhost), kLocalhost.size(), "127.0.0.1:");
+  if (!endpoints || (!given.empty() && given != (*endpoints).*part)) return std::nullopt;
+  return LocalPlatform{data, *std::move(endpoints)};
+}
+
 Result<std::string> address_of_part(const CtlOptions& options, std::string_view option, const std::string& given,
                                     std::string platform::Endpoints::* part) {
   if (given == kNone) return fail(Error::invalid_argument("{}: expected an address, got \"none\"", option));
-  if (!given.empty()) return given;
+  if (!given.empty()) {
+    // "localhost" may also lead to ::1, where another program would get the token. A certificate needs the name.
+    const std::optional<LocalPlatform> local = local_platform(options, given, part);
+    return local && !given.starts_with("https:") ? local->endpoints.*part : given;
+  }
   Result<std::filesystem::path> data = data_directory_of(options);
   if (!data) return fail(std::move(data));
   Result<platform::Endpoints> endpoints = platform::read_endpoints(*data);
@@ -56,20 +76,6 @@ Result<std::string> address_of_part(const CtlOptions& options, std::string_view 
       Error::not_found("no platform is running with the data directory {}: start `skerry dev`, set its directory "
                        "with --data, or pass {}",
                        data->string(), option));
-}
-
-struct LocalPlatform {
-  std::filesystem::path data;
-  platform::Endpoints endpoints;
-};
-
-// A stored token is only for the platform that stored it, so an address that the user has `given` must be its `part`.
-std::optional<LocalPlatform> local_platform(const CtlOptions& options, const std::string& given,
-                                            std::string platform::Endpoints::* part) {
-  const std::filesystem::path data = given.empty() ? data_directory_of(options).value_or(options.data) : options.data;
-  Result<platform::Endpoints> endpoints = platform::read_endpoints(data);
-  if (!endpoints || (!given.empty() && given != (*endpoints).*part)) return std::nullopt;
-  return LocalPlatform{data, *std::move(endpoints)};
 }
 
 Result<std::string> registry_user_of(const CtlOptions& options) {
