@@ -34,7 +34,7 @@ Result<std::vector<Listed>> list_backups(const Path& directory) {
     if (!is_backup_name(name)) continue;
     const Result<Manifest> manifest = read_manifest(directory / name);
     backups.push_back(manifest ? Listed{name, manifest->taken_at, manifest->source, manifest->bytes(), "",
-                                        manifest->data_id.value_or("")}
+                                        manifest->data_id.value_or(""), manifest->lineage.value_or(Lineage())}
                                : Listed{.name = name, .problem = manifest.error().message()});
   }
   return backups;
@@ -49,10 +49,11 @@ Result<Path> choose_backup(const Path& path) {
     return fail(Error::not_found("{} has no {} and holds no backups; name a directory that skerry backup wrote",
                                  path.string(), kManifestFile));
   }
-  std::map<std::pair<std::string, std::string>, std::string> newest;
+  std::map<std::string, std::string> newest;
   for (const Listed& backup : *backups) {
+    for (const std::string& origin : backup.lineage.origins) newest.erase(origin);
     if (backup.problem.empty())
-      newest[{backup.source, backup.data_id}] =
+      newest[backup.data_id + backup.source] =
           fmt::format("{} of {} with {}", backup.name, backup.source, mebibytes(backup.bytes));
   }
   if (newest.size() <= 1) return path / backups->back().name;
@@ -68,12 +69,17 @@ std::vector<std::string> expired_backups(const std::vector<Listed>& backups, con
   std::vector<std::string> expired;
   std::set<std::string> days;
   std::size_t count = 0;
+  Lineage kept = latest.lineage.value_or(Lineage());
   for (const Listed& backup : std::views::reverse(backups)) {
     // Backups from a time when the clock was ahead must not displace those that are taken now.
     if (!backup.is_of(latest) || backup.taken_at > latest.taken_at) continue;
     const bool ends_day = days.insert(backup.taken_at.substr(0, backup.taken_at.find('T'))).second;
     const bool is_recent = ++count <= retention.keep;
-    if (!is_recent && !(ends_day && days.size() <= retention.keep_daily)) expired.push_back(backup.name);
+    const std::set<std::string>& ids = backup.lineage.store_ids;
+    const bool has_lost_store = !std::ranges::includes(kept.store_ids, ids);
+    if (kept.losses.empty()) kept.store_ids.insert(ids.begin(), ids.end());
+    if (!is_recent && !has_lost_store && !(ends_day && days.size() <= retention.keep_daily))
+      expired.push_back(backup.name);
   }
   return expired;
 }

@@ -22,9 +22,13 @@ struct Listed {
   /// Why its manifest cannot be read. Only the name is set then.
   std::string problem = {};
   std::string data_id = {};
+  Lineage lineage = {};
 
   /// A restored copy has the id of its original, and may run beside it, so the place counts too.
-  bool is_of(const Manifest& other) const { return source == other.source && data_id == other.data_id.value_or(""); }
+  bool is_of(const Manifest& other) const {
+    return (source == other.source && data_id == other.data_id.value_or("")) ||
+           (other.lineage && other.lineage->origins.contains(data_id + source));
+  }
 };
 BOOST_DESCRIBE_STRUCT(Listed, (), (name, taken_at, source, bytes, problem, data_id))
 
@@ -44,7 +48,8 @@ Result<std::vector<Listed>> list_backups(const Path& directory);
 /// `path` if it is a backup, or else the newest backup in it.
 Result<Path> choose_backup(const Path& path);
 
-/// Pure. Only readable backups of the same data expire, and only those from before `latest`.
+/// Pure. Only readable backups of the same data expire, and only those from before `latest`. Of those with a store
+/// that `latest` lacks, all stay while a loss is unconfirmed, and the newest stays for good.
 std::vector<std::string> expired_backups(const std::vector<Listed>& backups, const Manifest& latest,
                                          Retention retention);
 

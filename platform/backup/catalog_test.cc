@@ -34,6 +34,17 @@ TEST(BackupRetention, never_expires_the_backups_of_other_data_at_the_same_path) 
             Names{"empty"});
 }
 
+TEST(BackupRetention, keeps_all_with_a_lost_store_until_that_is_confirmed_and_then_the_newest) {
+  const std::vector<Listed> backups{{"a", "2026-01-01T", "/shop", 0, "", "", {.store_ids = {"1", "2"}}},
+                                    {"b", "2026-01-02T", "/shop", 0, "", "", {.store_ids = {"1", "2"}}},
+                                    {"c", "2026-01-03T", "/shop", 0, "", "", {.store_ids = {"1"}}},
+                                    {"d", kLatest, "/shop", 0, "", "", {.store_ids = {"1"}}}};
+  Manifest latest{.taken_at = kLatest, .source = "/shop", .lineage = backups.back().lineage};
+  EXPECT_EQ(expired_backups(backups, latest, {.keep = 1}), (Names{"c", "a"}));
+  latest.lineage = Lineage{.store_ids = {"1"}, .losses = {"2 is missing"}};
+  EXPECT_EQ(expired_backups(backups, latest, {.keep = 1}), Names{"c"});
+}
+
 TEST(BackupRetention, keeps_the_last_of_each_day_that_has_one) {
   EXPECT_EQ(expired(kLatest, {.keep_daily = 2}), (Names{"d", "b", "a"}));
   EXPECT_EQ(expired(kLatest, {.keep = 2, .keep_daily = 3}), Names{"b"});

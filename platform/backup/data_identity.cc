@@ -5,12 +5,13 @@
 #include <array>
 
 #include "platform/backup/log_snapshot.h"
+#include "platform/backup/store_id.h"
 #include "skerry/disk/internal/replace_file.h"
 
 namespace skerry::platform::backup {
 namespace {
 
-constexpr const char* kIdentityFile = "identity.json";
+constexpr std::size_t kMaxOrigins = 100;
 constexpr const char* kUnconfirmedFile = "unconfirmed.json";
 constexpr const char* kConfirmedFile = "confirmed.json";
 constexpr const char* kMovedFile = "moved.json";
@@ -41,10 +42,17 @@ Result<DataIdentity> read_identity(const Path& data) {
         "cannot read {}: {}; copy it from a backup, or remove it to accept the data as it is",
         (data / kIdentityFile).string(), stored.error().message()));
   }
-  const auto has = [&data](const char* name) { return is_present(data / name); };
+  const auto has = [&data](const char* name) { return has_data(data / name); };
   if (std::ranges::none_of(std::array{kStoresFile, kRegistryFolder, kBrokerLogFolder}, has)) return stored;
   DataIdentity earlier;
   const Stores stores = read_stores(data).value_or(Stores());
+  // With other paths or engines in use, a file in its usual place may be left over.
+  if (has(kStoresFile) && stores.paths.empty() && stores.coupled.empty()) {
+    for (const std::string& service : sample_of(data / "services")) {
+      const std::string file = fmt::format("services/{0}/{0}.db", service);
+      earlier.stores[kDatabaseRole + service] = {.name = file, .holds_data = has_data(data / file), .is_unused = true};
+    }
+  }
   for (const std::string& service : stores.on_servers)
     earlier.stores[kDatabaseRole + service] = {.engine = kSomeServer, .holds_data = true};
   return earlier;
@@ -52,6 +60,18 @@ Result<DataIdentity> read_identity(const Path& data) {
 
 Result<> write_identity(const Path& data, const DataIdentity& identity) {
   return write_document(data / kIdentityFile, to_json(identity));
+}
+
+std::set<std::string> origins_of(const Path& data, const DataIdentity& identity) {
+  const Path here = resolved(data);
+  std::set<std::string> origins = identity.origins;
+  const bool is_copy = std::ranges::any_of(origins, [&](const std::string& origin) {
+    const Path place = resolved(origin.substr(std::min(origin.find('/'), origin.size())));
+    return place != here && read_identity(place).value_or(DataIdentity()).id == identity.id;
+  });
+  if (is_copy || origins.size() > kMaxOrigins) origins.clear();
+  origins.insert(identity.id + here.string());
+  return origins;
 }
 
 Result<> ask_to_confirm(const Path& data, const Changes& changes) {

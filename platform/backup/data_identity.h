@@ -13,20 +13,26 @@
 
 namespace skerry::platform::backup {
 
+inline constexpr const char* kIdentityFile = "identity.json";
+
 struct DataIdentity {
-  /// Random. Data of release 0.2 and earlier keeps the empty id, which its backups have too.
+  /// Random. Data of release 0.2 and earlier has none until its next start.
   std::string id = {};
   StoreMap stores = {};
   /// The accepted sentences of ProgramChanges::dropped.
   std::vector<std::string> dropped_releases = {};
+  /// Each id and path, joined, under which this directory has run. Backups from these are its own.
+  std::set<std::string> origins = {};
 
   bool operator==(const DataIdentity&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(DataIdentity, (), (id, stores, dropped_releases))
+BOOST_DESCRIBE_STRUCT(DataIdentity, (), (id, stores, dropped_releases, origins))
 
 /// NOT_FOUND if no system has run in the directory.
 Result<DataIdentity> read_identity(const Path& data);
 Result<> write_identity(const Path& data, const DataIdentity& identity);
+/// With the present one. A copy whose original is still in its place has no others.
+std::set<std::string> origins_of(const Path& data, const DataIdentity& identity);
 
 /// Each change as a sentence.
 using Changes = std::set<std::string>;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/backup/store_id.h"
 #include "skerry/base/byte_order.h"
 #include "skerry/disk/posix_disk.h"
 #include "skerry/disk/wal_format.h"
@@ -21,7 +22,7 @@ Result<std::vector<std::string>> log_files(const Path& data) {
     if (!names && names.error().code() == Code::kNotFound) continue;
     if (!names) return names;
     for (const std::string& name : *names) {
-      if (name.ends_with(".log") || name.ends_with(".wal") || name.ends_with(".snapshot"))
+      if (name.ends_with(".log") || name.ends_with(".wal") || name.ends_with(".snapshot") || name == kFolderIdFile)
         files.push_back(Path(folder) / name);
     }
   }

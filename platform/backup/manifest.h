@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -43,6 +44,16 @@ struct Entry {
 };
 BOOST_DESCRIBE_STRUCT(Entry, (), (path, kind, mode, modified, bytes, sha256, target))
 
+/// Which data a backup holds.
+struct Lineage {
+  /// DataIdentity::origins.
+  std::set<std::string> origins = {};
+  std::set<std::string> store_ids = {};
+  /// A sentence for each store whose loss nobody had confirmed.
+  std::vector<std::string> losses = {};
+};
+BOOST_DESCRIBE_STRUCT(Lineage, (), (origins, store_ids, losses))
+
 struct Manifest {
   int format = kFormat;
   /// Of the program that took the backup.
@@ -58,11 +69,13 @@ struct Manifest {
   std::vector<Entry> entries = {};
   /// DataIdentity::id. Release 0.2 wrote none.
   std::optional<std::string> data_id = {};
+  std::optional<Lineage> lineage = {};
 
   std::uint64_t bytes() const;
+  bool has_losses() const { return lineage && !lineage->losses.empty(); }
   bool has(std::string_view path) const;
 };
-BOOST_DESCRIBE_STRUCT(Manifest, (), (format, version, taken_at, source, pause_ms, warnings, entries, data_id))
+BOOST_DESCRIBE_STRUCT(Manifest, (), (format, version, taken_at, source, pause_ms, warnings, entries, data_id, lineage))
 
 /// Paths are percent-encoded, because a file's name need not be UTF-8.
 std::string encode_manifest(Manifest manifest);

@@ -10,6 +10,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/http/uri.h"
+#include "skerry/sql/internal/wal_reset_guard.h"
 
 namespace skerry::platform::backup {
 namespace {
@@ -113,9 +114,26 @@ Result<> SqliteSnapshot::copy_to(const Path& copy) {
   return fail(sqlite_failure(target->get()).annotate("cannot copy " + file_.string()));
 }
 
-std::string database_id(const Path& file) {
-  const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY, "immutable=1");
-  return handle ? ask(*handle, "select id from skerry_identity limit 1").value_or("") : "";
+std::optional<std::string> read_application_id(const Path& file) {
+  const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READONLY);
+  if (!handle) return std::nullopt;
+  const Result<std::string> id = ask(*handle, "pragma application_id");
+  if (!id) return std::nullopt;
+  return *id == "0" ? "" : *id;
+}
+
+std::string give_application_id(const Path& file) {
+  const Result<SqliteHandle> handle = connect_to(file, SQLITE_OPEN_READWRITE);
+  if (!handle) return {};
+  sql::internal::guard_wal_resets(handle->get());
+  sqlite3_busy_timeout(handle->get(), kReadTimeoutMilliseconds);
+  // A program that has yet to create its tables may take 0 as the sign to do so.
+  const char* is_due =
+      "pragma wal_autocheckpoint = 0; begin immediate; "
+      "select application_id = 0 and exists (select 1 from sqlite_schema) from pragma_application_id";
+  if (ask(*handle, is_due).value_or("") != "1") return {};
+  const std::string id = ask(*handle, "select random() & 0x7fffffff | 1").value_or("");
+  return ask(*handle, fmt::format("pragma application_id = {}; commit", id).c_str()) ? id : "";
 }
 
 Result<> check_database(const Path& file) {

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -50,7 +51,9 @@ class SqliteSnapshot {
 /// its schema needs an extension or a function of its service.
 Result<> check_database(const Path& file);
 
-/// The id that a subscriber's database has, or empty. It takes no lock, and so sees only what has been checkpointed.
-std::string database_id(const Path& file);
+/// `pragma application_id`: empty for 0, and nullopt if it cannot be read now.
+std::optional<std::string> read_application_id(const Path& file);
+/// Sets a random one where it is 0, and returns that, or else the empty text. Unlike a table, it changes no schema.
+std::string give_application_id(const Path& file);
 
 }  // namespace skerry::platform::backup

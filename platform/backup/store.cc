@@ -7,17 +7,22 @@
 #include <algorithm>
 #include <optional>
 
+#include "platform/backup/inventory.h"
 #include "platform/backup/log_snapshot.h"
-#include "platform/backup/sqlite_snapshot.h"
+#include "platform/backup/saved_releases.h"
+#include "platform/backup/store_id.h"
 #include "platform/supervisor/dev_settings.h"
 #include "skerry/base/internal/url_parts.h"
-#include "skerry/disk/posix_disk.h"
+#include "skerry/http/uri.h"
 #include "skerry/sql/options.h"
 
 namespace skerry::platform::backup {
 namespace {
 
-constexpr std::size_t kMaxStoreIdBytes = 64;
+constexpr const char* kFolderRole = "the folder of ";
+constexpr std::string_view kFileRole = "the file ";
+constexpr std::size_t kMaxFilesOfService = 8;
+constexpr std::size_t kMaxUnusedStores = 1000;
 
 // A password may have an unescaped "/" or "?", and the value of a parameter an "@".
 std::string_view after_credentials(std::string_view address) {
@@ -26,9 +31,10 @@ std::string_view after_credentials(std::string_view address) {
   return address.substr(address.substr(0, query).rfind('@') + 1);
 }
 
-void add_hosts(Store& store, std::string_view list) {
+void add_hosts(Store& store, std::string_view list, const std::string& port) {
   while (!list.empty()) {
     std::string host = lower_case(trim(take_until(list, ',')));
+    if (!port.empty() && (!host.contains(':') || host.ends_with(']'))) host += ":" + port;
     for (const std::string_view usual : {":5432", ":3306", ":9092", ":2379", ":5672"}) {
       if (host.ends_with(usual)) host.resize(host.size() - usual.size());
     }
@@ -38,47 +44,103 @@ void add_hosts(Store& store, std::string_view list) {
 }
 
 // Links are not followed, because a restore replaces them with what they lead to.
-Store local_store(const Path& data, const Path& path) {
+Store local_store(const Path& data, const Path& path, const std::string& role, const Store& known) {
   std::error_code ignored;
   const Path root = (data / "").lexically_normal().parent_path();
   const Path whole = (std::filesystem::absolute(path, ignored) / "").lexically_normal().parent_path();
-  return {.name = lies_within(whole, root) ? whole.lexically_relative(root) : whole, .holds_data = is_present(path)};
+  Store store{.name = lies_within(whole, root) ? whole.lexically_relative(root) : whole, .holds_data = has_data(path)};
+  const bool was_here = known.holds_data && known.name == store.name;
+  store.id = read_store_id(path).value_or(was_here ? known.id : "");
+  // A service may delete all of its files.
+  if (role.starts_with(kFolderRole) && !store.holds_data && std::filesystem::is_directory(path, ignored))
+    store.holds_data = !store.id.empty() || (was_here && known.id.empty());
+  return store;
 }
 
 // The file has the name that the program gives its Service, which the project file need not repeat.
-Path database_in(const Path& folder, const ServiceEntry& service, const Store& known) {
+Path database_in(const Path& data, const Path& folder, const ServiceEntry& service, const Store& known) {
   Path usual = folder / (service.own_name() + ".db");
-  if (is_present(usual) || !service.command.empty()) return usual;
-  if (known.is_local() && known.holds_data) return folder / Path(known.name).filename();
-  std::vector<std::string> names = names_in(folder).value_or(std::vector<std::string>());
+  if (has_data(usual) || !service.command.empty()) return usual;
+  if (known.is_local() && known.holds_data) {
+    Path same = folder / Path(known.name).filename();
+    if (has_data(same) || resolved(same) == resolved(data / known.name)) return same;
+  }
+  std::vector<std::string> names = sample_of(folder);
   std::erase_if(names, [](const std::string& name) { return !name.ends_with(".db"); });
   return names.size() == 1 ? folder / names.front() : usual;
 }
 
-Store database_store(const Path& data, const ServiceEntry& service, const ServiceStorage& storage, const Store& known) {
-  const std::string& database = storage.database;
-  if (const sql::Engine engine = sql::engine_of(database); engine != sql::Engine::kSqlite)
-    return server_store(engine == sql::Engine::kPostgres ? "PostgreSQL" : "MySQL", database);
-  if (database.contains("://") || database.contains("password=")) return {.engine = kSomeServer};
-  const Path file = database.empty() ? database_in(storage.working_directory / storage.data, service, known)
-                                     : storage.working_directory / database;
-  Store store = local_store(data, file);
-  if (store.holds_data) store.id = database_id(file).substr(0, kMaxStoreIdBytes);
-  return store;
+// By its path or its id.
+bool is_among(const Store& store, const StoreMap& stores) {
+  return store.is_local() && std::ranges::any_of(stores, [&store](const auto& one) {
+           return !one.second.is_unused &&
+                  (one.second.name == store.name || (!store.id.empty() && one.second.id == store.id));
+         });
+}
+
+struct StoreSurvey {
+  const DevSettings& settings;
+  StoreMap known;
+  StoreMap found = {};
+
+  void add(const std::string& role, const Path& path) {
+    found[role] = local_store(settings.data, path, role, known[role]);
+  }
+
+  void add_service(const ServiceEntry& service) {
+    const auto [base, own_data, database, variables] = storage_of(settings, service);
+    const std::string role = kDatabaseRole + service.name;
+    if (const sql::Engine engine = sql::engine_of(database); engine != sql::Engine::kSqlite) {
+      found[role] = server_store(engine == sql::Engine::kPostgres ? "PostgreSQL" : "MySQL", database, variables);
+    } else if (database.contains("://") || database.contains("password=")) {
+      found[role] = {.engine = kSomeServer};
+    } else {
+      add(role, database.empty() ? database_in(settings.data, base / own_data, service, known[role]) : base / database);
+    }
+    add("the release history of " + service.name, settings.data / kReleasesFolder / service.name);
+    if (own_data.empty()) return;
+    add(kFolderRole + service.name, base / own_data);
+    add_further_databases(service, base / own_data);
+  }
+
+  // Files with a date or a number in their name come and go, and so do copies.
+  void add_further_databases(const ServiceEntry& service, const Path& folder) {
+    const auto role_of = [&](const Path& name) {
+      return fmt::format("{}{} of {}", kFileRole, name.string(), service.name);
+    };
+    const std::size_t limit = found.size() + kMaxFilesOfService;
+    for (const auto& [role, store] : known) {
+      if (!store.holds_data || !role.starts_with(kFileRole)) continue;
+      if (const Path name = Path(store.name).filename(); role == role_of(name)) add(role, folder / name);
+    }
+    for (const std::string& name : sample_of(folder)) {
+      const Path file = folder / name;
+      const bool is_lasting =
+          (name.ends_with(".db") || name.ends_with(".sqlite") || name.ends_with(".sqlite3")) &&
+          lower_case(file.stem().native()).find_first_not_of("abcdefghijklmnopqrstuvwxyz_-") == std::string::npos;
+      if (!is_lasting || name == service.own_name() + ".db" || found.size() >= limit) continue;
+      if (!has_data(file) || !has_sqlite_header(file).value_or(false)) continue;
+      if (Store store = local_store(settings.data, file, "", {}); !is_among(store, found))
+        found[role_of(name)] = std::move(store);
+    }
+  }
+};
+
+std::string fate_of(const Store& known, const Store& found) {
+  if (!found.holds_data) return "is missing";
+  return known.id.empty() || known.id == found.id ? "" : "has been replaced by another";
 }
 
 std::optional<StoreChange> change_of(const Path& data, const std::string& role, const Store& known,
                                      const Store& found) {
   if (!known.holds_data || is_same_server(known, found)) return std::nullopt;
   if (known.is_local() && found.is_local()) {
-    const bool is_other = !known.id.empty() && !found.id.empty() && known.id != found.id;
+    const std::string fate = fate_of(known, found);
     const bool is_in_place = resolved(data / known.name) == resolved(data / found.name);
     // What has left its old place and is at the new one has been moved.
-    if (found.holds_data && !is_other && (is_in_place || !is_present(data / known.name))) return std::nullopt;
-    if (is_in_place) {
-      const char* fate = found.holds_data ? "has been replaced by another" : "is missing";
-      return StoreChange{role, fmt::format("{} ({}) {}", role, known.name, fate), true};
-    }
+    if (fate.empty() && (is_in_place || (!has_data(data / known.name) && found.name != known.stale_copy)))
+      return std::nullopt;
+    if (is_in_place) return StoreChange{role, fmt::format("{} ({}) {}", role, known.name, fate), true};
   }
   return StoreChange{role, fmt::format("{} changes from {} to {}", role, known.text(), found.text())};
 }
@@ -91,26 +153,42 @@ std::string Store::text() const {
                      name);
 }
 
-Store server_store(std::string engine, std::string_view address) {
+Store server_store(std::string engine, std::string_view address, std::map<std::string, std::string> variables) {
   Store store{.engine = std::move(engine)};
+  const bool is_postgres = store.engine == "PostgreSQL";
+  std::map<std::string, std::string> keys;
+  if (is_postgres) {
+    keys = {{"host", variables["PGHOST"]}, {"port", variables["PGPORT"]},       {"dbname", variables["PGDATABASE"]},
+            {"user", variables["PGUSER"]}, {"options", variables["PGOPTIONS"]}, {"service", variables["PGSERVICE"]}};
+  }
+  const auto set = [&keys](std::string_view key, std::string_view value) {
+    if (!value.empty()) keys[std::string(key)] = http::percent_decode(value).value_or(std::string(value));
+  };
   if (const std::optional<UrlParts> url = split_url(address)) address.remove_prefix(url->scheme.size() + 3);
+  if (after_credentials(address) != address) set("user", address.substr(0, address.find_first_of(":@")));
   std::string rest(after_credentials(address));
   for (const std::string_view further : {"/,", "http://", "https://"}) {
     while (rest.contains(further)) rest.replace(rest.find(further), further.size(), further == "/," ? "," : "");
   }
   std::string_view query = rest;
   std::string_view path = take_until(query, '?');
-  add_hosts(store, take_until(path, '/'));
-  store.name = path;
-  std::set<std::string_view> selectors;
+  set("host", take_until(path, '/'));
+  set("dbname", path);
   while (!query.empty()) {
-    const std::string_view parameter = take_until(query, '&');
-    std::string_view value = parameter;
+    std::string_view value = take_until(query, '&');
     const std::string_view key = take_until(value, '=');
-    if (key == "host" || key == "hostaddr" || key == "socket") add_hosts(store, value);
-    if (key == "dbname") store.name = value;
-    if (key == "port" || key == "service" || key == "database-prefix" || parameter.contains("search_path"))
-      selectors.insert(parameter);
+    set(key, value);
+  }
+  for (const char* key : {"host", "hostaddr", "socket"}) add_hosts(store, keys[key], keys["port"]);
+  if (store.hosts.empty() && !keys["port"].empty() && keys["port"] != "5432") store.hosts = {":" + keys["port"]};
+  store.name = keys[is_postgres && keys["dbname"].empty() ? "user" : "dbname"];
+  if (std::string_view options = keys["options"]; options.contains("search_path=")) {
+    options.remove_prefix(options.find('=', options.rfind("search_path=")) + 1);
+    set("search_path", trim(options.substr(0, options.find(" -"))));
+  }
+  std::vector<std::string> selectors;
+  for (const char* key : {"database-prefix", "search_path", "service"}) {
+    if (!keys[key].empty()) selectors.push_back(fmt::format("{}={}", key, keys[key]));
   }
   if (!selectors.empty()) store.name += fmt::format("?{}", fmt::join(selectors, "&"));
   return store;
@@ -125,54 +203,56 @@ bool is_same_server(const Store& one, const Store& other) {
          std::ranges::any_of(one.hosts, [&other](const std::string& host) { return other.hosts.contains(host); });
 }
 
-bool is_present(const Path& path) {
-  std::error_code failed;
-  return std::filesystem::is_directory(path, failed) || (std::filesystem::file_size(path, failed) > 0 && !failed);
+std::string loss_of(const Path& data, const std::string& role, const Store& known) {
+  return fate_of(known, local_store(data, data / known.name, role, known));
 }
 
 StoreMap observe_stores(const DevSettings& settings, const StoreMap& known) {
-  const Path& data = settings.data;
   const PlatformEntry& platform = settings.project.platform;
-  StoreMap found;
-  found["the registry"] =
-      platform.etcd ? server_store("etcd", *platform.etcd) : local_store(data, data / kRegistryFolder);
-  Store& broker = found["the broker"];
-  broker = platform.kafka ? server_store("Kafka", *platform.kafka) : local_store(data, data / kBrokerLogFolder);
-  if (broker.holds_data)
-    broker.id = disk::PosixDisk().read(data / "kafka/cluster_id", 0, kMaxStoreIdBytes).value_or("");
+  StoreSurvey survey{settings, known};
+  survey.add("the registry", settings.data / kRegistryFolder);
+  survey.add("the broker", settings.data / kBrokerLogFolder);
+  if (platform.etcd) survey.found["the registry"] = server_store("etcd", *platform.etcd);
+  if (platform.kafka) survey.found["the broker"] = server_store("Kafka", *platform.kafka);
   const std::string amqp = platform.amqp.value_or("");
-  found["the store of the queues"] = amqp.empty() ? Store{.name = "the broker"} : server_store("RabbitMQ", amqp);
-  for (const ServiceEntry& service : settings.project.services) {
-    const ServiceStorage storage = storage_of(settings, service);
-    const std::string role = kDatabaseRole + service.name;
-    found[role] = database_store(data, service, storage, known.contains(role) ? known.at(role) : Store());
-    if (!storage.data.empty())
-      found["the folder of " + service.name] = local_store(data, storage.working_directory / storage.data);
-  }
-  return found;
+  survey.found["the store of the queues"] = amqp.empty() ? Store{.name = "the broker"} : server_store("RabbitMQ", amqp);
+  for (const ServiceEntry& service : settings.project.services) survey.add_service(service);
+  return std::move(survey.found);
 }
 
 std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known, const StoreMap& found) {
-  const auto newcomer = std::ranges::find_if(found, [&known](const auto& one) {
-    return one.first.starts_with(kDatabaseRole) && !known.contains(one.first) && !one.second.holds_data;
-  });
   std::vector<StoreChange> changes;
-  for (const auto& entry : known) {
-    const std::string& role = entry.first;
-    const Store& store = entry.second;
+  for (const auto& [role, store] : known) {
     if (found.contains(role)) {
       if (auto change = change_of(data, role, store, found.at(role))) changes.push_back(*std::move(change));
       continue;
     }
-    const bool is_left =
-        role.starts_with(kDatabaseRole) && store.is_local() && is_present(data / store.name) &&
-        std::ranges::none_of(found, [&store](const auto& one) { return one.second.name == store.name; });
-    if (!is_left || newcomer == found.end()) continue;
+    if (store.is_unused || !store.is_local() || !has_data(data / store.name) || is_among(store, found)) continue;
+    const std::string kind = role.substr(0, role.rfind(' '));
+    const auto newcomer = std::ranges::find_if(found, [&](const auto& one) {
+      return one.first.starts_with(kind) && !known.contains(one.first) && !one.second.holds_data;
+    });
+    if (newcomer == found.end()) continue;
     changes.push_back(
         {role, fmt::format("{} ({}) is left behind and {} is new, as when a service is renamed without its folder",
                            role, store.name, newcomer->first)});
   }
   return changes;
+}
+
+void carry_over(const Path& data, const StoreMap& known, StoreMap& found) {
+  const std::size_t limit = found.size() + kMaxUnusedStores;
+  for (const auto& [role, before] : known) {
+    if (const auto same = found.find(role); same != found.end()) {
+      Store& store = same->second;
+      if (store.id.empty() && is_same_server(before, store)) store.id = before.id;
+      const bool leaves_copy = before.is_local() && before.name != store.name && has_data(data / before.name);
+      if (before.stale_copy != store.name) store.stale_copy = before.stale_copy;
+      if (leaves_copy) store.stale_copy = before.name;
+    } else if (before.holds_data && found.size() < limit && !is_among(before, found)) {
+      found.emplace(role, before).first->second.is_unused = true;
+    }
+  }
 }
 
 }  // namespace skerry::platform::backup

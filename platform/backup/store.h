@@ -23,28 +23,32 @@ struct Store {
   /// The name of a server's database, or a path. A path inside the data directory is relative to it.
   std::string name = {};
   std::set<std::string> hosts = {};
-  /// What the store calls itself, if that is known.
+  /// That of store_id.h, or what a server calls the database. Without one, only its place tells a store from another.
   std::string id = {};
-  /// The path exists, or the system has run on the server.
+  /// Something has been written at the path, or the system has run on the server.
   bool holds_data = false;
+  /// Its service has left the project, and may come back.
+  bool is_unused = false;
+  /// The previous path, if a copy stayed there. That has the same id, but is out of date.
+  std::string stale_copy = {};
 
   bool is_local() const { return engine.empty(); }
   /// "services/todo/todo.db", "PostgreSQL at db-1/shop"
   std::string text() const;
   bool operator==(const Store&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data))
+BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data, is_unused, stale_copy))
 
 /// By role, such as "the broker" or "the database of todo".
 using StoreMap = std::map<std::string, Store>;
 inline constexpr const char* kDatabaseRole = "the database of ";
 
-/// `address` is a URL, or a list of hosts or URLs.
-Store server_store(std::string engine, std::string_view address);
+/// `address` is a URL, or a list of hosts or URLs. For PostgreSQL, the `variables` fill its gaps as they do in libpq.
+Store server_store(std::string engine, std::string_view address, std::map<std::string, std::string> variables = {});
 /// The same database, with a host or the id in common.
 bool is_same_server(const Store& one, const Store& other);
-/// Whether the file or folder is there, and is no empty file. Blocks.
-bool is_present(const Path& path);
+/// What has happened to a local store, such as "is missing", or empty. Blocks.
+std::string loss_of(const Path& data, const std::string& role, const Store& known);
 
 /// The stores that these settings lead to. Asks no server. Blocks.
 StoreMap observe_stores(const DevSettings& settings, const StoreMap& known);
@@ -58,5 +62,7 @@ struct StoreChange {
 
 /// The changes that leave data behind. Blocks.
 std::vector<StoreChange> compare_stores(const Path& data, const StoreMap& known, const StoreMap& found);
+/// Adds to `found` what must not be forgotten of `known`, once the changes are accepted. Blocks.
+void carry_over(const Path& data, const StoreMap& known, StoreMap& found);
 
 }  // namespace skerry::platform::backup

@@ -24,6 +24,16 @@ TEST(Store, stays_the_same_with_other_credentials_options_or_further_hosts) {
   EXPECT_TRUE(is_same_address("http://a:2379/,http://b:2379", "https://b:2379"));
 }
 
+TEST(Store, reads_a_postgres_address_as_libpq_does) {
+  const auto text = [](const char* url) { return server_store("PostgreSQL", url).text(); };
+  EXPECT_EQ(text("postgres://ada:secret@db?port=5432"), "PostgreSQL at db/ada");
+  EXPECT_EQ(text("postgres:///shop?host=db&port=5433"), text("postgres://db:5433/shop"));
+  EXPECT_EQ(text("postgres://db/a?options=-csearch_path%3Db%20-cstatement_timeout%3D9"),
+            "PostgreSQL at db/a?search_path=b");
+  EXPECT_EQ(server_store("PostgreSQL", "postgres://ada@", {{"PGHOST", "db"}, {"PGDATABASE", "shop"}}).text(),
+            "PostgreSQL at db/shop");
+}
+
 TEST(Store, differs_by_host_port_database_and_schema) {
   for (const char* url : {"x://b/shop", "x://a:5433/shop", "x://a/test", "x://a/shop?options=-csearch_path%3Dold",
                           "x://a/shop?database-prefix=test_"})

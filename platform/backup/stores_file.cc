@@ -8,15 +8,8 @@
 namespace skerry::platform::backup {
 namespace {
 
-Environment variables_of(const DevSettings& settings, const ServiceEntry& service) {
-  Environment variables = service_environment(settings, service, {}).environment;
-  variables.insert(settings.inherited.begin(), settings.inherited.end());
-  return variables;
-}
-
 void add_service_stores(const DevSettings& settings, const ServiceEntry& service, Stores& stores) {
-  Environment variables = variables_of(settings, service);
-  const auto [folder, own_data, database] = storage_of(settings, service);
+  auto [folder, own_data, database, variables] = storage_of(settings, service);
   if (!own_data.empty() && !lies_within(own_data, settings.data)) stores.paths.insert(resolved(folder / own_data));
   if (!variables["SKERRY_REDIS"].empty()) stores.independent.insert("Redis");
   if (!variables["SKERRY_AMQP"].empty()) stores.independent.insert("RabbitMQ");
@@ -36,17 +29,18 @@ void add_service_stores(const DevSettings& settings, const ServiceEntry& service
 }  // namespace
 
 ServiceStorage storage_of(const DevSettings& settings, const ServiceEntry& service) {
-  Environment variables = variables_of(settings, service);
+  Environment variables = service_environment(settings, service, {}).environment;
+  variables.insert(settings.inherited.begin(), settings.inherited.end());
   const bool changes_folder = !service.working_directory.empty() || !service.command.empty();
   const Path folder = changes_folder ? Path(settings.project_file).parent_path() / service.working_directory : Path();
   std::string_view database = variables["SKERRY_DATABASE"];
   for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
     if (database.starts_with(scheme)) database.remove_prefix(scheme.size());
   }
-  return {folder, variables["SKERRY_DATA"], std::string(database)};
+  return {folder, variables["SKERRY_DATA"], std::string(database), variables};
 }
 
-Result<> write_stores(const DevSettings& settings) {
+Stores stores_of(const DevSettings& settings) {
   const ProjectFile& project = settings.project;
   Stores stores;
   if (project.platform.kafka) stores.coupled.insert("Kafka");
@@ -56,7 +50,11 @@ Result<> write_stores(const DevSettings& settings) {
   if (project.backup) {
     for (const FilePath& path : project.backup->include) stores.paths.insert(resolved(path.value));
   }
-  const std::string text = to_json(stores);
+  return stores;
+}
+
+Result<> write_stores(const DevSettings& settings) {
+  const std::string text = to_json(stores_of(settings));
   if (const Result<Stores> known = read_stores(settings.data); known && to_json(*known) == text) return {};
   return disk::internal::replace_file(settings.data / kStoresFile, text + "\n");
 }

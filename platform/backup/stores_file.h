@@ -4,6 +4,7 @@
 // needs neither the project file nor its secrets. It holds no URLs, which may have passwords.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -38,9 +39,12 @@ struct ServiceStorage {
   Path data;
   /// A URL or a path without a scheme. Empty: a file in `data`.
   std::string database;
+  /// The service's environment.
+  std::map<std::string, std::string> variables;
 };
 ServiceStorage storage_of(const DevSettings& settings, const ServiceEntry& service);
 
+Stores stores_of(const DevSettings& settings);
 Result<> write_stores(const DevSettings& settings);
 /// NOT_FOUND if no system has written the file.
 Result<Stores> read_stores(const Path& data);

@@ -72,18 +72,28 @@ Result<Sources> find_sources(const BackupOptions& options, std::vector<std::stri
   return sources;
 }
 
-Result<> identify(const Path& data, Manifest& manifest) {
+// Returns the record to save. One from after the cut could name stores and ids that the backup lacks.
+Result<DataIdentity> identify(const Path& data, Manifest& manifest) {
   manifest.source = data;
   Result<DataIdentity> identity = read_identity(data);
-  if (!identity) return identity.error().code() == Code::kNotFound ? Result<>() : fail(std::move(identity));
+  if (!identity) return identity.error().code() == Code::kNotFound ? DataIdentity() : identity;
   manifest.data_id = identity->id;
+  Lineage lineage{.origins = origins_of(data, *identity)};
   for (const auto& [role, store] : identity->stores) {
-    if (!store.is_local() || !store.holds_data || is_present(data / store.name)) continue;
-    manifest.warnings.push_back(fmt::format("{}{}{}{} is missing; restore it from an earlier backup",
-                                            store.name.starts_with('/') ? kElsewhereFolder : "", store.name, kFlawMark,
-                                            role));
+    const bool is_elsewhere = store.name.starts_with('/');
+    if (!store.is_local() || !store.holds_data || (store.is_unused && is_elsewhere)) continue;
+    const std::string loss = loss_of(data, role, store);
+    if (loss.empty() && !store.id.empty()) lineage.store_ids.insert(store.id);
+    if (loss.empty() || store.is_unused) continue;
+    lineage.losses.push_back(fmt::format("{} {}", role, loss));
+    manifest.warnings.push_back(fmt::format("{}{}{}{}; restore it from an earlier backup",
+                                            is_elsewhere ? kElsewhereFolder : "", store.name, kFlawMark,
+                                            lineage.losses.back()));
   }
-  return {};
+  manifest.lineage = std::move(lineage);
+  // A copy that is restored on another machine must not expire the backups of its original.
+  identity->origins.clear();
+  return identity;
 }
 
 std::uint64_t bytes_of(const Cut& cut) {
@@ -171,7 +181,7 @@ Result<> save_item(const Cut& cut, const Item& item, const Path& copy, Manifest&
   return {};
 }
 
-Result<> save_cut(Cut cut, const Path& backup, Manifest manifest) {
+Result<> save_cut(Cut cut, const Path& backup, Manifest manifest, const DataIdentity& identity) {
   manifest.taken_at = format_rfc3339<std::chrono::milliseconds>(cut.time);
   manifest.pause_ms = std::chrono::ceil<std::chrono::milliseconds>(cut.pause).count();
   manifest.warnings.insert(manifest.warnings.end(), cut.inventory.warnings.begin(), cut.inventory.warnings.end());
@@ -181,7 +191,14 @@ Result<> save_cut(Cut cut, const Path& backup, Manifest manifest) {
   if (done) done = copy_databases(cut, data, manifest);
   if (!done) return done;
   for (const Item& item : cut.inventory.items) {
-    if (Result<> saved = save_item(cut, item, data / item.entry.path, manifest); !saved) return saved;
+    if (item.entry.path == kIdentityFile) {
+      const std::string text = to_json(identity);
+      add_entry(manifest, item.entry, {text.size(), sha256_of(text)});
+      done = disk::internal::replace_file(data / kIdentityFile, text);
+    } else {
+      done = save_item(cut, item, data / item.entry.path, manifest);
+    }
+    if (!done) return done;
   }
   for (const PinnedFile& file : cut.logs) {
     Result<Content> content = file.copy_to(data / file.path);
@@ -244,7 +261,8 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   Manifest manifest{.version = std::string(kVersion)};
   Result<Sources> sources = find_sources(options, manifest.warnings);
   if (!sources) return fail(std::move(sources));
-  if (Result<> known = identify(sources->data, manifest); !known) return fail(std::move(known));
+  Result<DataIdentity> identity = identify(sources->data, manifest);
+  if (!identity) return fail(std::move(identity));
   const Path& directory = sources->destination;
   if (Result<> made = make_private_folder(directory); !made) return fail(std::move(made));
   Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(directory);
@@ -263,7 +281,7 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   raise_descriptor_limit();
   Result<Cut> cut = take_cut(*sources, options.lock_timeout);
   if (!cut) return fail(std::move(cut));
-  if (Result<> saved = save_cut(*std::move(cut), unfinished, std::move(manifest)); !saved)
+  if (Result<> saved = save_cut(*std::move(cut), unfinished, std::move(manifest), *identity); !saved)
     return fail(std::move(saved));
   Result<Manifest> verified = verify_backup(unfinished);
   if (!verified)

@@ -10,6 +10,7 @@
 
 #include "platform/backup/catalog.h"
 #include "platform/backup/restore.h"
+#include "platform/backup/store_id.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
@@ -23,6 +24,8 @@ namespace {
 
 constexpr std::chrono::seconds kStoreLookInterval{10};
 constexpr std::chrono::seconds kServerIdTimeout{2};
+// In place of the id of a database that its server does not have.
+constexpr const char* kAbsentDatabase = "absent";
 
 // A standby has the id of its primary.
 Task<std::string> postgres_id(std::string url) {
@@ -30,14 +33,39 @@ Task<std::string> postgres_id(std::string url) {
   const sql::DatabaseOptions options{.url = std::move(url)};
   const std::unique_ptr<sql::Database> server = co_await sql::Database::open(options);
   co_return co_await server->exactly_one<std::string>(
-      "select cast(system_identifier as text) from pg_control_system()");
+      "select concat(system_identifier, '/', oid) from pg_control_system(), pg_database "
+      "where datname = current_database()");
+}
+
+// Empty if the server does not tell, or if the service's own variables may lead elsewhere than the URL does here.
+Task<std::string> database_id_of(const DevSettings* settings, const ServiceEntry* service) {
+  if (std::ranges::any_of(service->env, [](const auto& one) { return one.first.starts_with("PG"); })) co_return "";
+  Task<std::string> asking = postgres_id(backup::storage_of(*settings, *service).database);
+  const Result<std::string> id = co_await with_timeout(kServerIdTimeout, std::move(asking)).result();
+  const bool is_absent = !id && id.error().code() == Code::kNotFound;
+  co_return id.value_or(is_absent ? kAbsentDatabase : "");
 }
 
 // Blocks. The schedule reports a directory that cannot be read.
-bool has_backups(const DevSettings& settings) {
-  if (!settings.project.backup) return false;
-  const auto backups = backup::list_backups(settings.project.backup->directory.value);
-  return backups && std::ranges::count(*backups, backup::resolved(settings.data).string(), &backup::Listed::source) > 0;
+void compare_with_backups(const DevSettings& settings, backup::Changes& changes) {
+  if (!settings.project.backup || !settings.options.is_production) return;
+  const std::string& directory = settings.project.backup->directory.value;
+  std::set<std::string> sources;
+  for (const backup::Listed& one : backup::list_backups(directory).value_or(std::vector<backup::Listed>())) {
+    if (one.problem.empty()) sources.insert(one.source);
+  }
+  if (sources.empty()) return;
+  changes.insert(fmt::format("{} is empty, although {} has backups of {}", settings.data.string(), directory,
+                             sources.contains(backup::resolved(settings.data)) ? "it" : *sources.begin()));
+}
+
+// Blocks. Release 0.2 has listed its paths, but not whose they are.
+void compare_with_listed_paths(const DevSettings& settings, backup::Changes& changes) {
+  const backup::Stores before = backup::read_stores(settings.data).value_or(backup::Stores());
+  const backup::Stores now = backup::stores_of(settings);
+  for (const std::string& path : before.paths) {
+    if (!now.paths.contains(path) && backup::has_data(path)) changes.insert(path + " is no longer used");
+  }
 }
 
 // Blocks.
@@ -84,6 +112,7 @@ Task<> DataGuard::admit(const DevSettings* next) {
 Task<DataGuard::Checked> DataGuard::check(const DevSettings* next) {
   const Mutex::Guard guard = co_await mutex_.lock();
   Checked checked{.settings = std::make_shared<DevSettings>(*next)};
+  if (has_started_) co_await look_for_absent_databases();
   // A service may have created its database since the last look.
   if (has_started_) co_await blocking([this] { look_now(); });
   checked.stores = co_await blocking([&] { return backup::observe_stores(*next, identity_.stores); });
@@ -103,26 +132,35 @@ Task<> DataGuard::identify_servers(Checked* checked) {
     const std::string role = backup::kDatabaseRole + service.name;
     backup::Store& store = checked->stores.at(role);
     if (store.engine != "PostgreSQL") continue;
-    const auto known = identity_.stores.find(role);
-    if (known != identity_.stores.end() && !known->second.id.empty() && backup::is_same_server(known->second, store))
-      continue;
+    const backup::Store known = identity_.stores.contains(role) ? identity_.stores.at(role) : backup::Store();
+    const bool is_known = known.holds_data && backup::is_same_server(known, store);
+    if (is_known && has_started_ && !known.id.empty()) continue;
     if (!ids.contains(store.text())) {
-      Task<std::string> asking = postgres_id(backup::storage_of(*checked->settings, service).database);
-      const Result<std::string> id = co_await with_timeout(kServerIdTimeout, std::move(asking)).result();
-      ids[store.text()] = id.value_or("");
+      std::string id = co_await database_id_of(checked->settings.get(), &service);
+      ids[store.text()] = std::move(id);
     }
     store.id = ids[store.text()];
+    if (is_known && store.id == kAbsentDatabase) store.id.clear();
+    if (!is_known || known.id.empty() || store.id.empty() || known.id == store.id) continue;
+    checked->tolerated.insert(
+        store.text() +
+        " has been created anew since the last start; unless you have restored or upgraded it, its data is lost");
+  }
+}
+
+Task<> DataGuard::look_for_absent_databases() {
+  for (const ServiceEntry& service : settings_->project.services) {
+    backup::Store& store = identity_.stores.at(backup::kDatabaseRole + service.name);
+    if (store.id == kAbsentDatabase) store.id = co_await database_id_of(settings_.get(), &service);
   }
 }
 
 void DataGuard::find_changes(Checked& checked) const {
   const DevSettings& settings = *checked.settings;
   backup::Changes& serious = edition::has("data.confirm") ? checked.guarded : checked.tolerated;
-  if (is_new_ && has_backups(settings)) {
-    serious.insert(fmt::format("{} is empty, although {} has backups of it", settings.data.string(),
-                               settings.project.backup->directory.value));
-  }
   const std::vector<backup::Store> targets = backup::move_targets(settings.data);
+  if (is_new_) compare_with_backups(settings, serious);
+  if (identity_.id.empty() && targets.empty()) compare_with_listed_paths(settings, serious);
   for (const backup::StoreChange& change : backup::compare_stores(settings.data, identity_.stores, checked.stores)) {
     const auto is_its_target = [&](const backup::Store& target) {
       return checked.stores.contains(change.role) && backup::is_same_server(target, checked.stores.at(change.role));
@@ -144,14 +182,20 @@ Task<> DataGuard::record(Checked checked) {
 void DataGuard::accept(Checked checked, bool spends_notes) {
   for (const std::string& change : checked.tolerated) terminal_->say("warning: " + change);
   for (const std::string& change : checked.guarded) terminal_->note_change({"restart"}, {}, "confirmed: " + change);
+  const backup::Path data = checked.settings->data;
+  const bool gives_ids = checked.settings->options.is_production && edition::has("data.confirm");
+  backup::carry_over(data, identity_.stores, checked.stores);
   for (auto& [role, store] : checked.stores) {
-    const backup::Store& known = identity_.stores[role];
-    const bool is_same =
-        store.is_local() ? store.holds_data && store.name == known.name : backup::is_same_server(known, store);
-    if (is_same && store.id.empty()) store.id = known.id;
-    // A mistyped address, on which the first start fails, can be corrected freely.
-    if (!store.is_local()) store.holds_data = has_started_ || known.holds_data;
+    if (store.is_unused) continue;
+    if (!store.is_local()) {
+      // A mistyped address, on which the first start fails, can be corrected freely.
+      store.holds_data = store.id != kAbsentDatabase && (has_started_ || identity_.stores[role].holds_data);
+    } else if (gives_ids && store.holds_data && store.id.empty()) {
+      store.id = backup::give_store_id(data / store.name);
+    }
   }
+  identity_.origins = backup::origins_of(data, identity_);
+  if (identity_.id.empty()) identity_.id = random_id();
   identity_.stores = std::move(checked.stores);
   identity_.dropped_releases = std::move(checked.programs.dropped);
   settings_ = std::move(checked.settings);
@@ -178,13 +222,17 @@ void DataGuard::look_now() {
 
 Task<> DataGuard::look() {
   const Mutex::Guard guard = co_await mutex_.lock();
+  co_await look_for_absent_databases();
   co_await blocking([this] { look_now(); });
 }
 
 Task<> DataGuard::run(Event* started) {
   co_await started->wait();
   // A look fails only while the blocking pool is overloaded.
-  for (;; co_await sleep(kStoreLookInterval)) (void)co_await look().result();
+  for (;; co_await sleep(kStoreLookInterval)) {
+    (void)co_await look().result();
+    has_looked_.set();
+  }
 }
 
 Task<std::vector<dashboard::Problem>> DataGuard::problems() {

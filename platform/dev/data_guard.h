@@ -47,6 +47,8 @@ class DataGuard final : public dashboard::ApiGroup {
   Task<> look();
   /// Keeps looking from when `started` is set until it is cancelled.
   Task<> run(Event* started);
+  /// Set by run() once the stores of the started system have their ids.
+  Event* has_looked() { return &has_looked_; }
 
   void add_routes(http::Routes&) override {}
   std::string subject() const override { return "the data"; }
@@ -54,12 +56,14 @@ class DataGuard final : public dashboard::ApiGroup {
 
  private:
   Task<> identify_servers(Checked* checked);
+  Task<> look_for_absent_databases();
   // These block, and need the mutex.
   void find_changes(Checked& checked) const;
   void accept(Checked checked, bool spends_notes);
   void look_now();
 
   const std::shared_ptr<Terminal> terminal_;
+  Event has_looked_;
   Mutex mutex_;
   std::shared_ptr<const DevSettings> settings_;
   backup::DataIdentity identity_;

@@ -132,8 +132,9 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope, [this] { return race(housekeeping(), stop_.wait()); });
   run_beside(scope, [this] { return race(watch_startup(), stop_.wait()); });
   run_beside(scope, [this] { return race(check_routes(), stop_.wait()); });
-  run_beside(scope,
-             [this] { return race(backups_->run(&announced_, &own_telemetry_.gateway->metrics()), stop_.wait()); });
+  run_beside(scope, [this] {
+    return race(backups_->run(data_->has_looked(), &own_telemetry_.gateway->metrics()), stop_.wait());
+  });
   run_beside(scope, [this] { return race(data_->run(&announced_), stop_.wait()); });
   run_beside(scope, [this] { return race(follower_->run(), stop_.wait()); });
   run_beside(scope, [this] { return race(releases_->run(), stop_.wait()); });

@@ -91,7 +91,8 @@ Result<> check_not_moved_yet(const Path& data, const Targets& targets, const std
 // Spares the next start a confirmation.
 void note_targets(const Path& data, const Targets& targets, const Report& report) {
   std::vector<backup::Store> stores;
-  if (!targets.database.empty()) stores.push_back(backup::server_store("PostgreSQL", targets.database));
+  if (!targets.database.empty())
+    stores.push_back(backup::server_store("PostgreSQL", targets.database, this_environment()));
   if (!targets.kafka.empty()) stores.push_back(backup::server_store("Kafka", targets.kafka));
   if (!targets.etcd.empty()) stores.push_back(backup::server_store("etcd", targets.etcd));
   if (const Result<> noted = backup::add_move_targets(data, std::move(stores)); !noted)

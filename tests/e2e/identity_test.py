@@ -5,6 +5,7 @@ import contextlib
 import json
 import shutil
 import sqlite3
+import subprocess
 import sys
 
 import postgres_server
@@ -44,7 +45,7 @@ class WithData(Project):
     def make_database(self, name="first"):
         self.file.parent.mkdir(parents=True, exist_ok=True)
         with contextlib.closing(sqlite3.connect(self.file)) as database:
-            database.execute(f"create table skerry_identity as select '{name}' id")
+            database.execute(f"create table {name} (x)")
 
     def back_up(self, code=0):
         return skerry("backup", self.backups, "--data", self.data, "--keep", "1", code=code)
@@ -68,6 +69,80 @@ class Stores(WithData):
         self.ctl("apply")
         wait_until("the change", lambda: "SKERRY_DATABASE" not in self.variables())
         self.assertIn("no change waits", self.confirm(code=1))
+
+    def test_a_mistyped_database_is_corrected_freely_and_a_recreated_one_is_reported(self):
+        server = self.enterContext(postgres_server.PostgresServer())
+        url = server.url.removesuffix("postgres") + "shop"
+        create = [postgres_server.PROGRAMS / "psql", "-Xq", "-c", "drop database if exists shop",
+                  "-c", "create database shop", server.url]
+        subprocess.run(create, check=True, timeout=LIMIT_SECONDS)
+        self.save(WEB, platform={"database": url + "p"})
+        self.run_once()
+        self.save(WEB, platform={"database": url})
+        self.assertNotIn("created anew", self.run_once() + self.run_once())
+        subprocess.run(create, check=True, timeout=LIMIT_SECONDS)
+        self.assertIn("/shop has been created anew", self.run_once())
+
+    def test_a_loss_stays_when_a_new_file_appears_and_its_last_backup_never_expires(self):
+        self.file = self.file.with_name("db.sqlite3")
+        self.save(WEB)
+        self.launch()
+        self.make_database()
+        with contextlib.closing(sqlite3.connect(self.file)) as service:
+            service.executescript("pragma journal_mode = wal; insert into first values (1)")
+            self.ctl("apply")
+            self.assertEqual(service.execute("select name from sqlite_master").fetchall(), [("first",)])
+            self.assertIn("verified", self.back_up())
+        [good] = self.backups.glob("*Z")
+        self.file.unlink()
+        self.make_database()
+        self.assertIn("has been replaced", self.ctl("apply", code=1))
+        self.wait_for_cause("data/lost", "db.sqlite3) has been replaced")
+        self.assertNotIn("verified", self.back_up())
+        self.assertIn("after a loss of data", skerry("backup", "verify", self.backups, code=1))
+        self.confirm()
+        self.ctl("apply")
+        self.assertIn("removed the expired backup", self.back_up())
+        self.dev.stop()
+        self.data = self.folder / "restored"
+        skerry("restore", good, "--data", self.data)
+        self.run_once()
+
+    def test_a_folder_is_known_by_its_id_from_when_it_has_content(self):
+        folder = self.file.parent
+        folder.mkdir(parents=True)
+        (folder / "config-cache").touch()
+        self.save(WEB)
+        self.run_once()
+        self.assertEqual(list(folder.iterdir()), [folder / "config-cache"])
+        self.make_database()
+        upload = self.file.rename(folder / "2027.db")
+        self.run_once()
+        self.save(app("extra"))
+        self.assertIn("the folder of web (services/web) is left behind", self.refusal())
+        self.save(WEB)
+        upload.unlink()
+        self.run_once()
+        for name in ("services/web", "etcd", "kafka/log"):
+            shutil.rmtree(self.data / name)
+            (self.data / name).mkdir()
+        upload.touch()
+        self.assertRegex(self.refusal(), r"kafka/log\) is missing.*web\) has been replaced.*etcd\) is missing")
+
+    def test_a_service_that_returns_does_not_get_a_stale_copy(self):
+        self.make_database()
+        self.save(WEB)
+        self.run_once()
+        shutil.copy(self.file, self.folder / "real.db")
+        self.save(WEB | {"env": {"SKERRY_DATABASE": "real.db"}})
+        self.refusal()
+        self.confirm()
+        self.run_once()
+        self.save()
+        self.run_once()
+        (self.folder / "real.db").unlink()
+        self.save(WEB)
+        self.assertIn("real.db to services/web/web.db", self.refusal())
 
     def test_a_secret_changes_the_password_but_not_the_database(self):
         address = free_address()
@@ -114,18 +189,25 @@ class Stores(WithData):
         self.make_database()
         self.save(WEB)
         self.run_once()
+        self.back_up()
         self.file.rename(self.folder / "moved.db")
         self.data = self.data.rename(self.folder / "moved")
         self.save(WEB | {"env": {"SKERRY_DATABASE": "moved.db"}})
         self.assertNotIn("the database of", self.run_once())
+        skerry("backup", self.backups, "--data", self.data)
+        skerry("backup", "verify", self.backups)
+        self.assertEqual(self.back_up().count("removed the expired backup"), 2)
+        self.data = shutil.copytree(self.data, self.folder / "copy")
+        self.assertNotIn("removed", self.back_up())
 
     def test_data_of_an_earlier_release_is_checked_and_keeps_its_backups_in_turn(self):
         self.data.mkdir()
-        stores = {"paths": [], "coupled": [], "independent": [], "on_servers": ["web"]}
+        self.write("real.db", "data")
+        stores = {"paths": [str(self.folder / "real.db")], "coupled": [], "independent": [], "on_servers": ["web"]}
         (self.data / "stores.json").write_text(json.dumps(stores))
         self.back_up()
         self.save(WEB)
-        self.assertIn("changes from a server", self.refusal())
+        self.assertRegex(self.refusal(), "real.db is no longer used.*changes from a server")
         self.assertIn("changes from a server", self.run_once("run", "none"))
         self.assertIn("removed the expired backup", self.back_up())
 
@@ -137,6 +219,9 @@ class Stores(WithData):
         shutil.rmtree(self.data)
         self.save(WEB, backup={"directory": "backups", "schedule": "0 0 29 2 *", "keep": 1})
         self.assertIn("has backups of it", self.refusal())
+        right, self.data = self.data, self.folder / "wrong"
+        self.assertIn(f"has backups of {right}", self.refusal())
+        self.data = right
         skerry("restore", self.backups, "--data", self.data)
         self.run_once()
         shutil.rmtree(self.data)
@@ -174,6 +259,14 @@ class Releases(WithData):
         self.assertIn("runs none of its releases", self.ctl("rollback", "web", code=1))
         self.dev.stop()
         self.run_once()
+
+    def test_releases_that_are_left_behind_or_missing_need_a_confirmation(self):
+        self.dev.stop()
+        self.save({"name": "extra", "command": "./other"})
+        self.assertIn("(releases/web) is left behind", self.refusal())
+        self.save(WEB | {"command": ["./first"]})
+        (self.data / "releases").rename(self.folder / "gone")
+        self.assertIn("(releases/web) is missing", self.refusal())
 
     def test_stray_files_and_a_missing_program_are_reported(self):
         self.back_up()

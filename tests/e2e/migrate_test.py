@@ -93,8 +93,8 @@ class WithTargets(unittest.TestCase):
         return subprocess.check_output([PSQL, "-XqAt", "-c", script, self.postgres.url], text=True,
                                        timeout=LIMIT_SECONDS).strip()
 
-    def system(self, **variables: str) -> Running:
-        return Running(self.project, running.EndToEnd.binaries, data=self.data,
+    def system(self, command: str = "dev", **variables: str) -> Running:
+        return Running(self.project, running.EndToEnd.binaries, ["--output", "text"], data=self.data, command=command,
                        environment={"DATABASE_PASSWORD": self.postgres.password, **variables})
 
     def follow_last_line(self, output: str) -> None:
@@ -158,6 +158,18 @@ class Systems(WithTargets):
         (self.data / "stores.json").unlink()
         self.assertIn("--replace", self.migrate("--database", self.postgres.url, code=1))
         self.assertIn("already holds data", self.migrate("--kafka", kafka, code=1))
+
+    def test_a_system_with_credentials_starts_on_the_new_engines_without_a_confirmation(self) -> None:
+        self.project.write_text("edition: 2027\nservices: [{name: todo, program: todo}]\n"
+                                "gateway: {routes: [{path_prefix: /, service: todo}]}\n")
+        with self.system("run") as system:
+            self.assertLess(system.request("POST", "/todos", {"owner": "Ada", "title": "milk"}).status, 300)
+            ctl("keys", "issue", "ada", "--data", str(self.data), "--etcd", system.endpoints["etcd"])
+        self.follow_last_line(
+            self.migrate("--database", self.postgres.url, "--kafka", self.start_kafka(), "--etcd", self.start_etcd()))
+        with self.system("run") as system:
+            self.assertIn(b"milk", system.request("GET", "/todos").body)
+            self.assertIn("ada", ctl("keys", "list", "--etcd", system.endpoints["etcd"]))
 
     def test_retries_and_dead_letters_follow_the_records_of_a_compacted_topic(self) -> None:
         def parcel(text: str, **fields: object) -> None:

@@ -90,8 +90,9 @@ Result<std::string> BackupCommands::take() const {
   options.lock_timeout = *timeout;
   Result<backup::TakenBackup> taken = backup::take_backup(options);
   if (!taken) return fail(std::move(taken));
-  std::string output = fmt::format("saved and verified {} ({}); writes paused for {} ms\n", taken->path.string(),
-                                   report_contents(taken->manifest), taken->manifest.pause_ms);
+  std::string output =
+      fmt::format("saved {}{} ({}); writes paused for {} ms\n", taken->manifest.has_losses() ? "" : "and verified ",
+                  taken->path.string(), report_contents(taken->manifest), taken->manifest.pause_ms);
   for (const std::string& name : taken->removed) output += fmt::format("removed the expired backup {}\n", name);
   return output;
 }
@@ -131,6 +132,10 @@ Result<std::string> BackupCommands::verify_or_restore() const {
   if (Result<> starts = backup::check_releases(*chosen, *manifest); !starts) {
     if (!restore_->parsed()) return fail(std::move(starts).error().annotate(name));
     manifest->warnings.push_back(starts.error().message());
+  }
+  if (manifest->has_losses() && !restore_->parsed()) {
+    return fail(Error::failed_precondition("{} was taken after a loss of data ({}); use an older backup", name,
+                                           manifest->lineage->losses.front()));
   }
   const std::string contents = report_contents(*manifest);
   if (!restore_->parsed()) return fmt::format("{} is intact ({})\n", name, contents);

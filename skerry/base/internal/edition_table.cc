@@ -130,7 +130,8 @@ constexpr Change kChanges[] = {
     // Data and releases.
     {k2027, kPlatform, "data.confirm",
      "A start or a reload that would leave a database, the broker, the registry or a release behind waits for `skerry "
-     "confirm` instead of logging a warning."},
+     "confirm` instead of logging a warning. To recognise them, `skerry run` puts a file `.skerry-id` into data "
+     "folders, and sets an SQLite database's `application_id` if it is 0."},
     {k2027, kPlatform, "release.read_only",
      "The folder of a released program is read-only, so a program that keeps data beside itself fails instead of "
      "starting without that data."},

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/store_id.h"
+
+#include "platform/backup/inventory.h"
+#include "platform/backup/sqlite_snapshot.h"
+#include "skerry/disk/internal/replace_file.h"
+
+namespace skerry::platform::backup {
+namespace {
+
+constexpr std::size_t kMaxFolderIdBytes = 64;
+constexpr std::size_t kMaxSampledNames = 1000;
+constexpr std::size_t kApplicationIdOffset = 68;
+
+}  // namespace
+
+std::vector<std::string> sample_of(const Path& folder) {
+  std::vector<std::string> names;
+  std::error_code failed;
+  for (std::filesystem::directory_iterator at(folder, failed), end;
+       !failed && at != end && names.size() < kMaxSampledNames; at.increment(failed)) {
+    std::string name = at->path().filename();
+    const bool is_cache = name.starts_with("registry-cache.json") || name.starts_with("config-cache");
+    if (name != kFolderIdFile && name != "lost+found" && !is_cache) names.push_back(std::move(name));
+  }
+  return names;
+}
+
+bool has_data(const Path& path) {
+  std::error_code failed;
+  return (std::filesystem::file_size(path, failed) > 0 && !failed) || !sample_of(path).empty();
+}
+
+std::optional<std::string> read_store_id(const Path& path) {
+  std::error_code ignored;
+  const bool is_folder = std::filesystem::is_directory(path, ignored);
+  // Reading a database's header takes no lock that its service could meet.
+  const Result<std::string> text = is_folder
+                                       ? disk::PosixDisk().read(path / kFolderIdFile, 0, kMaxFolderIdBytes)
+                                       : disk::PosixDisk().read(path, kApplicationIdOffset, sizeof(std::uint32_t));
+  if (!text) return text.error().code() == Code::kNotFound ? std::optional(std::string()) : std::nullopt;
+  if (is_folder) return *text;
+  if (!has_sqlite_header(path).value_or(false)) return "";
+  std::uint32_t id = 0;
+  for (const char byte : *text) id = id << 8U | static_cast<unsigned char>(byte);
+  if (id != 0) return std::to_string(static_cast<std::int32_t>(id));
+  return has_data(resolved(path) += "-wal") ? read_application_id(path) : "";
+}
+
+std::string give_store_id(const Path& path) {
+  std::error_code ignored;
+  if (const std::optional<std::string> id = read_store_id(path); id != "") return id.value_or("");
+  if (!std::filesystem::is_directory(path, ignored)) return give_application_id(path);
+  const std::string id = random_id();
+  return disk::internal::replace_file(path / kFolderIdFile, id) && disk::PosixDisk().sync_directory(path) ? id : "";
+}
+
+}  // namespace skerry::platform::backup
