@@ -164,7 +164,9 @@ class GatewaySession : public GatewayLogin {
     const std::lock_guard lock(mutex);
     requests.push_back(body + (request.headers.contains("authorization") ? " basic" : ""));
     if (is_down) co_return http::text("", 500);
-    if (!refresh_error.empty()) co_return http::json(fmt::format(R"({{"error":"{}"}})", refresh_error), 400);
+    if (!refresh_error.empty())
+      co_return http::json(fmt::format(R"({{"error":"{}"}})", refresh_error),
+                           refresh_error == "bad_refresh_token" ? 200 : 400);
     if (form.get("refresh_token").value_or(refresh_token) != refresh_token)
       co_return http::json(R"({"error":"invalid_grant"})", 400);
     refresh_token = fmt::format("r{}", requests.size());
@@ -309,11 +311,10 @@ TEST_F(GatewaySession, a_session_outlasts_an_outage_but_not_a_refusal_or_another
 TEST_F(GatewaySession, any_refusal_of_the_token_ends_a_session_and_the_edition_bounds_an_outage) {
   run_with("refresh: true", [this]() -> Task<> {
     using enum edition::Edition;
-    const std::tuple<const char*, int, edition::Edition, int> cases[] = {{"invalid_request", 1, kNone, 401},
-                                                                         {"access_denied", 1, kNone, 401},
-                                                                         {"invalid_client", 7200, kNone, 200},
-                                                                         {"temporarily_unavailable", 1, k2027, 200},
-                                                                         {"server_error", 7200, k2027, 503}};
+    const std::tuple<const char*, int, edition::Edition, int> cases[] = {
+        {"invalid_request", 1, kNone, 401},         {"access_denied", 1, kNone, 401},
+        {"bad_refresh_token", 1, kNone, 401},       {"invalid_client", 7200, kNone, 200},
+        {"temporarily_unavailable", 1, k2027, 200}, {"server_error", 7200, k2027, 503}};
     for (const auto& [error, overdue, chosen, status] : cases) {
       const edition::Scoped scoped(chosen);
       LoginSession session{

@@ -26,7 +26,8 @@ std::string subject_in(const auth::Claims& claims, const auth::ClaimNames& names
 bool refuses_refresh(int status, std::string_view error) {
   constexpr std::string_view kOtherCauses[] = {"", "invalid_client", "server_error", "slow_down",
                                                "temporarily_unavailable"};
-  return (status == 400 || status == 401 || status == 403) && std::ranges::count(kOtherCauses, error) == 0;
+  return (status == 200 || status == 400 || status == 401 || status == 403) &&
+         std::ranges::count(kOtherCauses, error) == 0;
 }
 
 }  // namespace
@@ -111,7 +112,7 @@ Task<auth::Identity> OidcClient::request_tokens(http::Query form) {
   auth::Identity tokens{.claims = auth::parse_claims(response->body.bytes()).value_or(auth::Claims())};
   if (tokens.claim("error") == "invalid_grant")
     co_return Error::unauthenticated("the login code is invalid or was already used");
-  if (is_refresh && refuses_refresh(response->status, tokens.claim("error"))) {
+  if (is_refresh && tokens.claim("access_token").empty() && refuses_refresh(response->status, tokens.claim("error"))) {
     log::info("the identity provider has ended a session",
               {{"issuer", settings_.issuer}, {"error", tokens.claim("error")}});
     co_return Error::unauthenticated("the identity provider refused the refresh token");
