@@ -145,6 +145,13 @@ Result<Plan> Plan::read(const DeployOptions& options) {
   for (const std::string& pair : options.env) pairs.emplace_back(pair);
   plan.shared_env = pairs_of(pairs);
   plan.shared_env.merge(pairs_of(plan.at("/kubernetes/env")));
+  const auto given = plan.shared_env.find(edition::kVariable);
+  if (given != plan.shared_env.end() && given->second != edition::name_of(edition::current())) {
+    return fail(
+        Error::invalid_argument("{} in --env or kubernetes.env differs from the project's edition, {}; remove it, and "
+                                "set `edition` in the project file",
+                                given->first, edition::name_of(edition::current())));
+  }
   if (edition::current() != edition::Edition::kNone)
     plan.shared_env.emplace(edition::kVariable, edition::name_of(edition::current()));
   const SettingsDocument document(plan.written);

@@ -205,6 +205,11 @@ void add_gateway(Plan& plan) {
   pod.set_collector();
   pod.set_kafka();
   pod.mount_identity(kPlatformIdentity);
+  if (edition::has("kubernetes")) {
+    // For a restart while the registry or an identity provider is down.
+    pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
+    pod.set("SKERRY_REGISTRY_CACHE", "/data/registry-cache.json");
+  }
   pod.add(from_pattern("{args: [gateway, $0, $1, $2, $3]}", file, on_all_addresses(plan, "listen", kServicePort),
                        on_all_addresses(plan, "admin", kAdminPort),
                        fmt::format("--drain-delay={}s", kGatewayDrainDelay.count())));
