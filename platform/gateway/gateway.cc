@@ -7,7 +7,6 @@
 #include <tuple>
 #include <utility>
 
-#include "platform/gateway/auth/protections.h"
 #include "platform/gateway/cache/cache_store.h"
 #include "platform/gateway/chain/arrival.h"
 #include "platform/gateway/chain/chain.h"
@@ -25,7 +24,6 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/edition.h"
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -123,21 +121,6 @@ Result<> check_listeners(const GatewayOptions& options) {
     if (listener.tls) return fail(Error::invalid_argument("gateway.listeners.{}.tls: also set gateway.tls", name));
   }
   return {};
-}
-
-/// A file that was cut off may still be valid.
-std::map<std::string, std::string> lost_protections(const Chain& previous, const Chain& next) {
-  std::map<std::string_view, const Route*> before;
-  for (const Route& route : previous.routes()) before.emplace(route.id, &route);
-  const DefaultAccess access = next.options().settings.get<GatewayAuthKeys>().default_access;
-  std::map<std::string, std::string> by_route;
-  for (const Route& route : next.routes()) {
-    const auto found = before.find(route.id);
-    if (found == before.end()) continue;
-    if (const std::optional<Protection> lost = dropped_protection(*found->second, route, access))
-      by_route[route.id] = fmt::format("has lost its {}; restore the key, or write `{}`", lost->key, lost->waiver);
-  }
-  return by_route;
 }
 
 }  // namespace
@@ -245,21 +228,22 @@ Result<> Gateway::reconfigure(GatewayOptions options) {
   return {};
 }
 
-Task<> Gateway::reload(GatewayOptions options) {
+Task<> Gateway::reload(GatewayOptions options, std::function<bool()> commit) {
   std::shared_ptr<const Chain> previous = chain();
   Chain::Remains remains;
-  std::map<std::string, std::string> opened;
   std::unique_ptr<const Chain> next = co_await blocking([&]() -> Result<std::unique_ptr<const Chain>> {
     Result<std::unique_ptr<const Chain>> made = successor_of(*previous, std::move(options), metrics_);
     if (!made) return made;
-    opened = lost_protections(*previous, **made);
-    if (!opened.empty() && edition::has("gateway.keeps_protections"))
-      return fail(Error::invalid_argument("the route {} {}", opened.begin()->first, opened.begin()->second));
     retire_removed_series(*previous, **made, metrics_);
     remains = previous->remains();
     return made;
   });
-  for (const auto& [id, problem] : opened) log::warning("a route " + problem, {{"route", id}});
+  if (commit && !commit()) {
+    co_await blocking([&] { retire_removed_series(*next, *previous, metrics_); });
+    remains = next->remains();
+    next.reset();
+    co_return co_await destroy_gradually({}, std::move(remains));
+  }
   chain_.set(std::move(next));
   const std::weak_ptr<const Chain> former = std::exchange(previous, nullptr);
   co_await destroy_gradually(former, std::move(remains));

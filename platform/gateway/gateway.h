@@ -25,6 +25,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <vector>
@@ -72,8 +73,8 @@ class Gateway {
   /// task, on any worker.
   Result<> reconfigure(GatewayOptions options);
   /// Like reconfigure(), but reads the files that the settings name on the blocking pool. No other change may overlap
-  /// it.
-  Task<> reload(GatewayOptions options);
+  /// it. `commit` is asked when nothing else can fail, and the change follows in the same turn if it agrees.
+  Task<> reload(GatewayOptions options, std::function<bool()> commit = {});
   /// Like reconfigure(), for the routes alone.
   Result<> set_routes(std::vector<Route> routes);
   bool uses_tls() const;

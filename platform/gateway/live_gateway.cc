@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "platform/gateway/reload/documents.h"
+#include "platform/gateway/reload/lost_protections.h"
 #include "platform/gateway/reload/referenced_files.h"
 #include "platform/gateway/reload/registry_config.h"
 #include "platform/gateway/request_gate.h"
@@ -182,8 +183,7 @@ Task<> LiveGateway::follow(Scope* scope) {
     }
     co_await changed_.wait();
     changed_.reset();
-    co_await take(&file_);
-    if (registry_) co_await take(&*registry_);
+    co_await take_incoming();
     if (registry_ && !registry_->incoming) taken_.set();
     report();
   }
@@ -234,6 +234,7 @@ Task<> LiveGateway::watch_references() {
     if (std::exchange(seen, now) != now || now == references_) continue;
     references_ = now;
     file_.incoming = co_await blocking([file = options_.file] { return read_gateway_section(file); }).result();
+    have_references_changed_ = true;
     changed_.set();
   }
 }
@@ -354,19 +355,48 @@ Task<> LiveGateway::advertise(std::string service) {
   log::error("gateway route update failed, keeping the previous routes", {{"error", published.error().message()}});
 }
 
-Task<> LiveGateway::take(Document* document) {
-  if (!document->incoming) co_return;
-  Result<boost::json::value> version = *std::exchange(document->incoming, std::nullopt);
+Task<> LiveGateway::take_incoming() {
+  const Mutex::Guard guard = co_await taking_.lock();
+  const bool has_new_secrets = std::exchange(have_references_changed_, false);
+  if (file_.incoming) co_await take(&file_, *std::exchange(file_.incoming, std::nullopt));
+  // A secret is rotated also while the saved version is not applied.
+  if (has_new_secrets && (file_.candidate || !file_.refusal.empty())) {
+    const Result<> rotated = co_await apply({}).result();
+    if (!rotated) log::error("the gateway keeps its previous secrets", {{"error", rotated.error().message()}});
+  }
+  if (registry_ && registry_->incoming) co_await take(&*registry_, *std::exchange(registry_->incoming, std::nullopt));
+}
+
+Task<std::string> LiveGateway::offer(boost::json::value section, std::function<bool()> commit) {
+  const Mutex::Guard guard = co_await taking_.lock();
+  if (section == file_.applied) {
+    commit();
+    co_return std::string();
+  }
+  if (section.is_null()) co_return missing_gateway_section();
+  co_await take(&file_, Result<boost::json::value>(std::move(section)), std::move(commit));
+  report();
+  changed_.set();
+  if (!file_.refusal.empty() && file_.held_for.empty()) co_return Error(Code::kFailedPrecondition, file_.refusal);
+  co_return file_.held_for;
+}
+
+Task<> LiveGateway::take(Document* document, Result<boost::json::value> version, std::function<bool()> commit) {
   document->candidate.reset();
   document->held_for.clear();
   Result<> outcome;
   if (version) {
     document->candidate = *std::move(version);
-    if (file_.candidate && registry_ && registry_->candidate) outcome = co_await apply({&file_, &*registry_}).result();
-    if (document->candidate) outcome = co_await apply({document}).result();
+    const bool tries_both = file_.candidate && registry_ && registry_->candidate;
+    if (tries_both) outcome = co_await apply({&file_, &*registry_}, commit).result();
+    const bool file_waits = tries_both && outcome && document == &file_;
+    if (document->candidate && !file_waits) outcome = co_await apply({document}, commit).result();
   } else {
     outcome = fail(std::move(version));
   }
+  if (outcome) document->refusal.clear();
+  // A version that waits has no outcome yet, and a refused one is offered again and again.
+  if (outcome ? document->candidate.has_value() : commit && document->refusal == outcome.error().message()) co_return;
   telemetry::current()
       .metrics()
       .counter("gateway_config_reloads_total", "Versions of the configuration, by source and outcome",
@@ -378,18 +408,27 @@ Task<> LiveGateway::take(Document* document) {
              {{"source", document->name}, {"error", document->refusal}});
 }
 
-Task<> LiveGateway::apply(std::vector<Document*> changed) {
+Task<GatewayOptions> LiveGateway::read_version(std::vector<Document*> changed, std::vector<std::string>* warnings) {
   // With thousands of routes, even a copy of the settings or their destruction would hold up the worker's requests.
   const auto version = [&](const Document& of) -> const boost::json::value& {
     return std::ranges::count(changed, &of) > 0 ? *of.candidate : of.applied;
   };
-  if (std::ranges::count(changed, &file_) > 0)
-    references_ = co_await blocking([&] { return signatures_of(referenced_files(version(file_), folder_)); });
-  std::vector<std::string> warnings;
+  if (std::ranges::count(changed, &file_) > 0) {
+    std::map<std::string, std::string> signatures = co_await blocking([&] {
+      std::set<std::string> files = referenced_files(version(file_), folder_);
+      files.merge(referenced_files(file_.applied, folder_));
+      return signatures_of(files);
+    });
+    // This version may not be applied, so watch_references() must still notice what has changed.
+    for (auto& [file, signature] : signatures) {
+      if (references_.contains(file)) signature = references_.at(file);
+    }
+    references_ = std::move(signatures);
+  }
   GatewayOptions settings = co_await blocking([&] {
     const boost::json::value none;
     return read_layered_settings(version(file_), registry_ ? version(*registry_) : none,
-                                 {.folder = folder_, .warnings = &warnings}, options_.base);
+                                 {.folder = folder_, .warnings = warnings}, options_.base);
   });
   co_await check_registry(settings);
   if (std::ranges::count(changed, &file_) > 0) {
@@ -398,8 +437,29 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
       co_await Error::failed_precondition("{}: this change needs a restart, and the whole version waits for it",
                                           file_.held_for);
   }
+  // The registry's first document belongs to the start.
+  const bool is_configured = *configured_.get();
+  const auto is_edited = [&](const Document* one) {
+    return (one == &file_ || is_configured) && *one->candidate != one->applied;
+  };
+  const std::set<std::string> losses = co_await blocking([&] {
+    return std::ranges::any_of(changed, is_edited) ? lost_protections(settings_, settings) : std::set<std::string>();
+  });
+  if (!losses.empty() && edition::has("gateway.keeps_protections"))
+    co_return Error(Code::kInvalidArgument, *losses.begin());
+  warnings->insert(warnings->end(), losses.begin(), losses.end());
+  co_return std::move(settings);
+}
+
+Task<> LiveGateway::apply(std::vector<Document*> changed, std::function<bool()> commit) {
+  std::vector<std::string> warnings;
+  GatewayOptions settings = co_await read_version(changed, &warnings);
+  const bool needs_offer =
+      options_.waits_for_offer && std::ranges::count(changed, &file_) > 0 && *file_.candidate != file_.applied;
+  bool is_agreed = false;
   Mutex::Guard guard = co_await publishing_.lock();
-  co_await publish(&settings);
+  co_await publish(&settings, [&] { return is_agreed = commit ? commit() : !needs_offer; });
+  if (!is_agreed) co_return;
   std::swap(settings_, settings);
   guard.unlock();
   std::vector<boost::json::value> replaced;
@@ -417,7 +477,8 @@ Task<> LiveGateway::apply(std::vector<Document*> changed) {
   }
   const std::string keys = changes_that_need_a_restart(options_.section, file_.applied);
   if (!keys.empty()) log::warning("these gateway settings take effect after a restart", {{"keys", keys}});
-  if (has_registry_answered_ && !options_.copy_file.empty() && changed.back() != &file_) co_await save_copy();
+  if (has_registry_answered_ && !options_.copy_file.empty() && !changed.empty() && changed.back() != &file_)
+    co_await save_copy();
   const auto discard = [&] {
     replaced.clear();
     settings.routes = {};
@@ -432,7 +493,7 @@ Task<> LiveGateway::set_supervised(std::shared_ptr<const SupervisedServices> ser
   co_await publish(&settings_);
 }
 
-Task<> LiveGateway::publish(const GatewayOptions* settings) {
+Task<> LiveGateway::publish(const GatewayOptions* settings, std::function<bool()> commit) {
   const RestPaths rest_paths = rest_paths_;
   GatewayOptions whole = co_await blocking([&] {
     GatewayOptions copy = *settings;
@@ -440,7 +501,7 @@ Task<> LiveGateway::publish(const GatewayOptions* settings) {
     return copy;
   });
   if (supervised_) whole.settings.set(*supervised_);
-  co_await gateway_->reload(std::move(whole));
+  co_await gateway_->reload(std::move(whole), std::move(commit));
 }
 
 Result<> LiveGateway::check_registry(const GatewayOptions& settings) const {
@@ -463,13 +524,17 @@ void LiveGateway::report() {
                       .reason = is_refused ? std::string(document.refusal) : std::move(reason)});
     telemetry::current()
         .metrics()
-        .gauge("gateway_config_valid", "Whether the latest version of the configuration is valid",
+        .gauge("gateway_config_valid", "Whether the latest version of the configuration can be applied",
                {{"source", document.name}})
-        .set(is_refused ? 0 : 1);
+        .set(document.refusal.empty() ? 1 : 0);
   };
   const std::string keys = file_.held_for.empty() ? changes_that_need_a_restart(options_.section, file_.applied)
                                                   : file_.held_for + "; all other changes wait too";
-  add(file_, keys.empty() ? "applied" : "restart_needed", keys);
+  if (file_.candidate && file_.refusal.empty()) {
+    add(file_, "waiting", "it applies with the rest of the project file; see skerry ctl status");
+  } else {
+    add(file_, keys.empty() ? "applied" : "restart_needed", keys);
+  }
   if (is_document_lost_) {
     add(*registry_, "lost", "the registry restarted without the document, which this gateway keeps; put it back");
   } else if (registry_) {

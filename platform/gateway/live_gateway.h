@@ -51,6 +51,8 @@ struct LiveGatewayOptions {
   std::string centre = {};
   /// The brokers for Spring Cloud Bus. run() calls it if `centre` names a bus.
   std::function<config::internal::BusOptions()> bus = {};
+  /// The gateway only checks a changed section of the file, and applies it when offer() says so.
+  bool waits_for_offer = false;
 };
 
 class LiveGateway {
@@ -71,6 +73,10 @@ class LiveGateway {
   Task<> wait_until_informed();
   /// Replaces that section of `base.settings`. After an error, it takes effect with the next reload.
   Task<> set_supervised(std::shared_ptr<const SupervisedServices> services);
+  /// Applies this section of the file together with the caller's own changes, which `commit` makes; see
+  /// Gateway::reload(). Without calling that, it fails if the section is refused, or returns the keys because of which
+  /// it waits for a restart.
+  Task<std::string> offer(boost::json::value section, std::function<bool()> commit);
 
   /// False until the registry's document, if one is configured, has been applied or found missing.
   const Live<bool>& configured() const { return configured_; }
@@ -104,15 +110,20 @@ class LiveGateway {
   Task<> watch_rest_paths(std::string service);
   Task<> advertise(std::string service);
   Task<> follow(Scope* scope);
-  Task<> take(Document* document);
-  Task<> apply(std::vector<Document*> changed);
-  Task<> publish(const GatewayOptions* settings);
+  Task<> take_incoming();
+  Task<> take(Document* document, Result<boost::json::value> version, std::function<bool()> commit = {});
+  /// Leaves the candidates in place if `commit` declines. Without documents, it only reads the secrets again.
+  Task<> apply(std::vector<Document*> changed, std::function<bool()> commit = {});
+  Task<GatewayOptions> read_version(std::vector<Document*> changed, std::vector<std::string>* warnings);
+  Task<> publish(const GatewayOptions* settings, std::function<bool()> commit = {});
   Result<> check_registry(const GatewayOptions& settings) const;
   void report();
 
   LiveGatewayOptions options_;
   const std::string folder_;
   std::unique_ptr<Gateway> gateway_;
+  /// Held around take() and apply().
+  Mutex taking_;
   /// Held around publish() and the change of `settings_` or `rest_paths_` that it publishes.
   Mutex publishing_;
   /// Without the advertised routes.
@@ -122,6 +133,7 @@ class LiveGateway {
   Document file_{"file"};
   /// The files that it refers to, with their signatures from before they were last read.
   std::map<std::string, std::string> references_;
+  bool have_references_changed_ = false;
   std::optional<Document> registry_;
   bool has_registry_answered_ = false;
   bool is_document_lost_ = false;

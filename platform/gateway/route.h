@@ -16,6 +16,8 @@
 
 namespace skerry::platform::gateway {
 
+struct Demands;
+
 struct Route {
   /// Matches whole path segments: "/api/orders" covers "/api/orders/1" but not "/api/orders2". "/" covers every path. A
   /// trailing slash is ignored.
@@ -62,6 +64,10 @@ struct Route {
   /// Headers and query parameters whose whole value must match an RE2 expression.
   std::map<std::string, std::string> match_headers_regex = {};
   std::map<std::string, std::string> match_query_regex = {};
+  /// What `preserve_host` is for an upstream other than an https URL, unless the key is written.
+  std::optional<bool> usual_preserve_host = std::nullopt;
+  /// See combinations/protections.h. Null unless the route was read from a document.
+  std::shared_ptr<const Demands> demands = nullptr;
 
   /// The service or the URL, for metrics. Empty if the gateway itself responds.
   const std::string& upstream() const { return url.empty() ? service : url; }
@@ -69,6 +75,8 @@ struct Route {
   const std::string& pattern() const { return path.empty() ? path_prefix : path; }
   /// What the route matches, as text.
   std::string conditions() const;
+  /// Call it when `url` has changed.
+  void apply_usual_preserve_host();
   void declare(Fields& fields);
 };
 

@@ -6,12 +6,13 @@
 #include <utility>
 
 #include "platform/gateway/combinations/open_routes.h"
+#include "platform/gateway/combinations/protections.h"
 #include "platform/gateway/combinations/unused_keys.h"
 #include "platform/gateway/gateway.h"
 #include "platform/gateway/route_table.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/features.h"
-#include "platform/gateway/stage/objection.h"
+#include "platform/settings/objection.h"
 #include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::gateway {
@@ -73,10 +74,8 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
     object_to(defaults, "the key has no value; give it one or remove it");
   const SettingValue whole = section.with(std::move(rules));
   read_setting(whole, options);
-  const SettingValue list = whole["routes"];
-  std::vector<SettingValue> routes;
-  if (list.is_list()) routes = list.elements();
-  if (list.is_mapping()) routes.push_back(list);
+  const std::vector<SettingValue> routes = entries_of(whole["routes"]);
+  for (std::size_t i = 0; i < routes.size(); ++i) record_demands(routes[i], options.routes[i]);
   object_to_unused_keys(whole, routes);
   object_to_open_routes(whole, routes, options);
 }

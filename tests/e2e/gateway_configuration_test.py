@@ -74,6 +74,17 @@ class Configuration(Standalone):
             until_it_says(url, "two")
             until_state(admin, "file", "applied")
 
+    def test_a_secret_is_rotated_while_the_saved_version_is_not_applied(self) -> None:
+        (self.folder / "text").write_text("one")
+        _, url, admin = self.in_edition("2027", says("${file:text}", allow_addresses=["127.0.0.1"]))
+        for section, state, reason in [(says("cut off"), "refused", "lost its allow_addresses"),
+                                       (says("held") | {"idle_timeout": "3m"}, "restart_needed", "idle_timeout")]:
+            self.write(section)
+            until_state(admin, "file", state, reason)
+            (self.folder / "text").write_text(state)
+            until_it_says(url, state)
+            self.assertIn(b'gateway_config_valid{source="file"} 0', request(admin, "GET", "/metrics").body)
+
     def test_the_reload_signal_of_other_proxies_does_not_stop_it(self) -> None:
         gateway, url, _ = self.in_edition("2027", says("one"))
         gateway.send_signal(signal.SIGHUP)

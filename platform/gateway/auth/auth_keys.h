@@ -4,7 +4,7 @@
 #pragma once
 
 #include "platform/gateway/auth/provider_settings.h"
-#include "platform/gateway/stage/objection.h"
+#include "platform/settings/objection.h"
 #include "skerry/http/headers.h"
 
 namespace skerry::platform::gateway {
@@ -15,10 +15,12 @@ BOOST_DESCRIBE_ENUM(DefaultAccess, kAllow, kDeny)
 struct GatewayAuthKeys {
   std::map<std::string, ProviderSettings> providers;
   DefaultAccess default_access = DefaultAccess::kAllow;
+  bool sets_default_access = false;
 
   void declare(Fields& fields) {
     fields.add("auth", providers, "The ways to authenticate, which routes refer to by name.");
-    fields.add("default_access", default_access, "With `deny`, a route without `auth` refuses every request.");
+    sets_default_access =
+        fields.add("default_access", default_access, "With `deny`, a route without `auth` refuses every request.");
   }
   Result<> validate() const {
     for (const auto& [name, provider] : providers) {

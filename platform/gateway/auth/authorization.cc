@@ -5,12 +5,10 @@
 #include <tuple>
 
 #include "platform/gateway/auth/auth_keys.h"
-#include "platform/gateway/auth/protections.h"
-#include "platform/gateway/edge/address_lists.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/path_pattern.h"
 #include "platform/gateway/stage/feature.h"
-#include "platform/gateway/stage/objection.h"
+#include "platform/settings/objection.h"
 #include "skerry/auth/policy.h"
 
 namespace skerry::platform::gateway {
@@ -52,7 +50,6 @@ struct AllowRule : auth::Policy {
 
 struct AllowKeys {
   std::vector<AllowRule> allow;
-  bool says_any = false;
 
   void declare(Fields& fields) {
     constexpr std::string_view kText = "The caller must satisfy one of these rules. `any` removes the default's rules.";
@@ -67,11 +64,6 @@ struct AllowKeys {
                 "allow has no value, which removes the default's rules; add a rule, or write `allow: any`");
   }
 };
-
-void declare_allow(Fields& fields, Sections& sections) {
-  section<AllowKeys>(fields, sections);
-  if (sections.get<RouteAuthKeys>().auth && fields.has_word("allow", "any")) sections.set(AllowKeys{{}, true});
-}
 
 /// Some servers read "/users/a;b" or "/users/a%2Fb" as user "a", so such a value must not prove ownership. Returns
 /// nullopt for a path with a single reading.
@@ -173,27 +165,8 @@ Result<StagePtr> check_advertised_access(Setup& setup) {
 
 }  // namespace
 
-std::optional<Protection> dropped_protection(const Route& model, const Route& route, DefaultAccess access) {
-  const std::optional<RouteAuth>& required = model.settings.get<RouteAuthKeys>().auth;
-  const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
-  if (!auth && access == DefaultAccess::kDeny) return std::nullopt;
-  if (!auth && required && !required->any_of.empty()) return Protection{"auth", "auth: none"};
-  const auto& rules = route.settings.get<AllowKeys>();
-  const bool needs_caller = auth && !auth->any_of.empty() && !auth->optional;
-  if (needs_caller && rules.allow.empty() && !rules.says_any && !model.settings.get<AllowKeys>().allow.empty())
-    return Protection{"allow", "allow: any"};
-  const auto& wanted = model.settings.get<AddressKeys>();
-  const auto& lists = route.settings.get<AddressKeys>();
-  // Only "::/0" has both ends of the address space.
-  const bool is_limited = wanted.allowed && !(wanted.allowed->contains("::") && wanted.allowed->contains("ffff::"));
-  if (is_limited && !lists.allowed) return Protection{"allow_addresses", "allow_addresses: [\"::/0\"]"};
-  if (wanted.denied && !wanted.denied->empty() && !lists.denied)
-    return Protection{"deny_addresses", "deny_addresses: []"};
-  return std::nullopt;
-}
-
 Feature authorization_feature() {
-  return {.route_settings = declare_allow,
+  return {.route_settings = section<AllowKeys>,
           .gateway_stage = check_advertised_access,
           .route_stage = make_authorization_stage};
 }

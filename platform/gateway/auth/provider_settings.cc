@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "platform/gateway/headers/header_spelling.h"
-#include "platform/gateway/stage/objection.h"
 #include "platform/settings/failed_checks.h"
+#include "platform/settings/objection.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/text.h"
 #include "skerry/http/headers.h"

@@ -7,6 +7,8 @@
 
 #include "platform/gateway/event_sink.h"
 #include "platform/gateway/own_stage_types.h"
+#include "platform/gateway/reload/documents.h"
+#include "platform/gateway/reload/lost_protections.h"
 #include "platform/gateway/settings.h"
 #include "platform/gateway/testing/auth_fixture.h"
 #include "platform/settings/fields.h"
@@ -117,6 +119,7 @@ Task<std::string> start_for_samples(Fixture* f) {
   const Live<http::Endpoints> app = co_await f->resolver->resolve("app");
   std::string start = fmt::format(R"(
 default_access: allow
+registry_config: true
 listeners: {{other: {{address: '127.0.0.1:0'}}}}
 auth: {{certificate: {{client_certificate: true}}, anybody: {{forward: {{url: 'http://app'}}}}}}
 upstreams: {{'http://app.test': {{addresses: ['{}']}}}}
@@ -225,6 +228,13 @@ TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
   expect_objection("limit_store: {key_prefix: a}", "without redis");
   expect_objection("listeners: {a: {address: '127.0.0.1:0', https_port: 1}}", "without redirect_to_https");
   expect_objection("auth: {a: {jwt: {issuer: a, secret: b, max_key_age: 1h}}}", "with fixed keys");
+  expect_objection("routes: [{path: /, service: a, retry: {attempts: 1, statuses: [503]}}]", "with one attempt");
+  expect_objection("routes: [{path: /, service: a, methods: [POST], cache: true}]", "without the method GET");
+  expect_objection("defaults: {sticky: address}\nroutes: [{path: /, service: a}]", "no route has a split");
+  const std::string routes = "routes: [{path: /, service: a, split: {url: 'http://b'}, mirror: {service: c}}]\n";
+  expect_objection(routes + "upstreams: {a: {}, 'http://b:80/': {}, c: {}, '*': {}}", "");
+  expect_objection(routes + "upstreams: {b: {}}", "no route has this service");
+  expect_objection(routes + "upstreams: {b: {}}\nregistry_config: true", "");
 }
 
 TEST(GatewayCombinations, a_value_that_came_out_empty_removes_no_protection) {
@@ -254,7 +264,7 @@ TEST(GatewayCombinations, a_host_says_which_of_two_client_cas_it_means) {
 TEST(GatewayCombinations, a_narrower_route_says_that_it_drops_a_protection) {
   const std::tuple<const char*, const char*, const char*> cases[] = {
       {"auth: a", "path: '/api/{id}'", "auth: none"},
-      {"auth: a", "path_prefix: /api, methods: [GET]", "auth: none"},
+      {"auth: a", "path: /api, methods: [GET]", "auth: none"},
       {"auth: a, hosts: ['*.a.test']", "path_prefix: /api/b, hosts: [b.a.test]", "auth: none"},
       {"auth: a, allow: {roles: [a]}", "path: /api/b, auth: a", "allow: any"},
       {"allow_addresses: ['::1']", "path: /api/b", "allow_addresses: [\"::/0\"]"},
@@ -271,6 +281,36 @@ TEST(GatewayCombinations, a_narrower_route_says_that_it_drops_a_protection) {
   }
 }
 
+TEST(GatewayCombinations, no_kind_of_route_takes_protected_requests_in_silence) {
+  const char* const cases[][4] = {
+      {"auth: none", "path_prefix: /a, auth: a", "path: /a/b", "auth: none"},
+      {"auth: a, allow: {roles: [s]}", "path_prefix: /a, allow: {roles: [a]}", "path: /a/b", "allow: any"},
+      {"", "path: '/a/**', auth: a", "path: /a/b", "auth: none"},
+      {"", "path: '/a/{id}/{r...}', auth: a", "path: '/a/{id}/b'", "auth: none"},
+      {"", "path: '/a/{id}/b', auth: a", "path: /a/me/b", "auth: none"},
+      {"", "path_prefix: /a, auth: a", "path_prefix: /a, path_regex: '.*csv'", "auth: none"},
+      {"", "path_prefix: /a, listeners: [inner]", "path: /a/b", "listeners: [main]"},
+      {"", "path_prefix: /a, auth: a", "path_prefix: /, hosts: [a.test]", "auth: none"},
+      {"", "path_prefix: /a, request_headers: {remove: [u]}", "path: /a/b", "request_headers: {remove: []}"},
+      {"", "path_prefix: /a, auth: a}, {path: /a/b, methods: [PUT], auth: a", "path: /a/b, methods: [GET]",
+       "auth: none"},
+      {"", "path_prefix: /a, auth: a}, {path_prefix: /a/b, auth: none", "path: /a/b/c", ""},
+      {"auth: a", "path_prefix: /a, auth: {any_of: [a, b]}", "path: /a/b", ""},
+      {"", "path_prefix: /a, listeners: [main]", "path: /a/b", ""},
+      {"", "path: '/a/{id}', auth: a", "path_prefix: /a", ""},
+      {"", "path_prefix: /a, auth: a", "path_prefix: /, hosts: [a.test], service: other", ""},
+      {"", "path_prefix: /, auth: a", "path_prefix: /, hosts: [a.test], service: other", ""}};
+  for (const auto& [defaults, wider, narrower, waiver] : cases) {
+    const std::string start =
+        fmt::format("defaults: {{service: s, {}}}\nroutes: [{{{}}}, {{{}, ", defaults, wider, narrower);
+    expect_objection(start + "}]", waiver);
+    expect_objection(start + waiver + "}]", "");
+  }
+  const std::string start = "defaults: {request_headers: {remove: [u]}}\nroutes: [{path: /, request_headers: ";
+  expect_objection(start + "{set: {a: b}}}]", "replaces the default's remove");
+  expect_objection(start + "{set: {a: b}, remove: []}}]", "");
+}
+
 TEST(GatewayCombinations, beside_a_provider_a_public_route_says_so) {
   const std::string cut_off = "auth: {a: {api_key: true}}\nroutes:\n- path: /\n  service: a\n";
   expect_objection(cut_off, "public without saying so");
@@ -281,25 +321,65 @@ TEST(GatewayCombinations, beside_a_provider_a_public_route_says_so) {
 TEST(GatewayCombinations, a_tcp_route_past_the_stages_says_who_may_connect) {
   expect_objection("tcp_routes: [{service: a}]", "admin paths");
   expect_objection("routes: [{path: /, url: 'http://a'}]\ntcp_routes: [{url: 'tcp://a:80'}]", "admin paths");
+  expect_objection("routes: [{path: /, url: 'http://127.0.0.1'}]\ntcp_routes: [{url: 'tcp://localhost:80'}]",
+                   "admin paths");
   expect_objection("tcp_routes: [{service: a, allow_addresses: ['::/0']}, {url: 'tcp://a:80'}]", "");
 }
 
-TEST(GatewayCombinations, a_file_that_is_cut_off_after_any_line_does_not_replace_a_protected_route) {
-  const edition::Scoped edition;
-  const std::string start = "routes:\n- path: /\n  respond: true\n";
-  const std::string providers = "default_access: allow\nauth: {a: {client_certificate: true}}\n";
-  with_gateway([&](Fixture* f) -> Task<> {
-    std::string yaml = providers + start + "  auth: a\n  allow: {roles: [a]}\n  allow_addresses: [127.0.0.1]";
-    co_await f->start_yaml(yaml);
-    for (const char* key : {"allow_addresses", "allow", "auth"}) {
-      yaml.erase(yaml.rfind('\n'));
-      const Result<> reloaded = co_await f->gateway->reload(f->options_of(yaml).value()).result();
-      EXPECT_TRUE(!reloaded && reloaded.error().message().contains(fmt::format("lost its {};", key))) << key;
-      EXPECT_EQ((co_await f->get("/")).status, 401);
-    }
-    co_await f->gateway->reload(f->options_of(start + "  auth: none\n  allow_addresses: ['::/0']").value());
-    EXPECT_EQ((co_await f->get("/")).status, 200);
-  });
+std::string first_loss(const std::string& before, const std::string& after) {
+  const auto read = [](const std::string& yaml) {
+    return read_settings(config::parse_yaml_as_strings(yaml).value(), {}).value();
+  };
+  const std::set<std::string> losses = lost_protections(read(before), read(after));
+  return losses.empty() ? "" : *losses.begin();
+}
+
+TEST(GatewayCombinations, a_file_that_is_cut_off_loses_a_protection_unless_it_says_so) {
+  const std::string route = "routes:\n- service: s\n  path_prefix: /a\n";
+  const std::string tls = route + "tls:\n  cert: a\n  key: b\n";
+  const std::string cases[][4] = {
+      {route, "  auth: a", "lost its auth;", "  auth: none"},
+      {route + "  auth: a\n", "  allow: {roles: [a]}", "lost its allow;", "  allow: any"},
+      {route, "  allow_addresses: ['::1']", "lost its allow_addresses;", "  allow_addresses: ['::/0']"},
+      {route, "  listeners: [inner]", "lost its listeners;", "  listeners: [main]"},
+      {route, "  hosts: ['*.a.test']\n  methods: [PUT]\n  name: n\n  auth: a", "lost its auth;", "  auth: none"},
+      {route, "  path_regex: '.*b'\n  match_query: {a: b}\n  auth: a", "lost its auth;", "  auth: none"},
+      {"routes:\n- service: s\n", "  path_prefix: /a\n  auth: a", "lost its auth;", "  auth: none"},
+      {"defaults: {auth: none}\n" + route, "  auth: a", "lost its auth;", "  auth: none"},
+      {route, "defaults: {auth: a}", "lost its auth;", "defaults: {auth: b}"},
+      {route, "default_access: deny", "lost its default_access", "default_access: allow"},
+      {route + "  auth: none\n", "- {path: /a/b, service: s, auth: a}", "is gone",
+       "- {path: /a/b, service: s, auth: none}"},
+      {"tcp_routes:\n- url: tcp://a:1\n", "  allow_addresses: ['::1']", "TCP route", "  allow_addresses: ['::/0']"},
+      {tls, "  client_ca: c", "client_ca", "  client_ca: c\n  client_cert_optional: true"},
+      {tls, "  hosts: [{names: [a.test], client_ca: c}]", "client_ca for a.test", "  client_ca: c"}};
+  for (const auto& [start, rest, loss, meant] : cases) {
+    SCOPED_TRACE(start + rest);
+    EXPECT_TRUE(first_loss(start + rest, start).contains(loss)) << first_loss(start + rest, start);
+    EXPECT_EQ(first_loss(start + rest, start + meant), "");
+    EXPECT_EQ(first_loss(start + rest, start + rest), "");
+    EXPECT_EQ(first_loss(start, start + rest), "");
+  }
+  EXPECT_EQ(first_loss(route + "  auth: a", route + "defaults: {auth: a}"), "");
+  EXPECT_EQ(first_loss(route + "- {path: /a/b, service: other, auth: a}", route), "");
+  EXPECT_EQ(first_loss(route + "- {path: /a/b, service: s, auth: a}", route + "- {path: /a/c, service: s, auth: a}"),
+            "");
+}
+
+TEST(GatewayCombinations, only_another_value_needs_a_restart) {
+  const auto changed = [](const std::string& before, const std::string& after) {
+    return changes_that_need_a_restart(config::parse_yaml_as_strings(before).value(),
+                                       config::parse_yaml_as_strings(after).value());
+  };
+  EXPECT_EQ(changed("idle_timeout: 180s", "idle_timeout: 3m"), "");
+  EXPECT_EQ(changed("idle_timeout_ms: 180000", "idle_timeout: 3m"), "");
+  EXPECT_EQ(changed("{}", "{max_body_bytes: 64MiB, header_timeout: 10s}"), "");
+  EXPECT_EQ(changed("{}", "registry_config: true"), "registry_config");
+  EXPECT_EQ(changed("idle_timeout: ${A}", "idle_timeout: ${B}"), "idle_timeout");
+  for (const std::string& key : keys_that_need_a_restart()) {
+    const std::string unit = key.ends_with("timeout") ? "s" : "";
+    EXPECT_NE(changed(fmt::format("{}: 900{}", key, unit), fmt::format("{}: 901{}", key, unit)), "") << key;
+  }
 }
 
 }  // namespace combinations_test

@@ -7,85 +7,94 @@
 #include <map>
 #include <set>
 
-#include "platform/gateway/auth/protections.h"
-#include "platform/gateway/stage/objection.h"
+#include "platform/gateway/auth/auth_keys.h"
+#include "platform/gateway/combinations/protections.h"
+#include "platform/gateway/combinations/sample_router.h"
 #include "platform/gateway/tcp/tcp_settings.h"
-#include "skerry/base/internal/text.h"
-#include "skerry/http/uri.h"
+#include "platform/settings/objection.h"
 
 namespace skerry::platform::gateway {
 namespace {
 
-/// The protected routes that take everything below a prefix.
-class ProtectedPrefixes {
- public:
-  void add(const Route& route) {
-    const bool has_conditions = !route.path_regex.empty() || !route.match_headers.empty() ||
-                                !route.match_query.empty() || !route.match_headers_regex.empty() ||
-                                !route.match_query_regex.empty();
-    if (route.path_prefix.empty() || has_conditions || !dropped_protection(route, Route(), DefaultAccess::kAllow))
-      return;
-    for (const std::string& host : hosts_of(route))
-      routes_.emplace(Key(host, trim_end(route.path_prefix, "/")), &route);
-  }
+/// A protected path is also tried under this many host names of other routes to its target.
+constexpr std::size_t kMaxSampledHosts = 32;
 
-  /// Those from which `route` takes requests.
-  std::vector<const Route*> above(const Route& route) const {
-    std::vector<const Route*> found;
-    if (routes_.empty() || !route.pattern().starts_with('/')) return found;
-    for (std::string host : hosts_of(route)) {
-      for (;; host.erase(0, host.find('.', 1))) {
-        collect(host, route, found);
-        if (host.empty()) break;
-      }
-    }
-    return found;
-  }
+bool states(const Route& route, const Protection& protection) {
+  return demand_of(route, protection).source == Demand::Source::kRoute;
+}
 
- private:
-  /// The host, which is ".a.example" for a wildcard and empty for all, and the prefix without a final slash.
-  using Key = std::pair<std::string, std::string_view>;
-
-  static std::vector<std::string> hosts_of(const Route& route) {
-    std::vector<std::string> hosts(route.hosts.empty() ? 1 : 0);
-    for (const std::string& host : route.hosts) hosts.push_back(lower_case(host.substr(host.starts_with('*') ? 1 : 0)));
-    return hosts;
-  }
-
-  static bool yields_a_method(const Route& wider, const Route& route) {
-    if (wider.methods.empty()) return true;
-    if (route.methods.empty()) return route.path_prefix != wider.path_prefix || route.hosts != wider.hosts;
-    const auto is_same = [](std::string_view a, std::string_view b) { return equals_ignoring_case(a, b); };
-    return std::ranges::find_first_of(route.methods, wider.methods, is_same) != route.methods.end();
-  }
-
-  void collect(const std::string& host, const Route& route, std::vector<const Route*>& found) const {
-    for (std::string_view path = trim_end(route.pattern(), "/");; path = path.substr(0, path.rfind('/'))) {
-      for (auto [at, end] = routes_.equal_range(Key(host, path)); at != end; ++at) {
-        if (yields_a_method(*at->second, route)) found.push_back(at->second);
-      }
-      if (path.empty()) return;
+/// For each route that is silent about the protection, the stricter route that would otherwise get its requests.
+std::map<const Route*, const Route*> bypassed_routes(const std::vector<const Route*>& routes, const std::string& method,
+                                                     const Protection& protection, const GatewayOptions& options) {
+  std::vector<const Route*> stating;
+  std::ranges::copy_if(routes, std::back_inserter(stating), [&](const Route* one) { return states(*one, protection); });
+  if (stating.empty() || stating.size() == routes.size()) return {};
+  const SampleRouter with_all(routes);
+  const SampleRouter with_stating(stating);
+  std::map<const Route*, const Route*> bypassed;
+  const auto sample = [&](const Route& sampled, const std::string& host) {
+    const Route* model = with_stating.find(sampled, method, host);
+    const Route* route = model != nullptr ? with_all.find(sampled, method, host) : nullptr;
+    if (route == nullptr || states(*route, protection) || !is_weaker(*route, *model, protection, options)) return;
+    // Another site may have the same paths, and owes nothing to the route for unknown hosts.
+    const bool is_other_site = route != &sampled || (model->conditions() == "/" && !host.empty());
+    if (!is_other_site || target_of(*route) == target_of(*model)) bypassed.emplace(route, model);
+  };
+  std::map<std::string, std::set<std::string>> hosts_by_target;
+  for (const Route* route : routes) {
+    if (states(*route, protection)) continue;
+    std::set<std::string>& hosts = hosts_by_target[target_of(*route)];
+    for (const std::string& host : SampleRouter::hosts_of(*route)) {
+      sample(*route, host);
+      if (hosts.size() < kMaxSampledHosts) hosts.insert(host);
     }
   }
-
-  std::multimap<Key, const Route*> routes_;
-};
+  hosts_by_target.erase("");
+  for (const Route* route : stating) {
+    for (const std::string& host : hosts_by_target[target_of(*route)]) sample(*route, host);
+  }
+  return bypassed;
+}
 
 void check_narrower_routes(std::span<const SettingValue> written, const GatewayOptions& options) {
-  ProtectedPrefixes prefixes;
+  std::vector<const Route*> sound;
+  std::set<std::string> methods{"GET"};
   for (std::size_t i = 0; i < written.size(); ++i) {
-    if (written[i].is_sound()) prefixes.add(options.routes[i]);
+    const Route& route = options.routes[i];
+    // A route with a deferred value still says what holds below it.
+    const bool is_known = std::ranges::all_of(std::array{"hosts", "methods", "path_regex"},
+                                              [&](const char* key) { return route_value(written[i], key).is_sound(); });
+    if (!is_known || !route.pattern().starts_with('/')) continue;
+    sound.push_back(&route);
+    if (!route.methods.empty())
+      std::ranges::copy(SampleRouter::methods_of(route), std::inserter(methods, methods.end()));
   }
-  const DefaultAccess access = options.settings.get<GatewayAuthKeys>().default_access;
-  for (std::size_t i = 0; i < written.size(); ++i) {
-    for (const Route* wider : prefixes.above(options.routes[i])) {
-      const std::optional<Protection> dropped = dropped_protection(*wider, options.routes[i], access);
-      if (!dropped || !written[i].is_sound() || route_value(written[i], dropped->key).is_written()) continue;
-      object_to(written[i][dropped->key],
-                fmt::format("the route does not inherit this key from {}; repeat it, or write `{}`",
-                            wider->conditions(), dropped->waiver));
-      break;
+  const auto place = [&](const Route* route) {
+    return written[static_cast<std::size_t>(route - options.routes.data())];
+  };
+  std::set<const Route*> reported;
+  for (const std::string& method : methods) {
+    std::vector<const Route*> routes = sound;
+    std::erase_if(routes, [&](const Route* route) {
+      return !route->methods.empty() && std::ranges::count(SampleRouter::methods_of(*route), method) == 0;
+    });
+    for (const Protection& protection : kProtections) {
+      for (const auto& [route, model] : bypassed_routes(routes, method, protection, options)) {
+        if (!route_value(place(route), protection.key).is_sound()) continue;
+        if (!place(route).is_sound() || !place(model).is_sound() || !reported.insert(route).second) continue;
+        object_to(place(route)[protection.key],
+                  fmt::format("the route does not inherit this key from {}; repeat it, or write `{}`",
+                              model->conditions(), protection.waiver));
+      }
     }
+  }
+}
+
+void check_replaced_header_rules(const SettingValue& section, std::span<const SettingValue> routes) {
+  if (!is_turned_on(member_of(member_of(section["defaults"], "request_headers"), "remove"))) return;
+  for (const SettingValue& route : routes) {
+    if (const SettingValue own = member_of(route, "request_headers"); own.is_mapping() && !own["remove"].is_written())
+      object_to(own, "this also replaces the default's remove; repeat that list, or write `remove: []`");
   }
 }
 
@@ -102,14 +111,14 @@ void check_tcp_routes(const SettingValue& list, const GatewayOptions& options) {
   const std::vector<TcpRouteSettings>& routes = options.settings.get<TcpKeys>().routes;
   if (routes.empty() || (!list.is_list() && !list.is_mapping())) return;
   std::set<std::string> behind_stages;
-  for (const Route& route : options.routes) {
-    if (const Result<http::Uri> url = http::Uri::parse(route.url))
-      behind_stages.insert("tcp://" + net::HostPort{url->host, url->port}.to_string());
-  }
-  const std::vector<SettingValue> written = list.is_list() ? list.elements() : std::vector{list};
+  for (const Route& route : options.routes) behind_stages.insert(target_of(route));
+  behind_stages.erase("");
+  const std::vector<SettingValue> written = entries_of(list);
   for (std::size_t i = 0; i < routes.size(); ++i) {
     const SettingValue allowed = member_of(written[i], "allow_addresses");
-    if (allowed.is_written() || (routes[i].service.empty() && !behind_stages.contains(routes[i].url))) continue;
+    if (allowed.is_written() ||
+        (routes[i].service.empty() && !behind_stages.contains(target_of({.url = routes[i].url}))))
+      continue;
     object_to(allowed,
               "a TCP route lets its clients reach the upstream's admin paths and set the headers that it trusts; list "
               "who may connect, with \"::/0\" for everybody");
@@ -122,6 +131,7 @@ void object_to_open_routes(const SettingValue& section, std::span<const SettingV
                            const GatewayOptions& options) {
   if (section["default_access"].is_sound()) check_narrower_routes(routes, options);
   if (!options.settings.get<GatewayAuthKeys>().providers.empty()) check_routes_without_auth(section, routes);
+  check_replaced_header_rules(section, routes);
   check_tcp_routes(section["tcp_routes"], options);
 }
 

@@ -4,9 +4,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <initializer_list>
+#include <set>
 
-#include "platform/gateway/stage/objection.h"
+#include "platform/gateway/combinations/protections.h"
+#include "platform/settings/objection.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -18,23 +20,6 @@ constexpr std::string_view kKeysWithoutUpstream =
     " grpc admin_paths listeners cors compression response_headers error_pages replace_upstream_errors"
     " allow_addresses deny_addresses max_body_bytes max_header_bytes max_url_bytes rate_limit quota concurrency_limit"
     " limit_headers auth allow stages fault files publish redirect respond ";
-
-bool is_turned_on(const SettingValue& value) {
-  return value.is_set() && value.as_switch() != false && !(value.is_list() && value.elements().empty());
-}
-
-void object_if_on(const SettingValue& mapping, std::initializer_list<std::string_view> keys, std::string_view why) {
-  for (const std::string_view key : keys) {
-    if (const SettingValue value = member_of(mapping, key); is_turned_on(value) && value.is_sound())
-      object_to(value, fmt::format("this has no effect {}", why));
-  }
-}
-
-void require_beside(const SettingValue& mapping, std::initializer_list<std::string_view> keys,
-                    std::string_view needed) {
-  if (!is_turned_on(member_of(mapping, needed)))
-    object_if_on(mapping, keys, fmt::format("without {}; set that too, or remove this key", needed));
-}
 
 std::vector<SettingValue> named_entries(const SettingValue& mapping) {
   std::vector<SettingValue> entries;
@@ -63,6 +48,42 @@ void check_route_keys(const SettingValue& section, const SettingValue& route) {
   if (!has("error_pages") && !section["error_pages"].is_set())
     require_beside(route, {"replace_upstream_errors"}, "error_pages");
   require_beside(route_value(route, "publish"), {"source"}, "type");
+  const std::vector<SettingValue> methods = entries_of(route_value(route, "methods"));
+  const auto reads = [](const SettingValue& method) {
+    return equals_ignoring_case(method.text(), "GET") || equals_ignoring_case(method.text(), "HEAD") ||
+           !method.is_sound();
+  };
+  if (!methods.empty() && std::ranges::none_of(methods, reads))
+    object_if_on(route, {"cache"}, "without the method GET; remove it");
+  if (const SettingValue retry = route["retry"]; member_of(retry, "attempts").as_count() == 1U)
+    object_if_on(retry, {"statuses", "backoff"}, "with one attempt; raise attempts, or remove this key");
+}
+
+/// For the keys that only serve routes.
+void check_keys_for_routes(const SettingValue& section, std::span<const SettingValue> routes) {
+  if (std::ranges::none_of(routes, [](const SettingValue& route) { return route_value(route, "split").is_set(); }))
+    object_if_on(section["defaults"], {"sticky"}, "while no route has a split; remove it");
+  const SettingValue upstreams = section["upstreams"];
+  if (!upstreams.is_mapping()) return;
+  std::set<std::string> used{"*"};
+  bool is_complete = true;
+  const auto use = [&](const SettingValue& name) {
+    if (name.is_text()) used.insert(server_of(name.text()));
+    is_complete = is_complete && name.is_sound();
+  };
+  for (const char* key : {"service", "url"}) {
+    for (const SettingValue& route : entries_of(section["tcp_routes"])) use(member_of(route, key));
+    for (const SettingValue& route : routes) {
+      use(route_value(route, key));
+      for (const char* branch : {"split", "mirror"}) {
+        for (const SettingValue& target : entries_of(route_value(route, branch))) use(member_of(target, key));
+      }
+    }
+  }
+  for (const std::string& name : upstreams.keys()) {
+    if (is_complete && !used.contains(server_of(name)))
+      object_if_on(upstreams, {name}, "while no route has this service or url; correct the name, or remove it");
+  }
 }
 
 }  // namespace
@@ -71,6 +92,8 @@ void object_to_unused_keys(const SettingValue& section, std::span<const SettingV
   for (const SettingValue& route : routes) {
     if (route.is_mapping()) check_route_keys(section, route);
   }
+  // Other routes may come from the registry.
+  if (!routes.empty() && !section["registry_config"].is_set()) check_keys_for_routes(section, routes);
   require_beside(section["access_log"], {"max_size", "max_files"}, "path");
   require_beside(section["limit_store"], {"password", "ca", "timeout", "lease_time", "key_prefix"}, "redis");
   for (const SettingValue& listener : named_entries(section["listeners"]))

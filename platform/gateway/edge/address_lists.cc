@@ -2,7 +2,7 @@
 #include "platform/gateway/edge/address_lists.h"
 
 #include "platform/gateway/stage/feature.h"
-#include "platform/gateway/stage/objection.h"
+#include "platform/settings/objection.h"
 
 namespace skerry::platform::gateway {
 namespace {

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The Host that an upstream gets, and the redirects that it builds from it.
+#include <fstream>
+
 #include "platform/gateway/testing/gateway_fixture.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/disk/temporary_directory.h"
 #include "skerry/testing/certificate_authority.h"
 
 namespace skerry::platform::gateway {
@@ -29,6 +33,26 @@ routes:
     for (const char* path : {"/2", "/1", "/split"})
       EXPECT_EQ((co_await f->get(path, {{"host", "shop.example:8443"}})).body, "shop.example:8443") << path;
     EXPECT_EQ((co_await f->get("/not", {{"host", "shop.example"}})).body, "app");
+  });
+}
+
+TEST(GatewayHost, the_default_of_the_edition_follows_the_target_of_a_split) {
+  const edition::Scoped edition;
+  with_gateway([](Fixture* f) -> Task<> {
+    const skerry::testing::CertificateAuthority ca;
+    const disk::TemporaryDirectory folder;
+    std::ofstream(folder.path("ca")) << ca.certificate();
+    f->folder = folder.path();
+    http::Server server(describe_host,
+                        {.tls = *net::TlsServer::make({.certificates = {ca.issue({.names = {"app"}})}})});
+    const std::string at = (co_await server.listen(http::testing::any_port())).to_string();
+    co_await f->start_yaml(fmt::format(R"(
+defaults: {{service: app, split: {{url: 'https://{}', upstream_tls: {{ca: ca, server_name: app}}, percent: 100}}}}
+routes: [{{path: /usual}}, {{path: /asked, preserve_host: true}}])",
+                                       at));
+    EXPECT_EQ((co_await f->get("/usual", {{"host", "shop.example"}})).body, at);
+    EXPECT_EQ((co_await f->get("/asked", {{"host", "shop.example"}})).body, "shop.example");
+    co_await server.stop(std::chrono::seconds(0));
   });
 }
 

@@ -20,6 +20,7 @@ class Branch {
     if (!built) return fail(std::move(built));
     route.service = std::move(target.service);
     route.url = std::move(target.url);
+    route.apply_usual_preserve_host();
     route.protocol = target.protocol;
     route.tls = std::move(target.tls);
     auto branch = std::make_unique<Branch>();

@@ -15,7 +15,44 @@ boost::json::value member_or_null(const boost::json::value& mapping, std::string
   return member != nullptr ? *member : boost::json::value();
 }
 
+/// The keys that need a restart, with one spelling for each number, size and duration, and with their defaults.
+boost::json::value restart_values(const boost::json::value& section) {
+  boost::json::object values;
+  boost::json::object scalars;
+  for (const std::string& key : keys_that_need_a_restart()) {
+    values[key] = member_or_null(section, key);
+    if (values[key].is_string() && !std::string_view(values[key].get_string()).contains('$'))
+      scalars[key] = values[key];
+  }
+  const SettingsDocument document(scalars);
+  GatewayOptions options;
+  read_setting(document.root(), options);
+  SettingShape shape;
+  describe_setting(shape, options);
+  for (const SettingShape& part : shape.parts) {
+    const bool is_read = scalars.contains(part.key) || values[part.key].is_null();
+    if (is_read && !part.default_value.empty()) values[part.key] = part.default_value;
+  }
+  if (scalars.contains("idle_timeout_ms")) values.erase("idle_timeout_ms");
+  values["tls"] = member_or_null(section, "tls");
+  return values;
+}
+
+std::string differing_restart_keys(const boost::json::value& before, const boost::json::value& after) {
+  std::string keys;
+  for (const std::string& key : keys_that_need_a_restart()) {
+    if (member_or_null(before, key) != member_or_null(after, key)) keys.append(keys.empty() ? "" : ", ").append(key);
+  }
+  if (member_or_null(before, "tls").is_object() != member_or_null(after, "tls").is_object())
+    keys.append(keys.empty() ? "" : ", ").append("tls");
+  return keys;
+}
+
 }  // namespace
+
+Error missing_gateway_section() {
+  return Error::invalid_argument("the gateway section is missing; write gateway: {{}} to remove all routes");
+}
 
 Result<boost::json::value> read_gateway_section(const std::string& file, bool may_be_missing) {
   const Result<ProjectSource> source = read_project_source(file);
@@ -27,8 +64,7 @@ Result<boost::json::value> read_gateway_section(const std::string& file, bool ma
   expect_same_edition(project->root());
   if (Result<> valid = project->check(); !valid) return fail(std::move(valid));
   boost::json::value section = project->root()["gateway"].json();
-  if (section.is_null() && !may_be_missing)
-    return fail(Error::invalid_argument("the gateway section is missing; write gateway: {{}} to remove all routes"));
+  if (section.is_null() && !may_be_missing) return fail(missing_gateway_section());
   return section;
 }
 
@@ -38,7 +74,7 @@ Result<GatewayOptions> read_layered_settings(boost::json::value section, const b
   if (!of_file || document.is_null()) return of_file;
   if (!document.is_object())
     return fail(Error::invalid_argument("expected a mapping with keys of the gateway section, such as routes"));
-  const std::string keys = document.get_object().contains("tls") ? "tls" : changes_that_need_a_restart({}, document);
+  const std::string keys = document.get_object().contains("tls") ? "tls" : differing_restart_keys({}, document);
   if (!keys.empty()) return fail(Error::invalid_argument("{}: only the project file can set this", keys));
   if (!section.is_object()) section.emplace_object();
   const auto& registry = of_file->settings.get<RegistryConfigKeys>().registry_config;
@@ -57,13 +93,8 @@ Result<GatewayOptions> read_layered_settings(boost::json::value section, const b
 }
 
 std::string changes_that_need_a_restart(const boost::json::value& before, const boost::json::value& after) {
-  std::string keys;
-  for (const std::string& key : keys_that_need_a_restart()) {
-    if (member_or_null(before, key) != member_or_null(after, key)) keys.append(keys.empty() ? "" : ", ").append(key);
-  }
-  if (member_or_null(before, "tls").is_object() != member_or_null(after, "tls").is_object())
-    keys.append(keys.empty() ? "" : ", ").append("tls");
-  return keys;
+  if (differing_restart_keys(before, after).empty()) return {};
+  return differing_restart_keys(restart_values(before), restart_values(after));
 }
 
 }  // namespace skerry::platform::gateway

@@ -16,11 +16,13 @@ namespace skerry::platform::gateway {
 /// Fails if the section is missing, as in a file that is being rewritten, or if the file has an unknown one. Blocks.
 Result<boost::json::value> read_gateway_section(const std::string& file, bool may_be_missing = false);
 
+Error missing_gateway_section();
+
 /// Like read_settings(), with the registry's `document` (or null) applied. Blocks.
 Result<GatewayOptions> read_layered_settings(boost::json::value section, const boost::json::value& document,
                                              SettingsSource source, GatewayOptions base);
 
-/// The keys that differ between two sections and need a restart, separated by commas.
+/// The keys whose values differ between two sections and need a restart, separated by commas.
 std::string changes_that_need_a_restart(const boost::json::value& before, const boost::json::value& after);
 
 }  // namespace skerry::platform::gateway

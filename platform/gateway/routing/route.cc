@@ -7,8 +7,8 @@
 #include "platform/gateway/protection/protection_settings.h"
 #include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/features.h"
-#include "platform/gateway/stage/objection.h"
-#include "platform/settings/project_edition.h"
+#include "platform/settings/objection.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/internal/characters.h"
 
@@ -77,6 +77,11 @@ std::string Route::conditions() const {
   return text.size() == plain_size ? text : fmt::format("{} {:08x}", text, checksum);
 }
 
+void Route::apply_usual_preserve_host() {
+  // An https URL is usually another company's server, which expects its own name.
+  if (usual_preserve_host.has_value()) preserve_host = *usual_preserve_host && !lower_case(url).starts_with("https:");
+}
+
 void Route::declare(Fields& fields) {
   fields.name("route");
   fields.use_defaults();
@@ -102,9 +107,9 @@ void Route::declare(Fields& fields) {
   add_condition(fields, "match_query_regex", match_query_regex,
                 "Query parameters whose whole value must match an RE2 expression.");
   declare_upstream(fields, *this);
-  // An https URL is usually another company's server, which expects its own name.
-  if (!lower_case(url).starts_with("https:") && !fields.lookup("preserve_host").is_written())
-    use_edition_default("gateway.defaults.preserve_host", preserve_host);
+  if (!fields.lookup("preserve_host").is_written())
+    usual_preserve_host = edition::has("gateway.defaults.preserve_host");
+  apply_usual_preserve_host();
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <set>
 
-#include "platform/gateway/stage/objection.h"
 #include "platform/settings/failed_checks.h"
 #include "platform/settings/fields.h"
+#include "platform/settings/objection.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {

@@ -8,9 +8,9 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
-#include "platform/gateway/stage/objection.h"
 #include "platform/gateway/stage/range_checks.h"
 #include "platform/settings/failed_checks.h"
+#include "platform/settings/objection.h"
 #include "skerry/http/http_error.h"
 
 namespace skerry::platform::gateway {

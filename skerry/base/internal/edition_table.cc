@@ -91,7 +91,8 @@ constexpr Change kChanges[] = {
     {k2027, kGateway, "gateway.session_grace",
      "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
     {k2027, kGateway, "gateway.whole_reloads",
-     "If a saved `gateway` section changes a key that needs a restart, its other changes wait for that restart too."},
+     "A save applies whole or not at all. If the gateway, the services or the policies refuse it, or a gateway key "
+     "needs a restart, all three keep the previous version."},
     {k2027, kGateway, "gateway.strict_keys",
      "The gateway refuses, instead of warning about, a key that has no effect where it stands, an empty condition, and "
      "a route or host that drops a protection without saying so."},
@@ -99,8 +100,11 @@ constexpr Change kChanges[] = {
      "A key of the `gateway` section without a value, as a template may leave it, is an error unless it removes a "
      "default."},
     {k2027, kGateway, "gateway.keeps_protections",
-     "A reload is refused if a route merely lacks the `auth`, `allow` or address list that it had. Write `auth: none` "
-     "or the like."},
+     "A reload is refused if a protection is merely missing from it, as from a file that was cut off. Write "
+     "`auth: none` or the like, or restart."},
+    {k2027, kPlatform, "project.strict_keys",
+     "In the other sections too, a key that has no effect where it stands, an empty condition, and `policies`, `mtls` "
+     "or `backup` without a value are errors instead of warnings."},
     {k2027, kPlatform, "platform.survives_sighup",
      "`skerry run`, `skerry gateway` and the other servers ignore SIGHUP instead of stopping, unless they were started "
      "from a terminal."},
