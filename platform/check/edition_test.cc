@@ -91,6 +91,35 @@ TEST_F(ProjectEdition, an_unknown_or_empty_one_is_refused) {
   }
 }
 
+TEST_F(ProjectEdition, refuses_a_key_without_effect_that_otherwise_gets_a_warning) {
+  const std::string service = "services:\n- name: a\n  command: a\n  ";
+  const std::string policy = "platform: {mtls: true}\npolicies:\n- from: '*'\n  to: '*'\n  ";
+  const std::string cases[] = {
+      "policies:",
+      "backup:",
+      "platform: {mtls: }",
+      policy + "methods: []",
+      policy + "path_prefix: ''",
+      "platform: {kafka: 'a:1', broker: {max_topics: 5}}",
+      "kubernetes: {network_policies: false, trusted_namespaces: [a]}",
+      service + "slo: {availability: 99, latency_target: 90}",
+      service + "slo: {availability: 99}\n  once: true",
+      service + "slo: {availability: 99}\ntelemetry: {alerts: {generated_rules: {enabled: false}}}",
+      service + "health_check: none\n  unresponsive_timeout: 5s",
+      service + "health_check: {kind: tcp, path: /a}"};
+  for (const std::string& text : cases) {
+    EXPECT_EQ(read(text).warnings.size(), 1U) << text;
+    EXPECT_FALSE(parse_project_file("edition: 2027\n" + text)) << text;
+  }
+  EXPECT_EQ(read(service + "slo: {availability: 99}\nplatform: {otlp: 'http://a'}").warnings.size(), 1U);
+  EXPECT_TRUE(read("platform: {kafka: '${NO_KAFKA:-a:1}', broker: {max_topics: 5}}").warnings.empty());
+}
+
+TEST_F(ProjectEdition, a_service_cannot_have_an_empty_or_unknown_one) {
+  for (const std::string value : {"2028", "'${NO_SUCH_EDITION:-}'"})
+    EXPECT_FALSE(parse_project_file("services: [{name: a, command: a, env: {SKERRY_EDITION: " + value + "}}]"));
+}
+
 TEST_F(ProjectEdition, a_reload_cannot_change_it) {
   read("edition: 2027");
   const disk::TemporaryDirectory folder;

@@ -26,6 +26,7 @@ struct Policy {
   std::vector<std::string> methods = {};
 
   void declare(Fields& fields);
+  bool operator==(const Policy&) const = default;
 };
 
 struct MtlsSettings {

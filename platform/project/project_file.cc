@@ -13,6 +13,7 @@
 
 #include "platform/gateway/settings.h"
 #include "platform/hosting/this_program.h"
+#include "platform/project/combinations/unused_keys.h"
 #include "platform/project/kubernetes_entry.h"
 #include "platform/project/supervision.h"
 #include "platform/project/triggers.h"
@@ -239,6 +240,8 @@ Result<ExaminedProject> examine(const ProjectSource& source, const std::filesyst
     adopt_edition(root);
   }
   ProjectFile project = read_sections(root, *typed, use, source.variables);
+  if (use == ProjectUse::kEverything || use == ProjectUse::kManifests)
+    object_to_unused_project_keys(root, !project.platform.otlp.value_or("").empty());
   warn_of_unread_variables(root, source, use);
   project.source = source;
   project.warnings = document->warnings();

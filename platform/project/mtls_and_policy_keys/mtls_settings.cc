@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/settings/fields.h"
+#include "platform/settings/objection.h"
 #include "skerry/process/internal/caller_rules.h"
 
 namespace skerry::platform {
@@ -29,11 +29,11 @@ void Policy::declare(Fields& fields) {
   fields.required("to", to, "The services that they may call, or `*`.");
   if (to.empty()) fields.refuse("to", "expected at least one service");
   if (fields.add("path_prefix", path_prefix, "Allows only this path and those below it.") && path_prefix.empty()) {
-    fields.lookup("path_prefix").warn("it is empty, so every path is allowed; give it a value or remove it");
+    object_to(fields.lookup("path_prefix"), "it is empty, so every path is allowed; give it a value or remove it");
   }
   if (!path_prefix.empty() && !path_prefix.starts_with('/')) fields.refuse("path_prefix", "must begin with /");
   if (fields.add("methods", methods, "Allows only these HTTP methods.") && methods.empty()) {
-    fields.lookup("methods").warn("it is empty, so every method is allowed; list some or remove it");
+    object_to(fields.lookup("methods"), "it is empty, so every method is allowed; list some or remove it");
   }
   for (const std::string& method : methods) {
     if (!method.empty() && method.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ-") == std::string::npos) continue;
@@ -98,7 +98,7 @@ std::optional<MtlsSettings> read_mtls_settings(const SettingValue& root) {
   const SettingValue policies = root["policies"];
   if (!root["platform"].is_mapping() || !root["platform"]["mtls"].is_set()) {
     if (root["platform"].is_mapping() && root["platform"]["mtls"].is_written()) {
-      root["platform"]["mtls"].warn("the key has no value, so mutual TLS is off; write true or false");
+      object_to(root["platform"]["mtls"], "the key has no value, so mutual TLS is off; write true or false");
     }
     if (policies.is_set()) policies.refuse("callers are known by their certificates; add platform: {mtls: true}");
     return std::nullopt;

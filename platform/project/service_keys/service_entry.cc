@@ -12,6 +12,7 @@
 #include "platform/project/supervision.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/service_name.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/instance_traits.h"
 #include "skerry/process/options.h"
@@ -241,8 +242,14 @@ ServiceEntry read_service(const SettingValue& entry, const boost::json::value& t
   for (const auto& [name, value] : read_name_pairs(own["env"])) {
     if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value, variables);
   }
-  if (for_pods) service.env.clear();
   if (!for_pods) add_variables_from_files(entry, variables, service);
+  if (const auto chosen = service.env.find(edition::kVariable); chosen != service.env.end()) {
+    // An empty variable would turn the project's edition off.
+    if (chosen->second.empty() || !edition::parse(chosen->second))
+      own["env"].refuse(fmt::format("{} is \"{}\"; write {} or none", chosen->first, chosen->second,
+                                    edition::name_of(edition::kLatest)));
+  }
+  if (for_pods) service.env.clear();
   const SettingValue settings = own["config"];
   if (settings.is_set() && !settings.is_mapping()) settings.refuse("expected a mapping");
   if (settings.is_mapping() && !for_pods) service.config = settings.holding(typed.at("config")).json();
