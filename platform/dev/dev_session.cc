@@ -135,7 +135,7 @@ Task<> DevSession::start(Scope& scope) {
   run_beside(scope,
              [this] { return race(backups_->run(&announced_, &own_telemetry_.gateway->metrics()), stop_.wait()); });
   run_beside(scope, [this] { return race(data_->run(&announced_), stop_.wait()); });
-  run_beside(scope, [this] { return race(follower_->run(), stop_.wait()); });
+  run_beside(scope, [this] { return race(follower_->run(platform_.get()), stop_.wait()); });
   run_beside(scope, [this] { return race(releases_->run(), stop_.wait()); });
   run_beside(scope, [this] { return upgrader_->run(platform_.get(), &announced_, &stop_); });
   if (rebuilder_) run_beside(scope, [this] { return race(watch_sources(), stop_.wait()); });

@@ -19,6 +19,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/auth/internal/port_guard.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/spring_bus.h"
@@ -249,7 +250,8 @@ Task<> Platform::open_gateway() {
                                                   .base = base,
                                                   .directory = directory_,
                                                   .centre = options_.config.value_or(""),
-                                                  .bus = bus});
+                                                  .bus = bus,
+                                                  .waits_for_offer = edition::has("gateway.whole_reloads")});
   gateway_address_ = loopback(options_.ports.gateway);
   if (!options_.listen.empty()) gateway_address_ = co_await address_of(options_.listen);
   if (!options_.is_successor) co_await open_gateway_port();
@@ -374,6 +376,15 @@ Task<> Platform::set_supervised(gateway::SupervisedServices services) {
   sections.set(services);
   wake_.set(gateway_triggers(sections, directory_).wake);
   co_await gateway_->set_supervised(std::make_shared<gateway::SupervisedServices>(std::move(services)));
+}
+
+Task<std::string> Platform::offer_to_gateway(boost::json::value section, std::function<bool()> commit) {
+  telemetry::Telemetry& of_caller = telemetry::current();
+  const telemetry::AttachTelemetry attached(*options_.own_telemetry->gateway);
+  co_return co_await gateway_->offer(std::move(section), [&] {
+    const telemetry::AttachTelemetry restored(of_caller);
+    return commit();
+  });
 }
 
 Result<> Platform::check_gateway_documents() const {

@@ -134,6 +134,8 @@ class Platform {
   Task<> run();
   /// Replaces that section of `gateway_settings`, for routes and triggers.
   Task<> set_supervised(gateway::SupervisedServices services);
+  /// See LiveGateway::offer().
+  Task<std::string> offer_to_gateway(boost::json::value section, std::function<bool()> commit);
   /// Stops the triggers, stops accepting external requests and drains those in flight for at most `limit`.
   Task<> stop_gateway(std::chrono::nanoseconds limit);
   /// The same while another process accepts from the gateway's sockets.

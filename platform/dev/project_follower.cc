@@ -9,12 +9,14 @@
 
 #include "platform/backup/stores_file.h"
 #include "platform/check/project_check.h"
+#include "platform/dev/platform.h"
 #include "platform/supervisor/listing.h"
 #include "platform/supervisor/on_worker.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform {
@@ -106,6 +108,29 @@ Result<std::vector<std::string>> parts_that_need_a_restart(const ProjectFile& fi
   return parts;
 }
 
+// A file that was cut off may still be valid. Empty if `next` admits no further caller without saying so.
+std::string lost_policy(const ProjectFile& applied, const ProjectFile& next) {
+  if (!applied.mtls || !next.mtls || applied.mtls->policies.empty()) return {};
+  const std::vector<Policy>& before = applied.mtls->policies;
+  const std::vector<Policy>& after = next.mtls->policies;
+  if (after.empty()) {
+    const bool is_meant = comparable_sections(next)["policies"].is_array();
+    return is_meant ? "" : "the policies are missing; write policies: [] to admit every caller";
+  }
+  for (const ServiceEntry& service : next.services) {
+    if (applied.mtls->caller_rules(service.own_name()).empty() || !next.mtls->caller_rules(service.own_name()).empty())
+      continue;
+    return fmt::format("{0} has lost its last policy; write {{from: \"*\", to: {0}}} to admit every caller",
+                       service.own_name());
+  }
+  if (after.size() > before.size() || std::ranges::count(before, after.back()) > 0) return {};
+  const Policy& old = before[after.size() - 1];
+  Policy restored = after.back();
+  if (restored.methods.empty()) restored.methods = old.methods;
+  if (restored.path_prefix.empty() && old.path_prefix != "/") restored.path_prefix = old.path_prefix;
+  return restored == old ? "the last policy has lost a condition; list its methods, or write path_prefix: /" : "";
+}
+
 std::string descriptions_of(const std::vector<ServiceChange>& changes) {
   std::string all;
   for (const ServiceChange& change : changes) all.append(all.empty() ? "" : "; ").append(change.description);
@@ -143,9 +168,9 @@ Task<http::Response> ProjectFollower::answer(bool applies) {
   co_return dashboard::describe_change(std::move(response), "applied the project file: " + done);
 }
 
-Task<> ProjectFollower::run() {
-  is_running_ = true;
-  const Defer ended([this] { is_running_ = false; });
+Task<> ProjectFollower::run(Platform* platform) {
+  platform_ = platform;
+  const Defer ended([this] { platform_ = nullptr; });
   SourceFiles seen = taken_;
   for (auto taken_at = steady_now();;) {
     co_await sleep(kProjectPollInterval);
@@ -175,7 +200,7 @@ Task<SourceFiles> ProjectFollower::stamps() const {
 
 Task<> ProjectFollower::take(bool applies, Result<ProjectChanges>* outcome) {
   const Mutex::Guard guard = co_await examining_.lock();
-  if (!is_running_) co_await Error::unavailable("the platform is starting or stopping; try again later");
+  if (platform_ == nullptr) co_await Error::unavailable("the platform is starting or stopping; try again later");
   *outcome = co_await examine(applies).result();
   // A dry run must not start or end the retries of a version that applies by itself.
   if (applies || first_->options.apply != "auto") report(*outcome, applies);
@@ -193,15 +218,27 @@ Task<ProjectChanges> ProjectFollower::examine(bool applies) {
   ProjectChanges found{.changes = supervisor_.changes_for(next), .warnings = next.project.warnings};
   found.needs_restart =
       co_await blocking([&] { return parts_that_need_a_restart(first_->project, applied->project, next.project); });
+  if (const std::string loss = co_await blocking([&] { return lost_policy(applied->project, next.project); });
+      !loss.empty()) {
+    if (edition::has("gateway.keeps_protections")) co_await Error(Code::kFailedPrecondition, loss);
+    found.warnings.push_back(loss);
+  }
   if (applies) co_await prepare_(&next);
   std::map<std::string, LaunchPlan> plans =
       co_await blocking([this, &next] { return needed_to_start(supervisor_.plans_for(next)); });
   Result<DataGuard::Checked> verdict = co_await data_.check(&next).result();
   DataGuard::Checked checked = co_await needed_to_start(std::move(verdict));
-  if (!applies) co_return std::move(found);
+  if (!applies) {
+    co_await with_gateway(&next, &found, {});
+    co_return std::move(found);
+  }
   co_await check_registry(found.changes);
   co_await blocking([&next] { return backup::write_stores(next); });
-  co_await supervisor_.apply(next, std::move(plans));
+  Result<> taken =
+      co_await with_gateway(&next, &found, [&] { return supervisor_.apply(next, std::move(plans)); }).result();
+  // Backups must go on describing the services that run.
+  if (!taken) co_await blocking([&applied] { return backup::write_stores(*applied); });
+  co_await std::move(taken);
   co_await releases_.follow(checked.programs.moved);
   co_await data_.record(std::move(checked));
   taken_ = after;
@@ -210,6 +247,26 @@ Task<ProjectChanges> ProjectFollower::examine(bool applies) {
     if (std::ranges::count(applied->project.warnings, warning) == 0) terminal_->say("warning: " + warning);
   }
   co_return std::move(found);
+}
+
+Task<> ProjectFollower::with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit) {
+  if (!edition::has("gateway.whole_reloads")) co_return co_await (commit ? commit() : Result<>());
+  if (platform_ == nullptr) co_await Error::unavailable("the platform is stopping");
+  const bool is_changed = next->project.gateway != supervisor_.settings()->project.gateway;
+  Result<> committed;
+  const std::string keys = co_await platform_->offer_to_gateway(next->project.gateway, [&] {
+    if (commit) committed = commit();
+    return commit && committed;
+  });
+  co_await std::move(committed);
+  if (keys.empty()) {
+    if (is_changed) found->changes.push_back({"", ChangeAction::kAdjust, "reload the gateway"});
+  } else if (commit || !found->changes.empty()) {
+    co_await Error::failed_precondition("the gateway's {} changed; restart skerry, or undo that change", keys);
+  } else {
+    // An upgrade, which begins with a dry run, applies such keys.
+    found->needs_restart.emplace_back("gateway");
+  }
 }
 
 // During an outage, nothing would take the place of an instance that stops.

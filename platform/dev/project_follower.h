@@ -2,6 +2,7 @@
 //
 // ProjectFollower notices that the project file has changed, checks it, and has the supervisor apply its services: at
 // once, or when `skerry ctl apply` asks. Whatever is not applied is printed, and is a problem on the overview.
+// In the edition, the gateway changes in the same turn as the services, or neither does.
 #pragma once
 
 #include <functional>
@@ -17,6 +18,8 @@
 
 namespace skerry::platform {
 
+class Platform;
+
 class ProjectFollower final : public dashboard::ApiGroup {
  public:
   /// Provides what the services of a new version need before they start, such as certificates.
@@ -27,7 +30,7 @@ class ProjectFollower final : public dashboard::ApiGroup {
                   std::shared_ptr<Terminal> terminal, Prepare prepare);
 
   /// Watches the files until cancelled. Precondition: Supervisor::plan() has been called.
-  Task<> run();
+  Task<> run(Platform* platform);
   /// What `skerry ctl apply` would do. Only on the supervisor's worker.
   Task<ProjectChanges> preview();
 
@@ -40,6 +43,9 @@ class ProjectFollower final : public dashboard::ApiGroup {
   /// Runs examine() and reports its outcome.
   Task<> take(bool applies, Result<ProjectChanges>* outcome);
   Task<ProjectChanges> examine(bool applies);
+  /// Calls `commit` unless the gateway cannot take its part of `next`, and adds that part to `found`. An empty
+  /// `commit` makes it a dry run.
+  Task<> with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit);
   Task<> check_registry(std::vector<ServiceChange> changes);
   Task<SourceFiles> stamps() const;
   void report(const Result<ProjectChanges>& outcome, bool applies);
@@ -57,7 +63,8 @@ class ProjectFollower final : public dashboard::ApiGroup {
   /// Their state when they were last examined by run(), or applied.
   SourceFiles taken_;
   Mutex examining_;
-  bool is_running_ = false;
+  /// Set while run() runs.
+  Platform* platform_ = nullptr;
   bool is_unapplied_ = false;
   const Live<std::vector<dashboard::Problem>> problems_{std::vector<dashboard::Problem>()};
 };

@@ -3,7 +3,7 @@
 
 import subprocess
 
-from projects import Project
+from projects import Project, script
 from running import LIMIT_SECONDS, EndToEnd, clean_environment, main, wait_until
 from supervision import app
 
@@ -43,6 +43,48 @@ class Editions(Project):
             done = self.command("skerry", "deploy", "skerry.yaml", "--image", "example/{name}:1")
             self.assertEqual(done.returncode, 0, done.stderr)
             self.assertEqual(("SKERRY_EDITION" in done.stdout, "NetworkPolicy" in done.stdout), expected, keys)
+            self.assertEqual("SKERRY_REGISTRY_CACHE" in done.stdout, expected[0], keys)
+
+    def test_a_flag_cannot_give_the_pods_another_edition(self):
+        self.write("skerry.yaml", "edition: 2027")
+        done = self.command("skerry", "deploy", "skerry.yaml", "--image", "a/{name}:1", "--env", "SKERRY_EDITION=none")
+        self.assertIn("differs from the project's edition", done.stderr)
+
+    def save_version(self, text, *services, keys=None, **sections):
+        gateway = {"routes": [{"path": "/", "respond": {"body": text}}]} | (keys or {})
+        self.save(*services, edition=2027, gateway=gateway, **sections)
+
+    def test_a_save_applies_whole_or_not_at_all(self):
+        idle, extra = script("idle", "sleep 600"), script("extra", "sleep 600")
+        policies = [{"from": "gateway", "to": "idle", "methods": ["GET"]}]
+        whole = {"platform": {"mtls": True}, "policies": policies}
+        self.save_version("one", idle, **whole)
+        self.start("run", "--apply", "manual")
+        for added, sections, cause in (
+                (extra | {"instanses": 2}, whole, "instanses"),
+                (extra, whole | {"keys": {"max_body_bytes": 5}}, "max_body_bytes changed; restart"),
+                (extra, {"platform": {"mtls": True}}, "the policies are missing"),
+                (extra, whole | {"policies": [{"from": "gateway", "to": "extra"}]}, "idle has lost its last policy"),
+                (extra, whole | {"policies": [{"from": "gateway", "to": "idle"}]}, "has lost a condition")):
+            self.save_version("two", idle, added, **sections)
+            self.assertIn(cause, self.ctl("apply", code=1))
+            self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.save_version("two", idle, extra, **whole)
+        self.wait_for_cause("project/pending", "reload the gateway")
+        self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.assertNotIn("extra", self.ctl("ps"))
+        self.ctl("apply")
+        self.assertEqual(self.dev.request("GET", "/").body, b"two")
+        self.assertIn("extra", self.ctl("ps"))
+
+    def test_a_saved_route_waits_until_the_services_can_follow(self):
+        self.save_version("one")
+        self.start("run")
+        self.save_version("two", script("late", "sleep 600", working_directory="late"))
+        self.wait_for_cause("project/refused", "not a directory")
+        self.assertEqual(self.dev.request("GET", "/").body, b"one")
+        self.save_version("two")
+        wait_until("the route has changed", lambda: self.dev.request("GET", "/").body == b"two")
 
     def test_a_running_system_refuses_a_file_with_another_edition(self):
         self.save(app("web"), edition=2027)
