@@ -159,6 +159,8 @@ Task<bool> try_pair(Fixture* f, std::string start, std::string kind, std::string
   without[kind] = key == "upstream_tls" && kind == "url" ? "'https://127.0.0.1'" : kKinds.at(kind);
   Keys with = without;
   with[key] = sample.value;
+  // Turning a key off is never refused.
+  if (key == "preserve_host" && kind != "service" && kind != "url") with[key] = "true";
   if (const Result<> loaded = load_route(f, start, with); !loaded) {
     EXPECT_TRUE(loaded.error().message().contains(key) || !load_route(f, start, without)) << loaded.error().message();
     co_return false;
