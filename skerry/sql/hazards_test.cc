@@ -45,6 +45,13 @@ class HazardsTest : public SqlTest {
     EXPECT_TRUE(refused.starts_with("error ") && refused.contains(words)) << refused;
   }
 
+  void expect_hazard_of_edition(std::string_view words, const std::function<Task<>(Database&)>& body) {
+    const std::string logged = outcome(true, body);
+    EXPECT_TRUE(!logged.starts_with("error ") && logged.contains(words)) << logged;
+    const edition::Scoped edition;
+    expect_hazard(words, body);
+  }
+
   void expect_harmless(const std::function<Task<>(Database&)>& body) {
     for (const bool strict : {false, true}) EXPECT_EQ(outcome(strict, body), "");
   }
@@ -143,7 +150,7 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
                           "select datetime(at, ?) from s", "select tx + ? from s", "select unixepoch() * 1000 - ?",
                           "select ms = ?1, unixepoch() - ?1 from s"}) {
     SCOPED_TRACE(sql);
-    expect_hazard(".count()", [sql](Database& db) -> Task<> {
+    expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, std::chrono::hours(24));
     });
@@ -156,7 +163,7 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
 
 TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
   for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s"}) {
-    expect_hazard("collate decimal", [sql](Database& db) -> Task<> {
+    expect_hazard_of_edition("collate decimal", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, Decimal{"9.5"});
     });

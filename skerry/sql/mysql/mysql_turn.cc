@@ -157,7 +157,7 @@ Task<Answer> MysqlTurn::watch_program(Task<Answer> work) {
   may_have_committed_ = had_committed || has_committed;
   if (std::exchange(has_written_, true) && has_committed) {
     const Result<> allowed = report_hazard(
-        database_.strict,
+        refuses_newer_hazards(database_.strict),
         "a procedure has ended the transaction that called it, so the earlier writes are not atomic with the later "
         "ones; call it on its own, or remove its transaction statements");
     if (!allowed && answer) co_return partly_committed(allowed.error());

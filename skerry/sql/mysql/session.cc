@@ -399,8 +399,9 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
     Result<Value> form = form_for(arguments[index], target, warning);
     if (!form) return fail(std::move(form));
     const std::string_view hazard = hazard_of(arguments[index], target);
-    if (!hazard.empty() && (options_.strict || !std::exchange(statement->has_warned, true))) {
-      Result<> allowed = report_hazard(options_.strict, argument_problem(index, hazard, statement->text.summary));
+    const bool is_refused = !hazard.empty() && refuses_newer_hazards(options_.strict);
+    if (!hazard.empty() && (is_refused || !std::exchange(statement->has_warned, true))) {
+      Result<> allowed = report_hazard(is_refused, argument_problem(index, hazard, statement->text.summary));
       if (!allowed) return allowed;
     }
     if (statement->parameters[at].type == FieldType::kTime && std::holds_alternative<std::int64_t>(*form))

@@ -216,7 +216,7 @@ Task<> Session::learn_types(CachedStatement* statement, std::span<const Value> a
     return describe(&statement->text, std::move(declared), timeout);
   });
   std::string hazard = find_hazard(statement->text, arguments, plan.actual);
-  if (!hazard.empty()) co_await report_hazard(is_strict_, std::move(hazard));
+  if (!hazard.empty()) co_await report_hazard(refuses_newer_hazards(is_strict_), std::move(hazard));
   variants_.push_back({.text = statement->text, .prepared_in = turn_, .plan = std::move(plan)});
   statement->variants[type_signature(statement->text, arguments)] = &variants_.back();
 }

@@ -418,7 +418,10 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
   converted = forms.choose(statement, parameters, hazard, doubt);
   if (!converted.empty()) parameters = converted;
   if (!doubt.empty()) keep_for_log(std::move(doubt));
-  if (Result<> allowed = hazard.empty() ? Result<>() : note_hazard(std::move(hazard)); !allowed) return allowed;
+  if (!hazard.empty()) {
+    if (refuses_newer_hazards(options_.strict)) return fail(hazard_error(std::move(hazard)));
+    keep_for_log(std::move(hazard));
+  }
   for (std::size_t i = 0; i < parameters.size(); ++i) {
     if (const auto* real = std::get_if<double>(&parameters[i]); real != nullptr && std::isnan(*real)) {
       return fail(Error::invalid_argument("argument {} is NaN, which SQLite would turn into NULL", i + 1));

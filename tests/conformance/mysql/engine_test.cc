@@ -412,6 +412,7 @@ TEST_F(Mysql, an_argument_finds_its_column_in_every_kind_of_write) {
 }
 
 TEST_F(Mysql, a_strict_transaction_fails_when_a_procedure_has_rolled_it_back) {
+  const edition::Scoped edition;
   options_.strict = true;
   with_counter([](Database& db) -> Task<> {
     co_await db.execute("create procedure give_up() rollback");

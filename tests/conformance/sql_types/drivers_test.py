@@ -8,6 +8,7 @@ needless hazard fails too.
 
 import datetime
 import decimal
+import os
 import pathlib
 import re
 import subprocess
@@ -141,13 +142,17 @@ class Arguments(unittest.TestCase):
                 except refusal:
                     refused.append(line)
         self.assertLess(len(refused), 6, refused)
+        self.expect_answers(url, expected, "2027")
+        self.expect_answers(url, {line: right for line, right in expected.items() if right != "hazard"}, "none")
+
+    def expect_answers(self, url, expected, edition):
         output = subprocess.check_output([running.EndToEnd.binaries / "sql_types_client"], text=True, timeout=300,
-                                         input="\n".join([url, *expected]))
+                                         input="\n".join([url, *expected]), env=os.environ | {"SKERRY_EDITION": edition})
         wrong = [f"{line}: {found.strip()}, not {right}"
                  for (line, right), found in zip(expected.items(), output.split("\0")[:-1], strict=True)
                  if [meaning(each) for each in found.split("\t")[:-1]] != [meaning(right)] * 3]
         self.assertEqual(len(wrong), 0, "\n" + "\n".join(wrong))
-        print(f"{len(expected)} expressions agree")
+        print(f"{len(expected)} expressions agree in the edition {edition}")
 
     def compare_with_pymysql(self, kind):
         import pymysql
