@@ -344,6 +344,8 @@ void write_double(JsonWriter& out, double value) {
   if (std::isfinite(value)) {
     out.value(value);
   } else {
+    if (json_purpose == JsonPurpose::kStorage)
+      WrittenJson::note_unreadable(out, "a number that is NaN or infinite; use an empty std::optional for it");
     out.null();
   }
 }

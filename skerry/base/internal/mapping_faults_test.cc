@@ -123,6 +123,13 @@ TEST_F(MappingFaults, what_could_not_be_read_back_is_not_written) {
   EXPECT_EQ(to_json(Decimal{}), R"("")");
 }
 
+TEST_F(MappingFaults, infinity_is_not_stored_as_null) {
+  constexpr double kInfinity = std::numeric_limits<double>::infinity();
+  EXPECT_EQ(to_json(kInfinity), "null");
+  const internal::JsonPurpose storage(internal::JsonPurpose::kStorage);
+  EXPECT_THROW(to_json(kInfinity), std::logic_error);
+}
+
 TEST_F(MappingFaults, without_the_edition_unreadable_json_is_logged_once) {
   const edition::Scoped released(edition::Edition::kNone);
   for (int i = 0; i < 2; ++i) {
