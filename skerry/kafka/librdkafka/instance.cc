@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <future>
+#include <set>
 #include <string_view>
 #include <thread>
 #include <utility>
@@ -85,11 +86,20 @@ Result<> check_security(const std::map<std::string, std::string>& settings) {
   return {};
 }
 
+// Short-lived clients would each repeat a warning about a property. There is one text for each property.
+bool is_repeated_warning(std::string_view facility, const char* text) {
+  if (facility != "CONFWARN") return false;
+  static std::mutex mutex;
+  static std::set<std::string> logged;
+  const std::lock_guard lock(mutex);
+  return !logged.insert(text).second;
+}
+
 void write_log(const rd_kafka_t* client, rd_kafka_event_t* event, ConnectionWatch& watch) {
   const char* facility = nullptr;
   const char* text = nullptr;
   int syslog_level = 0;
-  if (rd_kafka_event_log(event, &facility, &text, &syslog_level) != 0) return;
+  if (rd_kafka_event_log(event, &facility, &text, &syslog_level) != 0 || is_repeated_warning(facility, text)) return;
   // A connection that fails before it is up, such as plaintext to a TLS port, may be reported only here, as "info".
   if (std::string_view(facility) == "FAIL" && !std::string_view(text).contains("in state UP")) {
     constexpr int kSyslogWarning = 4;
