@@ -218,8 +218,9 @@ def check_reach(tree):
 def check_headers_are_used(tree):
     """A header that no file includes is dead, or has no test."""
     included = {target for file in tree.cpp for _, target, _ in includes(file)}
-    # The build includes its own headers, by naming them as precompiled ones.
-    included |= {path for file in tree.ending(".cmake") for path in re.findall(r"<(cmake/\w+\.h)>", file.text)}
+    # The build includes its own headers, by naming them as precompiled ones or with -include.
+    by_build = re.compile(r"(?:<(?=cmake/)|-include )([\w/]+\.h)")
+    included |= {path for file in tree.ending(".cmake") for path in by_build.findall(file.text)}
     for file in tree.ending(".h"):
         if file.path not in included and not file.path.startswith("tests/install/") and not file.is_forwarding_header:
             yield Problem(file.path, 1, "no file includes this header")
