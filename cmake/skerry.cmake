@@ -45,7 +45,7 @@ endfunction()
 # With ONE_PROCESS the whole program is one entry, called NAME, so that its cases can share a server that starts slowly.
 # ON_POSTGRES is a filter for the cases that run again on PostgreSQL (skerry/sql/testing/test_databases.h), in the one
 # entry NAME.postgres. Suites whose names end in OnPostgres then run only there.
-# LONG_FORM marks a program whose cases do more in `./dev conformance long` (tests/support/long_form.h).
+# LONG_FORM marks a program whose cases do more in `./dev conformance long`, which sets SKERRY_LONG_TESTS.
 function(skerry_test name)
   cmake_parse_arguments(arg "ONE_PROCESS;LONG_FORM" "TIMEOUT;ON_POSTGRES" "SRCS;DEPS" ${ARGN})
   add_executable(${name} ${arg_SRCS})

@@ -4,7 +4,6 @@
 #include <cstdlib>
 
 #include "examples/shop/set_up.h"
-#include "tests/support/long_form.h"
 
 #include "skerry/async/sleep.h"
 #include "skerry/simulator/explore.h"
@@ -108,7 +107,7 @@ void explore_shop(std::string_view mode) {
     EXPECT_EQ(world.number("order", "select count(*) - count(distinct user_id) from orders where state = 'completed'"),
               0);
   });
-  skerry::sim::explore(system, {.seeds = skerry::is_long_form() ? 40U : 10U});
+  skerry::sim::explore(system, {.seeds = std::getenv("SKERRY_LONG_TESTS") != nullptr ? 40U : 10U});
 }
 
 TEST(Shop, by_calls) { explore_shop("sync"); }

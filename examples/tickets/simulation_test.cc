@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "examples/tickets/tickets.h"
-#include "tests/support/long_form.h"
 
 #include "skerry/simulator/explore.h"
 
@@ -52,6 +51,8 @@ sim::System whole_sale() {
   });
   return system;
 }
+
+bool is_long_form() { return process_variable("SKERRY_LONG_TESTS").has_value(); }
 
 // MISTAKE=4 plants the fourth mistake.
 TEST(Tickets, survive_a_release_and_new_prices) {

@@ -147,7 +147,8 @@ class Arguments(unittest.TestCase):
 
     def expect_answers(self, url, expected, edition):
         output = subprocess.check_output([running.EndToEnd.binaries / "sql_types_client"], text=True, timeout=300,
-                                         input="\n".join([url, *expected]), env=os.environ | {"SKERRY_EDITION": edition})
+                                         input="\n".join([url, *expected]),
+                                         env=os.environ | {"SKERRY_EDITION": edition})
         wrong = [f"{line}: {found.strip()}, not {right}"
                  for (line, right), found in zip(expected.items(), output.split("\0")[:-1], strict=True)
                  if [meaning(each) for each in found.split("\t")[:-1]] != [meaning(right)] * 3]
