@@ -19,7 +19,9 @@
 #include "skerry/http/server.h"
 #include "skerry/idempotency/storage/key_table.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/sql/testing/test_databases.h"
+#include "skerry/telemetry/span.h"
 #include "skerry/testing/signed_in.h"
 
 namespace skerry::http {
@@ -60,12 +62,12 @@ class Idempotent : public ::testing::Test {
   Task<Response> pay(Request request) {
     const int number = ++runs;
     const std::string order = number == 1 ? request.body.bytes() : "";
-    if (order == "wait") started.set();
-    if (order == "wait") co_await proceed.wait();
+    if (order.starts_with("wait")) started.set();
+    if (order.starts_with("wait")) co_await proceed.wait();
     if (order == "panic") throw std::runtime_error("a bug");
     if (order == "fail") co_return Error::unavailable("the bank did not answer");
     if (order == "busy") co_return retry_after(1s, Error::unavailable("the bank is closed"));
-    if (order == "deny") co_return Error::permission_denied("not yours");
+    if (order.ends_with("deny")) co_return Error::permission_denied("not yours");
     Client client;
     if (order == "pass on") co_await get_json<std::string>(client, "http://" + partner);
     if (order == "relay") co_return co_await client.get("http://" + partner);
@@ -250,6 +252,7 @@ TEST_F(Idempotent, error_is_replayed_unless_it_refuses_the_caller) {
 }
 
 TEST_F(Idempotent, refusal_by_another_server_does_not_free_the_key) {
+  sql::CapturedLog log;
   Server server([](Request request) -> Task<Response> {
     if (request.method == "GET") co_return text("bad key", 401);
     Response response(200);
@@ -260,11 +263,29 @@ TEST_F(Idempotent, refusal_by_another_server_does_not_free_the_key) {
     partner = (co_await server.listen(net::Address::from_ip("127.0.0.1", 0).value())).to_string();
     for (const char* order :
          {"pass on", "relay", "grpc in a child", "local", "local intercepted", "open", "detached"}) {
-      runs = 0;
-      co_await expect({order, order}, 401);
-      co_await send({order, order});
-      EXPECT_EQ(runs, 1) << order;
+      for (const bool is_traced : {false, true}) {
+        std::optional<telemetry::Span> span;
+        if (is_traced) span.emplace(log.telemetry(), "request");
+        const Call call{order, fmt::format("{} {}", order, is_traced)};
+        runs = 0;
+        co_await expect(call, 401);
+        co_await send(call);
+        EXPECT_EQ(runs, 1) << order;
+      }
     }
+    runs = 0;
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> {
+        const telemetry::Span span(log.telemetry(), "request");
+        co_await expect({"wait and deny"}, 403);
+      });
+      co_await started.wait();
+      const telemetry::Span span(log.telemetry(), "unrelated request");
+      Client client;
+      EXPECT_EQ((co_await client.get("http://" + partner)).status, 401);
+      proceed.set();
+    });
+    co_await expect({"wait and deny"}, 201);
     co_await server.stop(0s);
   });
 }

@@ -45,7 +45,6 @@ void ClientExchange::deliver_interim() {
 
 void ClientExchange::on_head(ResponseHead head) {
   head_seen_ = true;
-  RefusedCalls::note(head.status);
   report(nullptr, status_for_balancer(head));
   head_ = std::move(head);
   head_arrived_.notify();
@@ -104,6 +103,7 @@ Task<ResponseHead> ClientExchange::head() {
     co_await head_arrived_.wait("response");
   }
   if (!head_) co_return Error(*error_);
+  RefusedCalls::note(head_->status);
   co_return std::move(*head_);
 }
 

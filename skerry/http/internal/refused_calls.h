@@ -1,26 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells whether a handler's 401 or 403 is certainly its own, which it is only if no call of the whole process was
-// refused meanwhile. Neither the error nor the task tells: a handler can reword an error, return another server's
-// response, or have another task make the call.
+// Tells a handler's own 401 or 403 from one that it may have taken over from a server that it called. Neither the error
+// nor the task tells: a handler can reword an error, return another server's response, or have another task make the
+// call. The trace follows the request into all of these.
 #pragma once
 
-#include <cstdint>
+#include <atomic>
+#include <string>
 
 namespace skerry::http::internal {
 
+/// Watches the calls of the running task's trace. Where either side has no trace, every call counts.
 class RefusedCalls {
  public:
-  /// Whether a call was refused since the construction.
-  bool any() const { return count() != before_; }
+  RefusedCalls();
+  ~RefusedCalls();
+  RefusedCalls(const RefusedCalls&) = delete;
+  RefusedCalls& operator=(const RefusedCalls&) = delete;
 
-  /// Clients call it with the status that a server answers with, also one in this process. Thread-safe.
+  bool any() const { return any_; }
+
+  /// Clients call it in the caller's task with the status that a server answers with, also one in this process.
   static void note(int status);
 
  private:
-  static std::uint64_t count();
-
-  const std::uint64_t before_ = count();
+  const std::string trace_id_;
+  std::atomic<bool> any_ = false;
 };
 
 }  // namespace skerry::http::internal
