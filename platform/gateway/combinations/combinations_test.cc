@@ -364,8 +364,8 @@ TEST(GatewayCombinations, a_file_that_is_cut_off_loses_a_protection_unless_it_sa
   }
   EXPECT_EQ(first_loss(route + "  auth: a", route + "defaults: {auth: a}"), "");
   EXPECT_EQ(first_loss(route + "- {path: /a/b, service: other, auth: a}", route), "");
-  EXPECT_EQ(first_loss(route + "- {path: /a/b, service: s, auth: a}", route + "- {path: /a/c, service: s, auth: a}"),
-            "");
+  for (const char* added : {"- {path: /a/c, service: s, auth: a}", "- {path: /static, service: s}"})
+    EXPECT_TRUE(first_loss(route + "- {path: /a/b, service: s, auth: a}", route + added).contains("is gone")) << added;
 }
 
 TEST(GatewayCombinations, only_another_value_needs_a_restart) {

@@ -36,16 +36,10 @@ std::set<const Route*> heirs_of(const Route& old, const SampleRouter& router) {
 
 void compare_routes(const GatewayOptions& before, const GatewayOptions& after, Losses& losses) {
   std::set<std::string> known;
-  std::map<std::string, int> growth;
   std::vector<const Route*> routes;
-  for (const Route& route : before.routes) {
-    known.insert(route.conditions());
-    --growth[target_of(route)];
-  }
-  for (const Route& route : after.routes) {
-    routes.push_back(&route);
-    ++growth[target_of(route)];
-  }
+  routes.reserve(after.routes.size());
+  for (const Route& route : before.routes) known.insert(route.conditions());
+  for (const Route& route : after.routes) routes.push_back(&route);
   const SampleRouter router(std::move(routes));
   for (const Route& old : before.routes) {
     if (std::ranges::all_of(kProtections, [&](const Protection& one) { return demand_of(old, one).entries.empty(); }))
@@ -54,16 +48,15 @@ void compare_routes(const GatewayOptions& before, const GatewayOptions& after, L
     const std::string name = old.pattern().empty() ? old.service : old.conditions();
     for (const Route* heir : heirs_of(old, router)) {
       const bool has_same_target = !target.empty() && target == target_of(*heir);
-      // What another route says was not meant for these requests. If the target has as many routes, this one has moved.
+      // What another route says was not meant for these requests.
       const bool is_other = heir->conditions() != old.conditions() && known.contains(heir->conditions());
-      if (is_other ? !has_same_target || growth[target] >= 0 : !has_same_target && heir->pattern() != old.pattern())
-        continue;
+      if (!has_same_target && (is_other || heir->pattern() != old.pattern())) continue;
       for (const Protection& one : kProtections) {
         if (!is_weaker(*heir, old, one, after)) continue;
         if (is_other) {
           losses.insert(
-              fmt::format("the route {} is gone, so its requests reach {} without its {}; restore it, or save it "
-                          "with `{}` before you remove it",
+              fmt::format("the route {} is gone, so its requests reach {} without its {}; restore it, or to open them, "
+                          "save it with `{}` first or restart",
                           name, target, one.key, one.waiver));
         } else if (demand_of(*heir, one).source < demand_of(old, one).source) {
           losses.insert(
