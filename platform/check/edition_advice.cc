@@ -42,6 +42,11 @@ bool would_affect(const edition::Change& change, const ProjectFile& project, con
     case edition::Part::kTelemetry:
       return project.platform.otlp.value_or("").empty();
     case edition::Part::kPlatform:
+      if (name.ends_with(".restart_order")) {
+        return std::ranges::any_of(project.services, [](const ServiceEntry& service) {
+          return service.command.empty() && service.restart_order.empty();
+        });
+      }
       return !(name.starts_with("service_defaults.") && all_entries_have(root["services"], name));
   }
   return true;

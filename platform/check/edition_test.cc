@@ -32,7 +32,8 @@ class ProjectEdition : public ::testing::Test {
 
 TEST_F(ProjectEdition, turns_the_protections_on_and_its_absence_leaves_them_off) {
   for (const bool is_on : {true, false}) {
-    const ProjectFile project = read(std::string(is_on ? "edition: 2027\n" : "") + "services: [{name: a, command: a}]");
+    const ProjectFile project =
+        read(std::string(is_on ? "edition: 2027\n" : "") + "services: [{name: a, program: a}, {name: b, command: b}]");
     EXPECT_EQ(project.warnings, std::vector<std::string>());
     EXPECT_EQ(project.telemetry.min_free_space.value_or(ByteSize()).value, is_on ? 512U << 20U : 0U);
     EXPECT_EQ(project.telemetry.metrics.otlp.derive_instance, is_on);
@@ -41,6 +42,7 @@ TEST_F(ProjectEdition, turns_the_protections_on_and_its_absence_leaves_them_off)
     EXPECT_EQ(project.telemetry.alerts.generated_rules.platform, is_on);
     EXPECT_FALSE(project.telemetry.evict_when_full);
     EXPECT_EQ(project.services[0].restart_order, is_on ? "start_first" : "");
+    EXPECT_EQ(project.services[1].restart_order, "");
     EXPECT_EQ(project.services[0].unresponsive_timeout, is_on ? "2m" : "");
     EXPECT_EQ(project.services[0].restart_on_secret_change, is_on);
   }
@@ -51,7 +53,7 @@ TEST_F(ProjectEdition, an_explicit_key_wins_and_leaves_its_neighbours_alone) {
 edition: 2027
 telemetry: {metrics: {otlp: {zero_at_start: false}}}
 service_defaults: {unresponsive_timeout: 0}
-services: [{name: a, command: a, restart_order: stop_first}, {name: b, command: b, port: 3000}])");
+services: [{name: a, program: a, restart_order: stop_first}, {name: b, command: b, port: 3000}])");
   EXPECT_FALSE(project.telemetry.metrics.otlp.zero_at_start);
   EXPECT_TRUE(project.telemetry.metrics.otlp.derive_instance);
   EXPECT_EQ(project.services[0].restart_order, "stop_first");

@@ -19,7 +19,7 @@ class Editions(Project):
 
     def test_check_lists_the_changes_until_the_edition_is_chosen(self):
         self.save(app("web"))
-        self.assertIn("(service_defaults.restart_order: start_first)", self.command("skerry", "check").stderr)
+        self.assertIn("(service_defaults.unresponsive_timeout: 2m)", self.command("skerry", "check").stderr)
         self.assert_no_advice(self.command("skerry", "check", SKERRY_EDITION="2027"))
         self.write("skerry.new.yaml", "edition: 2027")
         self.assert_no_advice(self.command("skerry", "check", "--overlay", "new"))

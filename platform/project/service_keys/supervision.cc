@@ -74,7 +74,9 @@ void ServiceDefaults::declare(Fields& fields) {
 
 void declare_supervision(Fields& fields, ServiceEntry& service) {
   const bool names_port = fields.lookup("port").is_set() || !sidecar_option(service, "--api-port").empty();
-  if (!names_port) use_edition_default("service_defaults.restart_order", service.restart_order);
+  // Another program may read its data at its start, and save it only when it stops.
+  if (!names_port && service.command.empty())
+    use_edition_default("service_defaults.restart_order", service.restart_order);
   use_edition_default("service_defaults.unresponsive_timeout", service.unresponsive_timeout);
   use_edition_default("service_defaults.restart_on_secret_change", service.restart_on_secret_change);
   declare_supervision_keys(fields, service, [&](std::string_view key, const SettingValue& own) {

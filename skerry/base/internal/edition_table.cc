@@ -14,7 +14,8 @@ constexpr Change kChanges[] = {
     // Compiling and mapping.
     {k2027, kService, "mapping.missing_members",
      "In JSON and parameters, a member that is neither optional nor a collection is required unless it has a default. "
-     "Events, tasks, saga data, cache entries and `sql::Json` are read as before."},
+     "Events, tasks, saga data, cache entries and `sql::Json` are read as before. An empty string as a default needs "
+     "the rule `defaulted()`."},
     {k2027, kService, "mapping.unreadable_values",
      "An invalid `Date` or `Decimal`, or an enumerator that its description lacks, is an error as an SQL argument and "
      "a "
@@ -143,7 +144,7 @@ constexpr Change kChanges[] = {
 
     // Supervision and deployment.
     {k2027, kPlatform, "service_defaults.restart_order",
-     "A restart stops the old instance only when the new one is ready, unless the service has a fixed port.",
+     "A restart of a `program` stops the old instance only when the new one is ready. A `command` still stops first.",
      "start_first"},
     {k2027, kPlatform, "service_defaults.unresponsive_timeout", "A process that hangs for this long is restarted.",
      "2m"},
