@@ -94,7 +94,7 @@ Task<> BackupSchedule::back_up() {
     last_line = *std::move(line);
   }
   const ProcessExit exit = co_await child_->wait();
-  if (exit.clean()) {
+  if (exit.clean() || last_line.contains(kIncompleteText)) {
     const std::lock_guard lock(mutex_);
     flaw_ = std::move(flaw);
     co_return;

@@ -24,6 +24,8 @@ inline constexpr const char* kElsewhereFolder = "elsewhere";
 inline constexpr std::size_t kMaxEntries = 500'000;
 /// In a warning, this follows the path of a file that is damaged or kept changing.
 inline constexpr const char* kFlawMark = " may be unusable in this backup: ";
+/// The error of a backup that was saved after an unconfirmed loss. Another attempt would be no better.
+inline constexpr const char* kIncompleteText = "the backup is incomplete; restore the lost data, or run skerry confirm";
 
 enum class Kind : std::uint8_t { kFolder, kFile, kDatabase, kLink };
 BOOST_DESCRIBE_ENUM(Kind, kFolder, kFile, kDatabase, kLink)
@@ -72,6 +74,8 @@ struct Manifest {
   std::optional<Lineage> lineage = {};
 
   std::uint64_t bytes() const;
+  /// Whether the system has run in an edition that gives its stores ids, and waits for a confirmation after a loss.
+  bool is_guarded() const { return lineage && !lineage->store_ids.empty(); }
   bool has_losses() const { return lineage && !lineage->losses.empty(); }
   bool has(std::string_view path) const;
 };

@@ -19,9 +19,6 @@
 namespace skerry::platform::backup {
 namespace {
 
-constexpr const char* kFolderRole = "the folder of ";
-constexpr std::string_view kFileRole = "the file ";
-constexpr std::size_t kMaxFilesOfService = 8;
 constexpr std::size_t kMaxUnusedStores = 1000;
 
 // A password may have an unescaped "/" or "?", and the value of a parameter an "@".
@@ -98,31 +95,7 @@ struct StoreSurvey {
       add(role, database.empty() ? database_in(settings.data, base / own_data, service, known[role]) : base / database);
     }
     add("the release history of " + service.name, settings.data / kReleasesFolder / service.name);
-    if (own_data.empty()) return;
-    add(kFolderRole + service.name, base / own_data);
-    add_further_databases(service, base / own_data);
-  }
-
-  // Files with a date or a number in their name come and go, and so do copies.
-  void add_further_databases(const ServiceEntry& service, const Path& folder) {
-    const auto role_of = [&](const Path& name) {
-      return fmt::format("{}{} of {}", kFileRole, name.string(), service.name);
-    };
-    const std::size_t limit = found.size() + kMaxFilesOfService;
-    for (const auto& [role, store] : known) {
-      if (!store.holds_data || !role.starts_with(kFileRole)) continue;
-      if (const Path name = Path(store.name).filename(); role == role_of(name)) add(role, folder / name);
-    }
-    for (const std::string& name : sample_of(folder)) {
-      const Path file = folder / name;
-      const bool is_lasting =
-          (name.ends_with(".db") || name.ends_with(".sqlite") || name.ends_with(".sqlite3")) &&
-          lower_case(file.stem().native()).find_first_not_of("abcdefghijklmnopqrstuvwxyz_-") == std::string::npos;
-      if (!is_lasting || name == service.own_name() + ".db" || found.size() >= limit) continue;
-      if (!has_data(file) || !has_sqlite_header(file).value_or(false)) continue;
-      if (Store store = local_store(settings.data, file, "", {}); !is_among(store, found))
-        found[role_of(name)] = std::move(store);
-    }
+    if (!own_data.empty()) add(kFolderRole + service.name, base / own_data);
   }
 };
 

@@ -14,14 +14,18 @@ constexpr std::size_t kApplicationIdOffset = 68;
 
 }  // namespace
 
+bool counts_as_data(std::string_view name) {
+  const bool is_cache = name.starts_with("registry-cache.json") || name.starts_with("config-cache");
+  return name != kFolderIdFile && name != "lost+found" && !is_cache;
+}
+
 std::vector<std::string> sample_of(const Path& folder) {
   std::vector<std::string> names;
   std::error_code failed;
   for (std::filesystem::directory_iterator at(folder, failed), end;
        !failed && at != end && names.size() < kMaxSampledNames; at.increment(failed)) {
     std::string name = at->path().filename();
-    const bool is_cache = name.starts_with("registry-cache.json") || name.starts_with("config-cache");
-    if (name != kFolderIdFile && name != "lost+found" && !is_cache) names.push_back(std::move(name));
+    if (counts_as_data(name)) names.push_back(std::move(name));
   }
   return names;
 }

@@ -14,7 +14,9 @@ namespace skerry::platform::backup {
 
 inline constexpr const char* kFolderIdFile = ".skerry-id";
 
-/// The names of up to 1,000 things in the folder, without those that a folder with no data has too.
+/// False for the names that a folder with no data has too.
+bool counts_as_data(std::string_view name);
+/// The names of up to 1,000 things in the folder that count as data.
 std::vector<std::string> sample_of(const Path& folder);
 /// Whether this is a file or a folder that is not empty.
 bool has_data(const Path& path);

@@ -13,6 +13,7 @@
 #include "platform/backup/cut.h"
 #include "platform/backup/data_identity.h"
 #include "platform/backup/restore.h"
+#include "platform/backup/shrunk_data.h"
 #include "platform/backup/steady_copy.h"
 #include "platform/backup/stores_file.h"
 #include "platform/backup/verify.h"
@@ -230,6 +231,26 @@ void spare_good_copies(const Path& directory, const std::vector<Listed>& backups
   }
 }
 
+// A backup does not expire while every newer one that stays has lost most of something in it.
+void spare_fuller_copies(const Path& directory, const std::vector<Listed>& backups, TakenBackup& taken) {
+  DataSizes staying = sizes_of(taken.manifest);
+  bool is_previous = true;
+  for (const Listed& backup : std::views::reverse(backups)) {
+    if (!backup.is_of(taken.manifest) || backup.taken_at >= taken.manifest.taken_at) continue;
+    const DataSizes sizes = sizes_of(read_manifest(directory / backup.name).value_or(Manifest()));
+    const std::string what = shrunk_data(sizes, staying);
+    if (!what.empty()) std::erase(taken.removed, backup.name);
+    if (std::exchange(is_previous, false) && !what.empty()) {
+      taken.manifest.warnings.push_back(fmt::format(
+          "{} have shrunk to less than a quarter; the backup {} has them, and stays until they have grown again", what,
+          backup.name));
+    }
+    if (taken.removed.empty()) return;
+    if (std::ranges::count(taken.removed, backup.name) > 0) continue;
+    for (const auto& [name, bytes] : sizes) staying[name] = std::max(staying[name], bytes);
+  }
+}
+
 Result<> remove_expired(const Path& directory, Retention retention, TakenBackup& taken) {
   Result<std::vector<Listed>> backups = list_backups(directory);
   if (!backups) return fail(std::move(backups));
@@ -249,6 +270,7 @@ Result<> remove_expired(const Path& directory, Retention retention, TakenBackup&
   }
   taken.removed = expired_backups(*backups, taken.manifest, retention);
   spare_good_copies(directory, *backups, taken);
+  if (taken.manifest.is_guarded()) spare_fuller_copies(directory, *backups, taken);
   for (const std::string& name : taken.removed) {
     if (Result<> removed = remove_backup(directory, name); !removed) return removed;
   }

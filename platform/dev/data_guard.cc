@@ -220,6 +220,22 @@ void DataGuard::look_now() {
   loss_.set(loss.message());
 }
 
+Task<> DataGuard::admit_start(std::string service) {
+  const Mutex::Guard guard = co_await mutex_.lock();
+  co_await blocking([&]() -> Result<> {
+    const auto is_lost = [this](const std::string& role) {
+      const auto known = identity_.stores.find(role);
+      if (known == identity_.stores.end()) return false;
+      const backup::Store& store = known->second;
+      return store.is_local() && store.holds_data && !store.is_unused &&
+             !backup::loss_of(settings_->data, role, store).empty();
+    };
+    if (!is_lost(backup::kDatabaseRole + service) && !is_lost(backup::kFolderRole + service)) return {};
+    look_now();
+    return loss_.get()->empty() ? Result<>() : fail(Error(Code::kFailedPrecondition, *loss_.get()));
+  });
+}
+
 Task<> DataGuard::look() {
   const Mutex::Guard guard = co_await mutex_.lock();
   co_await look_for_absent_databases();

@@ -43,6 +43,9 @@ class DataGuard final : public dashboard::ApiGroup {
   /// Both of these, and the list of stores for backups.
   Task<> admit(const DevSettings* next);
 
+  /// Fails while a loss of the service's data is unconfirmed, because its program would start afresh.
+  Task<> admit_start(std::string service);
+
   /// Records the stores that the running system has created, and reports those that it has lost.
   Task<> look();
   /// Keeps looking from when `started` is set until it is cancelled.

@@ -17,6 +17,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform {
 namespace {
@@ -55,6 +56,8 @@ Task<> DevSession::serve() {
   if (!prepared) upgrader_->give_back(prepared.error());
   co_await std::move(prepared);
   supervisor_.guard_secrets([this](const DevSettings* current) { return data_->admit(current); });
+  if (settings_.options.is_production && edition::has("data.confirm"))
+    supervisor_.guard_starts([this](std::string service) { return data_->admit_start(std::move(service)); });
   if (upgrader_->handover() == nullptr) remove_endpoints(settings_.data);
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();

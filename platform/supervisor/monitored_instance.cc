@@ -79,7 +79,8 @@ MonitoredInstance::MonitoredInstance(SupervisorContext& context, LaunchPlan plan
       options_(std::move(options)),
       process_(numbered_instance(plan_, options_), context.terminal,
                {.while_running = [this] { return watch_process(); },
-                .on_exit = [this](const std::string& cause) { record_exit(cause); }}),
+                .on_exit = [this](const std::string& cause) { record_exit(cause); },
+                .before_start = context.before_start}),
       listing_(context, [] {}),
       launched_at_(steady_now()),
       step_since_(system_now()) {}

@@ -119,6 +119,10 @@ Task<> SupervisedInstance::run_hook() {
 
 Task<ProcessExit> SupervisedInstance::run_once() {
   const bool is_adopted = process_ != nullptr;
+  if (!is_adopted && hooks_.before_start) {
+    co_await hooks_.before_start(options_.service);
+    if (stopping_.is_set()) co_await Error::cancelled("stopped before its start");
+  }
   std::string id =
       is_adopted ? *id_.get() : fmt::format("{}-{}", options_.label, random_id().substr(0, kIdSuffixBytes));
   last_lines_ = {};

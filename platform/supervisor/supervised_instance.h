@@ -61,12 +61,14 @@ struct InstanceOptions {
   Controllers controllers = {};
 };
 
-/// Both are optional.
+/// All are optional.
 struct InstanceHooks {
   /// Runs beside each process and is cancelled when the process exits.
   std::function<Task<>()> while_running = {};
   /// Called with the cause after each exit that stop() has not asked for.
   std::function<void(const std::string&)> on_exit = {};
+  /// Its error counts as a failed start.
+  std::function<Task<>(std::string service)> before_start = {};
 };
 
 /// Whether the id has the form of those that the instances of this service get: "order-2-3f9a1c".

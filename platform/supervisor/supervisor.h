@@ -88,6 +88,8 @@ class Supervisor {
   std::shared_ptr<const DevSettings> settings() const;
   /// `admit` may refuse secrets that were read again, before a service gets them. Call this before all else.
   void guard_secrets(std::function<Task<>(const DevSettings*)> admit) { admit_secrets_ = std::move(admit); }
+  /// `admit` may refuse each start of a process of a service. Call this before all else.
+  void guard_starts(std::function<Task<>(std::string)> admit) { context_.before_start = std::move(admit); }
   /// Runs with_current_secrets() on the blocking pool. Any worker may call it.
   Task<DevSettings> read_secrets() const;
   /// Restarts one of the services with the outcome of read_secrets().

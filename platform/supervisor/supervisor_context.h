@@ -25,6 +25,8 @@ struct SupervisorContext {
   std::function<std::chrono::milliseconds()> gateway_drain_timeout = {};
   /// Starts a task that may outlast its instance, and is cancelled when the supervisor stops. Set while services run.
   std::function<void(std::function<Task<>()>)> run_in_background = {};
+  /// May refuse the start of a process of the service.
+  std::function<Task<>(std::string service)> before_start = {};
   Prober prober = {};
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.

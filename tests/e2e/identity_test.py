@@ -85,7 +85,7 @@ class Stores(WithData):
 
     def test_a_loss_stays_when_a_new_file_appears_and_its_last_backup_never_expires(self):
         self.file = self.file.with_name("db.sqlite3")
-        self.save(WEB)
+        self.save(WEB | {"env": {"SKERRY_DATABASE": str(self.file)}})
         self.launch()
         self.make_database()
         with contextlib.closing(sqlite3.connect(self.file)) as service:
@@ -98,7 +98,8 @@ class Stores(WithData):
         self.make_database()
         self.assertIn("has been replaced", self.ctl("apply", code=1))
         self.wait_for_cause("data/lost", "db.sqlite3) has been replaced")
-        self.assertNotIn("verified", self.back_up())
+        self.assertNotIn("verified", self.back_up(code=1))
+        self.assertIn("name the one", skerry("restore", self.backups, "--data", self.folder / "newest", code=1))
         self.assertIn("after a loss of data", skerry("backup", "verify", self.backups, code=1))
         self.confirm()
         self.ctl("apply")
@@ -107,6 +108,38 @@ class Stores(WithData):
         self.data = self.folder / "restored"
         skerry("restore", good, "--data", self.data)
         self.run_once()
+
+    def test_a_service_does_not_start_without_its_data(self):
+        self.make_database()
+        self.save(WEB)
+        self.launch()
+        self.ctl("stop", "web")
+        aside = self.file.rename(self.folder / "aside")
+        self.assertIn("web.db) is missing", self.ctl("start", "web", code=1))
+        aside.rename(self.file)
+        wait_until("the service", lambda: self.dev.request("GET", "/web/env").status == 200)
+
+    def test_a_program_may_replace_its_own_files_but_their_last_full_backup_stays(self):
+        self.file = self.file.with_name("catalogue.db")
+        self.make_database()
+        untouched = self.file.read_bytes()
+        dump = self.file.with_name("dump")
+        dump.write_text("data" * 100)
+        self.save(WEB)
+        self.run_once()
+        self.assertEqual(self.file.read_bytes(), untouched)
+        self.back_up()
+        self.file.unlink()
+        self.make_database("rebuilt")
+        self.run_once()
+        self.assertIn("removed the expired backup", self.back_up())
+        [full] = self.backups.glob("*Z")
+        dump.write_text("header")
+        self.assertIn("the files in services/web have shrunk", self.back_up())
+        self.assertNotIn("shrunk", self.back_up())
+        self.assertEqual(sorted(self.backups.glob("*Z"))[:-1], [full])
+        dump.write_text("data" * 50)
+        self.assertEqual(self.back_up().count("removed the expired backup"), 2)
 
     def test_a_folder_is_known_by_its_id_from_when_it_has_content(self):
         folder = self.file.parent
@@ -172,7 +205,7 @@ class Stores(WithData):
         self.save(WEB)
         self.file.unlink()
         self.assertIn("(services/web/web.db) is missing", self.refusal())
-        self.assertIn("the database of web is missing", self.back_up())
+        self.assertIn("the database of web is missing", self.back_up(code=1))
         self.assertEqual(len(list(self.backups.rglob("web.db"))), 1)
         self.confirm()
         self.make_database("second")

@@ -94,6 +94,9 @@ Result<std::string> BackupCommands::take() const {
       fmt::format("saved {}{} ({}); writes paused for {} ms\n", taken->manifest.has_losses() ? "" : "and verified ",
                   taken->path.string(), report_contents(taken->manifest), taken->manifest.pause_ms);
   for (const std::string& name : taken->removed) output += fmt::format("removed the expired backup {}\n", name);
+  if (taken->manifest.is_guarded() && taken->manifest.has_losses()) {
+    return fail(Error::failed_precondition("{}{}", output, backup::kIncompleteText));
+  }
   return output;
 }
 
@@ -121,6 +124,14 @@ Result<std::string> BackupCommands::verify_or_restore() const {
   Result<backup::Path> chosen = backup::choose_backup(path_);
   if (!chosen) return fail(std::move(chosen));
   const std::string name = chosen->string();
+  if (restore_->parsed() && name != path_) {
+    const backup::Manifest newest = backup::read_manifest(*chosen).value_or(backup::Manifest());
+    if (newest.is_guarded() && newest.has_losses()) {
+      return fail(Error::failed_precondition(
+          "the newest backup, {}, was taken after a loss of data ({}); name the one to restore", name,
+          newest.lineage->losses.front()));
+    }
+  }
   Result<backup::Manifest> manifest =
       restore_->parsed() ? backup::restore_backup(*chosen, data_) : backup::verify_backup(*chosen);
   if (!manifest && manifest.error().code() == Code::kDataLoss) {

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/backup/shrunk_data.h"
+
+#include <fmt/format.h>
+
+#include "platform/backup/store_id.h"
+#include "skerry/base/internal/text.h"
+
+namespace skerry::platform::backup {
+
+DataSizes sizes_of(const Manifest& manifest) {
+  DataSizes sizes;
+  for (const Entry& entry : manifest.entries) {
+    std::string_view rest = entry.path;
+    const std::string_view top = take_until(rest, '/');
+    if (!entry.has_content() || (top != "services" && top != kElsewhereFolder)) continue;
+    const std::string place =
+        top == "services" ? fmt::format("in services/{}", take_until(rest, '/')) : "outside the data directory";
+    bool is_data = true;
+    while (is_data && !rest.empty()) is_data = counts_as_data(take_until(rest, '/'));
+    if (is_data) sizes[(entry.kind == Kind::kDatabase ? "the databases " : "the files ") + place] += entry.bytes;
+  }
+  return sizes;
+}
+
+std::string shrunk_data(const DataSizes& earlier, const DataSizes& later) {
+  for (const auto& [what, bytes] : earlier) {
+    if ((later.contains(what) ? later.at(what) : 0) * 4 < bytes) return what;
+  }
+  return {};
+}
+
+}  // namespace skerry::platform::backup
