@@ -148,11 +148,18 @@ constexpr const char* kSessionsSchema =
 TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
   for (const char* sql : {"delete from s where at + ? < current_timestamp", "select current_timestamp - ?",
                           "select datetime(at, ?) from s", "select tx + ? from s", "select unixepoch() * 1000 - ?",
-                          "select ms = ?1, unixepoch() - ?1 from s"}) {
+                          "select ms = ?1, unixepoch() - ?1 from s", "select ms < unixepoch() * 1000 - ? from s",
+                          "select ms + ? < unixepoch() * 1000 from s", "select unixepoch() * 1000 - ms > ? from s"}) {
     SCOPED_TRACE(sql);
     expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, std::chrono::hours(24));
+    });
+  }
+  for (const char* sql : {"select ms < ? - ? from s", "select ? - ms > ? from s", "select ?1 > ms + ?2 from s"}) {
+    expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
+      co_await db.execute(kSessionsSchema);
+      co_await db.query(sql, 1'700'000'000'000, std::chrono::hours(24));
     });
   }
   const auto with_values = [](Database& db) -> Task<> {
@@ -178,8 +185,10 @@ TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
     co_await db.execute("insert or replace into s (ms, p, tx, d) values (?1, ?2, ?2, ?2)", span, Decimal{"19.90"});
     co_await db.execute("update s set ms = max(0, ms + 2 * ?1) - ?1 where ?1 is null or ms in (?1)", span);
     co_await db.execute("update s set p = p - ?1 where p - ?1 >= 0 and p >= ?1", five);
-    for (const std::string test : {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3",
-                                   "ms is not ?", "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
+    for (const std::string test :
+         {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3", "ms is not ?",
+          "ms / cast(? as integer) = 2", "sum(ms) filter (where true) over () > ?",
+          "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", span), 1) << test;
     for (const std::string test : {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10",
                                    "tx collate decimal > ?", "sum(tx) > ?", "tx > cast(? as numeric)"})

@@ -129,11 +129,15 @@ int Outline::operand_end(int first) const {
   if (at(i).is_word() && !at(i).is({"CASE"}) && at(i + 1).text[0] == '\'') return i + 1;
   while (at(i + 1).text == ".") i += 2;
   if (is_identifier(i) && at(i + 1).is({"(", "["})) ++i;
+  while (at(context(i).closer + 1).is({"FILTER", "OVER"}) && context(i).closer > i &&
+         at(context(i).closer + 2).text == "(")
+    i = context(i).closer + 2;
   return std::max(i, context(i).closer);
 }
 
 int Outline::operand_start(int last) const {
   int i = last >= 0 && context(context(last).opener).closer == last ? context(last).opener : last;
+  while (at(i).text == "(" && at(i - 1).is({"FILTER", "OVER"}) && at(i - 2).text == ")") i = context(i - 2).opener;
   if (at(i).is_word() && at(i - 2).is({"INTERVAL"}) && !is_identifier(i - 2) && ends_operand(i - 1)) return i - 2;
   if ((at(i).is({"(", "["}) && is_identifier(i - 1)) ||
       (at(i).text[0] == '\'' && at(i - 1).is({"INTERVAL", "DATE", "TIME", "TIMESTAMP"})))

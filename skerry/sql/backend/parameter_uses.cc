@@ -48,14 +48,16 @@ class UseFinder {
   explicit UseFinder(const Outline& text) : text_(text) {}
 
   ParameterUse find(int i) && {
+    placeholder_ = at(i).text;
     for (Next value = Range{i, i}; value && --steps_left_ > 0; is_direct_ = false) {
       value = leave_operators(*value);
       if (!value || compare(*value)) break;
       value = leave_brackets(*value);
     }
     use_.is_in_division = at(i - 1).text == "/" || at(i + 1).text == "/";
-    const bool is_cast = at(i + 1).text == "::" || (at(i - 2).is({"CAST"}) && at(i + 1).is({"AS"}));
-    if (is_cast || (at(i - 1).is({"LIMIT", "OFFSET"}) && !text_.is_operator(i + 1))) use_.place = Place::kStored;
+    use_.is_offset = has_sum_ && may_meet_clock_;
+    use_.is_cast = at(i + 1).text == "::" || (at(i - 2).is({"CAST"}) && at(i + 1).is({"AS"}));
+    if (use_.is_cast || (at(i - 1).is({"LIMIT", "OFFSET"}) && !text_.is_operator(i + 1))) use_.place = Place::kStored;
     for (const Outline::Table& table : text_.tables) {
       if (!use_.has_column() && table.select < 0 && --steps_left_ > 0) use_.tables.push_back(table.text);
     }
@@ -132,7 +134,7 @@ class UseFinder {
     const bool is_number = keeps_unit(function) || (function.is({"CAST"}) && note_cast(cast_type(opener, closer)));
     use_.is_arithmetic |= is_number;
     if (is_number || picks_an_argument(function)) return meet_arguments(opener);
-    use_.meets_unknown = true;
+    use_.meets_unknown = may_meet_clock_ = true;
     if (function.is({"TIMESTAMPDIFF"})) note_unit(first.text);
     if (function.is({"DATEDIFF", "JULIANDAY"})) note_unit("day");
     if (function.is({"UNIX_TIMESTAMP", "UNIXEPOCH", "TIME_TO_SEC"}) ||
@@ -154,12 +156,15 @@ class UseFinder {
   }
 
   void meet_operand(int first, int last) {
+    if (at(first).text[0] == '?' || at(first).is_native_placeholder())
+      may_meet_clock_ |= placeholder_ == "?" || placeholder_ != at(first).text;
     if (at(first).is({"CURRENT_TIMESTAMP", "CURRENT_DATE", "LOCALTIMESTAMP"})) return note_type(Operand::kDate);
     if (text_.is_identifier(last)) return meet_column(last);
     if (at(first).is_number()) return note_type(Operand::kNumber);
     is_direct_ = false;
     if (at(first).is({"CASE"})) return meet_branches(first);
     if (at(first).text == "(") return meet(text_.item(first + (at(first + 1).is({"SELECT"}) ? 2 : 1), 0));
+    if (at(first + 1).text == "(" && last > first) last = text_.context(first + 1).closer;  // without FILTER and OVER
     if (at(last).text == ")") return meet_call(text_.context(last).opener, last);
     use_.meets_unknown |= at(last).text.ends_with('\'');
   }
@@ -176,10 +181,11 @@ class UseFinder {
         next = text_.operand_end(next + 1) + 1;
       if (i > other.last) return;
       if (text_.is_operator(i) || (next <= other.last && !at(next).is({"+", "-", "*", "/", "%"}))) {
-        use_.meets_unknown = true;
+        use_.meets_unknown = may_meet_clock_ = true;
         return;
       }
       use_.is_arithmetic |= next <= other.last;
+      has_sum_ |= next <= other.last && at(next).is({"+", "-"});
       use_.meets_difference |= next < other.last && at(next).text == "-" && text_.is_identifier(next + 1);
       const bool is_factor = at(i - 1).is({"*", "/"}) || at(next).is({"*", "/"});
       const bool was_scaled = std::exchange(is_scaled_, is_scaled_ || is_factor);
@@ -214,6 +220,7 @@ class UseFinder {
     }
     is_scaled_ |= added > 0;
     use_.is_arithmetic |= whole.first < bare.first || whole.last > bare.last;
+    has_sum_ |= whole.first < first || whole.last > last;
     value_ = value;
     meet({whole.first, first - 2});
     meet({last + 2, whole.last});
@@ -276,6 +283,7 @@ class UseFinder {
     const bool is_inserted = !text_.target.empty() && (outer.opener < 0 || at(outer.opener + 1).is({"INSERT"}));
     if (before.is({"INTERVAL"})) {
       note_unit(after.text);
+      use_.is_rounded = true;
     } else if (before.is({"=>", ":="}) && at(here.opener - 1).is({"MAKE_INTERVAL"})) {
       note_unit(at(value.first - 2).text);
     } else if (before.is({"THEN", "ELSE"})) {
@@ -327,6 +335,7 @@ class UseFinder {
     }
     use_.meets_unknown = true;
     if (function.is({"SEC_TO_TIME", "SLEEP", "PG_SLEEP", "FROM_UNIXTIME", "TO_TIMESTAMP"})) note_unit("second");
+    use_.is_rounded = function.is({"TIMESTAMPADD", "ADDDATE", "SUBDATE"});
     if (function.is({"TIMESTAMPADD"}) && here.item == 1) note_unit(at(here.opener + 1).text);
     if (function.is({"ADDDATE", "SUBDATE"}) && here.item == 1) note_unit("day");
     if (function.is({"BIN_TO_UUID"})) note_type(Operand::kSixteenBytes);
@@ -338,12 +347,15 @@ class UseFinder {
 
   static constexpr int kMaxSteps = 200;
   const Outline& text_;
+  std::string_view placeholder_;
   ParameterUse use_;
   Range value_{-1, -1};
   int steps_left_ = kMaxSteps;
   // Nothing stands between the placeholder and its column.
   bool is_direct_ = true;
   bool is_scaled_ = false;
+  bool has_sum_ = false;
+  bool may_meet_clock_ = false;
 };
 
 }  // namespace

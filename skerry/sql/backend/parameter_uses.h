@@ -45,8 +45,13 @@ struct ParameterUse {
   bool is_null_test = false;
   bool meets_difference = false;
   bool meets_unknown = false;  // a function, an operator or a string
+  bool is_cast = false;
+  bool is_offset = false;   // in a sum that involves a function or another argument, either of which may be a clock
+  bool is_rounded = false;  // to a whole `unit`
 
   bool has_column() const { return !column.empty() || position; }
+  /// Whether a duration stands for its own count, provided that `unit` is zero.
+  bool takes_count() const { return is_cast || (has_column() && !is_offset); }
   /// Whether any form of the argument will do.
   bool is_indifferent() const { return is_null_test || place == Place::kSelected; }
 };

@@ -120,7 +120,7 @@ bool has_lost_unit(const Value& argument, std::int64_t unit, bool meets_time) {
 }
 
 std::string argument_problem(std::size_t index, std::string_view problem, std::string_view statement) {
-  return fmt::format("argument {} {}: {}", index + 1, problem, statement);
+  return fmt::format("argument {} {}: {:.1000}", index + 1, problem, statement);
 }
 
 std::string count_in_unit(const Value& duration, std::int64_t unit) {

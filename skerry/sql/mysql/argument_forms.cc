@@ -18,7 +18,8 @@ std::optional<Uuid> uuid_in(std::string_view text) {
 Result<Value> duration_form(std::int64_t count, ArgumentType type, const ParameterUse& target) {
   const std::int64_t microseconds = microseconds_of(count, type), unit = target.unit;
   if (unit != 0 && microseconds % unit == 0) return microseconds / unit;
-  if (unit == kSecond) return with_type(count_in_unit(with_type(count, type), unit), {Kind::kDecimal});
+  if (unit == kSecond || (unit != 0 && !target.is_rounded))
+    return with_type(count_in_unit(with_type(count, type), unit), {Kind::kDecimal});
   if (unit != 0)
     return fail(
         Error::invalid_argument("a duration is no whole number of its interval's unit; write `interval ? second`"));
@@ -56,7 +57,7 @@ std::string_view hazard_of(const Value& argument, const ParameterUse& target) {
       !target.meets_unknown && !target.is_concatenated)
     return "is a UUID that may meet text or binary(16); pass `.to_string()`, and write `unhex(replace(?, '-', ''))` "
            "for bytes";
-  const bool is_count = target.has_column() &&
+  const bool is_count = target.takes_count() &&
                         (target.type == Operand::kNumber || (target.type == Operand::kText && !target.is_arithmetic));
   return kind == Kind::kDuration && target.unit == 0 && target.type != Operand::kTime && !is_count ? kUnknownUnit : "";
 }

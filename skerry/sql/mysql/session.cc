@@ -401,7 +401,7 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
     const std::string_view hazard = hazard_of(arguments[index], target);
     const bool is_refused = !hazard.empty() && refuses_newer_hazards(options_.strict);
     if (!hazard.empty() && (is_refused || !std::exchange(statement->has_warned, true))) {
-      Result<> allowed = report_hazard(is_refused, argument_problem(index, hazard, statement->text.summary));
+      Result<> allowed = report_hazard(is_refused, argument_problem(index, hazard, statement->text.sql));
       if (!allowed) return allowed;
     }
     if (statement->parameters[at].type == FieldType::kTime && std::holds_alternative<std::int64_t>(*form))

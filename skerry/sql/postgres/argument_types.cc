@@ -225,13 +225,13 @@ std::string find_hazard(const StatementText& text, std::span<const Value> argume
         at.unit == ParameterPlace::kUnclear || (at.unit == 0 && at.meets_difference && type == kInt4);
     const bool is_unclear_list = own == kIntervalArray && at.unit.value_or(0) != 0 && at.place != Place::kStored;
     if (((own == kInterval && is_unclear) || is_unclear_list) && !takes_duration(type))
-      return argument_problem(i, kUnknownUnit, text.summary);
+      return argument_problem(i, kUnknownUnit, text.sql);
     if (is_among(own, {kInt4, kInt8, kFloat8, kNumeric}) && type == kText && at.is_ordered &&
         (at.place == Place::kComputed || (at.place == Place::kCompared && own == kNumeric)))
       return argument_problem(i,
                               "is a number that would be compared as text, where 10 is less than 9; cast the other "
                               "side to a number, or pass a string",
-                              text.summary);
+                              text.sql);
   }
   return {};
 }

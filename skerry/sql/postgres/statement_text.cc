@@ -88,10 +88,10 @@ void find_places(std::span<const Token> tokens, StatementText& out) {
     known.place = std::max(known.place, use.place);
     known.is_concatenated |= use.is_concatenated;
     known.is_ordered |= use.is_ordered;
-    known.meets_difference |= use.meets_difference;
+    known.meets_difference |= use.meets_difference && !use.is_cast;
     known.is_constrained |= use.has_column() || use.meets_unknown;
     if (use.is_indifferent()) continue;
-    const bool is_clear = (use.unit != 0 || use.has_column()) && known.unit.value_or(use.unit) == use.unit;
+    const bool is_clear = (use.unit != 0 || use.takes_count()) && known.unit.value_or(use.unit) == use.unit;
     known.unit = is_clear ? use.unit : ParameterPlace::kUnclear;
   }
   const auto converts = [](const Token& a, const Token& b) {

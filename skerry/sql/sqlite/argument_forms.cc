@@ -47,7 +47,7 @@ Value as_sqlite_number(const Value& decimal, bool is_real) {
 std::optional<Value> sqlite_form(const Value& argument, const ParameterUse& use) {
   if (type_of(argument).kind == Kind::kDuration) {
     const bool is_text = use.type == Operand::kDate || (use.type > Operand::kNumber && use.is_arithmetic);
-    if (is_text || (use.unit == 0 && !use.has_column())) return std::nullopt;
+    if (is_text || (use.unit == 0 && !use.takes_count())) return std::nullopt;
     return use.unit == 0 ? plain_value(argument) : as_sqlite_number(count_in_unit(argument, use.unit), false);
   }
   if (use.is_in_division) return as_sqlite_number(argument, true);

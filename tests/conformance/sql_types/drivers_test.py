@@ -53,6 +53,7 @@ COMMON = {
               "case when n = 3 then :a else :b end < 3", "mod(:b, :a)", "coalesce(:a, 0)"),
     "int real decimal": ("n < :b", "n / :a = 1.5", "power(:a, 2)", "sum(:a)"),
     "int": ("substring(s from :a for :b)", "left(s, :a)", "repeat(s, :a)", "lpad(s, :b, '.')", "concat(s, :a)"),
+    "duration": ("n < 5 + :a - :b ~ hazard", "sum(n) over () < :a ~ true", "cast(:a as decimal(9)) * 2 ~ 19000"),
     "bool": ("not :a", ":a and :b", "case when :a then 1 else 2 end"),
     "timestamp date": ("extract(day from :a)", ":a + interval '1' day > c", "cast(:a as date)"),
 }
@@ -72,7 +73,9 @@ POSTGRES = {
                  "extract(epoch from c) = :a ~ true", "at - :a * interval '1 second' ~ at - :a",
                  "interval '1 minute' * :b::int ~ :b", "(:b || ' hours')::interval ~ :b", "n + :a ~ 9503",
                  ":a / 2 ~ hazard", "make_interval(secs => :a / 1000) ~ hazard", "at::date - at::date > :a ~ hazard",
-                 "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard"),
+                 "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard",
+                 "n < extract(epoch from at) * 1000 - :b ~ hazard", "n + :b < extract(epoch from at) * 1000 ~ hazard",
+                 "(select k from (values (:a::bigint)) v(k)) ~ 9500", "sum(n) filter (where true) < :a ~ true"),
     "timestamp": ("at::date < :a", ":a - at::date", "coalesce(:a, at::date)", "tstzrange(c, null) @> :b"),
     "timestamp date": (":b - c", ":b - :a", "date_trunc('month', :a)", "age(:b, :a)", "to_char(:a, 'YYYY')",
                        ":a - interval '1 hour'"),
@@ -88,7 +91,8 @@ MYSQL = {
                  "at - interval coalesce(:b, 60) second ~ subtime(at, :b)", "cast(at as time) > :b",
                  "timestampadd(second, :b, at) ~ addtime(at, :b)", "timestampdiff(hour, at, addtime(at, :b)) = :b ~ 1",
                  "(select max(c) longest from {table} having longest = :a)", "at - interval :b * 2 second ~ hazard",
-                 ":a < :b ~ hazard", "repeat(s, :a) ~ hazard"),
+                 ":a < :b ~ hazard", "repeat(s, :a) ~ hazard", "n < unix_timestamp(at) * 1000 - :b ~ hazard",
+                 "timestampdiff(minute, at, at) < :a ~ 1"),
     "decimal": ("concat(n) < :b",),
     "bytes": ("(select count(*) from {table} y straight_join {table} z where z.c = :a)",
               "(select k = c from (select :a k) z) ~ hazard"),
@@ -108,7 +112,7 @@ def field(name, value):
 
 def meaning(text):
     """MySQL pads a number with zeros to the scale of its parameter."""
-    if re.match(r"FAILED_PRECONDITION.*argument \d is a", text):
+    if re.match(r"FAILED_PRECONDITION.*argument \d is a.*: select cast", text):
         return "hazard"
     return decimal.Decimal(text) if re.fullmatch(r"-?\d+(\.\d+)?", text) else text
 
