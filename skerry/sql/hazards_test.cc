@@ -169,9 +169,12 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
 }
 
 TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
-  for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s"}) {
+  for (const char* sql :
+       {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s", "select owed = ? from v",
+        "select owed collate decimal > ? from v", "select json_extract(tx, '$.a') <> ? from s"}) {
     expect_hazard_of_edition("collate decimal", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
+      co_await db.execute("create view v as select sum(p) owed from s");
       co_await db.query(sql, Decimal{"9.5"});
     });
   }
@@ -190,12 +193,30 @@ TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
           "ms / cast(? as integer) = 2", "sum(ms) filter (where true) over () > ?",
           "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", span), 1) << test;
-    for (const std::string test : {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10",
-                                   "tx collate decimal > ?", "sum(tx) > ?", "tx > cast(? as numeric)"})
+    for (const std::string test :
+         {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10", "tx collate decimal > ?",
+          "sum(tx) > ?", "sum(tx) collate decimal > ?", "sum(p) over () > ?", "(3 * ?) / 2 = 7.5", "3 / (1 + ?) = 0.5",
+          "cast(tx ->> '$' as text) collate decimal > ?", "min(cast(tx as numeric), cast(? as numeric)) = 5",
+          "tx > cast(? as numeric)"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", five), 1) << test;
     co_await expect_equal(db.exactly_one<std::string>("select tx from s where tx = ?", Decimal{"19.90"}), "19.90");
     co_await expect_equal(db.exactly_one<std::chrono::milliseconds>("select 3000.0"), span);
     co_await expect_equal(db.exactly_one<bool>("select json('true')"), true);
+  });
+}
+
+TEST_F(HazardsTest, a_midnight_beside_a_date) {
+  const std::chrono::sys_days day(std::chrono::days(20'000));
+  expect_harmless([day](Database& db) -> Task<> {
+    co_await db.execute("create table days (due date)");
+    co_await db.execute("insert into days values (?), (?)", day, std::chrono::year_month_day(day));
+    for (const std::string test : {"due >= ?", "due <= ?", "not due < ?", "not ? < due", "? <= due", "date(due) = ?"})
+      EXPECT_EQ(co_await db.exactly_one<int>("select count(*) from days where " + test, day), 2) << test;
+    co_await expect_equal(db.exactly_one<int>("select count(*) from days where due between ? and ?", day, day), 2);
+  });
+  expect_hazard_of_edition("pass a Date", [day](Database& db) -> Task<> {
+    co_await db.execute("create table days (due date)");
+    co_await db.query("select due = ? from days", day);
   });
 }
 

@@ -180,7 +180,7 @@ void remove_marks(Engine engine, std::vector<Value>& arguments) {
       text.resize(without_list_mark(text).size());
       if (engine == Engine::kPostgres && type.kind == Kind::kDuration) argument = with_type(std::move(argument), type);
     } else if (engine == Engine::kSqlite && type.kind != Kind::kPlain && type.kind != Kind::kDuration &&
-               type.kind != Kind::kDecimal) {
+               type.kind != Kind::kDecimal && !is_midnight(argument)) {
       argument = plain_value(argument);
     }
   }

@@ -54,9 +54,9 @@ class UseFinder {
       if (!value || compare(*value)) break;
       value = leave_brackets(*value);
     }
-    use_.is_in_division = at(i - 1).text == "/" || at(i + 1).text == "/";
     use_.is_offset = has_sum_ && may_meet_clock_;
     use_.is_cast = at(i + 1).text == "::" || (at(i - 2).is({"CAST"}) && at(i + 1).is({"AS"}));
+    use_.is_in_division &= !use_.is_cast;
     if (use_.is_cast || (at(i - 1).is({"LIMIT", "OFFSET"}) && !text_.is_operator(i + 1))) use_.place = Place::kStored;
     for (const Outline::Table& table : text_.tables) {
       if (!use_.has_column() && table.select < 0 && --steps_left_ > 0) use_.tables.push_back(table.text);
@@ -158,6 +158,7 @@ class UseFinder {
   void meet_operand(int first, int last) {
     if (at(first).text[0] == '?' || at(first).is_native_placeholder())
       may_meet_clock_ |= placeholder_ == "?" || placeholder_ != at(first).text;
+    use_.meets_day |= at(first).is({"CURRENT_DATE"}) || (at(first).is({"DATE"}) && last > first);
     if (at(first).is({"CURRENT_TIMESTAMP", "CURRENT_DATE", "LOCALTIMESTAMP"})) return note_type(Operand::kDate);
     if (text_.is_identifier(last)) return meet_column(last);
     if (at(first).is_number()) return note_type(Operand::kNumber);
@@ -206,8 +207,10 @@ class UseFinder {
     if (at(last + 1).text == "||" && at(last + 2).text.starts_with("' ")) note_unit(at(last + 2).text);
     if (is_converted || use_.is_concatenated) return std::nullopt;
     const Range bare = value;
+    use_.is_in_division |= at(first - 1).text == "/";
     while (first > whole.first && at(first - 1).is({"*", "/", "%"})) first = text_.operand_start(first - 2);
-    while (last < whole.last && at(last + 1).is({"*", "/", "%"})) last = text_.operand_end(last + 2);
+    for (; last < whole.last && at(last + 1).is({"*", "/", "%"}); last = text_.operand_end(last + 2))
+      use_.is_in_division |= at(last + 1).text == "/";
     const int added = last - first - (bare.last - bare.first);
     const Token& factor = at(last > bare.last ? last : bare.first - 2);
     if (added > 0 && factor.text[0] == '\'') {  // ? * interval '1 second'
@@ -245,12 +248,17 @@ class UseFinder {
   // Returns whether the value ends in a comparison or an assignment.
   bool compare(Range value) {
     const int left = value.first - 1, right = value.last + (at(value.last + 1).is({"NOT"}) ? 2 : 1);
+    if (at(left).is({">=", "<", "BETWEEN"}) || at(right).is({"<=", ">"})) use_.bound = ParameterUse::Bound::kStart;
+    if (at(left).is({"<=", ">"}) || at(right).is({">=", "<"})) use_.bound = ParameterUse::Bound::kEnd;
     if (text_.is_comparison(left) || at(left).is({"BETWEEN", "IS"}) || at(left - 1).is({"IS"}) ||
         (at(left).is({"FROM"}) && at(left - 1).is({"DISTINCT"})))
       return compare_with(left_of(left), left);
     if (at(left).is({"AND"})) {
       const int between = text_.expression_to(left - 1).first - 1;
-      if (at(between).is({"BETWEEN"})) return compare_with(left_of(between), between);
+      if (at(between).is({"BETWEEN"})) {
+        use_.bound = ParameterUse::Bound::kEnd;
+        return compare_with(left_of(between), between);
+      }
     }
     if (text_.is_comparison(right) || at(right).is({"IN", "BETWEEN"})) {
       const Range other = text_.expression_from(right + 1);
@@ -328,7 +336,8 @@ class UseFinder {
   Next leave_call(const Outline::Context& here, Range call) {
     const Token& function = at(here.opener - 1);
     if (picks_an_argument(function) || function.is({"FIELD"}) || (keeps_unit(function) && here.item == 0)) {
-      use_.is_ordered |= picks_by_order(function);
+      use_.is_ranked |= picks_by_order(function);
+      use_.is_ordered |= use_.is_ranked;
       use_.is_compared |= use_.is_ordered || function.is({"NULLIF", "FIELD"});
       meet_arguments(here.opener);
       return call;

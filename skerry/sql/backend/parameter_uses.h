@@ -24,6 +24,8 @@ struct ParameterUse {
     kCompared,  // with a column
     kStored,    // in a column, or in a cast or a LIMIT
   };
+  /// The column's values that equal it go with the greater ones (`c >= ?`, `c < ?`), or with the lesser ones.
+  enum class Bound : std::uint8_t { kNeither, kStart, kEnd };
   /// The index of its argument.
   std::size_t argument = 0;
   Place place = Place::kComputed;
@@ -36,13 +38,16 @@ struct ParameterUse {
   Operand type = Operand::kUnknown;
   /// If a number there counts time, as in `interval ? second`, the microseconds in its unit.
   std::int64_t unit = 0;
+  Bound bound = Bound::kNeither;
   bool is_arithmetic = false;  // it, or what it meets
   bool is_in_division = false;
   bool is_concatenated = false;
   bool is_compared = false;
   bool is_ordered = false;  // compared for more than equality
+  bool is_ranked = false;   // by `greatest` or the like
   bool is_collated = false;
   bool is_null_test = false;
+  bool meets_day = false;  // a date without a time
   bool meets_difference = false;
   bool meets_unknown = false;  // a function, an operator or a string
   bool is_cast = false;

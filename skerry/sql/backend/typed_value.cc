@@ -91,6 +91,11 @@ Value plain_value(const Value& argument) {
                     kind == Kind::kBool || kind == Kind::kDuration ? TextKind::kInteger : TextKind::kText);
 }
 
+bool is_midnight(const Value& argument) {
+  return type_of(argument).kind == Kind::kTimestamp &&
+         without_type(std::get<std::string>(argument)).ends_with(" 00:00:00.000000Z");
+}
+
 std::vector<Value> without_types(std::vector<Value> arguments) {
   for (Value& argument : arguments) {
     if (type_of(argument).kind != Kind::kPlain && !is_list(argument)) argument = plain_value(argument);

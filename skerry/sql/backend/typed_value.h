@@ -17,6 +17,8 @@ ArgumentType type_of(const Value& argument);
 /// Both return an argument without a type unchanged.
 std::string_view without_type(std::string_view text);
 Value plain_value(const Value& argument);
+/// Such a Timestamp may be a std::chrono::sys_days, which stands for a date.
+bool is_midnight(const Value& argument);
 
 /// Saturates. Precondition: the type is that of a duration.
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type);

@@ -28,9 +28,11 @@ void look_up_column(sqlite3* connection, TableShapes& shapes, ParameterUse& use)
       const char* name = sqlite3_column_name(shape, i);
       if (use.position != static_cast<std::size_t>(i) && !equals_ignoring_case(name, use.column)) continue;
       const char *type = sqlite3_column_decltype(shape, i), *collation = nullptr;
-      if (type != nullptr) use.type = operand_of(type);
       sqlite3_table_column_metadata(connection, nullptr, Token{table}.name().c_str(), name, nullptr, &collation,
                                     nullptr, nullptr, nullptr);
+      // Only a column that a view computes has neither.
+      if (type != nullptr || collation != nullptr) use.type = operand_of(type != nullptr ? type : "");
+      use.meets_day = type != nullptr && equals_ignoring_case(type, "date");
       use.is_collated |= collation != nullptr && equals_ignoring_case(collation, "decimal");
       return;
     }
@@ -43,6 +45,24 @@ Value as_sqlite_number(const Value& decimal, bool is_real) {
   return is_real || !std::holds_alternative<std::int64_t>(whole) ? parse_text(text, TextKind::kReal) : whole;
 }
 
+// A date column may hold a day as a Date or as a midnight. The first text sorts just before the second, so a bound
+// can suit both.
+std::optional<Value> midnight_form(const Value& argument, const ParameterUse& use) {
+  using enum ParameterUse::Bound;
+  if (!use.meets_day || !use.is_compared || use.is_ranked || use.bound == kEnd) return plain_value(argument);
+  if (use.bound == kNeither && use.has_column()) return std::nullopt;
+  const auto& text = std::get<std::string>(argument);
+  return text.substr(0, text.find(' '));
+}
+
+std::string_view problem_with(Kind kind) {
+  if (kind == Kind::kDuration) return kUnknownUnit;
+  if (kind == Kind::kTimestamp)
+    return "is a time, which never equals a Date on SQLite; store and pass a Date, or compare with `date(column)`";
+  return "is a Decimal that SQLite would treat as text; cast both sides `as numeric`, or keep all digits with "
+         "`cast(other as text) collate decimal`";
+}
+
 // Nothing if the argument would lose its meaning.
 std::optional<Value> sqlite_form(const Value& argument, const ParameterUse& use) {
   if (type_of(argument).kind == Kind::kDuration) {
@@ -50,11 +70,15 @@ std::optional<Value> sqlite_form(const Value& argument, const ParameterUse& use)
     if (is_text || (use.unit == 0 && !use.takes_count())) return std::nullopt;
     return use.unit == 0 ? plain_value(argument) : as_sqlite_number(count_in_unit(argument, use.unit), false);
   }
+  if (is_midnight(argument)) return midnight_form(argument, use);
   if (use.is_in_division) return as_sqlite_number(argument, true);
-  if (!use.is_compared || use.is_collated || use.place == ParameterUse::Place::kStored) return plain_value(argument);
-  if (use.is_arithmetic || use.type == Operand::kNumber || (use.is_ordered && !use.has_column() && !use.meets_unknown))
+  if (!use.is_compared || use.place == ParameterUse::Place::kStored) return plain_value(argument);
+  const bool is_alone = !use.has_column() && !use.meets_unknown, is_misordered = use.is_ordered && !use.is_collated;
+  if (use.is_arithmetic || use.type == Operand::kNumber || (is_misordered && is_alone))
     return as_sqlite_number(argument, false);
-  return use.is_ordered ? std::nullopt : std::optional(plain_value(argument));
+  // No collation makes text equal to a number.
+  return is_misordered || (use.type == Operand::kUnknown && !is_alone) ? std::nullopt
+                                                                       : std::optional(plain_value(argument));
 }
 
 }  // namespace
@@ -86,9 +110,7 @@ std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<cons
     if (kind == Kind::kPlain || (kind == Kind::kDecimal && takes_both && !use.is_in_division)) continue;
     std::optional<Value> form = sqlite_form(arguments[i], use);
     if (!form || (is_chosen[i] && *form != forms[i])) {
-      constexpr std::string_view kTextOrder =
-          "is a Decimal that SQLite would treat as text; add `collate decimal`, or write `cast(? as numeric)`";
-      hazard = argument_problem(i, kind == Kind::kDuration ? kUnknownUnit : kTextOrder, sql);
+      hazard = argument_problem(i, problem_with(kind), sql);
       form = plain_value(arguments[i]);
       version_ = -1;  // a refused statement is never compiled again
     }

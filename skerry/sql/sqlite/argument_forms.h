@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Chooses the form of a duration or a decimal by what it meets. SQLite has neither type: it computes with the year of
-// a time's text, and takes any text for greater than any number.
+// Chooses the form of a duration, a decimal or a day by what it meets. SQLite has no such types: it computes with the
+// year of a time's text, and takes any text for greater than any number.
 #pragma once
 
 #include "skerry/sql/backend/parameter_uses.h"
