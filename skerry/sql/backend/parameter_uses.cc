@@ -203,6 +203,7 @@ class UseFinder {
     use_.is_collated |= at(last + 1).is({"COLLATE"});
     const bool is_converted = at(last + 1).text == "::" && !note_cast(last + 2);
     if (at(last + 1).is({"::", "COLLATE"})) last = text_.operand_end(last + 2);
+    use_.may_be_key |= at(first - 1).is({"->", "->>", "-"});
     use_.is_concatenated = at(first - 1).text == "||" || at(last + 1).text == "||";
     if (at(last + 1).text == "||" && at(last + 2).text.starts_with("' ")) note_unit(at(last + 2).text);
     if (is_converted || use_.is_concatenated) return std::nullopt;
@@ -344,6 +345,7 @@ class UseFinder {
     }
     use_.meets_unknown = true;
     if (function.is({"SEC_TO_TIME", "SLEEP", "PG_SLEEP", "FROM_UNIXTIME", "TO_TIMESTAMP"})) note_unit("second");
+    use_.is_in_json = upper_case(function.text).starts_with("JSON_");
     use_.is_rounded = function.is({"TIMESTAMPADD", "ADDDATE", "SUBDATE"});
     if (function.is({"TIMESTAMPADD"}) && here.item == 1) note_unit(at(here.opener + 1).text);
     if (function.is({"ADDDATE", "SUBDATE"}) && here.item == 1) note_unit("day");

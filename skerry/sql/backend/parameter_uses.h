@@ -50,6 +50,8 @@ struct ParameterUse {
   bool meets_day = false;  // a date without a time
   bool meets_difference = false;
   bool meets_unknown = false;  // a function, an operator or a string
+  bool is_in_json = false;     // an argument of a JSON function
+  bool may_be_key = false;     // of a JSON operator
   bool is_cast = false;
   bool is_offset = false;   // in a sum that involves a function or another argument, either of which may be a clock
   bool is_rounded = false;  // to a whole `unit`

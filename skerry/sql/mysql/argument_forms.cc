@@ -78,6 +78,12 @@ Result<Value> form_for(const Value& argument, const ParameterUse& target, std::s
   if (has_lost_unit(argument, target.unit, target.type == Operand::kTime || target.type == Operand::kDate))
     warning = kLostUnit;
   if (text == nullptr) return plain;
+  if (type.kind == Kind::kDecimal && !target.is_ranked && !target.is_cast &&
+      (target.is_in_division || (target.is_in_json && !target.is_arithmetic)) && !edition::has("sql.typed_values")) {
+    warning =
+        "a Decimal is a string in JSON and may be a double in a division, but a decimal from edition 2027; add a cast";
+    return plain;
+  }
   // A text column keeps the digits as they are written, and finds them so.
   if (type.kind == Kind::kDecimal && is_plain_decimal(*text) &&
       (target.type != Operand::kText || !target.has_column() || target.is_arithmetic || target.is_ordered))

@@ -6,6 +6,7 @@
 
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
 #include "skerry/telemetry/log.h"
@@ -33,20 +34,31 @@ TypeOid own_type(const Value& argument) {
   return type == kInterval && std::get<std::string>(argument).starts_with('{') ? kIntervalArray : type;
 }
 
-// For a time, of a day. One at midnight may be a std::chrono::sys_days, which stands for a date.
+// For a time, of a day.
 bool has_fraction(const Value& argument) {
-  if (type_of(argument).kind == Kind::kTimestamp)
-    return !surprising_conversion(std::to_underlying(TypeOid::kDate), plain_value(argument)).empty();
+  if (type_of(argument).kind == Kind::kTimestamp) return !is_midnight(argument);
   if (const auto* real = std::get_if<double>(&argument)) return std::trunc(*real) != *real;
   return type_of(argument).kind == Kind::kDecimal && without_type(std::get<std::string>(argument)).contains('.');
 }
 
+// Of a double or a Decimal, also one such as 500.00.
+std::optional<std::int64_t> whole_value(const Value& argument) {
+  if (const auto* real = std::get_if<double>(&argument);
+      real != nullptr && !has_fraction(argument) && std::abs(*real) < 1e15)
+    return static_cast<std::int64_t>(*real);
+  if (type_of(argument).kind != Kind::kDecimal) return std::nullopt;
+  std::string_view text = without_type(std::get<std::string>(argument));
+  const auto whole = parse_number<std::int64_t>(take_until(text, '.'));
+  return trim(text, "0").empty() ? whole : std::nullopt;
+}
+
 // The argument's own type, if the place leaves room for it. A NULL counts as text, so that a statement that runs with a
 // value also runs without.
-TypeOid open_type(const Value& argument, Place place) {
-  if (place <= Place::kSelected) return argument.index() == 0 ? TypeOid::kText : own_type(argument);
-  return has_several_forms(argument) || (place == Place::kCompared && has_fraction(argument)) ? own_type(argument)
-                                                                                              : TypeOid::kNone;
+TypeOid open_type(const Value& argument, ParameterPlace at) {
+  if (at.place <= Place::kSelected) return argument.index() == 0 ? TypeOid::kText : own_type(argument);
+  const bool may_differ = has_fraction(argument) || (at.is_ordered && type_of(argument).kind == Kind::kDecimal);
+  return has_several_forms(argument) || (at.place == Place::kCompared && may_differ) ? own_type(argument)
+                                                                                     : TypeOid::kNone;
 }
 
 // `range @> ?` expects another range. Returns kNone for a type that is no built-in range or multirange.
@@ -72,11 +84,12 @@ bool takes_duration(TypeOid type) {
 // Whether the argument would lose its meaning, or be refused, as the inferred type.
 bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
   using enum TypeOid;
-  const TypeOid own = open_type(argument, at.place);
+  const TypeOid own = open_type(argument, at);
   const bool is_integer = is_among(inferred, {kInt2, kInt4, kInt8});
   const bool is_point = is_among(inferred, {kDate, kTimestamp, kTimestampTz});
   if (at.place == Place::kStored || own == inferred) return false;
-  if (own == kTimestampTz && inferred == kDate) return has_fraction(argument);
+  if (own == kTimestampTz && inferred == kDate) return has_fraction(argument) && edition::has("sql.typed_values");
+  if (own == kInt4 && inferred == kFloat8 && at.is_in_division) return edition::has("sql.typed_values");
   if (at.place == Place::kCompared) return is_integer && is_among(own, {kFloat8, kNumeric});
   // `(? || ' seconds')::interval` needs the count of a duration, and stored keys may contain the 1 of a bool.
   const bool is_text = inferred == kText && !at.is_concatenated;
@@ -98,6 +111,14 @@ bool is_misread(const Value& argument, TypeOid inferred, ParameterPlace at) {
     default:
       return false;
   }
+}
+
+// For a misread argument. A whole number stays an integer among integers, whose indexes serve no other type.
+TypeOid better_type(const Value& argument, TypeOid inferred, ParameterPlace at) {
+  using enum TypeOid;
+  const bool stays_whole = is_among(inferred, {kInt2, kInt4, kInt8}) && whole_value(argument) && !at.is_in_division &&
+                           (at.is_compared || (!has_fraction(argument) && !edition::has("sql.typed_values")));
+  return stays_whole ? kInt8 : open_type(argument, at);
 }
 
 // Declares types until the server accepts the statement. If it never does, the first error is the clearest.
@@ -154,9 +175,10 @@ std::string type_signature(const StatementText& text, std::span<const Value> arg
   std::string signature;
   if (arguments.size() != text.places.size()) return signature;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
-    const TypeOid type = open_type(arguments[i], text.places[i].place);
+    const TypeOid type = open_type(arguments[i], text.places[i]);
     if (type != TypeOid::kNone) signature += fmt::format("{}:{} ", i, std::to_underlying(type));
-    if (type == TypeOid::kTimestampTz && !has_fraction(arguments[i])) signature += "midnight ";
+    if (type != TypeOid::kNone && has_fraction(arguments[i])) signature += "fraction ";
+    if (type != TypeOid::kNone && whole_value(arguments[i])) signature += "whole ";
   }
   return signature;
 }
@@ -179,12 +201,19 @@ Task<TypePlan> plan_types(const StatementText* text, std::span<const Value> argu
   TypeList wanted = plan.declared;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const ParameterPlace at = text->places[i];
-    const TypeOid type = open_type(arguments[i], at.place), inferred{plan.actual[i]};
+    const TypeOid inferred{plan.actual[i]}, type = better_type(arguments[i], inferred, at);
+    // `? * ?` must not overflow just because each value is small.
+    if (TypeOid{wanted[i]} == TypeOid::kInt4 && at.is_arithmetic && !at.is_constrained)
+      wanted[i] = std::to_underlying(TypeOid::kInt8);
     if (const TypeOid element = element_of_range(plan.actual[i]); element != TypeOid::kNone && own[i] != 0)
       wanted[i] = std::to_underlying(element);
     if (!is_misread(arguments[i], inferred, at)) continue;
     if (at.place == Place::kSelected && !edition::has("sql.typed_select")) {
       log::warning("`select ?` returns its argument as text, but in its own type from edition 2027; add a cast",
+                   {{"statement", text->summary}, {"argument", i + 1}});
+    } else if (at.may_be_key && type == TypeOid::kInt4 && inferred == TypeOid::kText &&
+               !edition::has("sql.typed_values")) {
+      log::warning("an integer is a JSON key here, but an array index from edition 2027; write `?::text` or `?::int`",
                    {{"statement", text->summary}, {"argument", i + 1}});
     } else {
       wanted[i] = std::to_underlying(type);
@@ -253,6 +282,8 @@ std::vector<Value> wire_values(const StatementText& text, std::span<const Value>
       plain.emplace_back(count_in_unit(arguments[i], unit));
     } else if (own.kind == Kind::kBool && (meets_words || is_among(type, {kJson, kJsonb}))) {
       plain.emplace_back(std::get<std::string>(arguments[i]).starts_with('1') ? "true" : "false");
+    } else if (const auto whole = is_among(type, {kInt2, kInt4, kInt8}) ? whole_value(arguments[i]) : std::nullopt) {
+      plain.emplace_back(*whole);
     } else {
       plain.push_back(plain_value(arguments[i]));
     }

@@ -87,6 +87,10 @@ void find_places(std::span<const Token> tokens, StatementText& out) {
     ParameterPlace& known = out.places[use.argument];
     known.place = std::max(known.place, use.place);
     known.is_concatenated |= use.is_concatenated;
+    known.is_arithmetic |= use.is_arithmetic;
+    known.is_in_division |= use.is_in_division;
+    known.is_compared |= use.is_compared;
+    known.may_be_key |= use.may_be_key;
     known.is_ordered |= use.is_ordered;
     known.meets_difference |= use.meets_difference && !use.is_cast;
     known.is_constrained |= use.has_column() || use.meets_unknown;

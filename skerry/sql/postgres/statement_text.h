@@ -26,6 +26,10 @@ inline constexpr std::size_t kMaxArguments = 65'535;
 struct ParameterPlace {
   ParameterUse::Place place = ParameterUse::Place::kComputed;
   bool is_concatenated = false;
+  bool is_arithmetic = false;
+  bool is_in_division = false;
+  bool is_compared = false;
+  bool may_be_key = false;
   bool is_ordered = false;
   bool meets_difference = false;
   /// Whether something other than a parameter may decide its type.

@@ -307,17 +307,18 @@ TEST_P(CommonSql, an_argument_keeps_its_meaning_on_postgresql) {
   };
   holds("interval '1 minute' < ? and now() - ? < now() - interval '23 hours'", 24h, 24h);
   holds("substring('abcd' from ? for ?) = 'bc' and lower('7') = ?", 2, 2, 7);
-  holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '[4,5]'::jsonb -> ? = '5')", true, 1);
+  holds(R"('{"on":true}'::jsonb ->> 'on' = ? and '{"1":5}'::jsonb -> ? = '5')", true, 1);
   holds("(? || ' seconds')::interval = ? * interval '1 ms' and repeat('a', ?) = 'aa'", 2s, 2000ms, std::int64_t{2});
   holds("interval '2 hours' in (?)", std::vector{1h, 2h});
   holds("(select min(x)::int = 10 from (values (greatest(?, ?)), (greatest(?, ?))) v(x)) and lower('7') = ?", 9, 10, 9,
         10, 7);
-  holds("(select d < ? from (values (date '1970-01-01')) v(d))", Timestamp(20h));
+  holds("(select d = ? from (values (date '1970-01-01')) v(d))", Timestamp(20h));
   holds("? is null", std::optional<int>());
   EXPECT_EQ(await(db.one<std::string>("select ?", 7)), "7");
   EXPECT_EQ(await(db.one<std::chrono::minutes>("select interval '-1 day +02:00'")), -22h);
 
   const edition::Scoped edition;
+  holds("'[4,5]'::jsonb -> ? = '5' and date '1970-01-01' < ?", 1, Timestamp(20h));
   EXPECT_EQ(await(db.one<int>("select ? as n", 7)), 7);
   EXPECT_EQ(await(db.one<std::chrono::minutes>("select ? / 2", 3h)), 90min);
   await(db.batch(

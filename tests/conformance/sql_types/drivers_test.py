@@ -31,6 +31,7 @@ TYPES = {
     "big": ("bigint", "bigint", 9007199254740993, 10000000000000001),
     "real": ("float8", "double", 2.0, 10.5),
     "decimal": ("numeric", "decimal(9, 3)", decimal.Decimal("2.500"), decimal.Decimal("10.005")),
+    "whole": ("bigint", "bigint", decimal.Decimal("2"), decimal.Decimal("10.00")),
     "bool": ("bool", "bool", True, False),
     "duration": ("interval", "time(6)", datetime.timedelta(milliseconds=9500), datetime.timedelta(hours=2)),
     "timestamp": ("timestamptz", "datetime(6)", MOMENT, MOMENT + datetime.timedelta(hours=30)),
@@ -60,7 +61,9 @@ COMMON = {
 POSTGRES = {
     " ".join(TYPES): ("to_jsonb(:a)", "jsonb_build_object('k', :a, 'l', :b)", "format('%s', :a)",
                       "c = any(array[ :a, :b])", "(select count(*) from (values (:a), (:b)) v(k) where k = c)"),
-    "int": ("'[4,5,6]'::jsonb -> :a", "'[4,5,6]'::jsonb - :a", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
+    "int": ("'[4,5,6]'::jsonb -> :a::int", "'[4,5,6]'::jsonb -> :a ~ 6 ~ null", ":a * :b * 2000000000 ~ 4e10",
+            "'[4,5,6]'::jsonb - :a ~ '[4, 5]' ~ '[4, 5, 6]'", "jsonb_build_object(2, 7) ->> :a ~ null ~ 7",
+            "abs(:a) / 4 ~ 0 ~ 0.5", "date '2026-01-31' + :a", "date '2026-01-31' - :a",
             "(select sum(g) from generate_series(:a, :b) g)", "make_interval(days => :a)", ":a * interval '1 hour'",
             "(select max(k) from (values (:a), (:b)) v(k))", "substring(s, :a)", "s || :a", "n << :a",
             "int4range(1, 5) @> :a ~ true", "to_jsonb(n) ->> 0 > :b ~ hazard",
@@ -76,14 +79,17 @@ POSTGRES = {
                  "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard",
                  "n < extract(epoch from at) * 1000 - :b ~ hazard", "n + :b < extract(epoch from at) * 1000 ~ hazard",
                  "(select k from (values (:a::bigint)) v(k)) ~ 9500", "sum(n) filter (where true) < :a ~ true"),
-    "timestamp": ("at::date < :a", ":a - at::date", "coalesce(:a, at::date)", "tstzrange(c, null) @> :b"),
+    "timestamp": ("at::date < :a ~ true ~ false", ":a - at::date ~ :a - at::date ~ 0",
+                  "coalesce(:a, at::date) ~ :a ~ at::date", "tstzrange(c, null) @> :b"),
+    "whole": ("s > :a ~ hazard", "s > :b ~ hazard", "(n * :a) / 4", "n * :b"),
     "timestamp date": (":b - c", ":b - :a", "date_trunc('month', :a)", "age(:b, :a)", "to_char(:a, 'YYYY')",
                        ":a - interval '1 hour'"),
     "date": (":a + 1", "daterange(c, null) @> :b"),
     "big": ("sum(:a)",),  # MySQL sums a parameter in floating point
 }
 MYSQL = {
-    "int decimal": ("json_extract(json_object('k', :b), '$.k') + 0", "json_type(json_extract(json_array(:b), '$[0]'))"),
+    "int decimal": ("json_extract(json_object('k', :b), '$.k') + 0",),
+    "int": ("json_type(json_extract(json_array(:b), '$[0]'))",),
     "duration": ("addtime(at, :a)", "subtime(at, :a)", "time_to_sec(:b)", "timediff(at, at - interval 3 hour) > :b",
                  "cast(:b as time)", "hour(:b)", "at - interval :a second ~ at - interval 9.5 second",
                  "at + interval :b minute ~ at + interval 2 hour", "n + :a ~ 9503", "time_to_sec(:b) = :b ~ 1",
@@ -93,11 +99,14 @@ MYSQL = {
                  "(select max(c) longest from {table} having longest = :a)", "at - interval :b * 2 second ~ hazard",
                  ":a < :b ~ hazard", "repeat(s, :a) ~ hazard", "n < unix_timestamp(at) * 1000 - :b ~ hazard",
                  "timestampdiff(minute, at, at) < :a ~ 1"),
-    "decimal": ("concat(n) < :b",),
+    "decimal": ("concat(n) < :b", "greatest(:a, :b) / 5", "round(n * :b / 1, 1)",
+                "json_type(json_extract(json_array(:b), '$[0]')) ~ json_type(json_extract(json_array(:b), '$[0]'))"
+                " ~ 'STRING'"),
     "bytes": ("(select count(*) from {table} y straight_join {table} z where z.c = :a)",
               "(select k = c from (select :a k) z) ~ hazard"),
     "timestamp date": ("datediff(:b, :a)", "timestampdiff(hour, c, :b)", "unix_timestamp(:a)", "year(:a)"),
 }
+MARIADB = {"whole": (":a / 365 ~ :a / 365 ~ 2e0 / 365",)}
 
 
 def setUpModule():
@@ -114,6 +123,8 @@ def meaning(text):
     """MySQL pads a number with zeros to the scale of its parameter."""
     if re.match(r"FAILED_PRECONDITION.*argument \d is a.*: select cast", text):
         return "hazard"
+    if "Index Cond" in text:
+        return "Index Cond"
     return decimal.Decimal(text) if re.fullmatch(r"-?\d+(\.\d+)?", text) else text
 
 
@@ -121,9 +132,12 @@ class Arguments(unittest.TestCase):
     maxDiff = None
 
     def compare(self, url, cursor, refusal, own):
-        """After " ~ ", an expression says what to ask the other driver, or that Skerry must report a hazard."""
+        """After " ~ ", an expression says what to ask the other driver, or that Skerry must report a hazard.
+
+        A third part says what to ask instead for a program without an edition.
+        """
         select = "select cast(({}) as " + ("text" if own is POSTGRES else "char") + ") from {{table}} x"
-        expected = {}
+        expected, without_edition = {}, {}
         refused = []
         for kind, (postgres_column, mysql_column, a, b) in TYPES.items():
             column, moment = (postgres_column, "timestamptz") if own is POSTGRES else (mysql_column, "datetime(6)")
@@ -141,13 +155,14 @@ class Arguments(unittest.TestCase):
                     expected[line] = "hazard"
                     continue
                 try:
-                    cursor.execute(re.sub(r":([ab])\b", r"%(\1)s", forms[-1].replace("%", "%%")), theirs)
-                    expected[line] = str(cursor.fetchone()[0])
+                    for answers, form in ((expected, forms[:2][-1]), (without_edition, forms[-1])):
+                        cursor.execute(re.sub(r":([ab])\b", r"%(\1)s", form.replace("%", "%%")), theirs)
+                        answers[line] = str(cursor.fetchone()[0])
                 except refusal:
                     refused.append(line)
         self.assertLess(len(refused), 6, refused)
         self.expect_answers(url, expected, "2027")
-        self.expect_answers(url, {line: right for line, right in expected.items() if right != "hazard"}, "none")
+        self.expect_answers(url, without_edition, "none")
 
     def expect_answers(self, url, expected, edition):
         output = subprocess.check_output([running.EndToEnd.binaries / "sql_types_client"], text=True, timeout=300,
@@ -166,12 +181,19 @@ class Arguments(unittest.TestCase):
             cursor = connection.cursor()
             for statement in ("create database types charset utf8mb4", "use types", "set time_zone = '+00:00'"):
                 cursor.execute(statement)
-            self.compare(f"{server.url}/types", cursor, pymysql.Error, MYSQL)
+            self.compare(f"{server.url}/types", cursor, pymysql.Error, MYSQL | (MARIADB if kind == "mariadb" else {}))
 
     def test_postgresql(self):
         import psycopg
         with PostgresServer() as server, psycopg.connect(server.url, autocommit=True) as connection:
             self.compare(server.url, connection.execute("set timezone = utc"), psycopg.Error, POSTGRES)
+            connection.execute("create table big as select generate_series(1, 9000)::bigint c")
+            connection.execute("create index on big (c); analyze big")
+            lines = [f"explain (format yaml) select c from big where c {test}{field('a', value)}"
+                     for test in ("= :a", "< :a", "= :a * 100", "= coalesce(:a, 0)", "< :a - 1")
+                     for value in (5.0, decimal.Decimal("5"), decimal.Decimal("5.00"))]
+            for edition in ("2027", "none"):
+                self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), edition)
 
     def test_mysql(self):
         self.compare_with_pymysql("mysql")
