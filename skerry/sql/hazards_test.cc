@@ -201,6 +201,8 @@ TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", five), 1) << test;
     co_await expect_equal(db.exactly_one<std::string>("select tx from s where tx = ?", Decimal{"19.90"}), "19.90");
     co_await expect_equal(db.exactly_one<std::chrono::milliseconds>("select 3000.0"), span);
+    EXPECT_EQ((co_await db.exactly_one<std::chrono::months>("select '1 year 2 mons'")).count(), 14);
+    EXPECT_FALSE((co_await db.exactly_one<std::chrono::hours>("select '1 mon'").result()).has_value());
     co_await expect_equal(db.exactly_one<bool>("select json('true')"), true);
   });
 }

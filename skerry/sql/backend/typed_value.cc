@@ -19,7 +19,9 @@ namespace skerry::sql::internal {
 namespace {
 
 constexpr std::size_t kMarkBytes = 15;
-constexpr std::int64_t kMicrosPerSecond = 1'000'000;
+constexpr std::int64_t kMicrosPerSecond = 1'000'000, kSecondsPerMonth = std::chrono::months::period::num;
+
+bool counts_months(ArgumentType type) { return type.denominator == 1 && type.numerator % kSecondsPerMonth == 0; }
 
 const std::string& type_mark() {
   static const std::string kMark = random_mark();
@@ -35,13 +37,15 @@ DroppedUnit& dropped_unit_of(std::int64_t count) {
   return recent.at(static_cast<std::uint64_t>(count) % recent.size());
 }
 
-// Reads "[N day[s]][ ][[+-]H:MM:SS[.ffffff]]". Months have no fixed length, so they are refused.
-std::optional<__int128_t> interval_microseconds(std::string_view text) {
+// Reads "[N day[s]][ ][[+-]H:MM:SS[.ffffff]]". Months have no fixed length, so only a count of months takes them.
+std::optional<__int128_t> interval_microseconds(std::string_view text, ArgumentType type) {
   __int128_t total = 0;
-  if (text.contains(" day")) {
-    const auto days = parse_number<std::int32_t>(take_until(text, ' '));
-    if (!days || !take_until(text, ' ').starts_with("day")) return std::nullopt;
-    total = __int128_t{*days} * 86'400 * kMicrosPerSecond;
+  while (text.contains(' ')) {
+    const auto count = parse_number<std::int32_t>(take_until(text, ' '));
+    const std::string_view unit = trim(take_until(text, ' '), "s");
+    if (!count || (unit != "day" && (!counts_months(type) || (unit != "mon" && unit != "year")))) return std::nullopt;
+    total +=
+        __int128_t{*count} * kMicrosPerSecond * (unit == "day" ? 86'400 : kSecondsPerMonth) * (unit == "year" ? 12 : 1);
     if (text.empty()) return total;
   }
   const int sign = text.starts_with('-') ? -1 : 1;
@@ -142,7 +146,9 @@ std::int64_t microseconds_of(std::int64_t count, ArgumentType type) {
       std::clamp<__int128_t>(product * kMicrosPerSecond / type.denominator, -INT64_MAX, INT64_MAX));
 }
 
-std::string duration_text(std::int64_t microseconds) {
+std::string duration_text(std::int64_t count, ArgumentType type) {
+  if (counts_months(type)) return fmt::format("{} months", __int128_t{count} * (type.numerator / kSecondsPerMonth));
+  const std::int64_t microseconds = microseconds_of(count, type);
   const std::int64_t seconds = std::abs(microseconds / kMicrosPerSecond);
   return fmt::format("{}{:02}:{:02}:{:02}.{:06}", microseconds < 0 ? "-" : "", seconds / 3600, seconds / 60 % 60,
                      seconds % 60, std::abs(microseconds % kMicrosPerSecond));
@@ -154,7 +160,7 @@ Value count_of(const Value& value, ArgumentType type) {
     return static_cast<std::int64_t>(*real);
   const auto* text = std::get_if<std::string>(&value);
   if (const auto whole = text != nullptr ? parse_number<std::int64_t>(*text) : std::nullopt) return *whole;
-  const auto microseconds = text != nullptr ? interval_microseconds(*text) : std::nullopt;
+  const auto microseconds = text != nullptr ? interval_microseconds(*text, type) : std::nullopt;
   if (!microseconds || *microseconds > INT64_MAX || *microseconds < INT64_MIN) return value;
   const __int128_t count = *microseconds * type.denominator / type.numerator / kMicrosPerSecond;
   if (count > INT64_MAX || count < INT64_MIN) return value;

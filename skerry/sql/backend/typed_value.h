@@ -22,8 +22,8 @@ bool is_midnight(const Value& argument);
 
 /// Saturates. Precondition: the type is that of a duration.
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type);
-/// "-25:00:01.500000", which PostgreSQL reads as an interval or a time.
-std::string duration_text(std::int64_t microseconds);
+/// "-25:00:01.500000", which PostgreSQL reads as an interval or a time, or "12 months" for a unit of the calendar.
+std::string duration_text(std::int64_t count, ArgumentType type);
 /// The duration as the text of a number of units, each of so many microseconds.
 std::string count_in_unit(const Value& duration, std::int64_t unit);
 

@@ -158,7 +158,7 @@ std::string as_intervals(std::string_view text, ArgumentType type) {
   while (!text.empty()) {
     const std::string_view part = text.substr(0, std::max<std::size_t>(text.find_first_not_of("-0123456789"), 1));
     const auto count = parse_number<std::int64_t>(part);
-    intervals += count ? duration_text(microseconds_of(*count, type)) : std::string(part);
+    intervals += count ? duration_text(*count, type) : std::string(part);
     text.remove_prefix(part.size());
   }
   return intervals;

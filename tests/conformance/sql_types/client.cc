@@ -21,6 +21,7 @@ NamedArguments argument_of(std::string_view field) {
   if (type == "Decimal") return named(name, Decimal{text});
   if (type == "UUID") return named(name, Uuid::parse(text).value());
   if (type == "timedelta") return named(name, std::chrono::milliseconds(std::stoll(text)));
+  if (type == "months") return named(name, std::chrono::months(std::stoi(text)));
   const Timestamp time = Codec<Timestamp>::decode(text).value();
   if (type == "date") return named(name, std::chrono::year_month_day(std::chrono::floor<std::chrono::days>(time)));
   return named(name, time);

@@ -194,6 +194,8 @@ class Arguments(unittest.TestCase):
                      for value in (5.0, decimal.Decimal("5"), decimal.Decimal("5.00"))]
             for edition in ("2027", "none"):
                 self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), edition)
+                self.expect_answers(server.url, {"select date '2025-02-01' + :a\ta months 1": "2025-03-01 00:00:00"},
+                                    edition)
 
     def test_mysql(self):
         self.compare_with_pymysql("mysql")
