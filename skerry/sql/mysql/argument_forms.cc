@@ -59,7 +59,9 @@ std::string_view hazard_of(const Value& argument, const ParameterUse& target) {
            "for bytes";
   const bool is_count = target.takes_count() &&
                         (target.type == Operand::kNumber || (target.type == Operand::kText && !target.is_arithmetic));
-  return kind == Kind::kDuration && target.unit == 0 && target.type != Operand::kTime && !is_count ? kUnknownUnit : "";
+  return kind == Kind::kDuration && target.unit == 0 && target.type != Operand::kTime && !is_count && !target.is_cast
+             ? kUnknownUnit
+             : "";
 }
 
 bool depends_on_target(const Value& argument) {

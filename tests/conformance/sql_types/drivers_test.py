@@ -75,7 +75,8 @@ POSTGRES = {
                  "cast(:a as interval)", "at - :a * 2", ":a < :b", "at - make_interval(secs => :a) ~ at - :a",
                  "extract(epoch from c) = :a ~ true", "at - :a * interval '1 second' ~ at - :a",
                  "interval '1 minute' * :b::int ~ :b", "(:b || ' hours')::interval ~ :b", "n + :a ~ 9503",
-                 ":a / 2 ~ hazard", "make_interval(secs => :a / 1000) ~ hazard", "at::date - at::date > :a ~ hazard",
+                 ":a / 2 ~ :a / 2 ~ 4750", "make_interval(secs => :a / 1000) ~ hazard",
+                 "at::date - at::date > :a ~ hazard",
                  "at - :a * interval '2 seconds' ~ hazard", "repeat(s, :a) ~ hazard",
                  "n < extract(epoch from at) * 1000 - :b ~ hazard", "n + :b < extract(epoch from at) * 1000 ~ hazard",
                  "(select k from (values (:a::bigint)) v(k)) ~ 9500", "sum(n) filter (where true) < :a ~ true"),
@@ -121,7 +122,7 @@ def field(name, value):
 
 def meaning(text):
     """MySQL pads a number with zeros to the scale of its parameter."""
-    if re.match(r"FAILED_PRECONDITION.*argument \d is a.*: select cast", text):
+    if re.match(r"FAILED_PRECONDITION.*argument \d is a.* select cast", text):
         return "hazard"
     if "Index Cond" in text:
         return "Index Cond"
