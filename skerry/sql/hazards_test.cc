@@ -169,9 +169,9 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
 }
 
 TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
-  for (const char* sql :
-       {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s", "select owed = ? from v",
-        "select owed collate decimal > ? from v", "select json_extract(tx, '$.a') <> ? from s"}) {
+  for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s",
+                          "select max(d) > ? from s", "select owed = ? from v",
+                          "select owed collate decimal > ? from v", "select json_extract(tx, '$.a') <> ? from s"}) {
     expect_hazard_of_edition("collate decimal", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.execute("create view v as select sum(p) owed from s");

@@ -133,6 +133,7 @@ class UseFinder {
     const Token &function = at(opener - 1), &first = at(opener + 1);
     const bool is_number = keeps_unit(function) || (function.is({"CAST"}) && note_cast(cast_type(opener, closer)));
     use_.is_arithmetic |= is_number;
+    use_.meets_call = true;
     if (is_number || picks_an_argument(function)) return meet_arguments(opener);
     use_.meets_unknown = may_meet_clock_ = true;
     if (function.is({"TIMESTAMPDIFF"})) note_unit(first.text);

@@ -33,7 +33,8 @@ void look_up_column(sqlite3* connection, TableShapes& shapes, ParameterUse& use)
       // Only a column that a view computes has neither.
       if (type != nullptr || collation != nullptr) use.type = operand_of(type != nullptr ? type : "");
       use.meets_day = type != nullptr && equals_ignoring_case(type, "date");
-      use.is_collated |= collation != nullptr && equals_ignoring_case(collation, "decimal");
+      // A function's result does not inherit the collation of a column.
+      use.is_collated |= !use.meets_call && collation != nullptr && equals_ignoring_case(collation, "decimal");
       return;
     }
   }
