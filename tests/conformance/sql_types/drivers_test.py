@@ -165,13 +165,13 @@ class Arguments(unittest.TestCase):
         self.expect_answers(url, expected, "2027")
         self.expect_answers(url, without_edition, "none")
 
-    def expect_answers(self, url, expected, edition):
+    def expect_answers(self, url, expected, edition, ways=3):
         output = subprocess.check_output([running.EndToEnd.binaries / "sql_types_client"], text=True, timeout=300,
                                          input="\n".join([url, *expected]),
                                          env=os.environ | {"SKERRY_EDITION": edition})
         wrong = [f"{line}: {found.strip()}, not {right}"
                  for (line, right), found in zip(expected.items(), output.split("\0")[:-1], strict=True)
-                 if [meaning(each) for each in found.split("\t")[:-1]] != [meaning(right)] * 3]
+                 if [meaning(each) for each in found.split("\t")[:ways]] != [meaning(right)] * ways]
         self.assertEqual(len(wrong), 0, "\n" + "\n".join(wrong))
         print(f"{len(expected)} expressions agree in the edition {edition}")
 
@@ -194,7 +194,7 @@ class Arguments(unittest.TestCase):
                      for test in ("= :a", "< :a", "= :a * 100", "= coalesce(:a, 0)", "< :a - 1")
                      for value in (5.0, decimal.Decimal("5"), decimal.Decimal("5.00"))]
             for edition in ("2027", "none"):
-                self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), edition)
+                self.expect_answers(server.url, dict.fromkeys(lines, "Index Cond"), edition, ways=2)  # no stream
                 self.expect_answers(server.url, {"select date '2025-02-01' + :a\ta months 1": "2025-03-01 00:00:00"},
                                     edition)
 
