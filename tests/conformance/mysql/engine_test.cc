@@ -422,6 +422,13 @@ TEST_F(Mysql, a_strict_transaction_fails_when_a_procedure_has_rolled_it_back) {
   });
 }
 
+TEST_F(Mysql, a_decimal_stays_a_string_in_json_without_an_edition) {
+  with_database([this](Database& db) -> Task<> {
+    co_await expect_equal(db.exactly_one<std::string>("select json_array(?)", Decimal{"19.90"}), R"(["19.90"])");
+    EXPECT_TRUE(log_.take().contains("string in JSON"));
+  });
+}
+
 TEST_F(Mysql, text_in_the_form_of_a_timestamp_keeps_its_zone) {
   with_database([this](Database& db) -> Task<> {
     co_await db.execute("create table x (note text, at datetime(6))");
