@@ -148,11 +148,18 @@ constexpr const char* kSessionsSchema =
 TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
   for (const char* sql : {"delete from s where at + ? < current_timestamp", "select current_timestamp - ?",
                           "select datetime(at, ?) from s", "select tx + ? from s", "select unixepoch() * 1000 - ?",
-                          "select ms = ?1, unixepoch() - ?1 from s"}) {
+                          "select ms = ?1, unixepoch() - ?1 from s", "select ms < unixepoch() * 1000 - ? from s",
+                          "select ms + ? < unixepoch() * 1000 from s", "select unixepoch() * 1000 - ms > ? from s"}) {
     SCOPED_TRACE(sql);
     expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
       co_await db.query(sql, std::chrono::hours(24));
+    });
+  }
+  for (const char* sql : {"select ms < ? - ? from s", "select ? - ms > ? from s", "select ?1 > ms + ?2 from s"}) {
+    expect_hazard_of_edition(".count()", [sql](Database& db) -> Task<> {
+      co_await db.execute(kSessionsSchema);
+      co_await db.query(sql, 1'700'000'000'000, std::chrono::hours(24));
     });
   }
   const auto with_values = [](Database& db) -> Task<> {
@@ -162,9 +169,12 @@ TEST_F(HazardsTest, a_duration_whose_unit_is_unknown) {
 }
 
 TEST_F(HazardsTest, a_decimal_that_is_ordered_as_text) {
-  for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s"}) {
+  for (const char* sql : {"select tx > ? from s", "select max(tx, ?) from s", "select tx ->> 'a' < ? from s",
+                          "select max(d) > ? from s", "select owed = ? from v",
+                          "select owed collate decimal > ? from v", "select json_extract(tx, '$.a') <> ? from s"}) {
     expect_hazard_of_edition("collate decimal", [sql](Database& db) -> Task<> {
       co_await db.execute(kSessionsSchema);
+      co_await db.execute("create view v as select sum(p) owed from s");
       co_await db.query(sql, Decimal{"9.5"});
     });
   }
@@ -178,15 +188,37 @@ TEST_F(HazardsTest, durations_and_decimals_whose_meaning_is_known) {
     co_await db.execute("insert or replace into s (ms, p, tx, d) values (?1, ?2, ?2, ?2)", span, Decimal{"19.90"});
     co_await db.execute("update s set ms = max(0, ms + 2 * ?1) - ?1 where ?1 is null or ms in (?1)", span);
     co_await db.execute("update s set p = p - ?1 where p - ?1 >= 0 and p >= ?1", five);
-    for (const std::string test : {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3",
-                                   "ms is not ?", "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
+    for (const std::string test :
+         {"ms - ? = 3000", "sum(ms) > ?", "unixepoch(at) - ? = unixepoch(at) - 3", "ms is not ?",
+          "ms / cast(? as integer) = 2", "sum(ms) filter (where true) over () > ?",
+          "time('00:00', '+' || ? || ' seconds') = '00:00:03'"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", span), 1) << test;
-    for (const std::string test : {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10",
-                                   "tx collate decimal > ?", "sum(tx) > ?", "tx > cast(? as numeric)"})
+    for (const std::string test :
+         {"p * 2 > ?", "sum(p) > ?", "min(p, ?) = 5", "7 / ? = 1.4", "d > ?", "? < 10", "tx collate decimal > ?",
+          "sum(tx) > ?", "sum(tx) collate decimal > ?", "sum(p) over () > ?", "(3 * ?) / 2 = 7.5", "3 / (1 + ?) = 0.5",
+          "cast(tx ->> '$' as text) collate decimal > ?", "min(cast(tx as numeric), cast(? as numeric)) = 5",
+          "tx > cast(? as numeric)"})
       EXPECT_EQ(co_await db.exactly_one<int>("select " + test + " from s", five), 1) << test;
     co_await expect_equal(db.exactly_one<std::string>("select tx from s where tx = ?", Decimal{"19.90"}), "19.90");
     co_await expect_equal(db.exactly_one<std::chrono::milliseconds>("select 3000.0"), span);
+    EXPECT_EQ((co_await db.exactly_one<std::chrono::months>("select '1 year 2 mons'")).count(), 14);
+    EXPECT_FALSE((co_await db.exactly_one<std::chrono::hours>("select '1 mon'").result()).has_value());
     co_await expect_equal(db.exactly_one<bool>("select json('true')"), true);
+  });
+}
+
+TEST_F(HazardsTest, a_midnight_beside_a_date) {
+  const std::chrono::sys_days day(std::chrono::days(20'000));
+  expect_harmless([day](Database& db) -> Task<> {
+    co_await db.execute("create table days (due date)");
+    co_await db.execute("insert into days values (?), (?)", day, std::chrono::year_month_day(day));
+    for (const std::string test : {"due >= ?", "due <= ?", "not due < ?", "not ? < due", "? <= due", "date(due) = ?"})
+      EXPECT_EQ(co_await db.exactly_one<int>("select count(*) from days where " + test, day), 2) << test;
+    co_await expect_equal(db.exactly_one<int>("select count(*) from days where due between ? and ?", day, day), 2);
+  });
+  expect_hazard_of_edition("pass a Date", [day](Database& db) -> Task<> {
+    co_await db.execute("create table days (due date)");
+    co_await db.query("select due = ? from days", day);
   });
 }
 

@@ -17,11 +17,13 @@ ArgumentType type_of(const Value& argument);
 /// Both return an argument without a type unchanged.
 std::string_view without_type(std::string_view text);
 Value plain_value(const Value& argument);
+/// Such a Timestamp may be a std::chrono::sys_days, which stands for a date.
+bool is_midnight(const Value& argument);
 
 /// Saturates. Precondition: the type is that of a duration.
 std::int64_t microseconds_of(std::int64_t count, ArgumentType type);
-/// "-25:00:01.500000", which PostgreSQL reads as an interval or a time.
-std::string duration_text(std::int64_t microseconds);
+/// "-25:00:01.500000", which PostgreSQL reads as an interval or a time, or "12 months" for a unit of the calendar.
+std::string duration_text(std::int64_t count, ArgumentType type);
 /// The duration as the text of a number of units, each of so many microseconds.
 std::string count_in_unit(const Value& duration, std::int64_t unit);
 

@@ -18,7 +18,8 @@ std::optional<Uuid> uuid_in(std::string_view text) {
 Result<Value> duration_form(std::int64_t count, ArgumentType type, const ParameterUse& target) {
   const std::int64_t microseconds = microseconds_of(count, type), unit = target.unit;
   if (unit != 0 && microseconds % unit == 0) return microseconds / unit;
-  if (unit == kSecond) return with_type(count_in_unit(with_type(count, type), unit), {Kind::kDecimal});
+  if (unit == kSecond || (unit != 0 && !target.is_rounded))
+    return with_type(count_in_unit(with_type(count, type), unit), {Kind::kDecimal});
   if (unit != 0)
     return fail(
         Error::invalid_argument("a duration is no whole number of its interval's unit; write `interval ? second`"));
@@ -56,9 +57,11 @@ std::string_view hazard_of(const Value& argument, const ParameterUse& target) {
       !target.meets_unknown && !target.is_concatenated)
     return "is a UUID that may meet text or binary(16); pass `.to_string()`, and write `unhex(replace(?, '-', ''))` "
            "for bytes";
-  const bool is_count = target.has_column() &&
+  const bool is_count = target.takes_count() &&
                         (target.type == Operand::kNumber || (target.type == Operand::kText && !target.is_arithmetic));
-  return kind == Kind::kDuration && target.unit == 0 && target.type != Operand::kTime && !is_count ? kUnknownUnit : "";
+  return kind == Kind::kDuration && target.unit == 0 && target.type != Operand::kTime && !is_count && !target.is_cast
+             ? kUnknownUnit
+             : "";
 }
 
 bool depends_on_target(const Value& argument) {
@@ -77,6 +80,12 @@ Result<Value> form_for(const Value& argument, const ParameterUse& target, std::s
   if (has_lost_unit(argument, target.unit, target.type == Operand::kTime || target.type == Operand::kDate))
     warning = kLostUnit;
   if (text == nullptr) return plain;
+  if (type.kind == Kind::kDecimal && !target.is_ranked && !target.is_cast &&
+      (target.is_in_division || (target.is_in_json && !target.is_arithmetic)) && !edition::has("sql.typed_values")) {
+    warning =
+        "a Decimal is a string in JSON and may be a double in a division, but a decimal from edition 2027; add a cast";
+    return plain;
+  }
   // A text column keeps the digits as they are written, and finds them so.
   if (type.kind == Kind::kDecimal && is_plain_decimal(*text) &&
       (target.type != Operand::kText || !target.has_column() || target.is_arithmetic || target.is_ordered))
