@@ -38,7 +38,9 @@ constexpr Change kChanges[] = {
      "Every query refuses to join the results of a MySQL procedure. Read them from `result_sets` of a batch."},
     {k2027, kService, "sql.typed_values",
      "`sql::values()` keeps the type of a bool, duration, decimal, time, date or UUID, as a direct argument does. Such "
-     "a `Value` is only for passing to a statement. On MySQL, a string that looks like a timestamp keeps its `Z`."},
+     "a `Value` is only for passing to a statement. On MySQL, a string that looks like a timestamp keeps its `Z`, and "
+     "a `Decimal` is a number in JSON and in a division. On PostgreSQL, an integer after a JSON operator is an index "
+     "instead of a key, and a `Timestamp` keeps its time of day beside a `date`."},
     {k2027, kService, "sql.typed_select",
      "On PostgreSQL, `select ?` returns a number, bool or duration in its own type instead of as text."},
 
