@@ -18,14 +18,19 @@ DataSizes sizes_of(const Manifest& manifest) {
         top == "services" ? fmt::format("in services/{}", take_until(rest, '/')) : "outside the data directory";
     bool is_data = true;
     while (is_data && !rest.empty()) is_data = counts_as_data(take_until(rest, '/'));
-    if (is_data) sizes[(entry.kind == Kind::kDatabase ? "the databases " : "the files ") + place] += entry.bytes;
+    if (is_data) sizes[{entry.kind, place}] += entry.bytes;
   }
   return sizes;
 }
 
 std::string shrunk_data(const DataSizes& earlier, const DataSizes& later) {
   for (const auto& [what, bytes] : earlier) {
-    if ((later.contains(what) ? later.at(what) : 0) * 4 < bytes) return what;
+    std::uint64_t left = 0;
+    for (const auto& [other, size] : later) {
+      const bool may_have_moved_here = !later.contains(what) && !earlier.contains(other) && other.first == what.first;
+      if (other == what || may_have_moved_here) left += size;
+    }
+    if (left * 4 < bytes) return (what.first == Kind::kDatabase ? "the databases " : "the files ") + what.second;
   }
   return {};
 }

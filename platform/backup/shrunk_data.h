@@ -7,13 +7,14 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <utility>
 
 #include "platform/backup/manifest.h"
 
 namespace skerry::platform::backup {
 
-/// Bytes by a description such as "the databases in services/web". Single files come and go, so they are summed up.
-using DataSizes = std::map<std::string, std::uint64_t>;
+/// Bytes by kind and by a place such as "in services/web". Single files come and go, so they are summed up.
+using DataSizes = std::map<std::pair<Kind, std::string>, std::uint64_t>;
 
 DataSizes sizes_of(const Manifest& manifest);
 /// Names something of which `later` has less than a quarter, or is empty.

@@ -107,6 +107,7 @@ class Stores(WithData):
         self.dev.stop()
         self.data = self.folder / "restored"
         skerry("restore", good, "--data", self.data)
+        self.save(WEB | {"env": {"SKERRY_DATABASE": str(self.data / "services/web/db.sqlite3")}})
         self.run_once()
 
     def test_a_service_does_not_start_without_its_data(self):
