@@ -6,6 +6,7 @@
 #include "examples/shop/set_up.h"
 
 #include "skerry/async/sleep.h"
+#include "skerry/process/options.h"
 #include "skerry/simulator/explore.h"
 
 namespace shop {
@@ -107,7 +108,7 @@ void explore_shop(std::string_view mode) {
     EXPECT_EQ(world.number("order", "select count(*) - count(distinct user_id) from orders where state = 'completed'"),
               0);
   });
-  skerry::sim::explore(system, {.seeds = std::getenv("SKERRY_LONG_TESTS") != nullptr ? 40U : 10U});
+  skerry::sim::explore(system, {.seeds = skerry::process_variable("SKERRY_LONG_TESTS") ? 40U : 10U});
 }
 
 TEST(Shop, by_calls) { explore_shop("sync"); }
