@@ -133,7 +133,10 @@ function(skerry_syntax_test name source)
   if(NOT SKERRY_BUILD_TESTS OR SKERRY_SANITIZE)
     return()
   endif()
-  # With -MD, ccache compares the files themselves, and so also the comments that name the expected errors.
+  # ccache turns colours on, which changes the messages that -verify compares. With -MD, it need not preprocess.
+  if("-verify" IN_LIST ARGN)
+    set(CMAKE_CXX_COMPILER_LAUNCHER "")
+  endif()
   cmake_path(GET source STEM stem)
   add_test(NAME ${name}_test.${source} COMMAND_EXPAND_LISTS
     COMMAND ${SKERRY_IN_BACKGROUND} ${CMAKE_CXX_COMPILER_LAUNCHER} ${CMAKE_CXX_COMPILER} -std=c++23 -Wall -Werror

@@ -11,6 +11,7 @@ function(skerry_check_lifetimes target)
     return()
   endif()
   set_target_properties(${target} PROPERTIES
+    SKERRY_CHECKS_LIFETIMES ON
     UNITY_BUILD ON
     UNITY_BUILD_MODE BATCH
     UNITY_BUILD_BATCH_SIZE 1
@@ -21,6 +22,9 @@ function(skerry_check_lifetimes target)
 #define SKERRY_CHECK_LIFETIMES 1
 #pragma clang diagnostic ignored "-Wpragma-clang-attribute"
 #pragma clang attribute skerry.push([[clang::coro_wrapper]], apply_to = function)
+#ifdef SKERRY_EDITION
+#include "skerry/base/internal/nodiscard_result.h"
+#endif
 #endif]=]
     UNITY_BUILD_CODE_AFTER_INCLUDE [=[
 #ifdef __cplusplus

@@ -125,9 +125,11 @@ extern "C" const char skerry_built_edition[] = "@edition@";
   set_property(TARGET ${target} APPEND PROPERTY LINK_LIBRARIES ${library})
   set_property(TARGET ${target} APPEND PROPERTY INTERFACE_LINK_LIBRARIES ${library})
   target_compile_definitions(${target} PRIVATE SKERRY_EDITION=${edition})
+  # The lifetime check includes the header itself, after its pragma.
+  set(needs_header "$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:SKERRY_CHECKS_LIFETIMES>>>>")
   target_compile_options(${target} PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>"
-    "$<$<COMPILE_LANGUAGE:CXX>:SHELL:-include skerry/base/internal/nodiscard_result.h>")
+    "$<${needs_header}:SHELL:-include skerry/base/internal/nodiscard_result.h>")
 endfunction()
 
 function(_skerry_find_gtest)
