@@ -160,7 +160,7 @@ Task<std::vector<dashboard::Problem>> ProjectFollower::problems() { co_return *p
 
 Task<http::Response> ProjectFollower::answer(bool applies) {
   Result<ProjectChanges> outcome;
-  co_await on_worker<void>(&worker_, [&] { return take(applies, &outcome); });
+  co_await on_worker<void>(&worker_, [&] { return take(applies ? Taking::kWhole : Taking::kDryRun, &outcome); });
   if (!outcome) co_await Error::failed_precondition("the services are unchanged: {}", outcome.error().message());
   http::Response response = http::json(to_json(*outcome));
   if (!applies) co_return std::move(response);
@@ -171,6 +171,8 @@ Task<http::Response> ProjectFollower::answer(bool applies) {
 Task<> ProjectFollower::run(Platform* platform) {
   platform_ = platform;
   const Defer ended([this] { platform_ = nullptr; });
+  const bool follows_gateway = !first_->options.is_production && edition::has("gateway.whole_reloads");
+  const Taking unasked = follows_gateway ? Taking::kGatewayAlone : Taking::kDryRun;
   SourceFiles seen = taken_;
   for (auto taken_at = steady_now();;) {
     co_await sleep(kProjectPollInterval);
@@ -184,13 +186,13 @@ Task<> ProjectFollower::run(Platform* platform) {
     taken_ = seen;
     taken_at = steady_now();
     Result<ProjectChanges> outcome;
-    co_await take(first_->options.apply == "auto", &outcome);
+    co_await take(first_->options.apply == "auto" ? Taking::kWhole : unasked, &outcome);
   }
 }
 
 Task<ProjectChanges> ProjectFollower::preview() {
   Result<ProjectChanges> outcome;
-  co_await take(false, &outcome);
+  co_await take(Taking::kDryRun, &outcome);
   co_return co_await std::move(outcome);
 }
 
@@ -198,15 +200,16 @@ Task<SourceFiles> ProjectFollower::stamps() const {
   return blocking([files = files_] { return stamps_of(files); });
 }
 
-Task<> ProjectFollower::take(bool applies, Result<ProjectChanges>* outcome) {
+Task<> ProjectFollower::take(Taking taking, Result<ProjectChanges>* outcome) {
   const Mutex::Guard guard = co_await examining_.lock();
   if (platform_ == nullptr) co_await Error::unavailable("the platform is starting or stopping; try again later");
-  *outcome = co_await examine(applies).result();
+  *outcome = co_await examine(&taking).result();
+  const bool applies = taking == Taking::kWhole;
   // A dry run must not start or end the retries of a version that applies by itself.
   if (applies || first_->options.apply != "auto") report(*outcome, applies);
 }
 
-Task<ProjectChanges> ProjectFollower::examine(bool applies) {
+Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
   const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
   const SourceFiles before = co_await stamps();
   const DevSettings next = co_await blocking([&applied] { return read_next_version(*applied); });
@@ -223,6 +226,9 @@ Task<ProjectChanges> ProjectFollower::examine(bool applies) {
     if (edition::has("gateway.keeps_protections")) co_await Error(Code::kFailedPrecondition, loss);
     found.warnings.push_back(loss);
   }
+  if (*taking == Taking::kGatewayAlone && found.changes.empty() && next.project.gateway != applied->project.gateway)
+    *taking = Taking::kWhole;
+  const bool applies = *taking == Taking::kWhole;
   if (applies) co_await prepare_(&next);
   std::map<std::string, LaunchPlan> plans =
       co_await blocking([this, &next] { return needed_to_start(supervisor_.plans_for(next)); });

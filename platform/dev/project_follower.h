@@ -5,6 +5,7 @@
 // In the edition, the gateway changes in the same turn as the services, or neither does.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -39,10 +40,14 @@ class ProjectFollower final : public dashboard::ApiGroup {
   Task<std::vector<dashboard::Problem>> problems() override;
 
  private:
+  /// kGatewayAlone applies a version that changes the gateway and no service, and is a dry run for any other.
+  enum class Taking : std::uint8_t { kDryRun, kGatewayAlone, kWhole };
+
   Task<http::Response> answer(bool applies);
   /// Runs examine() and reports its outcome.
-  Task<> take(bool applies, Result<ProjectChanges>* outcome);
-  Task<ProjectChanges> examine(bool applies);
+  Task<> take(Taking taking, Result<ProjectChanges>* outcome);
+  /// Sets `taking` to kWhole if it applies the version.
+  Task<ProjectChanges> examine(Taking* taking);
   /// Calls `commit` unless the gateway cannot take its part of `next`, and adds that part to `found`. An empty
   /// `commit` makes it a dry run.
   Task<> with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit);

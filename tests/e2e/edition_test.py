@@ -54,6 +54,16 @@ class Editions(Project):
         gateway = {"routes": [{"path": "/", "respond": {"body": text}}]} | (keys or {})
         self.save(*services, edition=2027, gateway=gateway, **sections)
 
+    def test_in_development_routes_apply_at_once_unless_a_service_changes_too(self):
+        idle = script("idle", "sleep 600")
+        self.save_version("one", idle)
+        self.start("dev")
+        self.save_version("two", idle)
+        wait_until("the route", lambda: self.dev.request("GET", "/").body == b"two")
+        self.save_version("three", idle, script("extra", "sleep 600"))
+        self.wait_for_cause("project/pending", "reload the gateway")
+        self.assertEqual(self.dev.request("GET", "/").body, b"two")
+
     def test_a_save_applies_whole_or_not_at_all(self):
         idle, extra = script("idle", "sleep 600"), script("extra", "sleep 600")
         policies = [{"from": "gateway", "to": "idle", "methods": ["GET"]}]
