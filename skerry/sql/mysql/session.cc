@@ -299,25 +299,26 @@ Task<> Session::prepare(StatementPtr statement, std::span<const Value> arguments
   if (needs_targets(*statement, arguments)) co_await find_targets(statement, timeout);
 }
 
-Task<Operand> Session::procedure_parameter(const ParameterUse* use, Timeout timeout) {
-  const std::vector<Token> name = tokenize(use->tables.front(), Engine::kMysql);
+Task<std::vector<std::string>> Session::parameter_types(std::string procedure, Timeout timeout) {
+  const std::vector<Token> name = tokenize(procedure, Engine::kMysql);
   const auto literal = [](const Token& token) { return fmt::format("_utf8mb4 x'{}'", hex_encode(token.name())); };
   std::string sql = fmt::format(
       "select cast(dtd_identifier as char) from information_schema.parameters where specific_schema = {} and "
-      "specific_name = {} and routine_type = 'PROCEDURE' and ordinal_position = {}",
-      name.size() > 1 ? literal(name.front()) : "database()", literal(name.back()), use->position.value_or(0) + 1);
-  const std::vector<Row> rows = co_await query_text(std::move(sql), timeout);
-  co_return rows.empty() ? Operand::kUnknown : operand_of(rows[0].as<std::string>().value_or(""));
+      "specific_name = {} and routine_type = 'PROCEDURE' order by ordinal_position",
+      name.size() > 1 ? literal(name.front()) : "database()", literal(name.back()));
+  co_return co_await rows_as<std::string>(co_await query_text(std::move(sql), timeout));
 }
 
 Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
   std::vector<ParameterUse> uses = find_parameter_uses(tokenize(statement->text.sql, Engine::kMysql), Engine::kMysql);
   uses.resize(statement->parameters.size());
   std::map<std::string, StatementPtr> tables;
+  std::optional<std::vector<std::string>> declared;
   for (std::size_t i = 0; i < uses.size(); ++i) {
     ParameterUse& use = uses[i];
     if (use.position && statement->text.operation == "CALL") {
-      use.type = co_await procedure_parameter(&use, timeout);
+      if (!declared) declared = co_await parameter_types(use.tables.front(), timeout);
+      use.type = *use.position < declared->size() ? operand_of((*declared)[*use.position]) : Operand::kUnknown;
       continue;
     }
     const ColumnType* column = nullptr;

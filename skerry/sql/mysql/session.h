@@ -97,7 +97,7 @@ class Session final : public PooledSession {
   Task<> send_preparation(StatementPtr statement, Timeout timeout);
   bool needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const;
   Task<> find_targets(StatementPtr statement, Timeout timeout);
-  Task<Operand> procedure_parameter(const ParameterUse* use, Timeout timeout);
+  Task<std::vector<std::string>> parameter_types(std::string procedure, Timeout timeout);
   Result<> add_execution(const StatementPtr& statement, std::span<const Value> arguments);
   void make_room_for(const StatementText& next);
   void add_command(Command command, std::string_view body, StatementPtr statement);
