@@ -113,7 +113,6 @@ std::vector<Value> ArgumentForms::choose(sqlite3_stmt* statement, std::span<cons
     if (!form || (is_chosen[i] && *form != forms[i])) {
       hazard = argument_problem(i, problem_with(kind), sql);
       form = plain_value(arguments[i]);
-      version_ = -1;  // a refused statement is never compiled again
     }
     forms[i] = *std::move(form);
     is_chosen[i] = true;

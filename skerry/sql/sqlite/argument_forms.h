@@ -18,6 +18,8 @@ class ArgumentForms {
   /// `doubt` if one may have lost it in values().
   std::vector<Value> choose(sqlite3_stmt* statement, std::span<const Value> arguments, std::string& hazard,
                             std::string& doubt);
+  /// After a refusal: SQLite notices a change of the schema only when the statement runs.
+  void forget_columns() { version_ = -1; }
 
  private:
   std::vector<ParameterUse> uses_;

@@ -419,7 +419,10 @@ Result<> Connection::bind(sqlite3_stmt* statement, std::span<const Value> parame
   if (!converted.empty()) parameters = converted;
   if (!doubt.empty()) keep_for_log(std::move(doubt));
   if (!hazard.empty()) {
-    if (refuses_newer_hazards(options_.strict)) return fail(hazard_error(std::move(hazard)));
+    if (refuses_newer_hazards(options_.strict)) {
+      forms.forget_columns();
+      return fail(hazard_error(std::move(hazard)));
+    }
     keep_for_log(std::move(hazard));
   }
   for (std::size_t i = 0; i < parameters.size(); ++i) {
