@@ -144,7 +144,7 @@ Result<std::string> BackupCommands::verify_or_restore() const {
     if (!restore_->parsed()) return fail(std::move(starts).error().annotate(name));
     manifest->warnings.push_back(starts.error().message());
   }
-  if (manifest->has_losses() && !restore_->parsed()) {
+  if (manifest->is_guarded() && manifest->has_losses() && !restore_->parsed()) {
     return fail(Error::failed_precondition("{} was taken after a loss of data ({}); use an older backup", name,
                                            manifest->lineage->losses.front()));
   }
