@@ -54,6 +54,7 @@ SampleRouter::SampleRouter(std::vector<const Route*> routes) : routes_(std::move
                         .name = std::to_string(outlines.size()),
                         .admin_paths = route->admin_paths});
   }
+  // Optional routes fail only by their number, for which the gateway refuses the whole configuration.
   table_ = RouteTable::make(std::move(outlines)).value_or(RouteTable());
 }
 
