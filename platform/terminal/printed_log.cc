@@ -68,8 +68,9 @@ std::string_view level_by_prefix(std::string_view text) {
   for (const auto& [prefix, level] : kPrefixes) {
     if (text.starts_with(prefix)) return level;
   }
-  // "E1226 15:04:05.000000".
-  if (text.size() < 9 || text.find_first_not_of("0123456789", 1) != 5 || text[5] != ' ' || text[8] != ':') return {};
+  // "E1226 15:04:05.000000", or with the year, "E20261226 15:04:05.000000".
+  const std::size_t space = text.find_first_not_of("0123456789", 1);
+  if ((space != 5 && space != 9) || text.size() < space + 4 || text[space] != ' ' || text[space + 3] != ':') return {};
   constexpr std::array<std::string_view, 4> kLevels{"info", "warning", "error", "fatal"};
   const std::size_t index = std::string_view("IWEF").find(text[0]);
   return index < kLevels.size() ? kLevels[index] : "";

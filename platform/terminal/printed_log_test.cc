@@ -36,8 +36,9 @@ TEST(PrintedLog, reads_the_json_of_skerry_and_of_other_libraries) {
 }
 
 TEST(PrintedLog, finds_the_level_of_stack_traces_dotnet_serilog_and_glog) {
-  for (const std::string text : {"Traceback (most recent call last):", "Exception in thread \"main\" java.lang.Error",
-                                 "fail: Shop.Orders[0]", "E1226 15:04:05.000001 7 a.cc:1] info: x"}) {
+  for (const std::string text :
+       {"Traceback (most recent call last):", "Exception in thread \"main\" java.lang.Error", "fail: Shop.Orders[0]",
+        "E1226 15:04:05.000001 7 a.cc:1] info: x", "E20261226 15:04:05.000001  7 a.cc:1] x"}) {
     EXPECT_EQ(printed_as(text), "0|17|" + text + "||");
   }
   EXPECT_EQ(printed_as("E1226 is a part"), "0|0|E1226 is a part||");
