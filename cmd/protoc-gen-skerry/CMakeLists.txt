@@ -13,7 +13,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_proto_library(generator_shared_proto ROOT testdata PROTOS testdata/shared.proto GRPC)
   skerry_proto_library(generator_testdata_proto
     ROOT testdata
-    PROTOS testdata/all_kinds.proto testdata/keywords.proto testdata/no_package.proto
+    PROTOS testdata/all_kinds.proto testdata/keywords.proto testdata/no_package.proto testdata/generic.proto
     DEPS generator_shared_proto
     GRPC)
   skerry_test(protoc_gen_skerry_test

@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "all_kinds.skerry.h"
+#include "generic.skerry.h"
 #include "keywords.skerry.h"
 #include "no_package.skerry.h"
 
@@ -99,6 +100,11 @@ TEST(ProtocGenerated, methods_are_unimplemented_unless_overridden) {
     if (!missing) EXPECT_EQ(missing.error().code(), Code::kUnimplemented);
   });
   EXPECT_TRUE(outcome);
+}
+
+TEST(ProtocGenerated, leaves_the_name_of_a_generic_service_to_protoc) {
+  static_assert(std::is_base_of_v<google::protobuf::Service, ::generic::EchoService>);
+  EXPECT_EQ(grpc::ServiceTraits<::generic::EchoServiceInterface>::kFullName, "generic.EchoService");
 }
 
 }  // namespace

@@ -54,7 +54,11 @@ std::string message_type(const google::protobuf::Descriptor& message, const Serv
   return hidden ? cpp::QualifiedClassName(&message) : name;
 }
 
-std::string interface_name(const ServiceDescriptor& service) { return identifier(std::string(service.name())); }
+std::string interface_name(const ServiceDescriptor& service) {
+  // With this option, which brpc needs, protoc itself generates a class with the service's name.
+  const auto& options = service.file()->options();
+  return identifier(std::string(service.name()) + (options.cc_generic_services() ? "Interface" : ""));
+}
 
 std::string client_name(const ServiceDescriptor& service) { return std::string(service.name()) + "Client"; }
 
