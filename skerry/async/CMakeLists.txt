@@ -13,7 +13,7 @@ skerry_library(async
     once.cc panic.cc diagnostics/panic_origin.cc internal/reactor.cc internal/ready_wait.cc runtime.cc rw_lock.cc
     internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc internal/symbol_name.cc sync.cc
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
-    ${debug_sources}
+    internal/processors.cc ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
@@ -24,7 +24,8 @@ skerry_library(async
         with_test.cc internal/symbol_name_test.cc diagnostics/watchdog_test.cc internal/biased_lock_test.cc
         internal/cancel_test.cc internal/recycled_test.cc internal/timer_wheel_test.cc testing/channel_history_test.cc
         testing/channel_model_test.cc testing/channel_programs_test.cc testing/channel_stress_test.cc
-        catching_test.cc)
+        catching_test.cc long_steps_test.cc internal/processors_test.cc other_handlers_test.cc
+  TEST_DEPS skerry::disk)
 if(skerry_backtrace_library)
   target_link_libraries(skerry_async PRIVATE skerry_${skerry_backtrace_library})
   string(REPLACE stdc++exp __glibcxx_backtrace prefix ${skerry_backtrace_library})

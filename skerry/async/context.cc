@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/context.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "skerry/async/internal/running_task.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 
@@ -19,13 +21,16 @@ Context Context::capture() {
 
 std::optional<std::chrono::nanoseconds> time_left() {
   const internal::Fiber* fiber = internal::Fiber::current();
+  const auto callers = internal::blocking_call_of_thread.callers;
+  if (fiber == nullptr && !callers.empty()) fiber = std::ranges::max(callers, {}, &internal::Fiber::deadline);
   if (fiber == nullptr || fiber->deadline() == internal::kNoDeadline) return std::nullopt;
   return fiber->deadline() - steady_now();
 }
 
 bool is_cancelled() {
-  const internal::Fiber* fiber = internal::Fiber::current();
-  return fiber != nullptr && fiber->sees_cancellation();
+  if (const internal::Fiber* fiber = internal::Fiber::current()) return fiber->sees_cancellation();
+  const auto callers = internal::blocking_call_of_thread.callers;
+  return !callers.empty() && std::ranges::all_of(callers, &internal::Fiber::sees_cancellation);
 }
 
 namespace internal {

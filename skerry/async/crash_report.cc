@@ -8,6 +8,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <csignal>
@@ -28,6 +29,7 @@ constexpr std::array kCrashSignals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
 constexpr std::array kCrashSignalNames{"SEGV", "BUS", "FPE", "ILL", "ABRT"};
 // The process is killed after this timeout even if the report hangs.
 constexpr unsigned kReportSeconds = 10;
+constexpr unsigned kOwnHandlerSeconds = 60;
 
 const char* signal_name(int signal) {
   for (std::size_t i = 0; i < kCrashSignals.size(); ++i) {
@@ -66,6 +68,31 @@ void write_report(int signal, const siginfo_t* info, const void* context) {
   out.write("*** end of report\n");
 }
 
+using CrashActions = std::array<struct sigaction, kCrashSignals.size()>;
+
+CrashActions installed_crash_actions() noexcept {
+  CrashActions actions{};
+  for (std::size_t i = 0; i < actions.size(); ++i) ::sigaction(kCrashSignals[i], nullptr, &actions[i]);
+  return actions;
+}
+
+// The program's own handlers, such as one that flushes its log or writes a minidump.
+constinit CrashActions own_crash_actions{};
+#if defined(SKERRY_SANITIZED)
+const CrashActions kSanitizerActions = installed_crash_actions();
+#else
+constexpr CrashActions kSanitizerActions{};
+#endif
+
+void call_own_handler(int signal, siginfo_t* info, void* context) {
+  const auto index = static_cast<std::size_t>(std::ranges::find(kCrashSignals, signal) - kCrashSignals.begin());
+  const struct sigaction& own = own_crash_actions[index];
+  if (own.sa_handler == SIG_DFL || own.sa_handler == SIG_IGN || own.sa_handler == kSanitizerActions[index].sa_handler)
+    return;
+  if ((own.sa_flags & SA_SIGINFO) != 0) return own.sa_sigaction(signal, info, context);
+  own.sa_handler(signal);
+}
+
 void on_crash(int signal, siginfo_t* info, void* context) {
   static std::atomic<pid_t> reporter{0};
   pid_t before = 0;
@@ -73,6 +100,8 @@ void on_crash(int signal, siginfo_t* info, void* context) {
     std::signal(SIGALRM, SIG_DFL);
     ::alarm(kReportSeconds);
     write_report(signal, info, context);
+    ::alarm(kOwnHandlerSeconds);
+    call_own_handler(signal, info, context);
   } else if (before != kernel_thread_id()) {
     // Another thread is already reporting and will terminate the process.
     for (;;) ::pause();
@@ -114,7 +143,11 @@ void report_crashes() {
   struct sigaction action{};
   action.sa_sigaction = internal::on_crash;
   action.sa_flags = SA_SIGINFO | SA_ONSTACK;
-  for (const int signal : internal::kCrashSignals) ::sigaction(signal, &action, nullptr);
+  const internal::CrashActions earlier = internal::installed_crash_actions();
+  for (std::size_t i = 0; i < earlier.size(); ++i) {
+    if (earlier[i].sa_sigaction != internal::on_crash) internal::own_crash_actions[i] = earlier[i];
+    ::sigaction(internal::kCrashSignals[i], &action, nullptr);
+  }
 }
 
 }  // namespace skerry

@@ -3,7 +3,6 @@
 
 #include <fmt/core.h>
 #include <pthread.h>
-#include <sched.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -16,21 +15,20 @@
 #include "skerry/async/internal/blocking_pool.h"
 #include "skerry/async/internal/inspection.h"
 #include "skerry/async/internal/live_view.h"
+#include "skerry/async/internal/processors.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/unreadable_json.h"
 
 namespace skerry {
 namespace {
 
-unsigned usable_processors() {
-  cpu_set_t set;
-  CPU_ZERO(&set);
-  if (::sched_getaffinity(0, sizeof set, &set) != 0) return 1;
-  return static_cast<unsigned>(std::max(CPU_COUNT(&set), 1));
+unsigned default_worker_count() {
+  return edition::has("runtime.cpu_quota") ? internal::usable_processors() : internal::allowed_processors();
 }
 
 // Adds the current task to the report of a failed check.
@@ -45,7 +43,7 @@ void describe_running_task() {
 
 Runtime::Runtime(RuntimeOptions options) : options_(std::move(options)) {
   internal::BiasedLock::prepare();
-  const unsigned count = options_.workers != 0 ? options_.workers : usable_processors();
+  const unsigned count = options_.workers != 0 ? options_.workers : default_worker_count();
   for (unsigned index = 0; index < count; ++index) workers_.push_back(std::make_unique<Worker>(*this, index));
   blocking_pool_ =
       std::make_unique<internal::BlockingPool>(*this, options_.max_blocking_threads, options_.max_blocking_queue);

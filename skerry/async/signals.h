@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SignalSet lets a task wait for signals instead of installing handlers. Create it at the start of main, before any
-// thread starts: the signals are then blocked in the whole process, and only next() receives them.
+// SignalSet lets a task wait for signals instead of installing handlers. Create it at the start of main. It receives
+// the signals whatever threads exist, such as those that a library starts when it is loaded.
 //
 //   SignalSet signals({SIGINT, SIGTERM});
 //   Runtime runtime;
@@ -11,6 +11,7 @@
 #include <csignal>
 #include <functional>
 #include <initializer_list>
+#include <vector>
 
 #include "skerry/async/internal/reactor.h"
 #include "skerry/async/task.h"
@@ -20,9 +21,10 @@ namespace skerry {
 
 class SignalSet {
  public:
-  /// Blocks the signals for the calling thread and for the threads it starts later.
+  /// Blocks the signals for the calling thread and for the threads it starts later. On other threads, a handler passes
+  /// them on.
   explicit SignalSet(std::initializer_list<int> signals);
-  /// Unblocks them for the calling thread.
+  /// Unblocks them for the calling thread, and restores the earlier handlers.
   ~SignalSet();
   SignalSet(const SignalSet&) = delete;
   SignalSet& operator=(const SignalSet&) = delete;
@@ -30,9 +32,18 @@ class SignalSet {
   /// Waits for the next signal and returns its number. Use it from one task at a time.
   Task<int> next();
 
+  /// Unblocks the signals for the calling thread, so that child processes do not start with them blocked.
+  void unblock();
+  /// Installs the handlers again, in case a library has replaced them.
+  void reclaim();
+
  private:
   sigset_t set_{};
-  UniqueFd fd_;
+  std::vector<int> handled_;
+  // Blocked signals arrive in `blocked_`, and the others through the pipe.
+  UniqueFd blocked_;
+  UniqueFd pipe_reader_;
+  UniqueFd pipe_writer_;
 };
 
 /// Calls `stop`, which should begin a graceful shutdown, with the number of the first signal. A second signal exits the

@@ -101,7 +101,7 @@ void Watchdog::start() {
   const RuntimeOptions& options = runtime_.options();
   if (options.stall_threshold <= 0ms && !looks_for_deadlocks(options)) return;
   static std::once_flag once;
-  std::call_once(once, handle_sample_signal);
+  if (options.stall_threshold > 0ms) std::call_once(once, handle_sample_signal);
   if (!timer_) timer_ = UniqueFd(::timerfd_create(CLOCK_MONOTONIC, TFD_CLOEXEC));
   SKERRY_CHECK(timer_.get() >= 0, "cannot create the watchdog's timer file descriptor; raise `ulimit -n`");
   stopping_ = false;

@@ -139,7 +139,8 @@ void BlockingPool::execute(BlockingJob& job, std::unique_lock<std::mutex>& lock)
   {
     // The call inherits the waiting task's trace and baggage.
     const BorrowedValues values(fiber->values);
-    blocking_call_of_thread = {&fiber->values, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0))};
+    blocking_call_of_thread = {
+        &fiber->values, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)), {&fiber, 1}};
     job.execute();
     blocking_call_of_thread = {};
   }

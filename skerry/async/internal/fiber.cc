@@ -49,19 +49,38 @@ void Fiber::end_in_turn(PromiseBase* frame) {
   go_to_end_of_queue(frame);
 }
 
+// A busy worker fires no timers and tells no children, so this does their work for the fibers between the cause and
+// this one. Code that stops early must not look to the scopes around it as if it had finished.
 bool Fiber::sees_cancellation() const {
-  const Fiber* fiber = this;
-  const CancelNode* node = cancel_top_;
-  for (;;) {
-    for (; node != nullptr; node = node->outer_) {
-      if (node->state_.load(std::memory_order_acquire) != CancelState::kLive) return true;
-      if (node->link_ == CancelNode::Link::kShield) return false;
+  const Deadline now = deadline() != kNoDeadline ? steady_now() : Deadline::min();
+  CancelState cause = CancelState::kLive;
+  CancelNode* outermost_expired = nullptr;
+  const Fiber* owner = this;
+  for (CancelNode* node = cancel_top_;; node = node->outer_) {
+    if (node == nullptr) {
+      cause = owner->cancel_state_.load(std::memory_order_acquire);
+      if (cause != CancelState::kLive || owner->scope_ == nullptr) break;
+      node = owner->scope_;
+      owner = &node->fiber_;
     }
-    if (fiber->cancel_state_.load(std::memory_order_acquire) != CancelState::kLive) return true;
-    if (fiber->scope_ == nullptr) return false;
-    node = fiber->scope_;
-    fiber = &node->fiber_;
+    cause = node->state_.load(std::memory_order_acquire);
+    if (node->deadline_ <= now) outermost_expired = node;
+    if (cause != CancelState::kLive || node->link_ == CancelNode::Link::kShield) break;
   }
+  if (cause == CancelState::kLive) {
+    if (outermost_expired == nullptr) return false;
+    outermost_expired->cancel(CancelState::kDeadlineExceeded);
+    cause = outermost_expired->state();
+    owner = &outermost_expired->fiber_;
+  }
+  // From the outside in, as a cancellation always spreads.
+  while (owner != this) {
+    auto* child = const_cast<Fiber*>(this);
+    while (&child->scope_->fiber_ != owner) child = &child->scope_->fiber_;
+    child->cancel(cause);
+    owner = child;
+  }
+  return true;
 }
 
 void Fiber::cancel(CancelState cause) {

@@ -14,11 +14,14 @@
 namespace skerry::internal {
 
 class ContextValues;
+class Fiber;
 
 /// The blocking call that runs on this thread. Stack frames above `stack_base` are the pool's own.
 struct BlockingCallOfThread {
   const ContextValues* values = nullptr;
   std::uintptr_t stack_base = 0;
+  /// The tasks that wait for it. A batch has several.
+  std::span<Fiber* const> callers = {};
 };
 inline constinit thread_local BlockingCallOfThread blocking_call_of_thread;
 

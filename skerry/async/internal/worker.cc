@@ -2,6 +2,7 @@
 #include "skerry/async/internal/worker.h"
 
 #include <algorithm>
+#include <ctime>
 #include <utility>
 
 #include "skerry/async/crash_report.h"
@@ -25,6 +26,16 @@ constexpr std::uint64_t kMaxWaitMs = 3'600'000;
 // See Worker::spin.
 constexpr int kSpinsInVain = 4;
 constexpr std::chrono::microseconds kShortSleep{100};
+
+// After this time, no further step of a turn begins.
+constexpr std::chrono::milliseconds kTurnLength{1};
+
+// Lags by up to one tick of the kernel, and is cheap enough to read after every step.
+Clock::time_point coarse_now() {
+  timespec now{};
+  ::clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
+  return Clock::time_point(std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec));
+}
 
 }  // namespace
 
@@ -86,6 +97,11 @@ void Worker::run_ready() {
   for (int step = 0; step < kStepsPerTurn && !ready_.empty(); ++step) {
     internal::WorkItem* item = ready_.pop();
     item->run(item);
+    // Only timers, sockets and their pending writes wait for the end of a turn.
+    if (expects_events() && coarse_now() - turn_time_ >= kTurnLength) {
+      polled_ = {};
+      return;
+    }
   }
 }
 

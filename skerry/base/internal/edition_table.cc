@@ -81,6 +81,11 @@ constexpr Change kChanges[] = {
     // Starting and running a service.
     {k2027, kService, "service.reject_broken_routes",
      "A route that cannot work stops the start instead of logging a warning (`Routes::reject_broken_routes`)."},
+    {k2027, kService, "service.readiness_gates_traffic",
+     "While a condition of `readiness()` is false, the instance has the weight 0 in the registry and gets no calls."},
+    {k2027, kService, "service.unblocked_signals",
+     "A service blocks neither SIGINT nor SIGTERM, so the processes that it starts can be stopped by them."},
+    {k2027, kService, "runtime.cpu_quota", "The default number of workers stays within the cgroup's CPU quota."},
     {k2027, kService, "SKERRY_REQUIRE_CONFIG",
      "A service with a registry waits for its published configuration instead of starting with the defaults.", "true"},
     {k2027, kService, "SKERRY_SHED_LOAD",
@@ -140,6 +145,8 @@ constexpr Change kChanges[] = {
      "A start or a reload that would leave a database, the broker, the registry or a release behind waits for `skerry "
      "confirm` instead of logging a warning. To recognise them, `skerry run` puts a file `.skerry-id` into data "
      "folders, and sets an SQLite database's `application_id` if it is 0."},
+    {k2027, kPlatform, "release.in_place",
+     "A release follows `restart_order`: a service that stops first is replaced without two versions running at once."},
     {k2027, kPlatform, "release.read_only",
      "The folder of a released program is read-only, so a program that keeps data beside itself fails instead of "
      "starting without that data."},
