@@ -24,8 +24,9 @@ def allowed_below():
     allowed["queue"] = set(STACK) | set(CLIENTS) | {"events"}
     allowed["schedule"] = set(STACK) | {"sql"}
     allowed["gateway"] = set(STACK) | {"auth"}
+    allowed["compute"] = {"base", "async", "telemetry", "resilience"}
     allowed["process"] = set(STACK) | set(CLIENTS)
-    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process"}
+    allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process", "compute"}
     allowed["testing"] = allowed["service"] | {"service"}
     allowed["simulator"] = allowed["testing"] | {"testing"}
     allowed["sim"] = {"base", "disk", "async", "net"}

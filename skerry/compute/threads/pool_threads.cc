@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "skerry/compute/threads/pool_threads.h"
+
+#include <pthread.h>
+
+#include <algorithm>
+#include <ranges>
+#include <system_error>
+#include <utility>
+
+#include "skerry/async/blocking.h"
+#include "skerry/async/crash_report.h"
+#include "skerry/async/go.h"
+#include "skerry/async/internal/processors.h"
+#include "skerry/async/internal/running_task.h"
+#include "skerry/async/sleep.h"
+#include "skerry/base/defer.h"
+#include "skerry/telemetry/span.h"
+
+namespace skerry::internal {
+namespace {
+
+constexpr std::size_t kMaxThreadNameBytes = 15;
+// The latest duration counts for one part in this many of the moving average.
+constexpr int kDurationSmoothing = 8;
+// One part in this many of a call's time is left for the way of its answer.
+constexpr int kAnswerShare = 10;
+
+void wake_caller(const PoolCall& call) {
+  if (call.fiber->try_claim()) call.fiber->wake();
+}
+
+// Under overload, the head of a queue is always about to miss its deadline, so serving it in order would serve nobody.
+// A call gives way only if the queue has cost it time, and only to a backlog that ends with a call that has more.
+bool should_give_way(const PoolCall& call, std::size_t room, std::chrono::steady_clock::time_point now) {
+  const Deadline deadline = call.fiber->deadline();
+  if (call.lane.calls.size() <= room || call.lane.calls.back()->fiber->deadline() <= deadline) return false;
+  const std::chrono::nanoseconds usual = call.lane.usual_durations[call.item.kind];
+  return now - call.queued_at > usual / 2 && deadline - now < 2 * usual + (deadline - call.queued_at) / kAnswerShare;
+}
+
+}  // namespace
+
+PoolThreads::PoolThreads(std::string name, ComputePoolOptions options) : name_(std::move(name)), options_(options) {
+  if (options_.threads > 0) return;
+  const Worker* worker = Worker::current();
+  options_.threads = worker != nullptr && worker->runtime().is_simulated() ? 1 : usable_processors();
+}
+
+PoolThreads::~PoolThreads() {
+  {
+    const std::lock_guard lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_all();
+  for (auto& thread : threads_) thread.join();
+}
+
+ComputePoolLoad PoolThreads::load() const {
+  const std::lock_guard lock(mutex_);
+  return {.threads = options_.threads, .busy = busy_, .queued = queued_};
+}
+
+bool PoolThreads::submit(PoolCall& call) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (const unsigned free = options_.threads - busy_; queued_ >= free && queued_ - free >= options_.max_queue) {
+      reject(call, "max_queue");
+      return false;
+    }
+    call.outcome = ensure_thread();
+    if (!call.outcome) return false;
+    PoolLane& lane = call.lane;
+    if (lane.calls.empty()) lanes_.push_back(&lane);
+    if (lane.calls.size() >= lane.options.max_size || lane.weight >= lane.options.max_weight)
+      call.shed_place.emplace(DatabaseQueue::join());
+    call.position = lane.calls.insert(lane.calls.end(), &call);
+    lane.weight += call.item.weight;
+    ++queued_;
+  }
+  changed_.notify_one();
+  return true;
+}
+
+Result<> PoolThreads::ensure_thread() {
+  if (Runtime::current().is_simulated()) {
+    go_named("compute pool", &PoolThreads::stand_in_for_thread, shared_from_this());
+  } else if (threads_.size() < options_.threads && threads_.size() <= busy_ + queued_) {
+    try {
+      threads_.emplace_back([this] { run_thread(); });
+    } catch (const std::system_error&) {
+      if (threads_.empty())
+        return fail(error_of_library("raise the process's limit of threads; none could start for pool " + name_));
+    }
+  }
+  return {};
+}
+
+bool PoolThreads::withdraw(PoolCall& call) {
+  std::unique_lock lock(mutex_);
+  if (call.position) {
+    dequeue(call);
+    return true;
+  }
+  call.is_abandoned = true;
+  if (call.batch == nullptr || !std::ranges::all_of(call.batch->calls, &PoolCall::is_abandoned)) return false;
+  std::stop_source stop = call.batch->stop;
+  lock.unlock();  // the request runs the function's stop callbacks
+  stop.request_stop();
+  return false;
+}
+
+void PoolThreads::expire(PoolCall& call) {
+  const std::lock_guard lock(mutex_);
+  if (!call.position) return;
+  dequeue(call);
+  reject(call, "max_wait");
+  wake_caller(call);
+}
+
+void PoolThreads::dequeue(PoolCall& call) {
+  PoolLane& lane = call.lane;
+  lane.calls.erase(*std::exchange(call.position, std::nullopt));
+  lane.weight -= call.item.weight;
+  if (lane.calls.empty()) std::erase(lanes_, &lane);
+  --queued_;
+  call.waited = steady_now() - call.queued_at;
+  call.shed_place.reset();
+}
+
+void PoolThreads::reject(PoolCall& call, const char* limit) const {
+  call.rejected_by = limit;
+  call.outcome = fail(Error::resource_exhausted("the pool {} is overloaded ({}); retry later", name_, limit)
+                          .with_detail("reason", "OVERLOADED"));
+}
+
+void PoolThreads::run_thread() {
+  ::pthread_setname_np(::pthread_self(), name_.substr(0, kMaxThreadNameBytes).c_str());
+  const SignalStack signal_stack;
+  std::unique_lock lock(mutex_);
+  while (!is_stopping_) {
+    if (queued_ == 0) {
+      changed_.wait(lock);
+    } else if (const std::optional<TimePoint> due = run_next(lock)) {
+      changed_.wait_until(lock, *due);
+    }
+  }
+}
+
+// A simulation has no threads, and orders blocking calls by its seed. Each call starts one of these tasks.
+Task<> PoolThreads::stand_in_for_thread(std::shared_ptr<PoolThreads> self) {
+  const auto step = [&self] {
+    std::unique_lock lock(self->mutex_);
+    return self->run_next(lock);
+  };
+  while (const std::optional<TimePoint> due = co_await blocking(step)) co_await sleep_until(*due);
+}
+
+PoolThreads::TimePoint PoolThreads::due_time(const PoolLane& lane) const {
+  const TimePoint oldest = lane.calls.front()->queued_at;
+  if (lane.calls.size() >= lane.options.max_size || lane.weight >= lane.options.max_weight) return oldest;
+  if (busy_ == 0 && lane.calls.size() >= lane.expected_calls) return oldest;
+  TimePoint due = (busy_ > 0 ? oldest : lane.ended_at) + lane.options.max_delay;
+  // No call spends more than half of its time beside a free thread.
+  if (options_.max_wait.count() > 0) due = std::min(due, oldest + options_.max_wait / 2);
+  for (const PoolCall* call : lane.calls)
+    due = std::min(due, call->queued_at + (call->fiber->deadline() - call->queued_at) / 2);
+  return std::max(due, oldest);
+}
+
+std::optional<PoolThreads::TimePoint> PoolThreads::run_next(std::unique_lock<std::mutex>& lock) {
+  if (lanes_.empty()) return std::nullopt;
+  PoolLane& lane = *std::ranges::min(lanes_, {}, [this](const PoolLane* one) { return due_time(*one); });
+  const TimePoint start = steady_now();
+  if (const TimePoint due = due_time(lane); due > start) return due;
+  RunningBatch batch;
+  fill(batch, lane);
+  if (batch.calls.empty()) return std::nullopt;
+  for (PoolCall* next : lane.calls | std::views::take(batch.calls.size())) next->shed_place.reset();
+  ++busy_;
+  if (queued_ > 0) changed_.notify_one();
+  lock.unlock();
+  const Result<> outcome = execute(batch);
+  lock.lock();
+  --busy_;
+  lane.ended_at = steady_now();
+  lane.expected_calls = batch.calls.size() + lane.calls.size();
+  const std::chrono::nanoseconds duration = batch.calls.front()->batch_duration.emplace(lane.ended_at - start);
+  std::chrono::nanoseconds& usual = lane.usual_durations[batch.calls.front()->item.kind];
+  // A batch that was stopped would have taken longer.
+  if (duration > usual || !batch.stop.stop_requested())
+    usual += (duration - usual) / (usual.count() > 0 ? kDurationSmoothing : 1);
+  for (PoolCall* call : batch.calls) {
+    call->batch = nullptr;
+    call->batch_size = batch.calls.size();
+    call->outcome = outcome;
+    wake_caller(*call);
+  }
+  return std::nullopt;
+}
+
+void PoolThreads::fill(RunningBatch& batch, PoolLane& lane) {
+  const TimePoint now = steady_now();
+  for (std::size_t weight_left = lane.options.max_weight; !lane.calls.empty();) {
+    PoolCall& call = *lane.calls.front();
+    const std::size_t room = lane.options.max_size - batch.calls.size();
+    if (room == 0 || call.item.weight > weight_left) return;
+    const bool is_cancelled = call.fiber->sees_cancellation();
+    if (!is_cancelled && should_give_way(call, room, now)) reject(call, "deadline");
+    dequeue(call);
+    if (is_cancelled || !call.outcome) {
+      wake_caller(call);
+      continue;
+    }
+    weight_left -= call.item.weight;
+    call.batch = &batch;
+    batch.calls.push_back(&call);
+  }
+}
+
+// Logs, spans and profile samples of a batch belong to its first caller.
+Result<> PoolThreads::execute(const RunningBatch& batch) const {
+  std::vector<void*> items;
+  std::vector<Fiber*> callers;
+  for (const PoolCall* call : batch.calls) {
+    items.push_back(call->item.data);
+    callers.push_back(call->fiber);
+    if (!call->is_traced) continue;
+    const BorrowedValues values(call->fiber->values);
+    telemetry::Span::start("wait for pool " + name_, {.start = call->queued_at}).end();
+  }
+  const BorrowedValues values(callers.front()->values);
+  const Defer restore([outer = blocking_call_of_thread] { blocking_call_of_thread = outer; });
+  blocking_call_of_thread = {&callers.front()->values, reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0)),
+                             callers};
+  std::stop_token stop = batch.stop.get_token();
+  try {
+    return batch.calls.front()->lane.function(items, stop);
+  } catch (...) {
+    return fail(error_of_library("exception in pool " + name_));
+  }
+}
+
+}  // namespace skerry::internal
