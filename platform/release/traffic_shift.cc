@@ -59,7 +59,17 @@ Task<> TrafficShift::begin() {
 }
 
 Task<> TrafficShift::set(std::uint32_t percent, std::map<std::string, bool> is_new) {
-  std::erase_if(is_new, [this](const auto& one) { return written_.contains(one.first) && written_[one.first] == 0; });
+  const auto is_off = [this](const auto& one) { return written_.contains(one.first) && written_[one.first] == 0; };
+  // An instance that was only not ready has its weight again by now.
+  if (std::ranges::any_of(is_new, is_off)) {
+    const discovery::RegistryListing listing = co_await with_timeout(kRegistryTimeout, registry_->list(service_));
+    for (const discovery::Instance& instance : listing.instances) {
+      if (instance.weight == 0 || !is_off(std::pair(instance.id, false))) continue;
+      written_.erase(instance.id);
+      if (instance.weight != own_weight_) overrides_[instance.id] = instance.weight;
+    }
+  }
+  std::erase_if(is_new, is_off);
   const auto news = static_cast<std::size_t>(std::ranges::count_if(is_new, [](const auto& one) { return one.second; }));
   const std::pair<std::uint32_t, std::uint32_t> weights = weights_for(percent, is_new.size() - news, news);
   const std::size_t recorded = record_.weights.size();

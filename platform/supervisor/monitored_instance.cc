@@ -19,6 +19,7 @@
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/utf8.h"
 #include "skerry/process/internal/service_token.h"
+#include "skerry/process/internal/start_progress.h"
 
 namespace skerry::platform {
 namespace {
@@ -251,6 +252,11 @@ Task<> MonitoredInstance::watch_own_registration() {
       discovery::HealthCheck{.kind = discovery::CheckKind::kHttp, .interval_ms = kReadyProbeIntervalMs});
   const std::string target = plan_.health_check ? address_ : admin_address_;
   if (!target.empty()) co_await wait_until_healthy(check, target);
+  // Its predecessor must stay until the callers, too, know that it is ready.
+  while (find_registration(registered_as_).value_or(discovery::Instance()).metadata.contains(internal::kNotReadyKey)) {
+    co_await sleep(kMaxStartProbeInterval);
+    if (!target.empty()) co_await wait_until_healthy(check, target);
+  }
   mark_ready();
   co_await warn_of_open_admin_listener();
   if (!target.empty()) co_await keep_probing(check, target);

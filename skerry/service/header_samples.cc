@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The samples from this module's public headers. A test compiles this file; nothing runs it.
+#include <thread>
+
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/service/compute.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/database.h"
 
@@ -29,4 +32,51 @@ int main(int argc, char** argv) {
 // Fails if service.h declares this name, which would clash with a program's own after `using namespace skerry`.
 namespace skerry {
 void schedule();
+}
+
+// The rest is from docs/build/existing-code.md.
+using namespace std::chrono_literals;
+
+using Vector = std::vector<float>;
+struct Index {
+  static Index read(const char* path);
+  void read_part(int part);
+  std::vector<int> nearest(const Vector& wanted, std::stop_token stop) const;
+};
+constexpr int kParts = 100;
+std::vector<Vector> embed_all(const std::vector<std::string>& texts);
+void write_to_own_log(telemetry::LogLevel level, std::string_view line);
+void run_own_main_loop();
+
+void set_up(Service& app) {
+  auto cpu = app.pool("search", {.max_wait = 100ms});
+  auto index = app.resource<const Index>("index", [] { return Index::read("index.bin"); });
+  auto embed = cpu.batcher<std::string, Vector>({.max_size = 32}, embed_all);
+
+  app.get("/search/{text}", [=](http::Request request) -> Task<std::vector<int>> {
+    Vector wanted = co_await embed(request.param("text"));
+    co_return co_await cpu.run([&](std::stop_token stop) { return index.get()->nearest(wanted, stop); });
+  });
+}
+
+void load_in_parts(Service& app, const ComputePool& cpu) {
+  const auto load = [](LoadProgress& progress) {
+    auto index = std::make_unique<Index>();
+    for (int part = 0; part < kParts && !is_cancelled(); ++part) {
+      index->read_part(part);
+      progress.report(part + 1, kParts);
+    }
+    return index;
+  };
+  const auto warm_up = [cpu](std::shared_ptr<Index> next) { return cpu.run([next] { next->nearest({}, {}); }); };
+  auto index = app.resource<Index>("index", load, {.warm_up = warm_up});
+}
+
+void serve_as_guest() {
+  Service app("engine", Service::Guest{.arguments = {"--listen", "127.0.0.1:8080"}, .log = write_to_own_log});
+  set_up(app);
+  std::jthread serving([&app] { app.run(); });
+  Result<std::string> address = app.submit([&app]() -> Task<std::string> { co_return app.address(); }).get();
+  if (address) run_own_main_loop();
+  app.stop();
 }

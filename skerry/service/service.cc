@@ -36,6 +36,9 @@ Service::Service(std::string name, int argc, char** argv)
 Service::Service(std::string name, internal::Embedding embedding)
     : state_(std::make_unique<internal::ServiceState>(std::move(name), embedding.arguments, embedding)) {}
 
+Service::Service(std::string name, Guest guest)
+    : state_(std::make_unique<internal::ServiceState>(std::move(name), guest.arguments, std::nullopt, &guest)) {}
+
 Service::~Service() = default;
 
 const std::string& Service::name() const { return state_->name(); }
@@ -65,6 +68,8 @@ sql::DatabaseOptions& Service::database_options() { return state_->database_opti
 
 http::Routes& Service::routes() { return state_->routes(); }
 http::ServerOptions& Service::server_options() { return state_->server_options(); }
+grpc::ServerOptions& Service::grpc_options() { return state_->grpc_options(); }
+RuntimeOptions& Service::runtime_options() { return state_->runtime_options(); }
 http::Routes& Service::admin_routes() { return state_->admin_routes(); }
 http::Client& Service::http_client() { return state_->http_client(); }
 void Service::on_start(std::function<Task<>()> hook) { state_->add_start_hook(std::move(hook)); }

@@ -75,6 +75,7 @@ class Transaction;
 }  // namespace sql
 
 class Service;
+struct RuntimeOptions;
 
 namespace internal {
 class ServiceState;
@@ -82,6 +83,8 @@ struct Embedding;
 // Not in the namespace `schedule`, whose name would clash with a program's own after `using namespace skerry`.
 struct JobDefinition;
 class ServiceJobs;
+// Stands for the types of skerry/service/compute.h, whose names a program gets only by including that.
+struct ServiceCompute;
 
 void add_service_job(Service& app, JobDefinition job);
 
@@ -102,12 +105,22 @@ std::string service_of_interface(std::string_view full_name);
 }  // namespace internal
 
 /// Not thread-safe before run(). While the service runs, any thread may call client(), http_client(), config(),
-/// background(), readiness(), on_stop(), publish(), stop(), data_directory() and telemetry().
+/// background(), readiness(), on_stop(), publish(), submit(), stop(), data_directory() and telemetry().
 class Service {
  public:
   /// Creates a service that registers as `name`. Reads the command line and the environment (see service_options.h).
-  /// Blocks SIGINT and SIGTERM for the process, so construct the Service before starting any thread.
+  /// Takes over SIGINT and SIGTERM for the process.
   Service(std::string name, int argc, char** argv);
+
+  /// For a program that has its own flags, signal handlers and logger (docs/build/existing-code.md).
+  struct Guest {
+    /// The service's options, such as {"--listen", "127.0.0.1:8080"}. Their environment variables apply as usual.
+    std::vector<std::string> arguments = {};
+    /// If set, gets each line of the log, as JSON, instead of standard output. Called on any thread; must be quick.
+    std::function<void(telemetry::LogLevel level, std::string_view line)> log = nullptr;
+  };
+  /// Creates a service that installs no signal handlers. Call run() on a thread of your choice, and stop() to end it.
+  Service(std::string name, Guest guest);
   /// For testing::TestService.
   Service(std::string name, internal::Embedding embedding);
   ~Service();
@@ -222,6 +235,26 @@ class Service {
     schedule<Job>(std::move(name), std::move(when), {}, std::move(handler));
   }
 
+  /// Returns a ComputePool for long computations, with metrics and load shedding. Call before run() or in on_start.
+  /// Include skerry/service/compute.h for this and the next two functions (docs/build/existing-code.md).
+  template <class Compute = internal::ServiceCompute>
+  auto pool(const std::string& name, typename Compute::PoolOptions options = {}) {
+    return Compute::pool(*state_, name, options);
+  }
+  /// Returns a Resource<T>, which is loaded in the order of the on_start hooks, before any request, event or job runs.
+  /// Meanwhile the service reports its progress and answers probes. Call before run().
+  template <class T, class F, class Compute = internal::ServiceCompute>
+  auto resource(std::string name, F load, typename Compute::template OptionsOf<T> options = {}) {
+    return Compute::template resource<T>(*state_, std::move(name), std::move(load), std::move(options));
+  }
+  /// For any thread: runs f(), which returns a Task<T>, on a worker once the service listens. Returns a
+  /// std::future<Result<T>>, which a task must not wait for. The result is UNAVAILABLE if the service stops first, and
+  /// RESOURCE_EXHAUSTED if 10,000 such tasks are unfinished.
+  template <class F, class Compute = internal::ServiceCompute>
+  [[nodiscard]] auto submit(F f) {
+    return Compute::submit(*state_, std::move(f));
+  }
+
   /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().
   template <grpc::Service S>
   void serve(std::shared_ptr<S> implementation) {
@@ -258,6 +291,11 @@ class Service {
   /// The size limits, count limits and timeouts of the service port. Change them before run(). `tls` is already set
   /// from the command-line options.
   http::ServerOptions& server_options();
+  /// The options of the gRPC server. Its message limit also applies to the responses that client() receives. Change
+  /// them before the first serve(), add_interceptor() or client().
+  grpc::ServerOptions& grpc_options();
+  /// The workers, the threads for blocking() and the watchdog (skerry/async/runtime.h). Change them before run().
+  RuntimeOptions& runtime_options();
 
   /// The routes of the admin port. Add operator endpoints (as used by skerry ctl) here, next to /metrics, /health,
   /// /ready and /debug/tasks. Add them before run() or in on_start, where an error fails the startup. For an example,
@@ -313,7 +351,8 @@ class Service {
   /// returns 1. `task_name` appears in logs.
   void background(std::string task_name, std::function<Task<>()> task);
 
-  /// Adds a condition to /ready. The condition is false until the returned handle is set to true.
+  /// Adds a condition to /ready. The condition is false until the returned handle is set to true. In edition 2027, the
+  /// gateway and other services send the instance nothing while a condition is false.
   Live<bool> readiness(std::string condition);
 
   /// Serves until SIGINT or SIGTERM; a second signal terminates the process immediately. Returns the exit code for

@@ -2,6 +2,7 @@ skerry_library(telemetry
   SRCS ambient.cc attribute.cc baggage.cc log.cc stream_sink.cc metrics.cc runtime_metrics.cc sampler.cc span.cc
        span_context.cc span_data.cc telemetry.cc trace_id.cc internal/ecs_log.cc internal/prometheus_protobuf.cc
        metrics/process_metrics.cc metrics/prometheus_text.cc metrics/registry.cc
+       internal/process_logger.cc
   DEPS skerry::async
   PRIVATE_DEPS fmt::fmt spdlog::spdlog prometheus-cpp::core
   TESTS ambient_test.cc attribute_test.cc baggage_test.cc export_queue_test.cc log_test.cc metrics_test.cc

@@ -14,6 +14,7 @@
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/utf8.h"
+#include "skerry/telemetry/internal/process_logger.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::telemetry {
@@ -160,6 +161,8 @@ void Logger::write(LogLevel level, std::string_view message, std::initializer_li
 namespace skerry::log {
 
 void write(telemetry::LogLevel level, std::string_view message, Fields fields) {
+  if (telemetry::internal::current_trace() == nullptr)
+    return telemetry::internal::ProcessLogger::write(level, message, fields);
   telemetry::current().logger().write(level, message, fields);
 }
 

@@ -12,4 +12,7 @@ inline constexpr const char* kStartProgressMark = "skerry_starting";
 /// How long such a line vouches for its program.
 inline constexpr std::chrono::seconds kStartProgressLifetime{30};
 
+/// In an instance's metadata: the readiness condition because of which it has set its weight to 0.
+inline constexpr const char* kNotReadyKey = "not_ready";
+
 }  // namespace skerry::internal

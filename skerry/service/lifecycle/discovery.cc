@@ -70,7 +70,7 @@ std::shared_ptr<http::Resolver> ServiceDiscovery::resolver(TaskQueue& watches, c
   return resolver_;
 }
 
-Task<> ServiceDiscovery::keep_registered(discovery::Instance instance, Live<bool> registered) {
+Task<> ServiceDiscovery::keep_registered(Live<discovery::Instance> instance, Live<bool> registered) {
   discovery::RegistrarOptions options;
   options.on_state = [this, registered = std::move(registered)](const Result<>& state) {
     if (state) {
@@ -81,7 +81,7 @@ Task<> ServiceDiscovery::keep_registered(discovery::Instance instance, Live<bool
                                 {{"registry", url_}, {"error", state.error().message()}});
     }
   };
-  return registry_->keep_registered(Live(std::move(instance)), std::move(options));
+  return registry_->keep_registered(std::move(instance), std::move(options));
 }
 
 }  // namespace skerry::internal

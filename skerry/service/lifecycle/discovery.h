@@ -33,7 +33,7 @@ class ServiceDiscovery {
   std::shared_ptr<http::Resolver> resolver(TaskQueue& watches, const std::string& service);
   /// Keeps the instance registered until cancelled. Sets `registered` after the
   /// first registration and never resets it: a registry outage must not take every instance out of rotation.
-  Task<> keep_registered(discovery::Instance instance, Live<bool> registered);
+  Task<> keep_registered(Live<discovery::Instance> instance, Live<bool> registered);
 
  private:
   const ServiceOptions& options_;

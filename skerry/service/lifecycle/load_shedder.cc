@@ -77,7 +77,7 @@ Task<http::Response> LoadShedder::admit(http::Request request, std::chrono::nano
   std::optional<DatabaseQueue> database_queue;
   if (const auto route = routes_ != nullptr ? routes_->index_of(request) : std::nullopt) {
     const std::shared_ptr<ShedQueue>& queue = database_queues_.at(*route);
-    if (queue->is_full()) co_return co_await shed(is_grpc_call(request), "the database");
+    if (queue->is_full()) co_return co_await shed(is_grpc_call(request), "the database or a pool");
     database_queue.emplace(queue);
   }
   co_return co_await next_(std::move(request));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // LoadShedder rejects the requests that an overloaded service would only queue (--shed-load). Each worker has a queue,
-// and each route has one for the database, so that a slow database costs only the routes that use it. A request is
-// rejected before any of its middleware runs, or not at all.
+// and each route has one for the database and the pools, so that a slow database costs only the routes that use it. A
+// request is rejected before any of its middleware runs, or not at all.
 //
 // Clients that ask again at once would fill the worker with rejections, behind which the admitted requests would wait
 // at every step, with their database connections. So a worker sends its rejections at a limited rate.
@@ -31,8 +31,8 @@ class LoadShedder {
   /// `check_target` is the instance's own health check, or empty. `next` gets the requests that are admitted.
   LoadShedder(std::chrono::milliseconds target, std::string_view check_target, http::Handler next);
 
-  /// Call it in the runtime, before the first request. `routes` is null if the service has no database, and otherwise
-  /// must not change any more.
+  /// Call it in the runtime, before the first request. `routes` is null if the service has no database and no pool, and
+  /// otherwise must not change any more.
   void start(const http::Routes* routes);
   /// For ScreenedHandler::on_arrival.
   void note_arrival(http::Request& request);

@@ -5,9 +5,7 @@
 #include <array>
 #include <iterator>
 
-#include "skerry/async/sleep.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/process/internal/start_progress.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -98,19 +96,6 @@ Task<> ServiceMigrations::prepare(sql::Database& database) const {
                             ? "was changed after it had been applied; restore it and add a new migration"
                             : "has not been applied; run the service with --migrate-only first";
   co_await Error::failed_precondition("--no-migrate: migration {} ({}) {}", open->version, open->name, problem);
-}
-
-Task<> keep_reporting_migration() {
-  constexpr const char* kText = "still migrating the database";
-  for (std::chrono::seconds delay(1);; delay = kStartProgressLifetime / 3) {
-    co_await sleep(delay);
-    if (telemetry::current().logger().enabled(telemetry::LogLevel::kInfo)) {
-      log::info(kText, {{kStartProgressMark, "migration"}});
-    } else {
-      // The supervisor needs the line at every log level.
-      print_to(stderr, "{}: {}\n", kStartProgressMark, kText);
-    }
-  }
 }
 
 }  // namespace skerry::internal

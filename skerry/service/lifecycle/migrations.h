@@ -37,7 +37,4 @@ class ServiceMigrations {
   std::optional<std::string> baseline_;
 };
 
-/// Tells the operator and the supervisor that the service is migrating, until it is cancelled.
-Task<> keep_reporting_migration();
-
 }  // namespace skerry::internal

@@ -15,7 +15,9 @@
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
@@ -41,9 +43,13 @@
 #include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/process/internal/service_token.h"
+#include "skerry/process/internal/start_progress.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
+#include "skerry/service/lifecycle/guest_log.h"
 #include "skerry/service/lifecycle/host_tls_client.h"
 #include "skerry/service/lifecycle/request_counts.h"
+#include "skerry/service/lifecycle/start_report.h"
+#include "skerry/telemetry/internal/process_logger.h"
 #include "skerry/telemetry/runtime_metrics.h"
 
 namespace skerry::internal {
@@ -63,6 +69,17 @@ constexpr auto kDefaultDrainDelay = 100ms;
 constexpr auto kStopGrace = 10s;
 // How long shutdown waits for the last spans to be exported.
 constexpr auto kExportGrace = 2s;
+
+// What a start may take besides its resources, before /health fails.
+constexpr auto kStartAllowance = 5min;
+
+// A library may install its own handlers whenever it is first used.
+Task<> keep_reclaiming(SignalSet* signals) {
+  for (;;) {
+    co_await sleep(1s);
+    signals->reclaim();
+  }
+}
 
 // Metric scrapes and readiness probes are frequent and would flood the trace store.
 Task<net::Address> listen_untraced(http::Server& server, net::Address address) {
@@ -131,25 +148,38 @@ http::Handler guard_changes(const std::string& token, http::Handler handler) {
 }  // namespace
 
 ServiceState::ServiceState(std::string service, const std::vector<std::string>& arguments,
-                           std::optional<Embedding> embedding)
-    : signals_(embedding && !embedding->owns_process
+                           std::optional<Embedding> embedding, Service::Guest* guest)
+    : signals_(guest != nullptr || (embedding && !embedding->owns_process)
                    ? nullptr
                    : std::make_unique<SignalSet>(std::initializer_list<int>{SIGINT, SIGTERM})),
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
-      admin_server_(http::wrap(http::internal::show_private_messages(),
-                               guard_changes(service_token_in(variable(kServiceTokenVariable)),
-                                             refuse_rebinding(admin_is_local_, admin_routes_.handler())))) {
+      admin_server_(http::wrap(
+          http::internal::show_private_messages(),
+          guard_changes(service_token_in(variable(kServiceTokenVariable)),
+                        refuse_rebinding(admin_is_local_, std::bind_front(&ServiceState::handle_admin, this))))) {
+  if (signals_ != nullptr && edition::has("service.unblocked_signals")) signals_->unblock();
   read_options(arguments);
+  read_message_limit();
+  runtime_options_.workers = options_.workers;
+  // The watchdog needs a signal.
+  if (guest == nullptr) runtime_options_.stall_threshold = kStallThreshold;
+  runtime_options_.on_report = [this](const std::string& text) {
+    telemetry_->logger().write(telemetry::LogLevel::kWarning, "runtime report", {{"report", text}});
+  };
   routes_.reject_broken_routes(edition::has("service.reject_broken_routes"));
   telemetry::TelemetryOptions telemetry{.service = otlp_.service_name.value_or(name_), .instance = options_.instance};
   telemetry.version = options_.traits.version;
   telemetry.sampling_rule = otlp_.sampling;
   telemetry.log.level = options_.log_level;
-  telemetry.log.sink = embedding_ && embedding_->make_log_sink
-                           ? embedding_->make_log_sink()
-                           : make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
+  if (guest != nullptr && guest->log) {
+    telemetry.log.sink = std::make_unique<GuestLog>(std::move(guest->log));
+  } else if (embedding_ && embedding_->make_log_sink) {
+    telemetry.log.sink = embedding_->make_log_sink();
+  } else {
+    telemetry.log.sink = make_log_sink(options_.log_format, telemetry::LogTarget::kStdout);
+  }
   telemetry_ = std::make_unique<telemetry::Telemetry>(otlp_.limits.applied_to(std::move(telemetry)));
   database_options_ = {.path = (options_.data / (name_ + ".db")).string(), .url = options_.database, .schema = name_};
   // A zone in the URL's options wins over the edition's.
@@ -208,6 +238,37 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
                                      kMaxDrainDelay.count(), text));
     }
   }
+}
+
+void ServiceState::read_message_limit() {
+  const std::string text = variable("SKERRY_GRPC_MAX_MESSAGE_BYTES").value_or("");
+  if (text.empty()) return;
+  // Protobuf parses no message of 2 GiB or more.
+  const std::int32_t bytes = parse_number<std::int32_t>(text).value_or(0);
+  if (bytes <= 0)
+    return refuse(Error::invalid_argument(
+        "SKERRY_GRPC_MAX_MESSAGE_BYTES: expected a number of bytes below 2 GiB, such as 67108864, got '{}'", text));
+  grpc_options_.receive_message_bytes_max = static_cast<std::size_t>(bytes);
+}
+
+grpc::Server& ServiceState::grpc() {
+  if (grpc_) return *grpc_;
+  fixed_grpc_options_ = grpc_options_;
+  return grpc_.emplace(fixed_grpc_options_);
+}
+
+void ServiceState::apply_grpc_options() {
+  grpc();
+  const std::size_t limit = fixed_grpc_options_.receive_message_bytes_max;
+  if (grpc_options_.receive_message_bytes_max != limit ||
+      grpc_options_.compression != fixed_grpc_options_.compression) {
+    refuse(Error::failed_precondition(
+        "grpc_options() was changed too late; change it before the first serve(), add_interceptor() or client()"));
+  }
+  // A unary call is one request body.
+  std::uint64_t& body_limit = server_options_.max_body_bytes;
+  if (body_limit == http::ServerOptions().max_body_bytes)
+    body_limit = std::max<std::uint64_t>(body_limit, limit + grpc::kMessagePrefixBytes);
 }
 
 int ServiceState::report_failure(const Error& error, int exit_code, std::string_view text) const {
@@ -368,7 +429,8 @@ Task<> ServiceState::open_database() {
   Result<> connected = co_await runtime_settings_.connect(database_.get()).result();
   if (!connected) co_await std::move(connected).error().annotate("--database");
   if (embedding_ && !embedding_->owns_process) co_return co_await migrations_.prepare(*database_);
-  co_await race(migrations_.prepare(*database_), keep_reporting_migration());
+  co_await race(migrations_.prepare(*database_),
+                keep_reporting_start("migration", [] { return "still migrating the database"; }));
 }
 
 std::shared_ptr<http::Resolver> ServiceState::resolver(const std::string& service) {
@@ -397,6 +459,7 @@ std::shared_ptr<grpc::Channel> ServiceState::grpc_channel(std::string service, g
   if (const auto found = channels_.find(key); found != channels_.end()) return found->second;
   grpc::ChannelOptions options;
   options.interceptors = std::move(interceptors);
+  options.receive_message_bytes_max = fixed_grpc_options_.receive_message_bytes_max;
   // An address has no identity to verify.
   if (!has_identity_ || net::internal::is_service_name(service)) options.tls = tls_client_;
   options.resolver = resolver(service);
@@ -511,8 +574,8 @@ Task<http::Response> ServiceState::proxy_post(http::Request request) {
 Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
   if (is_grpc_call(request)) {
-    if (!guarded_grpc_ || is_standard_method(request.path())) return grpc_.handle(std::move(request));
-    if (const auto* called = grpc_.dispatcher()->find(request.path()).definition) request.route = called->method.path;
+    if (!guarded_grpc_ || is_standard_method(request.path())) return grpc_->handle(std::move(request));
+    if (const auto* called = grpc_->dispatcher()->find(request.path()).definition) request.route = called->method.path;
     return guarded_grpc_(std::move(request));
   }
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
@@ -536,12 +599,13 @@ discovery::Instance ServiceState::instance() const {
 
 void ServiceState::guard_native_grpc(const http::internal::PossibleGuards& guards) {
   const auto is_own = [](const auto& entry) { return !is_standard_method(entry.definition->method.path); };
-  if (guards.chain.empty() || std::ranges::none_of(grpc_.dispatcher()->methods(), is_own)) return;
+  if (guards.chain.empty() || std::ranges::none_of(grpc_->dispatcher()->methods(), is_own)) return;
   if (edition::has("grpc.guarded")) {
-    guarded_grpc_ = behind_guards(guards.chain, [this](http::Request&& call) { return grpc_.handle(std::move(call)); });
+    guarded_grpc_ =
+        behind_guards(guards.chain, [this](http::Request&& call) { return grpc_->handle(std::move(call)); });
     return;
   }
-  const bool has_interceptors = grpc_.dispatcher()->has_interceptors();
+  const bool has_interceptors = grpc_->dispatcher()->has_interceptors();
   if (has_interceptors && auth::internal::process_has_guard_interceptor()) return;
   if (!guards.is_certain) {
     return telemetry_->logger().write(
@@ -563,11 +627,11 @@ void ServiceState::add_grpc_routes() {
   http::internal::PossibleGuards guards;
   http::RouteGroup methods = routes_.group("");
   methods.use(http::internal::GuardCollector{&guards});
-  grpc_.add_routes(methods);
+  grpc_->add_routes(methods);
   guard_native_grpc(guards);
   for (const http::RouteName& route : routes_.names() | std::views::drop(own)) {
     // Skip the gRPC methods' own paths.
-    if (grpc_.dispatcher()->find(route.pattern).definition != nullptr) continue;
+    if (grpc_->dispatcher()->find(route.pattern).definition != nullptr) continue;
     if (!rest_paths_.empty()) rest_paths_ += kRestPathsSeparator;
     rest_paths_ += route.method + " " + route.pattern;
   }
@@ -578,6 +642,10 @@ void ServiceState::add_grpc_routes() {
 }
 
 int ServiceState::run() {
+  const bool is_simulated = embedding_ && embedding_->take_main_task;
+  const Defer ended([&] {
+    if (!is_simulated) submissions_.close();
+  });
   // The reader of standard output may exit first.
   if (signals_ != nullptr) std::signal(SIGPIPE, SIG_IGN);
   if (Result<> read = has_database() ? migrations_.read_flags(flags_) : Result<>(); !read)
@@ -585,23 +653,22 @@ int ServiceState::run() {
   if (answer_ && answer_->is_help) answer_->text += flags_.help();
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
   if (migrations_.has_command()) return run_migration_command();
-  grpc_.add(grpc::health_definition(health_));
-  grpc::add_reflection(grpc_);
+  apply_grpc_options();
+  grpc_->add(grpc::health_definition(health_));
+  grpc::add_reflection(*grpc_);
   add_grpc_routes();
-  grpc::add_openapi(routes_, grpc_, name_);
+  grpc::add_openapi(routes_, *grpc_, name_);
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
   server_ = std::make_unique<http::Server>(server_handler(), server_options_);
-  if (embedding_ && embedding_->take_main_task) {
+  if (is_simulated) {
     embedding_->take_main_task([this] { return serve(); });
     return 0;
   }
-  if (!embedding_) report_crashes();
-  Runtime runtime(
-      {.workers = options_.workers, .stall_threshold = kStallThreshold, .on_report = [this](const std::string& text) {
-         telemetry_->logger().write(telemetry::LogLevel::kWarning, "runtime report", {{"report", text}});
-       }});
+  if (!embedding_ && signals_ != nullptr) report_crashes();
+  const telemetry::internal::ProcessLogger for_other_threads(telemetry_->logger());
+  Runtime runtime(runtime_options_);
   Result<> outcome = runtime.run([this] { return serve(); });
   return outcome ? 0 : report_failure(outcome.error(), 1, outcome.error().to_string());
 }
@@ -646,6 +713,7 @@ Task<> ServiceState::serve() {
 Task<> ServiceState::serve_observed() {
   Result<> ended = co_await with_scope([this](Scope& scope) { return start_and_stay(scope); }).result();
   const bool in_order = stop_.is_set();
+  submissions_.close();
   // Runs on every path; does nothing if the server never listened.
   co_await stop_serving();
   for (std::size_t i = 0; const Hook* hook = element_at(stop_hooks_, i); ++i) {
@@ -666,6 +734,7 @@ Task<> ServiceState::watch_for_stop(Scope& scope) {
 
 Task<> ServiceState::start_and_stay(Scope& scope) {
   if (signals_ != nullptr) {
+    if (!is_platform_command()) scope.go(keep_reclaiming, signals_.get());
     scope.go([this] {
       return stop_by_signal(*signals_, [this](int signal) {
         log::info("stopping", {{"signal", skerry::internal::signal_description(signal)}, {"change", "stop"}});
@@ -674,12 +743,24 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     });
   }
   scope.go([this, &scope] { return watch_for_stop(scope); });
+  if (!compute_.resources.empty()) {
+    // An orchestrator that has seen /health pass would otherwise wait for ever for a start that hangs.
+    starting_routes_.get(
+        "/health", [end = deadline_after(compute_.load_time + kStartAllowance)](http::Request) -> Task<http::Response> {
+          if (steady_now() >= end) co_return Error::unavailable("the start hangs; see /debug/tasks");
+          co_return http::json(R"({"status":"ok"})");
+        });
+    add_health_routes(starting_routes_, *telemetry_, readiness_);
+    add_debug_routes(starting_routes_);
+    co_await listen_as_admin();
+  }
   if (configuration_ != nullptr) {
     co_await runtime_settings_.follow(*configuration_, name_, telemetry_->logger(), database_.get(), database_options_);
   }
   co_await load_configs();
   co_await open_database();
   co_await run_start_hooks();
+  if (signals_ != nullptr) signals_->reclaim();
   if (!reads_file_config_ && options_.file_config.value_or("{}") != "{}") {
     log::warning("the project file has a config section for this service, which has not called config()");
   }
@@ -689,10 +770,15 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);
   scope.go([this] { return run_queued(&background_); });
   started_.set(true);
-  log::info("serving",
-            {{"address", address_}, {"admin", admin_address_}, {"instance", options_.instance}, {"change", "start"}});
+  log::info("serving", {{"address", address_},
+                        {"admin", admin_address_},
+                        {"instance", options_.instance},
+                        {"workers", Runtime::current().worker_count()},
+                        {"change", "start"}});
   co_await stay_registered();
   co_await stop_serving();
+  // A background task may be waiting for a thread that submits.
+  submissions_.close();
   scope.cancel();
 }
 
@@ -729,16 +815,29 @@ Task<> ServiceState::load_configs() {
   if (configuration_ != nullptr) co_await configuration_->load();
 }
 
-Task<> ServiceState::listen() {
-  add_health_routes(routes_, *telemetry_, readiness_);
-  add_health_routes(admin_routes_, *telemetry_, readiness_);
-  if (shedder_ != nullptr) shedder_->start(has_database() ? &routes_ : nullptr);
-  add_debug_routes(admin_routes_);
-  add_call_route(admin_routes_, grpc_.dispatcher(), listed_channels_);
+Task<http::Response> ServiceState::handle_admin(http::Request&& request) {
+  return (is_listening_ ? admin_routes_ : starting_routes_).handle(std::move(request));
+}
+
+Task<> ServiceState::listen_as_admin() {
   const net::Address wanted = co_await for_flag("--admin", net::resolve_first(options_.admin));
   admin_is_local_ = wanted.is_loopback();
   const net::Address admin = co_await for_flag("--admin", listen_untraced(admin_server_, wanted));
   admin_address_ = admin.to_string();
+  // Nobody on another machine can connect to a wildcard address.
+  if (options_.advertise && !options_.advertise->is_unix() && (admin.ip() == "0.0.0.0" || admin.ip() == "::")) {
+    admin_address_ = net::HostPort{options_.advertise->host, admin.port()}.to_string();
+  }
+}
+
+Task<> ServiceState::listen() {
+  add_health_routes(routes_, *telemetry_, readiness_);
+  add_health_routes(admin_routes_, *telemetry_, readiness_);
+  if (shedder_ != nullptr) shedder_->start(has_database() || !compute_.pools.empty() ? &routes_ : nullptr);
+  add_debug_routes(admin_routes_);
+  add_call_route(admin_routes_, grpc_->dispatcher(), listed_channels_);
+  is_listening_ = true;
+  if (admin_address_.empty()) co_await listen_as_admin();
   const net::Address served =
       co_await for_flag("--listen", server_->listen(co_await net::resolve_first(options_.listen)));
   address_ = served.to_string();
@@ -746,19 +845,17 @@ Task<> ServiceState::listen() {
     net::HostPort advertised = *options_.advertise;
     if (advertised.port == 0) advertised.port = served.port();
     address_ = advertised.to_string();
-    // Nobody on another machine can connect to a wildcard address.
-    if ((admin.ip() == "0.0.0.0" || admin.ip() == "::") && !advertised.is_unix()) {
-      admin_address_ = net::HostPort{advertised.host, admin.port()}.to_string();
-    }
   }
 }
 
 Task<> ServiceState::stay_registered() {
+  const discovery::Instance usual = instance();
+  const Live<discovery::Instance> entry(with_readiness(usual));
   Result<> ended =
-      co_await with_scope([this](Scope& scope) -> Task<> {
-        scope.go([this]() -> Task<> { co_await report_health(); });
+      co_await with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&]() -> Task<> { co_await report_health(&usual, entry); });
         if (discovery_ != nullptr) {
-          run_beside(scope, "registration", [this] { return discovery_->keep_registered(instance(), registered_); });
+          run_beside(scope, "registration", [&] { return discovery_->keep_registered(entry, registered_); });
         }
         co_await stop_.wait();
         readiness_.stop();
@@ -769,10 +866,30 @@ Task<> ServiceState::stay_registered() {
   if (!stop_.is_set()) co_await std::move(ended);
 }
 
-Task<> ServiceState::report_health() {
-  return readiness_.follow([this](bool ready) {
+// The entry stays, so that the supervisor and the collector still find the admin port. Every version of a caller knows
+// the weight 0.
+discovery::Instance ServiceState::with_readiness(discovery::Instance entry) {
+  const auto conditions = readiness_.state().conditions;
+  const auto unmet =
+      std::ranges::find_if(conditions, [](const auto& one) { return !one.second && one.first != "registered"; });
+  if (unmet == conditions.end() || discovery_ == nullptr) return entry;
+  // A sidecar tells its callers itself why its program cannot answer.
+  if (is_platform_command()) return entry;
+  if (edition::has("service.readiness_gates_traffic")) {
+    entry.weight = 0;
+    entry.metadata[kNotReadyKey] = unmet->first;
+  } else if (!std::exchange(has_warned_of_readiness_, true)) {
+    log::warning("this instance may get requests although it is not ready; edition 2027 holds them back",
+                 {{"condition", unmet->first}});
+  }
+  return entry;
+}
+
+Task<> ServiceState::report_health(const discovery::Instance* usual, Live<discovery::Instance> entry) {
+  co_await readiness_.follow([&](bool ready) {
+    if (discovery::Instance now = with_readiness(*usual); now != *entry.get()) entry.set(std::move(now));
     const grpc::ServingStatus status = ready ? grpc::ServingStatus::kServing : grpc::ServingStatus::kNotServing;
-    for (const auto& service : grpc_.dispatcher()->service_names()) health_->set(std::string(service), status);
+    for (const auto& service : grpc_->dispatcher()->service_names()) health_->set(std::string(service), status);
     health_->set(name_, status);
     health_->set("", status);
   });

@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,15 +35,26 @@
 #include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/lifecycle/migrations.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
+#include "skerry/service/lifecycle/submissions.h"
 #include "skerry/service/lifecycle/task_queue.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/database.h"
 
 namespace skerry::internal {
 
+/// What Service::pool and Service::resource have added.
+struct ComputeParts {
+  std::set<std::string> pools;
+  std::set<std::string> resources;
+  /// The sum of their load timeouts.
+  std::chrono::milliseconds load_time{0};
+  std::vector<telemetry::MetricCallback> metrics;
+};
+
 class ServiceState {
  public:
-  ServiceState(std::string service, const std::vector<std::string>& arguments, std::optional<Embedding> embedding);
+  ServiceState(std::string service, const std::vector<std::string>& arguments, std::optional<Embedding> embedding,
+               Service::Guest* guest = nullptr);
   const std::optional<Embedding>& embedding() const { return embedding_; }
   ~ServiceState();
   ServiceState(const ServiceState&) = delete;
@@ -55,7 +67,13 @@ class ServiceState {
   Flags& flags() { return flags_; }
   const std::string& address() const { return address_; }
   telemetry::Telemetry& telemetry() { return *telemetry_; }
-  grpc::Server& grpc() { return grpc_; }
+  /// The first call fixes the options.
+  grpc::Server& grpc();
+  grpc::ServerOptions& grpc_options() { return grpc_options_; }
+  RuntimeOptions& runtime_options() { return runtime_options_; }
+  ComputeParts& compute() { return compute_; }
+  Submissions& submissions() { return submissions_; }
+  bool has_started() const { return is_listening_; }
   Readiness& readiness() { return readiness_; }
   http::Routes& routes() { return routes_; }
   http::Routes& admin_routes() { return admin_routes_; }
@@ -95,6 +113,8 @@ class ServiceState {
   Task<> watch_for_stop(Scope& scope);
   /// Whether a command of `skerry`, such as the sidecar, runs this service. It has no handlers of a user.
   bool is_platform_command() const { return embedding_ && embedding_->owns_process; }
+  void read_message_limit();
+  void apply_grpc_options();
   void read_internal_hosts();
   void load_certificates();
   Result<> load_identity(const std::string& directory);
@@ -117,9 +137,13 @@ class ServiceState {
   /// Fails with the first error in the options, routes or configuration.
   Result<> check_setup();
   Task<> load_configs();
+  Task<http::Response> handle_admin(http::Request&& request);
+  Task<> listen_as_admin();
   Task<> listen();
   Task<> stay_registered();
-  Task<> report_health();
+  Task<> report_health(const discovery::Instance* usual, Live<discovery::Instance> entry);
+  /// The instance as the registry should show it now.
+  discovery::Instance with_readiness(discovery::Instance entry);
   Task<> stop_serving();
   http::Handler server_handler();
   Task<http::Response> handle(http::Request request);
@@ -142,7 +166,7 @@ class ServiceState {
   void add_grpc_routes();
   void guard_native_grpc(const http::internal::PossibleGuards& guards);
 
-  std::unique_ptr<SignalSet> signals_;  // declared first: must be constructed before any thread starts
+  std::unique_ptr<SignalSet> signals_;  // declared first, so that the service's threads inherit its signal mask
   const std::optional<Embedding> embedding_;
   const std::string name_;
   ServiceOptions options_;
@@ -161,7 +185,13 @@ class ServiceState {
 
   http::Routes routes_;
   http::Routes admin_routes_;
-  grpc::Server grpc_;
+  http::Routes starting_routes_;  // of the admin port, while hooks may still change admin_routes_
+  std::atomic<bool> is_listening_ = false;
+  RuntimeOptions runtime_options_;
+  ComputeParts compute_;
+  grpc::ServerOptions grpc_options_;
+  grpc::ServerOptions fixed_grpc_options_;
+  std::optional<grpc::Server> grpc_;
   http::Handler guarded_grpc_;  // null unless the guards of the routes apply to native calls
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
@@ -182,6 +212,7 @@ class ServiceState {
   std::shared_ptr<etcd::Client> registry_;       // null without a registry
   std::unique_ptr<ServiceDiscovery> discovery_;  // null without a registry of instances
   const Live<bool> registered_{false};
+  bool has_warned_of_readiness_ = false;
 
   // Guards the clients. Taken before mutex_.
   std::mutex clients_mutex_;
@@ -202,6 +233,7 @@ class ServiceState {
   // The registry watches run from before the first start hook until after the last stop hook.
   TaskQueue watches_;
   TaskQueue background_;
+  Submissions submissions_{background_};
   // Keeps the captures of tasks added before startup alive as long as the service.
   std::vector<NamedTask> initial_background_;
   std::unique_ptr<ServiceConfiguration> configuration_;  // null without a configuration centre
