@@ -302,12 +302,14 @@ std::string Pod::mount_project(const json::value& project) {
   return "/etc/skerry/skerry.yaml";
 }
 
-void Pod::probe_admin_port() {
+void Pod::probe_admin_port(std::optional<std::chrono::milliseconds> start_timeout) {
+  using ProbePeriods = std::chrono::duration<std::int64_t, std::ratio<2>>;
   // A service listens only after its migrations and start hooks, and a server after it has read its data.
-  add(from_pattern(R"({startupProbe: {httpGet: {path: /health, port: $0}, periodSeconds: 2, failureThreshold: 150},
+  add(from_pattern(R"({startupProbe: {httpGet: {path: /health, port: $0}, periodSeconds: 2, failureThreshold: $1},
                livenessProbe: {httpGet: {path: /health, port: $0}, timeoutSeconds: 5},
                readinessProbe: {httpGet: {path: /ready, port: $0}, periodSeconds: 2}})",
-                   kAdminPort));
+                   kAdminPort,
+                   std::chrono::ceil<ProbePeriods>(start_timeout.value_or(std::chrono::minutes(5))).count()));
   if (!plan_.kubernetes) return;
   add(from_pattern("{ports: [{name: admin, containerPort: $0}]}", kAdminPort));
   annotations_["prometheus.io/scrape"] = "true";

@@ -64,7 +64,7 @@ class Pod {
   /// Delays the start until these Jobs are complete, and these HOST:PORT accept connections.
   void wait_for(const std::set<std::string>& targets);
   /// Declares the admin port, and probes it.
-  void probe_admin_port();
+  void probe_admin_port(std::optional<std::chrono::milliseconds> start_timeout = {});
   /// Makes the grace period long enough for requests that end this long after the pod was told to stop.
   void allow_for_stop(std::chrono::milliseconds time);
 

@@ -117,12 +117,16 @@ void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
     probe = from_pattern("{grpc: {service: $0, port: $1}}", check.path, port);
   }
   pod.add(from_pattern("{readinessProbe: $0}", probe));
-  const std::chrono::milliseconds limit = supervision_of(plan.project, service).unresponsive_timeout;
+  const Supervision supervision = supervision_of(plan.project, service);
+  const std::chrono::milliseconds limit = supervision.unresponsive_timeout;
   if (limit.count() == 0 || plan.is_knative(service)) return;
   // The delay is the start timeout of `skerry dev`. The first failure starts the time.
+  const auto delay =
+      std::chrono::ceil<std::chrono::seconds>(supervision.start_timeout.value_or(std::chrono::minutes(1)));
   merge_json(probe,
-             from_pattern("{initialDelaySeconds: 60, timeoutSeconds: 5, periodSeconds: $0, failureThreshold: $1}",
-                          kLivenessPeriod.count(), (limit - std::chrono::milliseconds(1)) / kLivenessPeriod + 2));
+             from_pattern("{initialDelaySeconds: $2, timeoutSeconds: 5, periodSeconds: $0, failureThreshold: $1}",
+                          kLivenessPeriod.count(), (limit - std::chrono::milliseconds(1)) / kLivenessPeriod + 2,
+                          delay.count()));
   pod.add(from_pattern("{livenessProbe: $0}", probe));
 }
 
@@ -141,7 +145,7 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   } else if (Plan::uses_library(service)) {
     pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   }
-  if (Plan::uses_library(service)) pod.probe_admin_port();
+  if (Plan::uses_library(service)) pod.probe_admin_port(supervision_of(plan.project, service).start_timeout);
   let_service_finish(plan, service, pod);
   if (service.restart_order == "stop_first" && !has_volume) {
     plan.warnings.insert(service.name +
@@ -151,9 +155,14 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const bool is_scaled = service.scale && add_keda_scaling(plan, service, has_volume ? 1 : service.scale->max, pod);
   const json::value strategy =
       from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
+  const auto start_timeout = supervision_of(plan.project, service).start_timeout;
+  // By default, a rollout gets ten minutes for each pod, which include pulling its image.
+  const json::value progress = start_timeout
+                                   ? json::value(600 + std::chrono::ceil<std::chrono::seconds>(*start_timeout).count())
+                                   : json::value();
   // Applying a number of replicas would undo the autoscaler's work.
-  pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1}",
-                                              is_scaled ? json::value() : json::value(replicas), strategy));
+  pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1, progressDeadlineSeconds: $2}",
+                                              is_scaled ? json::value() : json::value(replicas), strategy, progress));
   if (service.health_check == kNoHealthCheck) return;
   // The registry kubernetes:// knows only the ports of the Service.
   const json::value admin = from_pattern("{name: admin, port: $0}", kAdminPort);

@@ -66,6 +66,7 @@ struct ServiceEntry {
   std::string restart_order = {};
   std::string unresponsive_timeout = {};
   std::string drain_timeout = {};
+  std::string start_timeout = {};
   bool restart_on_secret_change = false;
   /// A command that does its work and exits. Its `health_check` is kNoHealthCheck, and dependents wait for its success.
   bool once = false;

@@ -32,6 +32,8 @@ struct Supervision {
   std::chrono::milliseconds longest_call{0};
   /// The time that a sidecar gives its program after the requests have ended.
   std::chrono::milliseconds sidecar_stop_timeout{0};
+  /// How long an instance may take to become ready. Unset: the platform's limit, or that of the service's `scale`.
+  std::optional<std::chrono::milliseconds> start_timeout = {};
 
   /// The time that an instance gets for its requests, if the gateway needs `gateway` for its own.
   std::chrono::milliseconds drain_timeout_behind(std::chrono::milliseconds gateway) const;
@@ -42,6 +44,8 @@ void declare_supervision(Fields& fields, ServiceEntry& service);
 
 /// Whether two of its processes would need the same port.
 bool has_fixed_port(const ServiceEntry& service);
+/// Whether a release stops each instance before its successor starts, instead of running both versions at once.
+bool is_released_in_place(const ServiceEntry& service);
 
 /// Precondition: the project is valid.
 Supervision supervision_of(const ProjectFile& project, const ServiceEntry& service);

@@ -34,8 +34,11 @@ std::string obstacle_to_release(const SupervisedService& service) {
   if (service.is_stopped()) return "it is stopped; start it first";
   if (service.plan().own_program.empty())
     return "its command does not start with the path of a program, such as ./server, which a release could replace";
-  if (has_fixed_port(entry)) return "two versions cannot share its fixed port; let it listen on $PORT";
-  if (entry.restart_order == "stop_first") return "two versions would run at once, which its restart_order forbids";
+  if (is_released_in_place(entry)) return {};
+  if (has_fixed_port(entry))
+    return "two versions cannot share its fixed port; let it listen on $PORT, or use edition 2027";
+  if (entry.restart_order == "stop_first")
+    return "two versions would run at once, which its restart_order forbids; edition 2027 stops the old one first";
   return {};
 }
 
@@ -299,17 +302,23 @@ Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, Re
     return store_program(context_.data, ledger.status.service, staged, added);
   });
   ledger.status.releases.insert(ledger.status.releases.begin(), added);
-  if (!plan.entry.command.empty()) {
+  // A program that must not run twice may open its data before it reads its flags.
+  if (!plan.entry.command.empty() || is_released_in_place(service->entry())) {
     request->migrates = false;
     co_return std::move(ledger);
   }
   // This also finds a missing library before anything has changed.
   const ProgramVersion version{added.number, stored_program(context_.data, ledger.status.service, added),
                                ledger.replaces};
+  const auto start_timeout =
+      supervision_of(context_.supervisor.settings()->project, service->entry()).start_timeout.value_or(kHelpTimeout);
   Task<SideRunResult> asking = context_.side_runs.run(with_version(plan, version).instance.program, "--help", "");
-  Result<SideRunResult> help = co_await with_timeout(kHelpTimeout, std::move(asking)).result();
+  Result<SideRunResult> help =
+      co_await with_timeout(std::max<std::chrono::milliseconds>(kHelpTimeout, start_timeout), std::move(asking))
+          .result();
   if (!help) co_await Error::failed_precondition("{} --help failed: {}", request->source, help.error().message());
-  if (!help->exit.clean()) {
+  // After their help, gflags and Abseil exit with 1.
+  if (!help->exit.clean() && (help->exit.code != 1 || !help->has_printed("Flags from "))) {
     const std::string output = help->lines.empty() ? "" : ": " + help->lines.back();
     co_await Error::failed_precondition("{} --help {}{}", request->source, help->exit.to_string(), output);
   }

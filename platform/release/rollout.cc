@@ -72,7 +72,17 @@ Task<> Rollout::run() {
 Task<> Rollout::try_out() {
   if (request_.migrates) co_await migrate();
   status().phase = Phase::kStarting;
-  if (service_.plan().registers_itself || request_.step_duration.count() == 0) {
+  const bool is_in_place = is_released_in_place(service_.entry());
+  if (is_in_place) {
+    const bool registers = service_.plan().registers_itself || service_.plan().health_check;
+    std::string trouble;
+    if (registers) trouble = co_await registry_trouble(context_.supervisor.registry(), ledger_.status.service);
+    if (!trouble.empty())
+      co_await Error::unavailable("{}, so a new instance could not register; try again later", trouble);
+    note(fmt::format(
+        "stopping release {} before release {} starts; shifting requests in steps needs restart_order: start_first",
+        origin_.number, target_.number));
+  } else if (service_.plan().registers_itself || request_.step_duration.count() == 0) {
     note(fmt::format("starting release {} beside release {}", target_.number, origin_.number));
   } else {
     note(fmt::format("starting release {} beside release {}; without a sidecar, only crashes and health checks count",
@@ -81,7 +91,7 @@ Task<> Rollout::try_out() {
   // A service that slept has been woken.
   co_await watch_until([this] { return !service_.entry().scale || !service_.is_starting(); });
   for (const std::uint32_t percent : request_.steps) {
-    if (percent < 100) co_await take_share(percent);
+    if (percent < 100 && !is_in_place) co_await take_share(percent);
   }
   co_await take_over();
   if (status().new_version.count >= request_.min_requests) co_return;
@@ -172,14 +182,21 @@ Task<> Rollout::roll_back(std::string reason) {
   note(fmt::format("rolling back release {}: {}", target_.number, reason), Tone::kError);
   service_.switch_version(origin_);
   const auto is_stuck = [this](const auto& instance) {
-    return instance->version == origin_.number && !instance->is_retiring() && instance->has_failed_to_start();
+    return instance->version == origin_.number && !instance->is_retiring() && instance->has_failed_to_start() &&
+           !instance->is_progressing();
   };
-  while (count(target_, false) > 0 && !std::ranges::any_of(service_.instances(), is_stuck))
+  const auto is_in_gap = [this] {
+    return is_released_in_place(service_.entry()) && service_.desired() > 0 && service_.is_starting();
+  };
+  while ((count(target_, false) > 0 || is_in_gap()) && !std::ranges::any_of(service_.instances(), is_stuck))
     co_await sleep(kInstanceCheckInterval);
   // The manager repeats what fails here.
   (void)co_await stop_steering().result();
   if (count(target_, true) > 0) {
     note(fmt::format("release {} does not start, so release {} goes on serving", origin_.number, target_.number),
+         Tone::kError);
+  } else if (count(origin_, true) == 0 && std::ranges::any_of(service_.instances(), is_stuck)) {
+    note(fmt::format("release {} stays current, but has not started again; see skerry ctl ps", origin_.number),
          Tone::kError);
   } else {
     note(fmt::format("release {} stays current", origin_.number));

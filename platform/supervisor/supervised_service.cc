@@ -132,7 +132,8 @@ ServiceGoal SupervisedService::goal() const {
   return {.planned = autoscaler_ ? autoscaler_->decision().instances : entry_.instances,
           .pinned = pinned_,
           .max_instances = autoscaler_ ? policy_.max : 0,
-          .starts_first = supervision_.starts_first || is_releasing_ || runs_other_version(),
+          .starts_first =
+              supervision_.starts_first || ((is_releasing_ || runs_other_version()) && !is_released_in_place(entry_)),
           .is_off = is_stopped_ || shutting_down_.is_set(),
           .is_held = is_held(),
           .awaits_activator = uses_activator() && !activator_->listing().is_registered(),
@@ -221,7 +222,7 @@ std::shared_ptr<MonitoredInstance> SupervisedService::add_instance(std::uint32_t
   auto instance = std::make_shared<MonitoredInstance>(
       context_, with_version(plan_, version),
       MonitoringOptions{.number = number,
-                        .start_timeout = start_timeout_,
+                        .start_timeout = supervision_.start_timeout.value_or(start_timeout_),
                         .supervision = supervision_,
                         .drain_timeout = [this] { return drain_timeout(); },
                         .gate = autoscaler_ || !plan_.registers_itself ? gate_ : nullptr,
@@ -256,7 +257,8 @@ void SupervisedService::direct_requests() {
     gate_->refuse(entry_.name + " keeps exiting before it is ready; see its log", "START_FAILED");
   } else if (has_failed) {
     const std::string& obstacle = running.front()->registration_obstacle();
-    gate_->refuse(fmt::format("{} did not become ready within {} ms{}", entry_.name, start_timeout_.count(),
+    gate_->refuse(fmt::format("{} did not become ready within {} ms{}", entry_.name,
+                              supervision_.start_timeout.value_or(start_timeout_).count(),
                               obstacle.empty() ? "; see its log" : ", because " + obstacle + "; try again later"),
                   "START_TIMEOUT");
   } else {

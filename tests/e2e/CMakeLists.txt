@@ -54,10 +54,15 @@ add_executable(e2e-reviews reviews/main.cc)
 target_link_libraries(e2e-reviews PRIVATE skerry::service)
 skerry_use_pch(e2e-reviews)
 
+# A service around a library with a thread and an index, for existing_code_test.py.
+add_executable(e2e-engine engine/main.cc)
+target_link_libraries(e2e-engine PRIVATE skerry::service)
+skerry_use_pch(e2e-engine)
+
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy e2e-moody e2e-patterns e2e-relay
-  e2e-reviews e2e-hungry)
+  e2e-reviews e2e-hungry e2e-engine)
 
 # Real processes on free ports, seen from the outside.
 set(tests
@@ -74,7 +79,7 @@ set(tests
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
   series_store_test.py waiting_test.py profiles_test.py
-  watch_test.py jobs_test.py limits_test.py incidents_test.py on_call_test.py)
+  watch_test.py jobs_test.py limits_test.py incidents_test.py on_call_test.py existing_code_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}

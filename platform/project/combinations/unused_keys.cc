@@ -19,12 +19,15 @@ bool names_server(const SettingValue& value) {
 
 void check_unused_service_keys(const SettingValue& service, const SettingValue& alerts) {
   require_beside(member_of(service, "slo"), {"latency_target"}, "latency");
-  if (member_of(service, "once").as_switch() == true) object_if_on(service, {"slo"}, "with once; remove it");
+  if (member_of(service, "once").as_switch() == true)
+    object_if_on(service, {"slo", "start_timeout"}, "with once; remove it");
   if (value_at(alerts, {"generated_rules", "enabled"}).as_switch() == false)
     object_if_on(service, {"slo"}, "without telemetry.alerts.generated_rules; enable them, or remove this key");
   const SettingValue check = member_of(service, "health_check");
-  if (is_word(check, "none") && !is_turned_on(service["sidecar"]) && !is_word(service["unresponsive_timeout"], "0"))
-    object_if_on(service, {"unresponsive_timeout"}, "with `health_check: none`; add a check, or remove this key");
+  for (const char* key : {"unresponsive_timeout", "start_timeout"}) {
+    if (is_word(check, "none") && !is_turned_on(service["sidecar"]) && !is_word(service[key], "0"))
+      object_if_on(service, {key}, "with `health_check: none`; add a check, or remove this key");
+  }
   if (is_word(member_of(check, "kind"), "tcp"))
     object_if_on(check, {"path"}, "in a tcp check; write `kind: http`, or remove this key");
 }

@@ -8,6 +8,7 @@
 #include "platform/project/sidecar_settings.h"
 #include "platform/settings/fields.h"
 #include "platform/settings/project_edition.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/process/internal/option_parsing.h"
 
 namespace skerry::platform {
@@ -46,6 +47,8 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
               "Restarts a process that has not answered for this long. 0 leaves it alone.");
   add_timeout("drain_timeout", service.drain_timeout,
               "How long an instance may finish its requests. Defaults to what their deadlines need.");
+  add_timeout("start_timeout", service.start_timeout,
+              "How long an instance may take to become ready. 0 means the platform's limit.");
   const SettingValue follows =
       choose("restart_on_secret_change",
              fields.custom<bool>("restart_on_secret_change",
@@ -58,6 +61,10 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
 bool has_fixed_port(const ServiceEntry& service) {
   const std::string api_port = sidecar_option(service, "--api-port");
   return service.port != 0 || (!api_port.empty() && api_port != "0");
+}
+
+bool is_released_in_place(const ServiceEntry& service) {
+  return edition::has("release.in_place") && service.restart_order != "start_first";
 }
 
 // Any route may lead to the service, through other services.
@@ -83,6 +90,9 @@ void declare_supervision(Fields& fields, ServiceEntry& service) {
     const SettingValue* defaults = fields.rules().defaults;
     return own.is_written() || defaults == nullptr || (key == "restart_order" && names_port) ? own : (*defaults)[key];
   });
+  const auto start_timeout = supervision_duration(service.start_timeout).value_or(std::chrono::seconds(0));
+  if (service.sidecar && start_timeout.count() > 0 && sidecar_option(service, "--start-timeout").empty())
+    service.sidecar->push_back(fmt::format("--start-timeout={}ms", start_timeout.count()));
   if (service.restart_order == "start_first" && has_fixed_port(service)) {
     fields.refuse("restart_order",
                   "two instances cannot share a fixed port; give this service "
@@ -98,6 +108,8 @@ Supervision supervision_of(const ProjectFile& project, const ServiceEntry& servi
       .drain_timeout = supervision_duration(service.drain_timeout),
       .longest_call = sidecar_timeout(service, "--request-timeout", defaults.request_timeout),
       .sidecar_stop_timeout = sidecar_timeout(service, "--stop-timeout", defaults.stop_timeout)};
+  if (const auto limit = supervision_duration(service.start_timeout); limit && limit->count() > 0)
+    supervision.start_timeout = service.scale ? std::max(*limit, service.scale->start_timeout) : *limit;
   std::chrono::milliseconds& longest = supervision.longest_call;
   for (const ServiceEntry& caller : project.services) {
     longest = std::max(longest, sidecar_timeout(caller, "--call-timeout", defaults.call_timeout));

@@ -315,6 +315,15 @@ gateway:
         self.assertNotIn("livenessProbe", deployed.container("Deployment", "b"))
         self.assertIn("b starts a new pod before an old one stops", deployed.done.stderr)
 
+    def test_the_probes_and_the_sidecar_wait_for_a_slow_start(self) -> None:
+        deployed = self.deploy("service_defaults: {start_timeout: 20m, unresponsive_timeout: 1m}\n"
+                               "services: [{name: a, command: x}, {name: b, command: x, sidecar: true}]")
+        self.assertEqual(deployed.container("Deployment", "a")["livenessProbe"]["initialDelaySeconds"], 1200)
+        probe = deployed.container("Deployment", "b")["startupProbe"]
+        self.assertEqual(probe["periodSeconds"] * probe["failureThreshold"], 1200)
+        self.assertEqual(deployed.find("Deployment", "b")["spec"]["progressDeadlineSeconds"], 1800)
+        self.assertIn("--start-timeout=1200000ms", str(deployed.container("Deployment", "b")))
+
     def test_a_sidecar_leaves_port_8080_to_its_program(self) -> None:
         deployed = self.deploy("services: [{name: a, command: x, port: 8080, sidecar: {http_proxy: true}}]")
         found = deployed.environment("Deployment", "a")
