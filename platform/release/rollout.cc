@@ -79,9 +79,9 @@ Task<> Rollout::try_out() {
     if (registers) trouble = co_await registry_trouble(context_.supervisor.registry(), ledger_.status.service);
     if (!trouble.empty())
       co_await Error::unavailable("{}, so a new instance could not register; try again later", trouble);
-    note(fmt::format(
-        "stopping release {} before release {} starts; shifting requests in steps needs restart_order: start_first",
-        origin_.number, target_.number));
+    const bool is_by_default = service_.entry().restart_order.empty() && !has_fixed_port(service_.entry());
+    note(fmt::format("stopping release {} before release {} starts{}", origin_.number, target_.number,
+                     is_by_default ? "; to shift the requests in steps, set restart_order: start_first" : ""));
   } else if (service_.plan().registers_itself || request_.step_duration.count() == 0) {
     note(fmt::format("starting release {} beside release {}", target_.number, origin_.number));
   } else {
@@ -269,7 +269,7 @@ Task<> Rollout::measure() {
   }
   old_requests_ = all_requests(evidence.old_version).count;
   new_requests_ = all_requests(evidence.new_version).count;
-  status().old_version = figures_of(evidence.old_version);
+  status().old_version = figures_of(is_released_in_place(service_.entry()) ? evidence.earlier : evidence.old_version);
   status().new_version = figures_of(evidence.new_version);
   const std::optional<std::string> found = find_regression(evidence, request_.tolerances);
   if (found) co_await Error(Code::kAborted, *found);
