@@ -323,6 +323,9 @@ class PlatformRules {
     alert("ConfigurationStale", "max by (job, service, document, reason) (skerry_config_stale) > 0", "warning",
           "{{ $labels.job }} keeps its last settings: {{ $labels.document }} is {{ $labels.reason }}",
           "The service's log has the cause.");
+    alert("ResourceStale", "max by (job, service, resource) (skerry_resource_stale) > 0", "warning",
+          "{{ $labels.job }} cannot reload {{ $labels.resource }}, and serves its last version",
+          "The service's log has the cause. Correct it before a restart, which may fail in the same way.");
     alert("ConfigurationBusDown", "min_over_time(skerry_config_bus_down[1m]) > 0", "warning",
           "{{ $labels.job }} cannot listen to Spring Cloud Bus",
           "It sees changes only when it polls. The service's log has the cause.");

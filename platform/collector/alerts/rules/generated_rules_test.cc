@@ -77,6 +77,7 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_alertmanager_posts_total{outcome='failed'}", "NotificationsFailing"},
       {"skerry_otlp_dropped_total", "ServiceDropsTelemetry"},
       {"skerry_config_stale", "ConfigurationStale"},
+      {"skerry_resource_stale", "ResourceStale"},
       {"skerry_config_bus_down", "ConfigurationBusDown"},
       {"skerry_queue_lost_tasks_total", "TasksLost"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
