@@ -8,6 +8,7 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/race.h"
+#include "skerry/async/sync.h"
 #include "skerry/async/testing/helpers.h"
 #include "skerry/base/defer.h"
 

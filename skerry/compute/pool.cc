@@ -38,7 +38,7 @@ Task<> run_in_batch(std::shared_ptr<PoolLane> lane, void* item, std::size_t weig
 }
 
 Task<> run_alone(std::shared_ptr<PoolLane> lane, PoolFunction function) {
-  co_await run_in_lane(std::move(lane), {.data = &function, .kind = &function.target_type()});
+  co_await run_in_lane(std::move(lane), {.data = &function});
 }
 
 }  // namespace internal

@@ -115,8 +115,9 @@ class ComputePool {
   /// `name` appears in errors, spans, metrics and the threads' names.
   explicit ComputePool(std::string name, ComputePoolOptions options = {});
 
-  /// Calls f() or f(std::stop_token) on one of the threads, in the order of arrival, and returns its value or the error
+  /// Calls f() or f(std::stop_token) on one of the threads, and returns its value or the error
   /// of its Result. Inside f, is_cancelled(), time_left(), logs and spans are those of the caller.
+  /// Calls start in the order of arrival, but the newest go first while the oldest has used half of its time.
   ///
   /// If the caller is cancelled before f starts, f never runs. Afterwards, the task requests a stop, waits for f and
   /// ends as cancelled, because f's value may be partial. So f may refer to the caller's variables.

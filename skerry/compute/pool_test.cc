@@ -86,27 +86,21 @@ TEST(ComputePool, stops_a_running_call_waits_for_it_and_drops_its_partial_value)
   });
 }
 
-TEST(ComputePool, a_call_that_would_miss_its_deadline_gives_way_to_one_that_has_time) {
-  const ComputePool pool("cpu", {.threads = 1});
-  std::string ran;
-  const auto work = [&](char name, std::chrono::milliseconds time) {
-    return pool.run([&ran, name, time] {
-      ran += name;
-      std::this_thread::sleep_for(time);  // tidy: allow(sleep) stands for work that takes this long
+TEST(ComputePool, the_newest_calls_go_first_only_while_the_oldest_has_used_half_of_its_time) {
+  for (const auto& [waited, order] : {std::pair(20min, "abc"), std::pair(40min, "cba")}) {
+    const ComputePool pool("cpu", {.threads = 1, .max_wait = 1h});
+    std::string ran;
+    run_test([&](Scope& scope) -> Task<> {
+      const auto release = co_await occupy(scope, pool);
+      const internal::SimulatedClock past{.steady = steady_now() - waited, .system = system_now()};
+      internal::set_thread_clock(&past);
+      for (const char name : {'a', 'b', 'c'}) scope.go([&, name] { return pool.run([&, name] { ran += name; }); });
+      while (pool.load().queued < 3) co_await yield();
+      internal::set_thread_clock(nullptr);
+      release();
     });
-  };
-  run_test([&](Scope& scope) -> Task<> {
-    const auto start = steady_now();
-    co_await work('a', 1s);
-    const auto usual = steady_now() - start;
-    const auto release = co_await occupy(scope, pool);
-    scope.go([&, usual] { return outcome_of(with_timeout(2 * usual, work('b', 0ms))); });
-    scope.go([&] { return with_timeout(1h, work('c', 0ms)); });
-    co_await until_queued(pool, 2);
-    co_await sleep(usual);
-    release();
-  });
-  EXPECT_EQ(ran, "ac");
+    EXPECT_EQ(ran, order);
+  }
 }
 
 TEST(ComputePool, the_wait_is_a_span_and_a_metric) {

@@ -67,8 +67,8 @@ class Resource {
   /// `load` takes nothing or a LoadProgress&, may block and throw, and should give up once is_cancelled(). It returns a
   /// T or a smart pointer to one, or a Result of these. Nothing is loaded before the first reload().
   template <class F>
-  Resource(std::string name, F load, ResourceOptions<T> options = {}) {
-    internal::ResourceRecipe recipe{.name = std::move(name),
+  Resource(const std::string& name, F load, ResourceOptions<T> options = {}) {
+    internal::ResourceRecipe recipe{.name = name,
                                     .load = [shared = std::make_shared<F>(std::move(load))](
                                                 LoadProgress& progress) { return make(*shared, progress); },
                                     .warm_up = nullptr,

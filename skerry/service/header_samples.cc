@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The samples from this module's public headers. A test compiles this file; nothing runs it.
-#include <thread>
+#include <future>
 
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/service/compute.h"
@@ -46,7 +46,7 @@ struct Index {
 constexpr int kParts = 100;
 std::vector<Vector> embed_all(const std::vector<std::string>& texts);
 void write_to_own_log(telemetry::LogLevel level, std::string_view line);
-void run_own_main_loop();
+bool step_own_main_loop();
 
 void set_up(Service& app) {
   auto cpu = app.pool("search", {.max_wait = 100ms});
@@ -72,11 +72,12 @@ void load_in_parts(Service& app, const ComputePool& cpu) {
   auto index = app.resource<Index>("index", load, {.warm_up = warm_up});
 }
 
-void serve_as_guest() {
+int serve_as_guest() {
   Service app("engine", Service::Guest{.arguments = {"--listen", "127.0.0.1:8080"}, .log = write_to_own_log});
   set_up(app);
-  std::jthread serving([&app] { app.run(); });
-  Result<std::string> address = app.submit([&app]() -> Task<std::string> { co_return app.address(); }).get();
-  if (address) run_own_main_loop();
-  app.stop();
+  auto exit_code = std::async(std::launch::async, [&app] { return app.run(); });
+  while (exit_code.wait_for(10ms) == std::future_status::timeout) {
+    if (!step_own_main_loop()) app.stop();
+  }
+  return exit_code.get();
 }

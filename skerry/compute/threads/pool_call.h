@@ -8,7 +8,6 @@
 #include <cstddef>
 #include <list>
 #include <optional>
-#include <typeinfo>
 
 #include "skerry/async/internal/fiber.h"
 #include "skerry/async/internal/timer_wheel.h"
@@ -23,8 +22,6 @@ struct RunningBatch;
 struct PoolItem {
   void* data;
   std::size_t weight = 1;
-  /// Calls of one kind in a lane are expected to take similar times.
-  const std::type_info* kind = nullptr;
 };
 
 /// Lives in the frame of the waiting task. While that waits, the pool's mutex guards the members.

@@ -21,22 +21,17 @@ namespace skerry::internal {
 namespace {
 
 constexpr std::size_t kMaxThreadNameBytes = 15;
-// The latest duration counts for one part in this many of the moving average.
-constexpr int kDurationSmoothing = 8;
-// One part in this many of a call's time is left for the way of its answer.
-constexpr int kAnswerShare = 10;
 
 void wake_caller(const PoolCall& call) {
   if (call.fiber->try_claim()) call.fiber->wake();
 }
 
-// Under overload, the head of a queue is always about to miss its deadline, so serving it in order would serve nobody.
-// A call gives way only if the queue has cost it time, and only to a backlog that ends with a call that has more.
-bool should_give_way(const PoolCall& call, std::size_t room, std::chrono::steady_clock::time_point now) {
-  const Deadline deadline = call.fiber->deadline();
-  if (call.lane.calls.size() <= room || call.lane.calls.back()->fiber->deadline() <= deadline) return false;
-  const std::chrono::nanoseconds usual = call.lane.usual_durations[call.item.kind];
-  return now - call.queued_at > usual / 2 && deadline - now < 2 * usual + (deadline - call.queued_at) / kAnswerShare;
+// When the call has spent half of the time that it may wait.
+Deadline half_time_of(const PoolCall& call) {
+  Deadline end = call.fiber->deadline();
+  const std::chrono::milliseconds max_wait = call.lane.pool->options().max_wait;
+  if (max_wait.count() > 0) end = std::min(end, call.queued_at + max_wait);
+  return end == kNoDeadline ? end : call.queued_at + (end - call.queued_at) / 2;
 }
 
 }  // namespace
@@ -162,9 +157,7 @@ PoolThreads::TimePoint PoolThreads::due_time(const PoolLane& lane) const {
   if (busy_ == 0 && lane.calls.size() >= lane.expected_calls) return oldest;
   TimePoint due = (busy_ > 0 ? oldest : lane.ended_at) + lane.options.max_delay;
   // No call spends more than half of its time beside a free thread.
-  if (options_.max_wait.count() > 0) due = std::min(due, oldest + options_.max_wait / 2);
-  for (const PoolCall* call : lane.calls)
-    due = std::min(due, call->queued_at + (call->fiber->deadline() - call->queued_at) / 2);
+  for (const PoolCall* call : lane.calls) due = std::min(due, half_time_of(*call));
   return std::max(due, oldest);
 }
 
@@ -185,11 +178,7 @@ std::optional<PoolThreads::TimePoint> PoolThreads::run_next(std::unique_lock<std
   --busy_;
   lane.ended_at = steady_now();
   lane.expected_calls = batch.calls.size() + lane.calls.size();
-  const std::chrono::nanoseconds duration = batch.calls.front()->batch_duration.emplace(lane.ended_at - start);
-  std::chrono::nanoseconds& usual = lane.usual_durations[batch.calls.front()->item.kind];
-  // A batch that was stopped would have taken longer.
-  if (duration > usual || !batch.stop.stop_requested())
-    usual += (duration - usual) / (usual.count() > 0 ? kDurationSmoothing : 1);
+  batch.calls.front()->batch_duration = lane.ended_at - start;
   for (PoolCall* call : batch.calls) {
     call->batch = nullptr;
     call->batch_size = batch.calls.size();
@@ -199,16 +188,15 @@ std::optional<PoolThreads::TimePoint> PoolThreads::run_next(std::unique_lock<std
   return std::nullopt;
 }
 
+// Under overload, the head of a queue is always about to miss its deadline, so serving it in order would serve nobody.
+// Taking the newest calls instead needs no guess at how long a call takes, and loses none of a burst that fits.
 void PoolThreads::fill(RunningBatch& batch, PoolLane& lane) {
-  const TimePoint now = steady_now();
+  const bool is_behind = steady_now() > half_time_of(*lane.calls.front());
   for (std::size_t weight_left = lane.options.max_weight; !lane.calls.empty();) {
-    PoolCall& call = *lane.calls.front();
-    const std::size_t room = lane.options.max_size - batch.calls.size();
-    if (room == 0 || call.item.weight > weight_left) return;
-    const bool is_cancelled = call.fiber->sees_cancellation();
-    if (!is_cancelled && should_give_way(call, room, now)) reject(call, "deadline");
+    PoolCall& call = *(is_behind ? lane.calls.back() : lane.calls.front());
+    if (batch.calls.size() == lane.options.max_size || call.item.weight > weight_left) return;
     dequeue(call);
-    if (is_cancelled || !call.outcome) {
+    if (call.fiber->sees_cancellation()) {
       wake_caller(call);
       continue;
     }

@@ -7,7 +7,6 @@
 #include <chrono>
 #include <condition_variable>
 #include <list>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -34,8 +33,6 @@ struct PoolLane {
   /// When the last batch ended, and how many callers it and the queue then had. They are likely to call again at once.
   std::chrono::steady_clock::time_point ended_at = {};
   std::size_t expected_calls = 0;
-  /// A moving average for each kind of call.
-  std::map<const std::type_info*, std::chrono::nanoseconds> usual_durations = {};
 };
 
 struct RunningBatch {
