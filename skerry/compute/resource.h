@@ -67,13 +67,14 @@ class Resource {
   /// `load` takes nothing or a LoadProgress&, may block and throw, and should give up once is_cancelled(). It returns a
   /// T or a smart pointer to one, or a Result of these. Nothing is loaded before the first reload().
   template <class F>
-  Resource(const std::string& name, F load, ResourceOptions<T> options = {}) {
-    internal::ResourceRecipe recipe{.name = name,
-                                    .load = [shared = std::make_shared<F>(std::move(load))](
-                                                LoadProgress& progress) { return make(*shared, progress); },
-                                    .warm_up = nullptr,
-                                    .load_timeout = options.load_timeout,
-                                    .release_timeout = options.release_timeout};
+  Resource(std::string name, F load, ResourceOptions<T> options = {}) {
+    internal::ResourceRecipe recipe;
+    recipe.name = std::move(name);
+    recipe.load = [shared = std::make_shared<F>(std::move(load))](LoadProgress& progress) {
+      return make(*shared, progress);
+    };
+    recipe.load_timeout = options.load_timeout;
+    recipe.release_timeout = options.release_timeout;
     if (options.warm_up) {
       recipe.warm_up = [warm_up = std::move(options.warm_up)](const std::shared_ptr<void>& value) {
         return warm_up(std::static_pointer_cast<T>(value));

@@ -26,8 +26,8 @@ struct ResourceRecipe {
   std::string name;
   std::function<Result<std::shared_ptr<void>>(LoadProgress&)> load;
   std::function<Task<>(std::shared_ptr<void>)> warm_up;
-  std::chrono::milliseconds load_timeout;
-  std::chrono::milliseconds release_timeout;
+  std::chrono::milliseconds load_timeout{0};
+  std::chrono::milliseconds release_timeout{0};
 };
 
 /// Thread-safe.
