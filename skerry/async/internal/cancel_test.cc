@@ -119,6 +119,7 @@ TEST(Cancel, yield_ends_a_cancelled_task) {
 }
 
 TEST(Cancel, join_still_waits_for_children) {
+  Event cancelled;
   bool child_ended = false;
   bool went_on = false;
   Result<> result = run_on(2, [&]() -> Task<> {
@@ -126,6 +127,7 @@ TEST(Cancel, join_still_waits_for_children) {
       outer.go([&]() -> Task<> {
         co_await with_scope([&](Scope& inner) -> Task<> {
           inner.go([&]() -> Task<> {
+            co_await shielded(1h, cancelled.wait());
             co_await shielded(1h, []() -> Task<> { co_await sleep(10ms); }());
             child_ended = true;
           });
@@ -135,6 +137,7 @@ TEST(Cancel, join_still_waits_for_children) {
       });
       co_await until_waiting("children of a scope", 1);
       outer.cancel();
+      cancelled.set();
     }).result();
     EXPECT_TRUE(child_ended);
   });
