@@ -145,7 +145,8 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   } else if (Plan::uses_library(service)) {
     pod.mount("data", "/data", from_pattern("{emptyDir: {}}"));
   }
-  if (Plan::uses_library(service)) pod.probe_admin_port(supervision_of(plan.project, service).start_timeout);
+  const auto start_timeout = supervision_of(plan.project, service).start_timeout;
+  if (Plan::uses_library(service)) pod.probe_admin_port(start_timeout);
   let_service_finish(plan, service, pod);
   if (service.restart_order == "stop_first" && !has_volume) {
     plan.warnings.insert(service.name +
@@ -155,7 +156,6 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const bool is_scaled = service.scale && add_keda_scaling(plan, service, has_volume ? 1 : service.scale->max, pod);
   const json::value strategy =
       from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
-  const auto start_timeout = supervision_of(plan.project, service).start_timeout;
   // By default, a rollout gets ten minutes for each pod, which include pulling its image.
   const json::value progress = start_timeout
                                    ? json::value(600 + std::chrono::ceil<std::chrono::seconds>(*start_timeout).count())

@@ -87,9 +87,14 @@ TEST(ComputePool, stops_a_running_call_waits_for_it_and_drops_its_partial_value)
 }
 
 TEST(ComputePool, the_newest_calls_go_first_only_while_the_oldest_has_used_half_of_its_time) {
-  for (const auto& [waited, order] : {std::pair(20min, "abc"), std::pair(40min, "cba")}) {
+  for (const auto& [waited, order] : {std::pair(20min, "abcx"), std::pair(40min, "xcba")}) {
     const ComputePool pool("cpu", {.threads = 1, .max_wait = 1h});
     std::string ran;
+    // A backlog that is served newest first must not starve the other users of its pool.
+    const auto other = pool.batcher<char, char>({}, [&](std::vector<char> in) {
+      ran += in[0];
+      return in;
+    });
     run_test([&](Scope& scope) -> Task<> {
       const auto release = co_await occupy(scope, pool);
       const internal::SimulatedClock past{.steady = steady_now() - waited, .system = system_now()};
@@ -97,6 +102,8 @@ TEST(ComputePool, the_newest_calls_go_first_only_while_the_oldest_has_used_half_
       for (const char name : {'a', 'b', 'c'}) scope.go([&, name] { return pool.run([&, name] { ran += name; }); });
       while (pool.load().queued < 3) co_await yield();
       internal::set_thread_clock(nullptr);
+      scope.go(other, 'x');
+      co_await until_queued(pool, 4);
       release();
     });
     EXPECT_EQ(ran, order);

@@ -82,7 +82,7 @@ Task<> ResourceState::replace() {
     if (is_late)
       made =
           fail(Error::deadline_exceeded("not loaded within {} ms; raise load_timeout", recipe_.load_timeout.count()));
-    error = made.error().message();
+    error = made.error().to_string();
     co_await std::move(made).error().annotate("resource " + name()).as_server_fault();
     co_return;
   }

@@ -15,6 +15,7 @@
 #include "skerry/async/internal/running_task.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/span.h"
 
 namespace skerry::internal {
@@ -32,6 +33,10 @@ Deadline half_time_of(const PoolCall& call) {
   const std::chrono::milliseconds max_wait = call.lane.pool->options().max_wait;
   if (max_wait.count() > 0) end = std::min(end, call.queued_at + max_wait);
   return end == kNoDeadline ? end : call.queued_at + (end - call.queued_at) / 2;
+}
+
+bool is_behind(const PoolLane& lane, std::chrono::steady_clock::time_point now) {
+  return now > half_time_of(*lane.calls.front());
 }
 
 }  // namespace
@@ -86,6 +91,9 @@ Result<> PoolThreads::ensure_thread() {
     } catch (const std::system_error&) {
       if (threads_.empty())
         return fail(error_of_library("raise the process's limit of threads; none could start for pool " + name_));
+      if (!std::exchange(has_warned_of_threads_, true))
+        log::warning("a pool cannot start all its threads; raise the process's limit",
+                     {{"pool", name_}, {"threads", threads_.size()}});
     }
   }
   return {};
@@ -163,8 +171,12 @@ PoolThreads::TimePoint PoolThreads::due_time(const PoolLane& lane) const {
 
 std::optional<PoolThreads::TimePoint> PoolThreads::run_next(std::unique_lock<std::mutex>& lock) {
   if (lanes_.empty()) return std::nullopt;
-  PoolLane& lane = *std::ranges::min(lanes_, {}, [this](const PoolLane* one) { return due_time(*one); });
   const TimePoint start = steady_now();
+  // A lane that is behind keeps its oldest calls, so their age would starve the other lanes.
+  const auto waiting_since = [&](const PoolLane* one) {
+    return is_behind(*one, start) ? std::max(due_time(*one), one->ended_at) : due_time(*one);
+  };
+  PoolLane& lane = *std::ranges::min(lanes_, {}, waiting_since);
   if (const TimePoint due = due_time(lane); due > start) return due;
   RunningBatch batch;
   fill(batch, lane);
@@ -189,11 +201,11 @@ std::optional<PoolThreads::TimePoint> PoolThreads::run_next(std::unique_lock<std
 }
 
 // Under overload, the head of a queue is always about to miss its deadline, so serving it in order would serve nobody.
-// Taking the newest calls instead needs no guess at how long a call takes, and loses none of a burst that fits.
+// Adaptive LIFO needs no guess at how long a call takes, and loses none of a burst that fits.
 void PoolThreads::fill(RunningBatch& batch, PoolLane& lane) {
-  const bool is_behind = steady_now() > half_time_of(*lane.calls.front());
+  const bool takes_newest = is_behind(lane, steady_now());
   for (std::size_t weight_left = lane.options.max_weight; !lane.calls.empty();) {
-    PoolCall& call = *(is_behind ? lane.calls.back() : lane.calls.front());
+    PoolCall& call = *(takes_newest ? lane.calls.back() : lane.calls.front());
     if (batch.calls.size() == lane.options.max_size || call.item.weight > weight_left) return;
     dequeue(call);
     if (call.fiber->sees_cancellation()) {

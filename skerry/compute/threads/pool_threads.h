@@ -85,6 +85,7 @@ class PoolThreads : public std::enable_shared_from_this<PoolThreads> {
   std::size_t queued_ = 0;
   unsigned busy_ = 0;
   bool is_stopping_ = false;
+  bool has_warned_of_threads_ = false;
   std::vector<std::thread> threads_;  // tidy: allow(thread) they are the pool
 };
 

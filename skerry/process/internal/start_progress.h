@@ -13,6 +13,6 @@ inline constexpr const char* kStartProgressMark = "skerry_starting";
 inline constexpr std::chrono::seconds kStartProgressLifetime{30};
 
 /// In an instance's metadata: the readiness condition because of which it has set its weight to 0.
-inline constexpr const char* kNotReadyKey = "not_ready";
+inline constexpr const char* kNotReadyKey = "skerry-not-ready";
 
 }  // namespace skerry::internal
