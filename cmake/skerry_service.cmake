@@ -129,6 +129,8 @@ extern "C" const char skerry_built_edition[] = "@edition@";
   set(needs_header "$<AND:$<COMPILE_LANGUAGE:CXX>,$<NOT:$<BOOL:$<TARGET_PROPERTY:SKERRY_CHECKS_LIFETIMES>>>>")
   target_compile_options(${target} PRIVATE
     "$<$<COMPILE_LANGUAGE:CXX>:-Werror=return-type;-Werror=unused-result;-Werror=unused-value>"
+    # For a stored Task. With NDEBUG, this would also refuse a variable that only an assert() reads.
+    "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CONFIG:Debug>>:-Werror=unused-variable;-Wno-error=unused-const-variable>"
     "$<${needs_header}:SHELL:-include skerry/base/internal/nodiscard_result.h>")
 endfunction()
 

@@ -13,7 +13,8 @@ skerry_library(async
     once.cc panic.cc diagnostics/panic_origin.cc internal/reactor.cc internal/ready_wait.cc runtime.cc rw_lock.cc
     internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc internal/symbol_name.cc sync.cc
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
-    internal/processors.cc ${debug_sources}
+    internal/processors.cc internal/foreign_awaiter.cc internal/other_workers.cc internal/spare_workers.cc live.cc
+    internal/running_workers.cc ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}
   TESTS blocking_test.cc broadcast_test.cc channel_ends_test.cc channel_test.cc channel_values_test.cc
@@ -42,6 +43,10 @@ skerry_misuse_test(async SRC task_misuse.cc)
 skerry_header_samples(async SRC header_samples.cc)
 
 if(SKERRY_BUILD_TESTS)
+  skerry_test(async_workers_test
+    SRCS internal/foreign_awaiter_test.cc internal/other_workers_test.cc internal/spare_workers_test.cc
+         internal/step_cost_test.cc
+    DEPS skerry::async)
   skerry_test(async_debug_test SRCS diagnostics/debug_checks_test.cc ${debug_sources} DEPS skerry::async)
   target_compile_definitions(async_debug_test PRIVATE SKERRY_DEBUG=1)
 endif()

@@ -43,7 +43,7 @@ void spawn_detached(Worker& worker, SpawnLabel label, F&& f, Args&&... args) {
 template <class F, class... Args>
   requires internal::TaskFunction<F, Args...>
 [[gnu::noinline]] void go(F&& f, Args&&... args) {
-  internal::spawn_detached(*Worker::current(), {"go", __builtin_return_address(0)}, std::forward<F>(f),
+  internal::spawn_detached(internal::spawning_worker(), {"go", __builtin_return_address(0)}, std::forward<F>(f),
                            std::forward<Args>(args)...);
 }
 
@@ -51,7 +51,7 @@ template <class F, class... Args>
 template <class F, class... Args>
   requires internal::TaskFunction<F, Args...>
 [[gnu::noinline]] void go_named(const char* name, F&& f, Args&&... args) {
-  internal::spawn_detached(*Worker::current(), {name, __builtin_return_address(0)}, std::forward<F>(f),
+  internal::spawn_detached(internal::spawning_worker(), {name, __builtin_return_address(0)}, std::forward<F>(f),
                            std::forward<Args>(args)...);
 }
 

@@ -13,12 +13,19 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <type_traits>
 #include <utility>
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
 
 namespace skerry {
+
+namespace internal {
+/// Returns an owner of `value`. Once that is marked as replaced, its last reader leaves the value to a spare worker.
+std::shared_ptr<const void> hold_live_value(std::shared_ptr<const void> value);
+void mark_as_replaced(const std::shared_ptr<const void>& held);
+}  // namespace internal
 
 template <class T>
 class Live {
@@ -88,7 +95,7 @@ class Live {
   };
 
   explicit Live(T initial) : state_(std::make_shared<State>()) {
-    state_->value = std::make_shared<const T>(std::move(initial));
+    state_->value = hold(std::make_shared<const T>(std::move(initial)));
   }
 
   /// Returns the current value. Thread-safe.
@@ -96,9 +103,9 @@ class Live {
     std::lock_guard lock(state_->mutex);
     return state_->value;
   }
-  /// Replaces the value and wakes the watchers. Thread-safe.
+  /// Replaces the value and wakes the watchers. A runtime with spare workers frees the old value there. Thread-safe.
   void set(T value) const {
-    auto next = std::make_shared<const T>(std::move(value));
+    Snapshot next = hold(std::make_shared<const T>(std::move(value)));
     std::shared_ptr<Event> changed;
     {
       std::lock_guard lock(state_->mutex);
@@ -107,6 +114,7 @@ class Live {
       changed = std::exchange(state_->changed, std::make_shared<Event>());
     }
     changed->set();
+    internal::mark_as_replaced(std::move(next));
   }
   /// Returns a reader that always sees the current value.
   Reader reader() const { return Reader(state_); }
@@ -117,6 +125,11 @@ class Live {
   }
 
  private:
+  static Snapshot hold(Snapshot value) {
+    if constexpr (std::is_trivially_destructible_v<T>) return value;
+    return std::static_pointer_cast<const T>(internal::hold_live_value(std::move(value)));
+  }
+
   std::shared_ptr<State> state_;
 };
 

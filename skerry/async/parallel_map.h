@@ -60,8 +60,10 @@ Task<> run_bounded(std::size_t size, std::size_t limit, F& run_one) {
   co_await with_scope([&](Scope& scope) -> Task<> {
     Runtime& runtime = Runtime::current();
     const std::size_t here = Worker::current()->index();
+    // A task on a spare worker stays among those.
+    const std::size_t first = here < runtime.worker_count() ? 0 : runtime.worker_count();
     for (std::size_t lane = 0; lane < std::min(limit, size); ++lane) {
-      scope.go_on(runtime.worker((here + lane) % runtime.worker_count()),
+      scope.go_on(runtime.worker(first + (here + lane) % runtime.worker_count()),
                   [&]() -> Task<> { return run_lane(next, size, run_one); });
     }
     co_return;

@@ -16,6 +16,9 @@
 #include "skerry/async/internal/inspection.h"
 #include "skerry/async/internal/live_view.h"
 #include "skerry/async/internal/processors.h"
+#include "skerry/async/internal/running_workers.h"
+#include "skerry/async/internal/spare_workers.h"
+#include "skerry/async/internal/worker_name.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/check.h"
@@ -43,8 +46,16 @@ void describe_running_task() {
 
 Runtime::Runtime(RuntimeOptions options) : options_(std::move(options)) {
   internal::BiasedLock::prepare();
-  const unsigned count = options_.workers != 0 ? options_.workers : default_worker_count();
-  for (unsigned index = 0; index < count; ++index) workers_.push_back(std::make_unique<Worker>(*this, index));
+  worker_count_ = options_.workers != 0 ? options_.workers : default_worker_count();
+  const auto add_workers = [this](std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) workers_.push_back(std::make_unique<Worker>(*this, workers_.size()));
+    return std::span(workers_).last(count);
+  };
+  add_workers(worker_count_);
+  // A program may choose one worker so that its handlers never run at the same time.
+  if (options_.spare_workers && worker_count_ > 1 && !is_simulated())
+    spare_workers_ = std::make_unique<internal::SpareWorkers>(add_workers(worker_count_));
+  if (options_.control_worker && !is_simulated()) control_worker_ = add_workers(1).front().get();
   blocking_pool_ =
       std::make_unique<internal::BlockingPool>(*this, options_.max_blocking_threads, options_.max_blocking_queue);
   watchdog_ = std::make_unique<internal::Watchdog>(*this);
@@ -61,7 +72,8 @@ Runtime& Runtime::current() {
 }
 
 Worker& Runtime::least_loaded() {
-  return **std::ranges::min_element(workers_, {}, [](const auto& worker) { return worker->live_fibers(); });
+  return **std::ranges::min_element(std::span(workers_).first(worker_count_), {},
+                                    [](const auto& worker) { return worker->live_fibers(); });
 }
 
 std::size_t Runtime::live_fibers() const {
@@ -78,10 +90,11 @@ void Runtime::run_main(const std::function<void(Worker&)>& start) {
   SKERRY_CHECK(Worker::current() == nullptr, "Runtime::run() cannot be called from a task; use co_await");
   SKERRY_CHECK(!is_simulated(), "Runtime::run() cannot be called on a simulated runtime; use Simulation::run()");
   for (const auto& worker : workers_) worker->prepare();
+  for (const auto& worker : workers_) internal::note_running(worker.get(), true);
   std::vector<std::thread> threads;
   for (std::size_t index = 1; index < workers_.size(); ++index) {
     threads.emplace_back([worker = workers_[index].get()] {
-      ::pthread_setname_np(::pthread_self(), fmt::format("worker-{}", worker->index()).c_str());
+      ::pthread_setname_np(::pthread_self(), internal::worker_name(*worker).c_str());
       worker->run();
     });
   }
@@ -90,6 +103,7 @@ void Runtime::run_main(const std::function<void(Worker&)>& start) {
   watchdog_->start();
   workers_[0]->run();
   for (std::thread& thread : threads) thread.join();
+  for (const auto& worker : workers_) internal::note_running(worker.get(), false);
   watchdog_->join();
   internal::forget_shown_runtime(this);
 }

@@ -25,6 +25,7 @@ namespace skerry {
 
 namespace internal {
 class BlockingPool;
+class SpareWorkers;
 class Watchdog;
 }  // namespace internal
 namespace net {
@@ -47,7 +48,7 @@ enum class OnDeadlock {
 inline constexpr std::chrono::milliseconds kStallThreshold{50};
 
 struct RuntimeOptions {
-  /// The number of threads that run tasks; 0 means one per CPU available to this process.
+  /// The number of threads that run tasks; 0 means one per available CPU, in edition 2027 within the cgroup's quota.
   unsigned workers = 0;
   /// The maximum number of threads for blocking(f). They start on demand and exit when idle.
   std::size_t max_blocking_threads = 32;
@@ -65,6 +66,13 @@ struct RuntimeOptions {
   /// Set only by skerry/sim. The runtime then has no threads or file descriptors: the simulation drives its workers,
   /// and connections use this network.
   net::Network* simulated_network = nullptr;
+  /// Adds a worker that runs only Skerry's own leases, heartbeats and probes. A Service sets it in edition 2027.
+  bool control_worker = false;
+  /// Adds a spare worker for each worker, if there are several. A Service sets it in edition 2027, and runs the
+  /// handlers that compute for long on them (docs/build/existing-code.md).
+  bool spare_workers = false;
+  /// With a control worker, a Service fails its probes while a task has held a worker for this long. 0 disables that.
+  std::chrono::milliseconds hang_timeout{30'000};
 };
 
 class Runtime {
@@ -102,11 +110,17 @@ class Runtime {
     return std::move(*result);
   }
 
-  std::size_t worker_count() const { return workers_.size(); }
+  /// The number of ordinary workers.
+  std::size_t worker_count() const { return worker_count_; }
+  /// Also counts the spare workers and the control worker, whose indexes follow in this order.
+  std::size_t all_worker_count() const { return workers_.size(); }
   Worker& worker(std::size_t index) { return *workers_[index]; }
   const Worker& worker(std::size_t index) const { return *workers_[index]; }
-  /// The worker with the fewest live tasks.
+  /// The ordinary worker with the fewest live tasks.
   Worker& least_loaded();
+  /// Null if there is none, as in any simulation.
+  Worker* control_worker() const { return control_worker_; }
+  internal::SpareWorkers* spare_workers() const { return spare_workers_.get(); }
   internal::BlockingPool& blocking_pool() { return *blocking_pool_; }
   const RuntimeOptions& options() const { return options_; }
   bool is_simulated() const { return options_.simulated_network != nullptr; }
@@ -136,6 +150,9 @@ class Runtime {
 
   RuntimeOptions options_;
   std::vector<std::unique_ptr<Worker>> workers_;
+  std::size_t worker_count_ = 0;
+  Worker* control_worker_ = nullptr;
+  std::unique_ptr<internal::SpareWorkers> spare_workers_;
   std::unique_ptr<internal::BlockingPool> blocking_pool_;
   std::unique_ptr<internal::Watchdog> watchdog_;
   std::atomic<std::uint64_t> panics_{0};

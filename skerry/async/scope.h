@@ -95,7 +95,7 @@ class Scope {
   template <class F, class... Args>
     requires internal::TaskFunction<F, Args...>
   [[gnu::noinline]] void go(F&& f, Args&&... args) {
-    spawn(*Worker::current(), __builtin_return_address(0), std::forward<F>(f), std::forward<Args>(args)...);
+    spawn(internal::spawning_worker(), __builtin_return_address(0), std::forward<F>(f), std::forward<Args>(args)...);
   }
   /// `go` on the given worker. Everything the child refers to must be safe to use from that thread.
   template <class F, class... Args>

@@ -41,6 +41,7 @@ class [[nodiscard("has no effect unless awaited: co_await select(...)")]] Select
   SelectAwaiter(SelectAwaiter&& other) noexcept : SelectAwaiter(other, std::index_sequence_for<Cases...>()) {}
   SelectAwaiter& operator=(const SelectAwaiter&) = delete;
 
+  using WakesFiber = void;
   bool await_ready() const noexcept { return false; }
   template <class P>
   bool await_suspend(std::coroutine_handle<P> frame) {

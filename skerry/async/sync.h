@@ -83,6 +83,7 @@ class Mutex final : internal::WaitQueue {
 
   class [[nodiscard("has no effect unless awaited: co_await mutex.lock()")]] LockWait {
    public:
+    using WakesFiber = void;
     explicit LockWait(Mutex& mutex) : mutex_(mutex) {}
     LockWait(LockWait&& other) noexcept : mutex_(other.mutex_) {}
     bool await_ready() noexcept {

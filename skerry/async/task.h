@@ -27,6 +27,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "skerry/async/internal/foreign_awaiter.h"
 #include "skerry/async/internal/lifetime.h"
 #include "skerry/async/internal/promise.h"
 #include "skerry/async/internal/task_outcome.h"
@@ -159,8 +160,12 @@ class PromiseOutcome : public PromiseBase {
   ErrorAwaiter await_transform(Error error) noexcept { return {std::move(error)}; }
   template <class Awaiter>
     requires requires(Awaiter& awaiter) { awaiter.await_ready(); }
-  Awaited<Awaiter&&> await_transform(Awaiter&& awaiter) noexcept {
-    return static_cast<Awaited<Awaiter&&>>(std::forward<Awaiter>(awaiter));
+  decltype(auto) await_transform(Awaiter&& awaiter) noexcept {
+    if constexpr (OwnAwaiter<std::remove_cvref_t<Awaiter>>) {
+      return static_cast<Awaited<Awaiter&&>>(std::forward<Awaiter>(awaiter));
+    } else {
+      return Awaited<ForeignAwaiter<std::remove_reference_t<Awaiter>>>(awaiter);
+    }
   }
 
  protected:
@@ -212,7 +217,7 @@ class Promise<void> final : public PromiseOutcome<void> {
 /// A lazy coroutine that can be awaited once. Move-only. Destroying a task that was never awaited destroys its
 /// arguments and runs nothing.
 template <class T = void>
-class [[nodiscard]] SKERRY_TASK_LIFETIME Task {
+class [[nodiscard]] SKERRY_TASK_LIFETIME SKERRY_TASK_UNUSED Task {
   static_assert(!internal::kIsResult<T>, "a Task can already fail: write Task<T>, not Task<Result<T>>");
   static_assert(!std::is_same_v<T, Error>, "a Task can already fail: write Task<>, not Task<Error>");
   static_assert(!std::is_reference_v<T>, "a task owns its result: return a value or a pointer");

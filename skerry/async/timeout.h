@@ -39,6 +39,7 @@ class CancelGuard : public CancelNode {
 
 /// Ends the awaiting task if it is cancelled; otherwise does nothing.
 struct EndIfCancelled {
+  using WakesFiber = void;
   bool await_ready() const noexcept { return !Fiber::current()->cancelled(); }
   template <class P>
   std::coroutine_handle<> await_suspend(std::coroutine_handle<P> frame) const noexcept {

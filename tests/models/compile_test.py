@@ -92,6 +92,13 @@ class Compile(unittest.TestCase):
         for flags, count in (((), 1), (("-DSKERRY_EDITION=2027",), 2)):
             self.assertEqual(compile_program(["base/error.h"], text, *flags).stderr.count("[-Wunused-result]"), count)
 
+    def test_the_edition_reports_a_task_that_is_stored_and_never_awaited(self) -> None:
+        text = """skerry::Task<> save();
+            skerry::Task<> f() { auto forgotten = save(); auto later = save(); co_await later; }"""
+        for flags, count in (((), 0), (("-DSKERRY_EDITION=2027",), 1)):
+            result = compile_program(["async/task.h"], text, "-Wunused-variable", *flags)
+            self.assertEqual(result.stderr.count("[-Wunused-variable]"), count, result.stderr)
+
     def test_the_edition_reports_a_dropped_result(self) -> None:
         text = """skerry::Result<int> user(); skerry::Result<> check();
             void f() {

@@ -48,6 +48,14 @@ std::chrono::milliseconds period_of(const RuntimeOptions& options) {
   return std::clamp<std::chrono::milliseconds>(wanted, kShortestPeriod, kLongestPeriod);
 }
 
+// Long steps are what a spare worker is for.
+std::chrono::milliseconds threshold_of(const Worker& worker) {
+  const Runtime& runtime = worker.runtime();
+  const bool is_spare = worker.index() >= runtime.worker_count() && &worker != runtime.control_worker();
+  const RuntimeOptions& options = runtime.options();
+  return is_spare && options.stall_threshold > 0ms ? options.hang_timeout : options.stall_threshold;
+}
+
 std::chrono::nanoseconds cpu_time_of(clockid_t clock) {
   timespec time{};
   ::clock_gettime(clock, &time);
@@ -93,7 +101,7 @@ void handle_sample_signal() {
 }  // namespace
 
 Watchdog::Watchdog(Runtime& runtime)
-    : runtime_(runtime), period_(period_of(runtime.options())), threads_(runtime.worker_count()) {}
+    : runtime_(runtime), period_(period_of(runtime.options())), threads_(runtime.all_worker_count()) {}
 
 Watchdog::~Watchdog() { join(); }
 
@@ -106,7 +114,7 @@ void Watchdog::start() {
   SKERRY_CHECK(timer_.get() >= 0, "cannot create the watchdog's timer file descriptor; raise `ulimit -n`");
   stopping_ = false;
   resting_ = false;
-  watched_.assign(runtime_.worker_count(), {});
+  watched_.assign(runtime_.all_worker_count(), {});
   last_look_ = steady_now();
   look_in(period_);
   thread_ = std::thread([this] { run(); });
@@ -172,7 +180,7 @@ void Watchdog::end_rest() {
 }
 
 bool Watchdog::all_sleep() const {
-  for (std::size_t i = 0; i < runtime_.worker_count(); ++i) {
+  for (std::size_t i = 0; i < runtime_.all_worker_count(); ++i) {
     if (!runtime_.worker(i).is_sleeping()) return false;
   }
   return true;
@@ -213,7 +221,7 @@ bool Watchdog::look_at(Worker& worker, Watched& watched, Clock::duration passed)
     watched = {.step = step, .cpu_time = cpu_time};
     return sleeping && same;
   }
-  const auto threshold = runtime_.options().stall_threshold;
+  const auto threshold = threshold_of(worker);
   if (threshold <= 0ms) return false;
   const auto computed = cpu_time - std::exchange(watched.cpu_time, cpu_time);
   // The state is a sample, which stands for one period however late this look is.
@@ -248,7 +256,7 @@ void Watchdog::report_stall(const Worker& worker, Watched& watched, const StackS
 std::string Watchdog::stall_text(const Worker& worker, const StackSample* sample) const {
   constexpr std::string_view kAdvice =
       "other tasks on that worker are stalled. Wrap blocking calls in blocking(), and yield() in long computations";
-  const auto limit = runtime_.options().stall_threshold.count();
+  const auto limit = threshold_of(worker).count();
   if (sample == nullptr) {
     return fmt::format(
         "a task holds worker {} for over {} ms in a call that cannot be interrupted; its name and stack follow when "
@@ -269,7 +277,7 @@ std::string Watchdog::stall_text(const Worker& worker, const StackSample* sample
 
 std::uint64_t Watchdog::all_steps() const {
   std::uint64_t steps = 0;
-  for (std::size_t i = 0; i < runtime_.worker_count(); ++i) steps += runtime_.worker(i).steps();
+  for (std::size_t i = 0; i < runtime_.all_worker_count(); ++i) steps += runtime_.worker(i).steps();
   return steps;
 }
 

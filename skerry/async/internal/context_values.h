@@ -126,6 +126,12 @@ class ContextValues {
   void inherit(const ContextValues& from) {
     if (from.innermost_ != nullptr || !from.inherited_.empty()) inherited_ = from.share();
   }
+  /// Takes over the values themselves instead of copies. Call before the task sets any. The other task must leave them
+  /// alone until this one has ended.
+  void continue_from(const ContextValues& from) {
+    innermost_ = from.innermost_;
+    inherited_ = from.inherited_;
+  }
 
  private:
   friend class ContextValue;

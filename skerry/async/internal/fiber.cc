@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "skerry/async/context.h"
+#include "skerry/async/internal/step_cost.h"
 #include "skerry/async/internal/worker.h"
 #include "skerry/base/check.h"
 
@@ -12,8 +13,10 @@ namespace skerry::internal {
 Fiber::Fiber(Worker& home, ScopeNode* scope, SpawnLabel label)
     : Continuation(Delivery::kRoot), home_(&home), label_(label), scope_(scope) {
   StepItem::run = &Fiber::run_step;
+  if (scope_ == nullptr) return;
+  if (Worker::current() == home_ && home_->fiber_ != nullptr) cost_ = home_->fiber_->cost_;
   // Must be last: afterwards another worker may cancel the scope and poke this fiber.
-  if (scope_ != nullptr) scope_->add(*this);
+  scope_->add(*this);
 }
 
 Fiber::Failure::~Failure() = default;
@@ -120,10 +123,19 @@ void Fiber::cancel_wait() {
   home_->make_ready(static_cast<StepItem&>(*this));
 }
 
+void Fiber::time_steps(StepCost* cost) {
+  const auto now = steady_now();
+  if (cost_ != nullptr) cost_->add(now - home_->step_time_);
+  home_->step_time_ = now;
+  cost_ = cost;
+}
+
 void Fiber::resume() {
   home_->fiber_ = this;
   home_->budget_ = Worker::kOperationBudget;
   home_->count_step();
+  if (cost_ != nullptr) [[unlikely]]
+    home_->step_time_ = steady_now();
   std::coroutine_handle<> next;
   const NextStep step = std::exchange(next_step_, NextStep::kGoOn);
   if (step == NextStep::kBegin) {
@@ -140,6 +152,8 @@ void Fiber::resume() {
 }
 
 void Fiber::after_step() {
+  if (cost_ != nullptr) [[unlikely]]
+    time_steps(cost_);
   const bool ended = root_ == nullptr || root_->handle().done();
   if (!ended) {
     stopped_running_ = home_->turn_time_;

@@ -28,6 +28,8 @@ class Worker;
 
 namespace skerry::internal {
 
+class StepCost;
+
 /// A fiber's name in reports, and the address of its spawn site (null if unknown).
 struct SpawnLabel {
   SpawnLabel(const char* task_name, const void* code = nullptr) : name(task_name), spawned_at(code) {}
@@ -133,6 +135,11 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   /// The scope that the fiber is a child of, or null.
   ScopeNode* scope() const { return scope_; }
 
+  /// Adds the duration of this and each further step to `cost`, also for the children that start on this worker from
+  /// now on. Null ends that. Call it from the fiber; the cost must outlive them all.
+  void time_steps(StepCost* cost);
+  bool is_timed() const { return cost_ != nullptr; }
+
   Worker* home() const { return home_; }
   const char* name() const { return label_.name; }
   const void* spawned_at() const { return label_.spawned_at; }
@@ -198,6 +205,7 @@ class Fiber : public Continuation, private StepItem, private PokeItem {
   Fiber** live_link_ = nullptr;
   CancelNode* cancel_top_ = nullptr;
   ScopeNode* scope_;
+  StepCost* cost_ = nullptr;
   // Links in the scope's list of children.
   std::atomic<Fiber*> next_sibling_{nullptr};
   std::atomic<Fiber*>* sibling_link_ = nullptr;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/async/internal/frame_memory.h"
 
+#include <memory>
 #include <utility>
 
 #if !defined(SKERRY_SANITIZED)
@@ -17,17 +18,20 @@ struct ThreadFrames {
   ThreadFrames() {
     // The sanitizer would not see the use of a finished task's variable in a frame that is kept.
     if (__asan_init != nullptr) return;
-    for (FreeFrames& frames : free_frames) frames.room = kMaxKeptPerClass;
+    for (FreeFrames& frames : *lists) frames.room = kMaxKeptPerClass;
+    free_frames = lists.get();
   }
   ThreadFrames(const ThreadFrames&) = delete;
   ThreadFrames& operator=(const ThreadFrames&) = delete;
   // Frames may still be freed after this, during thread exit.
   ~ThreadFrames() {
-    for (FreeFrames& frames : free_frames) {
-      frames.room = 0;
+    free_frames = &no_frame_lists;
+    for (FreeFrames& frames : *lists) {
       while (frames.first != nullptr) ::operator delete(std::exchange(frames.first, frames.first->next));
     }
   }
+
+  const std::unique_ptr<FrameLists> lists = std::make_unique<FrameLists>();
 };
 
 }  // namespace

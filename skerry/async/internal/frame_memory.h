@@ -30,11 +30,14 @@ struct FreeFrames {
     Frame* next;
   };
   Frame* first = nullptr;
-  /// Remaining capacity. Zero before the thread frees its first frame and after thread exit.
+  /// Remaining capacity.
   std::size_t room = 0;
 };
-// Needs no constructor or destructor call, so access costs one instruction.
-inline constinit thread_local std::array<FreeFrames, frame_size_class(kMaxKeptFrameSize) + 1> free_frames{};
+using FrameLists = std::array<FreeFrames, frame_size_class(kMaxKeptFrameSize) + 1>;
+/// Empty and without room, so it is never written.
+inline constinit FrameLists no_frame_lists{};
+/// A pointer, because dlopen() refuses a library with kilobytes of thread-local data.
+inline constinit thread_local FrameLists* free_frames = &no_frame_lists;
 
 void* new_frame(std::size_t size);
 void free_frame_without_room(void* frame, std::size_t size) noexcept;
@@ -42,7 +45,7 @@ void free_frame_without_room(void* frame, std::size_t size) noexcept;
 /// Allocates `size` > 0 bytes. Throws std::bad_alloc.
 inline void* allocate_frame(std::size_t size) {
   if (size <= kMaxKeptFrameSize) [[likely]] {
-    FreeFrames& frames = free_frames[frame_size_class(size)];
+    FreeFrames& frames = (*free_frames)[frame_size_class(size)];
     if (FreeFrames::Frame* frame = frames.first) [[likely]] {
       frames.first = frame->next;
       ++frames.room;
@@ -55,7 +58,7 @@ inline void* allocate_frame(std::size_t size) {
 /// `size` must match the allocation. Thread-safe.
 inline void free_frame(void* frame, std::size_t size) noexcept {
   if (size <= kMaxKeptFrameSize) [[likely]] {
-    FreeFrames& frames = free_frames[frame_size_class(size)];
+    FreeFrames& frames = (*free_frames)[frame_size_class(size)];
     if (frames.room > 0) [[likely]] {
       --frames.room;
       frames.first = new (frame) FreeFrames::Frame{frames.first};

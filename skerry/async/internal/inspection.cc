@@ -62,8 +62,8 @@ void append_tasks(const Worker& worker, std::vector<TaskInfo>& tasks) {
 void inspect(Runtime& runtime, std::function<void(Inspected)> done) {
   auto inspection = std::make_shared<Inspection>();
   inspection->done = std::move(done);
-  inspection->questions.resize(runtime.worker_count());
-  for (std::size_t i = 0; i < runtime.worker_count(); ++i) {
+  inspection->questions.resize(runtime.all_worker_count());
+  for (std::size_t i = 0; i < runtime.all_worker_count(); ++i) {
     Inspection::Question& question = inspection->questions[i];
     question.run = answer;
     question.worker = &runtime.worker(i);

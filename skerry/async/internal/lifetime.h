@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Attributes that let clang report dangling references. They do not affect the generated code.
+// Attributes that let the compiler report misused tasks. They do not affect the generated code.
 #pragma once
 
 /// After a parameter or a member function: the result refers to that argument, or to the object.
@@ -16,4 +16,11 @@
 #define SKERRY_TASK_LIFETIME [[clang::coro_return_type, clang::coro_lifetimebound]]
 #else
 #define SKERRY_TASK_LIFETIME
+#endif
+
+/// On Task: -Wunused-variable reports a task that is stored and never awaited.
+#if defined(SKERRY_EDITION)
+#define SKERRY_TASK_UNUSED [[gnu::warn_unused]]
+#else
+#define SKERRY_TASK_UNUSED
 #endif

@@ -229,7 +229,7 @@ void write_live_tasks(SignalWriter& out) noexcept {
   if (runtime == nullptr) return;
   out.write("*** live tasks\n");
   int left = kMaxCrashTasks;
-  for (std::size_t i = 0; i < runtime->worker_count(); ++i) {
+  for (std::size_t i = 0; i < runtime->all_worker_count(); ++i) {
     const Worker& worker = runtime->worker(i);
     for (const Fiber* next = worker.first_live(); next != nullptr && left > 0; --left) {
       const Copy<Fiber> fiber(next);

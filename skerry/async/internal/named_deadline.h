@@ -23,6 +23,7 @@ inline Error name_deadline(Error error, std::string_view call, std::string_view 
 
 /// Passes on a failure that at_boundary has intercepted. A cancellation stays a cancellation.
 struct PassFailureOn {
+  using WakesFiber = void;
   Error error;
   bool by_cancellation = false;
 

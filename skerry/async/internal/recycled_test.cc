@@ -30,7 +30,7 @@ TEST(Recycled, memory_freed_on_another_thread_joins_the_free_list_of_that_thread
     text.reset();
 #if !defined(SKERRY_SANITIZED)
     // The address alone would prove nothing, because malloc also reuses a block that was just freed.
-    EXPECT_EQ(std::ranges::count_if(free_frames, [](const FreeFrames& list) { return list.first != nullptr; }), 1);
+    EXPECT_EQ(std::ranges::count_if(*free_frames, [](const FreeFrames& list) { return list.first != nullptr; }), 1);
     EXPECT_EQ(make_recycled<std::string>().get(), address);
 #endif
   }).join();

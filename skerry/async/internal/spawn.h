@@ -100,6 +100,13 @@ class SpawnedFiber final : public Fiber {
   };
 };
 
+/// The worker of this thread, which must have one.
+inline Worker& spawning_worker() {
+  Worker* worker = Worker::current();
+  SKERRY_CHECK(worker != nullptr, "go() was called outside a task; on another thread, use Service::submit()");
+  return *worker;
+}
+
 /// Starts f(args...) on the worker as a child of `scope` (if null, only runtime shutdown cancels it), and calls
 /// on_end(SpawnEnd<T>) on that worker when it ends. on_end must not throw. Trace and baggage are inherited. Returns the
 /// fiber, which lives until on_end returns.

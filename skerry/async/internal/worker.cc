@@ -7,8 +7,11 @@
 
 #include "skerry/async/crash_report.h"
 #include "skerry/async/diagnostics/watchdog.h"
+#include "skerry/async/internal/long_turn.h"
 #include "skerry/async/internal/relax_processor.h"
 #include "skerry/async/runtime.h"
+#include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 
@@ -38,6 +41,17 @@ Clock::time_point coarse_now() {
 }
 
 }  // namespace
+
+bool internal::is_turn_overdue() {
+  const Worker* worker = Worker::current();
+  return worker != nullptr && worker->runtime().control_worker() != nullptr &&
+         coarse_now() - worker->turn_time() >= kTurnLength;
+}
+
+Task<> internal::give_way() {
+  co_await yield();
+  if (is_cancelled()) co_await EndIfCancelled();
+}
 
 Worker::Worker(Runtime& runtime, unsigned index)
     : runtime_(runtime),
@@ -90,15 +104,23 @@ void Worker::schedule(internal::TimerNode& timer, Clock::time_point when) {
 
 void Worker::begin_turn() {
   turn_time_ = steady_now();
+  if (const auto busy = busy_.load(std::memory_order_relaxed); busy >= 0)
+    busy_.store(busy - turn_time_.time_since_epoch().count(), std::memory_order_relaxed);
   if (timers_.size() > 0) timers_.advance(tick_of(turn_time_));
 }
 
+std::chrono::nanoseconds Worker::busy_time() const {
+  const std::chrono::nanoseconds busy(busy_.load(std::memory_order_relaxed));
+  return busy.count() >= 0 ? busy : busy + steady_now().time_since_epoch();
+}
+
 void Worker::run_ready() {
+  const bool is_extra = index_ >= runtime_.worker_count();
   for (int step = 0; step < kStepsPerTurn && !ready_.empty(); ++step) {
     internal::WorkItem* item = ready_.pop();
     item->run(item);
-    // Only timers, sockets and their pending writes wait for the end of a turn.
-    if (expects_events() && coarse_now() - turn_time_ >= kTurnLength) {
+    // Only timers, sockets, their pending writes and the queue of the spare workers wait for the end of a turn.
+    if ((is_extra || expects_events()) && coarse_now() - turn_time_ >= kTurnLength) {
       polled_ = {};
       return;
     }
@@ -138,6 +160,7 @@ bool Worker::spin() {
 void Worker::wait_for_work() {
   if (spin()) return;
   const Clock::time_point begin = steady_now();
+  busy_.store(busy_.load(std::memory_order_relaxed) + begin.time_since_epoch().count(), std::memory_order_relaxed);
   std::chrono::nanoseconds limit = std::chrono::nanoseconds::max();
   if (timers_.size() > 0) {
     const std::uint64_t tick = std::min(timers_.next_tick(), timers_.now_tick() + kMaxWaitMs);

@@ -93,6 +93,10 @@ class Worker {
   /// The number of fiber steps started here, and whether the worker is asleep. Thread-safe; for the watchdog.
   std::uint64_t steps() const { return steps_.load(std::memory_order_relaxed); }
   bool is_sleeping() const { return sleeping_.load(std::memory_order_relaxed); }
+  /// How long the worker has not been waiting for work. Thread-safe.
+  std::chrono::nanoseconds busy_time() const;
+  /// Call on this worker.
+  bool has_ready_work() const { return !ready_.empty() || inbox_.load(std::memory_order_relaxed) != nullptr; }
   /// The worker's thread. Call from any thread while the worker is running.
   pthread_t thread() const { return thread_.load(std::memory_order_acquire); }
   /// Origin of this worker's last panic, or null. Access on this worker. See diagnostics/panic_origin.h.
@@ -169,6 +173,10 @@ class Worker {
   std::atomic<std::uint64_t> steps_{0};
   std::chrono::steady_clock::time_point turn_time_;
   std::chrono::steady_clock::time_point polled_;
+  // The start of a step that is timed.
+  std::chrono::steady_clock::time_point step_time_;
+  // Nanoseconds. While the worker waits, its busy time; otherwise that minus the clock, which is negative.
+  std::atomic<std::int64_t> busy_{0};
   // Consecutive failed spins allowed before the worker sleeps without spinning.
   int spins_ = 0;
   internal::Fiber* live_ = nullptr;

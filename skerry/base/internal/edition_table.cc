@@ -24,16 +24,20 @@ constexpr Change kChanges[] = {
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
     {k2027, kService, "mapping.ambiguous_columns",
      "Reading a column by a name that the result has twice, as after `select *` with a join, fails."},
+    {k2027, kService, "mapping.optional_columns",
+     "A member of a row that is optional or has the rule `defaulted()` needs no column in the result."},
     {k2027, kBuild, "build.compile_errors",
      "With `EDITION 2027` in CMake, a dropped `Error` or `Result`, a forgotten `co_await` or `co_return`, and a member "
-     "that its "
-     "struct's description lacks stop the build."},
+     "that its struct's description lacks stop the build. An unused variable, such as a task that is never awaited, "
+     "stops a debug build."},
 
     // SQL.
     {k2027, kService, "sql.utc",
      "PostgreSQL sessions use UTC instead of the server's time zone (`PostgresOptions::time_zone`)."},
     {k2027, kService, "sql.strict",
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
+    {k2027, kService, "sql.short_groups",
+     "SQLite transactions that share a commit take in no further one after 50 ms."},
     {k2027, kService, "sql.separate_results",
      "Every query refuses to join the results of a MySQL procedure. Read them from `result_sets` of a batch."},
     {k2027, kService, "sql.typed_values",
@@ -74,6 +78,9 @@ constexpr Change kChanges[] = {
     {k2027, kService, "events.order_moved_keys",
      "A key's events stay in order when partitions are added to their topic (the Kafka property "
      "`skerry.order.moved.keys`)."},
+    {k2027, kService, "events.outlast_overload",
+     "An event whose handler is turned away by an overloaded service or pool uses up no attempts, as with "
+     "`UNAVAILABLE`."},
     {k2027, kService, "events.keep_late",
      "With `Ordering::kBySequence`, an event that arrives after its gap was skipped becomes a dead letter instead of "
      "being dropped."},
@@ -85,7 +92,17 @@ constexpr Change kChanges[] = {
      "While a condition of `readiness()` is false, the instance has the weight 0 in the registry and gets no calls."},
     {k2027, kService, "service.unblocked_signals",
      "A service blocks neither SIGINT nor SIGTERM, so the processes that it starts can be stopped by them."},
+    {k2027, kService, "etcd.deleted_locks",
+     "The holder of an etcd lock or a leader's role is also cancelled when its key is deleted."},
     {k2027, kService, "runtime.cpu_quota", "The default number of workers stays within the cgroup's CPU quota."},
+    {k2027, kService, "runtime.control_worker",
+     "Leases, heartbeats and the admin port's probes have a worker of their own, and that port opens before the "
+     "`on_start` hooks. The probes fail once a task has held a worker for 30 seconds "
+     "(`RuntimeOptions::hang_timeout`). A task that has computed notices its cancellation at the next message of a "
+     "stream or SQLite write."},
+    {k2027, kService, "runtime.spare_workers",
+     "Handlers that compute for long run on spare workers, so that one connection uses all cores. A replaced `Live` "
+     "value is freed there too (`RuntimeOptions::spare_workers`)."},
     {k2027, kService, "SKERRY_REQUIRE_CONFIG",
      "A service with a registry waits for its published configuration instead of starting with the defaults.", "true"},
     {k2027, kService, "SKERRY_SHED_LOAD",
@@ -159,6 +176,11 @@ constexpr Change kChanges[] = {
      "2m"},
     {k2027, kPlatform, "service_defaults.restart_on_secret_change",
      "A service restarts when the file of one of its secrets changes.", "true"},
+    {k2027, kPlatform, "supervisor.no_arguments",
+     "A `program` gets its id only in `SKERRY_INSTANCE`, without the arguments `--instance ID`."},
+    {k2027, kPlatform, "platform.describe",
+     "A release asks a program for `--describe` instead of `--help`. A program that has the code for recurring jobs "
+     "may sleep if it schedules none."},
     {k2027, kPlatform, "kubernetes",
      "`skerry deploy` adds service accounts, network policies, disruption budgets and the dashboard.", "true"},
 };

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <numeric>
 
+#include "skerry/async/runtime.h"
 #include "skerry/base/check.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/text.h"
@@ -95,7 +96,10 @@ unsigned shard_count() {
 ThreadShard take_shard() {
   const unsigned shared = shard_count() / 2;
   std::uint32_t taken = taken_shards.load(std::memory_order_relaxed);
-  for (unsigned index = shared; index < shard_count();) {
+  // The own shards are enough only for the ordinary workers, which count the most.
+  const Worker* worker = Worker::current();
+  const bool is_extra = worker != nullptr && worker->index() >= worker->runtime().worker_count();
+  for (unsigned index = shared; !is_extra && index < shard_count();) {
     if ((taken >> index & 1U) != 0) {
       ++index;
     } else if (taken_shards.compare_exchange_weak(taken, taken | 1U << index, std::memory_order_acquire,
