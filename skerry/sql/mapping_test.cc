@@ -2,6 +2,7 @@
 //
 // What edition 2027 refuses to write to a row, or to read from one.
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/model.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/json.h"
 #include "skerry/sql/testing/captured_log.h"
@@ -79,6 +80,29 @@ TEST_F(SqlMapping, a_member_that_matches_two_columns_is_an_error) {
     co_await expect_refused(db.one<Animal>("select 1 as ID, 2 as Id"), Code::kInternal, "several columns");
     const auto exact = co_await db.exactly_one<Animal>("select 1 as ID, 2 as id, '2020-01-31' as born, 0 as x, 0 as x");
     EXPECT_EQ(exact.id, 2);
+  });
+}
+
+struct Lodger {
+  int id = 0;
+  std::optional<int> room;
+  int nights = 7;
+  std::optional<Animal> pet;
+  static constexpr auto kRules = rules(field(&Lodger::nights).defaulted());
+};
+BOOST_DESCRIBE_STRUCT(Lodger, (), (id, room, nights, pet))
+
+TEST_F(SqlMapping, only_a_member_that_is_optional_or_defaulted_needs_no_column) {
+  log_of(edition::kLatest, [](Database& db) -> Task<> {
+    const std::vector<Lodger> rows = co_await db.query<Lodger>("select 1 as id");
+    EXPECT_TRUE(rows.at(0).id == 1 && !rows[0].room && rows[0].nights == 7 && !rows[0].pet);
+    co_await expect_refused(db.one<Lodger>("select 1 as room"), Code::kInternal, "no column \"id\"");
+    co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as pet_id"), Code::kInternal, "no column \"pet_born\"");
+    co_await expect_refused(db.one<Lodger>("select 1 as id, 'x' as room"), Code::kInternal, "room");
+    co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as room, 3 as room"), Code::kInternal, "several columns");
+  });
+  log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    co_await expect_refused(db.one<Lodger>("select 1 as id"), Code::kInternal, "no column \"room\"");
   });
 }
 

@@ -54,6 +54,7 @@ NamedArguments named(std::string name, T&& value) {
 template <class T>
   requires boost::describe::has_describe_members<T>::value
 NamedArguments named(const T& object) {
+  static_assert(skerry::internal::WholeDescription<T>::value);
   using Members = boost::describe::describe_members<T, boost::describe::mod_public | boost::describe::mod_inherited>;
   NamedArguments arguments;
   boost::mp11::mp_for_each<Members>([&](auto member) {

@@ -107,6 +107,10 @@ Error Row::not_found(std::string_view column) const {
   return Error(Code::kInternal, internal::ambiguous_column(column)).as_server_fault();
 }
 
+bool Row::is_left_out(std::string_view column) const {
+  return position_of(column) == values_.size() && edition::has("mapping.optional_columns");
+}
+
 std::string Row::nested_prefix(const std::string& prefix, std::string_view member) {
   return fmt::format("{}{}_", prefix, skerry::internal::json_key(member));
 }

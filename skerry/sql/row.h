@@ -28,6 +28,7 @@
 #include <vector>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/member_rules.h"
 #include "skerry/base/result.h"
 #include "skerry/sql/value.h"
 
@@ -63,6 +64,12 @@ template <class T>
 concept RowStruct = skerry::internal::DescribedStruct<T> && !HasCodec<T> && !skerry::internal::HasOwnMapping<T>;
 template <class T>
 concept OptionalRowStruct = kIsOptional<T> && RowStruct<typename T::value_type>;
+
+/// For the member of T with the descriptor D.
+template <class T, class D, class M = skerry::internal::MemberType<T, D>>
+concept NeedsNoColumn = !RowStruct<M> && !OptionalRowStruct<M> && (kIsOptional<M> || requires {
+  requires skerry::internal::HasRule<T, D> && skerry::internal::kRuleOf<T, D>.is_defaulted;
+});
 
 /// Whether value_as<T> compiles.
 template <class T>
@@ -149,7 +156,8 @@ class Row {
 
   /// Converts the whole row to a described struct (fields match columns by name; extra columns are ignored), or a
   /// one-column row to a single value. A nested struct `author` reads the columns `author_id` and so on; if it is
-  /// optional, it is empty where they are all NULL. Errors: see get().
+  /// optional, it is empty where they are all NULL. In edition 2027, a member that is optional or has the rule
+  /// defaulted() needs no column. Errors: see get().
   template <class T>
   Result<T> as() const {
     if constexpr (std::same_as<T, Row>) {
@@ -171,6 +179,8 @@ class Row {
   std::size_t position_of(std::string_view column) const;
   const Value* find(std::string_view column) const;
   Error not_found(std::string_view column) const;
+  /// Whether the column is absent, and the edition allows that for a member that needs none.
+  bool is_left_out(std::string_view column) const;
 
   /// The start of the column names of a nested struct.
   static std::string nested_prefix(const std::string& prefix, std::string_view member);
@@ -187,8 +197,9 @@ class Row {
       });
       return all;
     } else {
-      const Value* value = find(std::string(prefix) += name);
-      return value != nullptr && std::holds_alternative<std::monostate>(*value);
+      const std::string column = std::string(prefix) += name;
+      const Value* value = find(column);
+      return value != nullptr ? std::holds_alternative<std::monostate>(*value) : is_left_out(column);
     }
   }
 
@@ -218,7 +229,7 @@ class Row {
         internal::unmapped_member<decltype(member)::pointer>();
       } else if (auto field = get_member<M>(prefix, member.name)) {
         out.*member.pointer = *std::move(field);
-      } else {
+      } else if (!internal::NeedsNoColumn<T, decltype(member)> || !is_left_out(prefix + member.name)) {
         result = fail(std::move(field));
       }
     });

@@ -4,11 +4,13 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/context.h"
 #include "skerry/async/internal/fiber.h"
+#include "skerry/async/internal/long_turn.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/sql/sqlite/error.h"
 
@@ -19,6 +21,8 @@ constexpr std::chrono::milliseconds kFullPoolPause{2};
 constexpr std::chrono::milliseconds kSimulatedLockPause{10};
 // A full disk can undo a whole group, so transactions commit alone for this long after it.
 constexpr std::chrono::minutes kFullDiskCaution{1};
+// The first members of a group wait for the bodies of all the others.
+constexpr std::chrono::milliseconds kMaxGroupAge{50};
 constexpr const char* kBegin = "begin immediate";
 
 // A commit or rollback must run, so retry while the blocking pool is full.
@@ -35,6 +39,12 @@ template <class T>
 Task<T> in_sequence(Task<> first, Task<T> second) {
   co_await std::move(first);
   co_return co_await std::move(second);
+}
+
+// A statement may run without a wait, and so without the timer of a deadline that has passed.
+skerry::internal::EndIfCancelled end_if_late() {
+  if (skerry::internal::is_turn_overdue()) (void)is_cancelled();
+  return {};
 }
 
 Error lost_error() {
@@ -98,7 +108,7 @@ Task<Answer> Writer::Turn::run(std::string sql, std::vector<Value> arguments, Ca
 
 Task<Answer> Writer::Turn::run_borrowed(std::string_view sql, std::span<const Value> arguments, CallTimeout timeout) {
   auto guard = co_await one_at_a_time_.lock();
-  co_await skerry::internal::EndIfCancelled();
+  co_await end_if_late();
   if (!timeout) {
     if (auto answer = run_at_once(sql, arguments)) co_return co_await *std::move(answer);
   }
@@ -140,7 +150,7 @@ std::optional<Result<Answer>> Writer::Turn::run_at_once(std::string_view sql, st
 Task<std::int64_t> Writer::Turn::run_each(std::string sql, std::vector<std::vector<Value>> lists) {
   auto guard = co_await one_at_a_time_.lock();
   if (lists.size() == 1) {
-    co_await skerry::internal::EndIfCancelled();
+    co_await end_if_late();
     if (auto answer = run_at_once(sql, lists.front())) co_return (co_await *std::move(answer)).changes;
   }
   co_return co_await on_connection(
@@ -205,7 +215,9 @@ Task<> Writer::Turn::finish(bool succeeded) {
   writer_.connection_->log_hazards();
   writer_.connection_->log_wal_growth();
   const bool alone = kind_ != TransactionKind::kShared || writer_.queued_.load(std::memory_order_relaxed) == 0;
-  const bool commit_now = alone || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
+  const bool is_old = steady_now() - group_->opened >= kMaxGroupAge && edition::has("sql.short_groups");
+  const bool commit_now =
+      alone || is_old || group_->succeeded + 1 >= kMaxGroup || (succeeded && !writer_.may_keep_group_open());
   if (succeeded && !commit_now) {
     writer_.end(*this, succeeded, commit_now);
   } else {

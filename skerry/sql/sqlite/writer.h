@@ -23,6 +23,7 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/async/task.h"
+#include "skerry/base/clock.h"
 #include "skerry/sql/backend/transaction_turn.h"
 #include "skerry/sql/sqlite/connection.h"
 #include "skerry/sql/sqlite/rollback_watch.h"
@@ -41,6 +42,7 @@ enum class TransactionKind : std::uint8_t {
 class Writer {
  public:
   struct Group {
+    std::chrono::steady_clock::time_point opened = steady_now();
     std::size_t members = 0;
     std::size_t succeeded = 0;
     bool has_committer = false;
