@@ -9,7 +9,7 @@
 //   co_return Response(200, Body("hello"));
 //
 // A small body that arrived together with its headers is complete, and reading it neither suspends nor allocates. A
-// streaming body is not thread-safe: read it on its connection's worker, from one task at a time.
+// streaming body is not thread-safe: read it on the worker that it was given to, from one task at a time.
 #pragma once
 
 #include <cstddef>
@@ -112,7 +112,7 @@ class BodySink {
 }  // namespace internal
 
 /// The handle with which a producer writes a response body. Copies write to the same body. Not thread-safe: use it on
-/// the connection's worker, from one task at a time.
+/// the producer's worker, from one task at a time.
 class BodyWriter {
  public:
   explicit BodyWriter(std::shared_ptr<internal::BodySink> sink) : sink_(std::move(sink)) {}

@@ -73,7 +73,7 @@ class ClientImpl {
   }
 
   std::shared_ptr<ClientPool>& pool_here() {
-    std::call_once(made_, [this] { pools_.resize(Runtime::current().worker_count()); });
+    std::call_once(made_, [this] { pools_.resize(Runtime::current().all_worker_count()); });
     return pools_[Worker::current()->index()];
   }
 
@@ -150,7 +150,7 @@ Task<Exchange> open_exchange(ClientCall call, RequestHead head, bool end) {
 
 Task<std::vector<ClientEndpoint>> endpoints_of(std::shared_ptr<internal::ClientImpl> client) {
   Runtime& runtime = Runtime::current();
-  std::vector<std::vector<ClientEndpoint>> by_worker(runtime.worker_count());
+  std::vector<std::vector<ClientEndpoint>> by_worker(runtime.all_worker_count());
   co_await with_scope([&](Scope& scope) -> Task<> {
     for (std::size_t i = 0; i < by_worker.size(); ++i) {
       scope.go_on(runtime.worker(i), [&client, &found = by_worker[i]]() -> Task<> {

@@ -7,7 +7,8 @@ namespace skerry::http {
 
 bool send_interim(const ResponseHead& head) {
   internal::RunningHandler* handler = internal::TaskLocal<internal::RunningHandler>::find();
-  return handler != nullptr && handler->budget.admit(head) && handler->exchange->send_interim(head);
+  if (handler == nullptr || !handler->budget.admit(head)) return false;
+  return handler->relay_interim != nullptr ? (*handler->relay_interim)(head) : handler->exchange->send_interim(head);
 }
 
 }  // namespace skerry::http

@@ -5,6 +5,7 @@
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/guard_collector.h"
+#include "skerry/http/internal/hand_over.h"
 #include "skerry/http/internal/route_signature.h"
 #include "skerry/http/limit.h"
 #include "skerry/http/typed.h"
@@ -66,8 +67,13 @@ Middleware map_errors(ErrorAnswer answer) {
 }
 
 Middleware limit_time(std::chrono::nanoseconds limit) {
-  return internal::no_guard<internal::HttpOnly>(
-      [limit](Request&& request, Next next) { return with_timeout(limit, next(std::move(request))); });
+  return internal::no_guard<internal::HttpOnly>([limit](Request&& request, Next next) {
+    const auto* waited = request.attached<internal::WaitedFor>();
+    const std::chrono::nanoseconds left = waited != nullptr ? limit - waited->time : limit;
+    if (waited != nullptr && left.count() <= 0)
+      return refuse(Error::deadline_exceeded("the deadline passed before the request could start"));
+    return with_timeout(left, next(std::move(request)));
+  });
 }
 
 Middleware limit_body(std::uint64_t max_bytes) {

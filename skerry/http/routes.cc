@@ -10,6 +10,7 @@
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/guard_collector.h"
+#include "skerry/http/internal/handler_placement.h"
 #include "skerry/http/internal/route_warnings.h"
 #include "skerry/http/transport/error_fields.h"
 #include "skerry/http/uri.h"
@@ -198,6 +199,7 @@ Task<Response> Routes::dispatch(Request&& request) const {
   if (match.outcome != RouteOutcome::kFound) return handle_unrouted(std::move(request), match.outcome);
   request.parameters = std::move(match.parameters);
   request.set_route(match.pattern);
+  if (placement_ != nullptr) return placement_->handle(match.value, match.value->handler, std::move(request));
   return match.value->handler(std::move(request));
 }
 

@@ -41,6 +41,9 @@ namespace skerry::http {
 
 class Routes;
 struct ErrorFormat;
+namespace internal {
+class HandlerPlacement;
+}
 
 /// Identifies a route.
 struct RouteName {
@@ -150,6 +153,9 @@ class Routes : public RouteGroup {
   /// Used for the OpenAPI document: the types of each route's handler, in the order of names().
   const std::vector<internal::RouteSignature>& signatures() const { return signatures_; }
 
+  /// Used by Service: lets `placement` choose the worker for each route's middleware and handler.
+  void place_handlers(internal::HandlerPlacement* placement) { placement_ = placement; }
+
   /// Dispatches the request to its route. Thread-safe. This object must outlive the task.
   Task<Response> handle(Request request) const;
 
@@ -178,6 +184,7 @@ class Routes : public RouteGroup {
   Handler unrouted_;
   std::optional<Error> refused_;
   std::shared_ptr<const ErrorFormat> error_format_;
+  internal::HandlerPlacement* placement_ = nullptr;
   bool rejects_broken_routes_ = false;
 };
 

@@ -91,9 +91,12 @@ void Server::Impl::make_workers() {
   if (!workers_.empty()) return;
   allow_descriptors(options_.max_connections);
   Runtime& runtime = Runtime::current();
-  for (std::size_t i = 0; i < runtime.worker_count(); ++i) workers_.push_back(std::make_shared<ServerWorker>());
+  // A server that starts on the control worker stays there.
+  const bool is_control = Worker::current() == runtime.control_worker();
+  while (workers_.size() < (is_control ? 1 : runtime.worker_count()))
+    workers_.push_back(std::make_shared<ServerWorker>());
   for (std::size_t i = 0; i < workers_.size(); ++i) {
-    workers_[i]->home = &runtime.worker(i);
+    workers_[i]->home = is_control ? Worker::current() : &runtime.worker(i);
     workers_[i]->all = workers_;
     workers_[i]->handler = &handler_;
     workers_[i]->options = &options_;
@@ -106,15 +109,14 @@ Task<net::Address> Server::Impl::listen(net::Address address) {
   if (stopping_.is_set()) co_return Error::failed_precondition("the server was stopped");
   make_workers();
   net::ListenAddress bound = co_await net::bind_listen_address(address);
-  Runtime& runtime = Runtime::current();
-  Opened opened(runtime.worker_count());
+  Opened opened(workers_.size());
   stopped_.reset();
-  listeners_running_.fetch_add(runtime.worker_count());
-  for (std::size_t i = 0; i < runtime.worker_count(); ++i) {
-    go_on(runtime.worker(i), "http server", &Impl::serve_worker, shared_from_this(), workers_[i].get(), bound, opened);
+  listeners_running_.fetch_add(workers_.size());
+  for (const auto& worker : workers_) {
+    go_on(*worker->home, "http server", &Impl::serve_worker, shared_from_this(), worker.get(), bound, opened);
   }
   Result<> outcome;
-  for (std::size_t i = 0; i < runtime.worker_count(); ++i) {
+  for (std::size_t i = 0; i < workers_.size(); ++i) {
     std::optional<Result<>> one = co_await opened.receive();
     if (outcome && !*one) outcome = std::move(*one);
   }

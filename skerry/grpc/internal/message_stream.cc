@@ -5,9 +5,13 @@
 #include <cstring>
 #include <limits>
 
+#include "skerry/async/internal/long_turn.h"
+
 namespace skerry::grpc {
 
 Result<std::optional<std::string_view>> MessageStream::buffered_message() {
+  // The caller goes on to fill(), which gives way.
+  if (skerry::internal::is_turn_overdue()) return std::nullopt;
   auto frame = deframer_.next();
   if (!frame) return fail(std::move(frame));
   if (!*frame) return std::nullopt;
@@ -17,6 +21,10 @@ Result<std::optional<std::string_view>> MessageStream::buffered_message() {
 }
 
 Task<bool> MessageStream::fill() {
+  if (skerry::internal::is_turn_overdue()) {
+    co_await skerry::internal::give_way();
+    co_return true;
+  }
   std::optional<std::string> chunk = co_await read_chunk();
   if (!chunk) {
     co_await deframer_.finish();

@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "skerry/async/go.h"
+#include "skerry/async/internal/long_turn.h"
 #include "skerry/async/internal/result_in_place.h"
 #include "skerry/async/panic.h"
 #include "skerry/async/race.h"
@@ -152,6 +153,7 @@ Task<> ServerSink::write(std::string chunk) {
   if (chunk.empty()) co_return;
   if (!begin()) co_await client_gone();
   exchange_->push_chunk(std::move(chunk));
+  if (skerry::internal::is_turn_overdue()) co_await skerry::internal::give_way();
   while (exchange_ != nullptr && !exchange_->has_room()) co_await room_.wait("response body");
   if (exchange_ == nullptr) co_await client_gone();
 }
@@ -275,6 +277,8 @@ Task<> serve_request(ServerWorker* worker, ServerExchange* exchange, Request* re
     record.record_panic(std::current_exception());
     response = panic_response(panic_format);
   }
+  // Sending is no part of the handler's cost.
+  if (auto* fiber = worker->home->fiber(); fiber->is_timed() && !response.producer) fiber->time_steps(nullptr);
   if (response.upgrade && worker->draining) response = stopping_response();
   if (response.status >= 400) response.headers.remove(kOutsideHeader);
   record.set_response(response);

@@ -124,6 +124,8 @@ struct RunningHandler {
   /// Receives the routes' error format while a panic passes through them.
   const ErrorFormat** panic_format;
   InterimBudget budget = {};
+  /// Set for a handler that runs on another worker, which must not call the exchange itself.
+  const std::function<bool(const ResponseHead&)>* relay_interim = nullptr;
 };
 
 /// Receives a producer's output. Outlives the exchange if the application keeps the BodyWriter.

@@ -4,6 +4,7 @@
 // connection, which waits for it, and so keeps counting toward the server's limits and its stop.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 
@@ -23,6 +24,10 @@ class RunningWrite : private skerry::internal::TimerNode {
   RunningWrite(const RunningWrite&) = delete;
   RunningWrite& operator=(const RunningWrite&) = delete;
 
+  /// Until begin(), a hang-up cancels the request, because its handler has done nothing yet.
+  void postpone() { is_postponed_ = true; }
+  /// False if that has happened. Like mark_as_read(), it may be called on the worker that runs the handler.
+  bool begin() { return is_postponed_.exchange(false); }
   void mark_as_read() { is_read_ = true; }
   void on_hang_up();
   /// `reason` must be a literal.
@@ -36,7 +41,8 @@ class RunningWrite : private skerry::internal::TimerNode {
   const std::chrono::milliseconds grace_;
   skerry::internal::CancelGuard context_;
   const char* cut_off_because_ = "its deadline passed";
-  bool is_read_ = false;
+  std::atomic<bool> is_read_ = false;
+  std::atomic<bool> is_postponed_ = false;
   bool has_lost_client_ = false;
 };
 

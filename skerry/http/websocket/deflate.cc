@@ -151,8 +151,8 @@ MessageDeflater::~MessageDeflater() = default;
 void MessageDeflater::deflate(std::string_view message, std::string& output) {
   ZlibStream* zlib = own_.get();
   if (zlib == nullptr) {
-    thread_local ZlibStream shared(ZlibStream::Direction::kDeflate);
-    zlib = &shared;
+    thread_local const auto shared = std::make_unique<ZlibStream>(ZlibStream::Direction::kDeflate);
+    zlib = shared.get();
     deflateReset(&zlib->stream);
   }
   zlib->give(message);
@@ -171,8 +171,8 @@ MessageInflater::Outcome MessageInflater::inflate(std::string_view payload, std:
                                                   std::size_t max_bytes) {
   ZlibStream* zlib = own_.get();
   if (zlib == nullptr) {
-    thread_local ZlibStream shared(ZlibStream::Direction::kInflate);
-    zlib = &shared;
+    thread_local const auto shared = std::make_unique<ZlibStream>(ZlibStream::Direction::kInflate);
+    zlib = shared.get();
     inflateReset(&zlib->stream);
   }
   for (const std::string_view part : {payload, kFlushEnd}) {

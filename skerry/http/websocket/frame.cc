@@ -5,6 +5,7 @@
 
 #include <bit>
 #include <cstring>
+#include <vector>
 
 #include "skerry/base/check.h"
 
@@ -56,10 +57,10 @@ void apply_mask(std::span<char> bytes, const MaskingKey& key, std::size_t positi
 MaskingKey random_masking_key() {
   // Keys are generated in batches.
   constexpr std::size_t kKeys = 256;
-  thread_local std::array<MaskingKey, kKeys> keys;
+  thread_local std::vector<MaskingKey> keys(kKeys);
   thread_local std::size_t left = 0;
   if (left == 0) {
-    SKERRY_CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(keys.data()), sizeof(keys)) == 1,
+    SKERRY_CHECK(RAND_bytes(reinterpret_cast<unsigned char*>(keys.data()), kKeys * sizeof(MaskingKey)) == 1,
                  "the random number generator failed");
     left = kKeys;
   }
