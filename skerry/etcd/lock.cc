@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/etcd/lock.h"
 
+#include "skerry/async/sleep.h"
+#include "skerry/async/sync.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/etcd/client/failover.h"
 #include "skerry/etcd/errors.h"
 
@@ -61,6 +64,20 @@ Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options,
   std::optional<KeyValue> own = co_await client->get(held.key);
   if (!own || own->create_revision != held.token) co_await lease_not_found();
   co_return std::move(held);
+}
+
+Task<> watch_lock(std::shared_ptr<Client> client, LockHeld held) {
+  skerry::Event never;
+  if (!edition::has("etcd.deleted_locks")) co_await never.wait();
+  // Whether an outage costs the lock is for the lease to say.
+  for (Revision seen = held.token;;) {
+    const Result<> watched = co_await wait_for_deletion(client, held.key, seen).result();
+    const Result<RangeResult> now = co_await client->range(KeyRange::single(held.key)).result();
+    if (now && (now->key_values.empty() || now->key_values.front().create_revision != held.token))
+      co_await lease_not_found();
+    if (now) seen = now->header.revision;
+    if (!watched || !now) co_await sleep(std::chrono::seconds(1));
+  }
 }
 
 }  // namespace internal

@@ -41,21 +41,27 @@ struct LockHeld {
 namespace internal {
 /// Joins the lock's queue under the session's lease and waits for the lock.
 Task<LockHeld> acquire_lock(std::shared_ptr<Client> client, LockOptions options, LeaseId lease);
+/// Fails with an is_lease_lost() error when the key is deleted, because the next in the queue then goes ahead.
+Task<> watch_lock(std::shared_ptr<Client> client, LockHeld held);
 }  // namespace internal
 
 /// Acquires the lock, runs body(held), and releases the lock on every exit path. Returns the body's value or error. If
 /// the lease is lost while waiting for or holding the lock, cancels the body and fails with an is_lease_lost() error.
+/// In edition 2027, it does so too if the holder's key is deleted.
 template <class F>
 auto with_lock(std::shared_ptr<Client> client, LockOptions options, F body) ->
     typename std::invoke_result_t<F&, LockHeld> {
   using T = typename std::invoke_result_t<F&, LockHeld>::value_type;
   Task<T> running = with_session(client, options.session, [&](Session& session) -> Task<T> {
     LockHeld held = co_await internal::acquire_lock(client, options, session.lease());
-    if constexpr (std::is_void_v<T>) {
-      co_await body(std::move(held));
-    } else {
-      co_return co_await body(std::move(held));
-    }
+    std::optional<skerry::internal::Stored<T>> value;
+    LockHeld own = held;
+    auto work = [&](Session&) { return body(std::move(own)); };
+    Result<> ended = co_await skerry::internal::with_upkeep(internal::store_value<T>(work, session, value), [&] {
+                       return internal::watch_lock(client, held);
+                     }).result();
+    if (!value) co_await std::move(ended);
+    if constexpr (!std::is_void_v<T>) co_return *std::move(value);
   });
   if constexpr (std::is_void_v<T>) {
     co_await std::move(running);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // with_session runs work that depends on a lease, such as a registration or a lock. It grants the lease, renews it
-// while the body runs, and revokes it on every exit path. If the lease is lost, the body is cancelled, because the keys
-// that it relies on are gone.
+// until the body has ended, and revokes it on every exit path. If the lease is lost, the body is cancelled, because the
+// keys that it relies on are gone.
 //
 //   co_await etcd::with_session(client, {.ttl = 5s}, [&](etcd::Session& session) -> Task<> {
 //     co_await client->put("here", "me", {.lease = session.lease()});
@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "skerry/async/finally.h"
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
@@ -52,22 +53,24 @@ namespace internal {
 /// Revokes the lease even if the caller is cancelled, and ignores errors.
 Task<> revoke_quietly(std::shared_ptr<Client> client, LeaseId lease, std::chrono::milliseconds limit);
 
+template <class T, class F>
+Task<> store_value(F& body, Session& session, std::optional<skerry::internal::Stored<T>>& value) {
+  if constexpr (std::is_void_v<T>) {
+    co_await body(session);
+    value.emplace();
+  } else {
+    value.emplace(co_await body(session));
+  }
+}
+
 /// Runs body(session) while renewing the lease and returns its value. Fails if the lease is lost.
 template <class T, class F>
 Task<T> run_in_session(std::shared_ptr<Client> client, Session& session, std::chrono::steady_clock::time_point granted,
                        F& body) {
   std::optional<skerry::internal::Stored<T>> value;
   const Lease lease{.id = session.lease(), .ttl = session.ttl()};
-  Result<> ended = co_await with_scope([&](Scope& scope) -> Task<> {
-                     scope.go([&]() -> Task<> { co_await client->keep_alive(lease, granted); });
-                     if constexpr (std::is_void_v<T>) {
-                       co_await body(session);
-                       value.emplace();
-                     } else {
-                       value.emplace(co_await body(session));
-                     }
-                     // Stops the renewals.
-                     scope.cancel();
+  Result<> ended = co_await skerry::internal::with_upkeep(store_value<T>(body, session, value), [&] {
+                     return client->keep_alive(lease, granted);
                    }).result();
   if (!value) co_await std::move(ended);
   if constexpr (!std::is_void_v<T>) co_return *std::move(value);

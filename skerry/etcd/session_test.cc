@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include <atomic>
+
+#include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/etcd/errors.h"
@@ -58,6 +61,33 @@ TEST(EtcdSession, keeps_the_value_of_the_body_when_the_revocation_times_out) {
   });
   EXPECT_EQ(value, 42);
   EXPECT_EQ(fixture.store.leases.size(), 1U);
+}
+
+TEST(EtcdSession, renews_the_lease_while_a_cancelled_body_goes_on) {
+  SessionFixture fixture;
+  std::atomic<bool> is_working = false;
+  const auto work = [&](Session&) {
+    return blocking([&] {
+      is_working = true;
+      is_working.wait(true);
+    });
+  };
+  Result<> renewed;
+  (void)fixture.run([&] {
+    return with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return etcd::with_session(fixture.client, {.ttl = 1s}, work); });
+      co_await skerry::testing::eventually([&] { return is_working.load(); });
+      scope.cancel();
+      const auto before = fixture.member->renewals;
+      renewed =
+          co_await shielded(30s, skerry::testing::eventually([&] { return fixture.member->renewals >= before + 2; }))
+              .result();
+      is_working = false;
+      is_working.notify_one();
+    });
+  });
+  EXPECT_TRUE(renewed);
+  EXPECT_TRUE(fixture.store.leases.empty());
 }
 
 TEST(EtcdSession, a_lost_lease_cancels_the_body) {

@@ -4,11 +4,9 @@
 #include <algorithm>
 
 #include "skerry/async/finally.h"
-#include "skerry/async/race.h"
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/resilience/backoff.h"
 #include "skerry/telemetry/log.h"
@@ -120,11 +118,6 @@ class LockHolder {
   std::chrono::steady_clock::time_point confirmed_at_;
 };
 
-Task<> announce_end(Task<> work, Event* ended) {
-  const Defer announce([ended] { ended->set(); });
-  co_await std::move(work);
-}
-
 }  // namespace
 
 Task<> with_lock(Client client, std::string name, std::function<Task<>(std::int64_t)> work, LockOptions options) {
@@ -137,10 +130,7 @@ Task<> with_lock(Client client, std::string name, std::function<Task<>(std::int6
   co_await finally(
       [&]() -> Task<> {
         const std::int64_t token = co_await holder.take();
-        // Work in blocking() outlasts the caller's cancellation, so the renewals must too.
-        Event ended;
-        co_await race(announce_end(work(token), &ended),
-                      shielded(std::chrono::nanoseconds::max(), race(holder.keep(), ended.wait())));
+        co_await skerry::internal::with_upkeep(work(token), [&] { return holder.keep(); });
       },
       [&] { return holder.release(); });
 }

@@ -2,6 +2,7 @@
 #include "skerry/amqp/connection/link.h"
 
 #include "skerry/async/go.h"
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
 #include "skerry/telemetry/log.h"
@@ -46,7 +47,8 @@ Result<std::shared_ptr<Link::Attempt>> Link::join_attempt() {
   if (closed_) return fail(client_closed_error());
   if (!attempt_ || attempt_->ended.is_set()) {
     attempt_ = std::make_shared<Attempt>();
-    go_named("amqp connect", run_attempt, shared_from_this(), attempt_);
+    // The connection stays on that worker, with its heartbeats.
+    go_on(skerry::internal::worker_for_upkeep(), "amqp connect", run_attempt, shared_from_this(), attempt_);
   }
   return attempt_;
 }

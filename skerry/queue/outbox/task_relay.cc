@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/queue/outbox/task_relay.h"
 
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/defer.h"
@@ -84,7 +85,7 @@ Task<> TaskRelay::relay_batch(Batch batch) {
     for (const TaskOutbox::Claimed& row : batch) sending_.erase(row.position);
     batches_.release();
   });
-  co_await race(send(batch), keep_claimed(batch));
+  co_await skerry::internal::with_upkeep(send(batch), [&] { return keep_claimed(batch); });
   const Result<> settled = co_await settle(batch).result();
   if (!settled) warn_of_database(settled.error());
 }

@@ -18,7 +18,7 @@
 
 namespace skerry::redis::internal {
 
-inline constexpr std::size_t kMaxClientWorkers = 1024;
+inline constexpr std::size_t kMaxClientWorkers = 2 * 1024 + 1;
 inline constexpr std::size_t kMaxCachedCommandNames = 512;
 
 struct Request {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/telemetry/log.h"
@@ -32,7 +33,7 @@ Task<> RunnerLoop::run() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     scope_ = &scope;
     scope.go([this]() { return look_for_due(); });
-    scope.go([this]() { return renew(); });
+    scope.go_on(skerry::internal::worker_for_upkeep(), [this]() { return renew(); });
     scope.go([this]() { return keep_house(); });
     scope.go([this]() { return watch_leases(); });
     co_return;
@@ -148,6 +149,7 @@ Task<> RunnerLoop::disown(std::string id) {
 void RunnerLoop::begin(std::vector<PendingCall> calls) {
   for (PendingCall& call : calls) {
     ++calling_[call.input.key.saga];
+    is_calling_ = true;
     scope_->go([this](PendingCall of) { return make_call(std::move(of)); }, std::move(call));
   }
 }
@@ -163,6 +165,7 @@ Task<> RunnerLoop::make_call(PendingCall call) {
   co_await conclude(call, std::move(event), made ? *std::move(made) : Change());
   const auto calling = calling_.find(call.input.key.saga);
   if (--calling->second == 0) calling_.erase(calling);
+  is_calling_ = !calling_.empty();
   if (passed_over_) state_.wake();
 }
 
@@ -217,7 +220,7 @@ Task<std::vector<PendingCall>> RunnerLoop::conclude_transaction(PendingCall call
 Task<> RunnerLoop::renew() {
   for (;;) {
     co_await sleep(state_.options().lease / 3);
-    if (calling_.empty()) continue;
+    if (!is_calling_) continue;
     const std::int64_t until_ms = state_.now_ms() + state_.options().lease.count();
     const Result<> renewed = co_await renew_leases(state_.database(), state_.owner(), until_ms).result();
     if (!renewed) log::warning("cannot renew saga leases", {{"error", renewed.error().to_string()}});

@@ -4,6 +4,7 @@
 // runs on one worker and needs no locks.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <map>
 #include <string>
@@ -62,6 +63,8 @@ class RunnerLoop {
   bool passed_over_ = false;
   /// The number of in-flight calls per saga.
   std::unordered_map<std::string, std::size_t> calling_;
+  /// For renew(), which may run on another worker.
+  std::atomic<bool> is_calling_ = false;
   /// Sagas whose turn failed, such as one whose command cannot be published, and sagas that were locked.
   std::unordered_map<std::string, Deferral> deferred_;
   std::map<std::pair<std::string, int>, std::int64_t> reported_unknown_;

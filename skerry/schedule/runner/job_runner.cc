@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/internal/request_label.h"
 #include "skerry/async/race.h"
 #include "skerry/async/recover.h"
@@ -33,7 +34,10 @@ void JobRunner::Attempt::cancel(AttemptEnd why) {
 }
 
 Task<> JobRunner::run() {
-  return race(with_scope([this](Scope& scope) { return take_turns(scope); }), limit_drain());
+  handler_worker_ = Worker::current();
+  return skerry::internal::run_on(&skerry::internal::worker_for_upkeep(), [this] {
+    return race(with_scope([this](Scope& scope) { return take_turns(scope); }), limit_drain());
+  });
 }
 
 void JobRunner::stop() {
@@ -150,7 +154,8 @@ Task<> JobRunner::call(Run run) const {
 }
 
 Task<AttemptEnd> JobRunner::run_handler(Run run) const {
-  const auto ended = co_await recovered(call(std::move(run))).result();
+  const auto ended =
+      co_await recovered(skerry::internal::run_on(handler_worker_, [&] { return call(std::move(run)); })).result();
   if (ended && *ended) co_return AttemptEnd{kSucceeded};
   const std::string cause =
       ended ? fmt::format("panic: {} {}", ended->error().message, ended->error().origin) : ended.error().to_string();

@@ -60,6 +60,8 @@ class JobRunner {
   const LocalJob job_;
   const JobStore store_;
   const JobReporter reporter_;
+  /// The turns renew the leases, so they run on the control worker if there is one.
+  Worker* handler_worker_ = nullptr;
   /// By the run's id and the attempt's number.
   std::map<std::pair<std::string, int>, Attempt> attempts_;
   /// When a turn last succeeded, or else when the turns began.
