@@ -281,7 +281,8 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
     co_return done(delivery, fate, co_await handling.take_released());
   }
   span.fail(failure->error);
-  if (!failure->at_once && failure->error.code() == Code::kUnavailable) {
+  const bool is_overload = failure->error.detail("reason") == "OVERLOADED" && edition::has("events.outlast_overload");
+  if (!failure->at_once && (failure->error.code() == Code::kUnavailable || is_overload)) {
     const Moment now = steady_now();
     if (!delivery.unavailable_since) delivery.unavailable_since = now;
     const auto waited = std::chrono::floor<std::chrono::milliseconds>(now - *delivery.unavailable_since);
