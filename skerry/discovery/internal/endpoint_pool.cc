@@ -7,6 +7,8 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/discovery/endpoints.h"
+#include "skerry/discovery/internal/mix_bits.h"
+#include "skerry/discovery/internal/slots.h"
 
 namespace skerry::discovery {
 namespace {
@@ -16,11 +18,25 @@ constexpr std::uint64_t kRingPointsPerWeight = 128;
 // A larger ring is thinned out by halves, so that most changes of membership leave the other points in place.
 constexpr std::uint64_t kMaxRingPoints = 1 << 17;
 
-// The finalizer of SplitMix64.
-std::uint64_t mix_bits(std::uint64_t value) {
-  value = (value ^ (value >> 30)) * 0xbf58476d1ce4e5b9;
-  value = (value ^ (value >> 27)) * 0x94d049bb133111eb;
-  return value ^ (value >> 31);
+// Has a point at the end of each bucket. Empty if no member has a slot.
+std::vector<EndpointPool::RingPoint> make_slot_ring(const std::vector<std::uint32_t>& members,
+                                                    const std::vector<const Instance*>& instances) {
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> slots;
+  const std::uint32_t count = slot_count(instances);
+  for (const std::uint32_t index : members) {
+    const std::optional<SlotNumber> slot = SlotNumber::of(*instances[index]);
+    if (slot && slot->count == count) slots.emplace_back(slot->index, index);
+  }
+  std::vector<EndpointPool::RingPoint> ring;
+  for (std::uint32_t bucket = 0; !slots.empty() && bucket < 1U << kSlotBucketBits; ++bucket) {
+    // The instances of one slot on several machines share its buckets.
+    const auto claim = [bucket](const auto& one) {
+      return std::pair(claim_of(one.first, bucket), claim_of(one.second, ~bucket));
+    };
+    ring.push_back(
+        {.position = ((bucket + 1) << (32 - kSlotBucketBits)) - 1, .index = std::ranges::max(slots, {}, claim).second});
+  }
+  return ring;
 }
 
 std::vector<EndpointPool::RingPoint> make_ring(const std::vector<std::uint32_t>& members,
@@ -63,7 +79,8 @@ EndpointPool::EndpointPool(std::string of_zone, std::vector<std::uint32_t> chose
   schedule = make_schedule(std::move(weights));
   for (std::uint32_t& slot : schedule) slot = members[slot];
   if (algorithm != Algorithm::kConsistentHash) return;
-  ring = make_ring(members, instances);
+  ring = make_slot_ring(members, instances);
+  if (ring.empty()) ring = make_ring(members, instances);
   for (std::uint32_t place = 0; place < ring.size(); ++place) {
     const std::uint64_t part = (ring[place].position * std::uint64_t{ring.size()}) >> 32;
     if (ring_parts.size() <= part) ring_parts.resize(part + 1, place);

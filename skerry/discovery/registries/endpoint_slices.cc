@@ -4,6 +4,7 @@
 #include <limits>
 #include <optional>
 
+#include "skerry/discovery/internal/slots.h"
 #include "skerry/net/address.h"
 
 namespace skerry::discovery {
@@ -95,6 +96,9 @@ std::vector<Instance> instances_in(const SliceObject& slice, const std::string& 
       instance.admin_address = net::HostPort{endpoint.addresses.front(), *admin}.to_string();
     }
     if (!endpoint.nodeName.empty()) instance.metadata["node"] = endpoint.nodeName;
+    if (const auto slot =
+            SlotNumber::parse(instance.id.substr(instance.id.rfind('-') + 1), label_of(slice, kSlotsLabel)))
+      instance.metadata[kSlotKey] = slot->text();
     if (!endpoint.conditions.ready.value_or(true)) {
       instance.weight = 0;
       instance.status.healthy = false;
