@@ -3,14 +3,16 @@ skerry_library(service
        lifecycle/configuration.cc lifecycle/request_counts.cc lifecycle/runtime_settings.cc lifecycle/discovery.cc
        lifecycle/grpc_refusal.cc internal/service_jobs.cc lifecycle/migrations.cc lifecycle/load_shedder.cc
        lifecycle/host_tls_client.cc
-       lifecycle/identity_screen.cc lifecycle/start_report.cc lifecycle/submissions.cc compute.cc
+       lifecycle/identity_screen.cc lifecycle/start_report.cc lifecycle/submissions.cc compute.cc shards.cc
+       lifecycle/admin_port.cc lifecycle/late_start.cc lifecycle/leader.cc lifecycle/own_slot.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule skerry::compute
   PRIVATE_DEPS skerry::auth_crypto
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc overload_test.cc boundaries_test.cc
   TEST_DEPS skerry::auth skerry::disk skerry_grpc_testing skerry::testing)
 if(SKERRY_BUILD_TESTS)
-  skerry_test(service_compute_test SRCS compute_test.cc DEPS skerry::testing_service skerry_grpc_testing)
+  skerry_test(service_compute_test SRCS compute_test.cc long_handlers_test.cc
+    DEPS skerry::testing_service skerry_grpc_testing)
 endif()
 skerry_header_samples(service SRC header_samples.cc)
 

@@ -10,6 +10,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "skerry/async/runtime.h"
 #include "skerry/compute/callback.h"
 #include "skerry/compute/pool.h"
 #include "skerry/compute/resource.h"

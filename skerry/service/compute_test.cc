@@ -5,6 +5,7 @@
 
 #include "skerry/compute/testing/helpers.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/service/shards.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry {
@@ -134,6 +135,22 @@ TEST(GuestService, every_submitted_task_gets_a_result) {
   auto early = refused.submit(wait);
   EXPECT_EQ(refused.run(), 2);
   EXPECT_EQ(early.get().error().code(), Code::kUnavailable);
+}
+
+TEST(ServiceShards, a_slot_refuses_a_call_for_another_and_an_address_is_one_slot) {
+  using testing::EchoService;
+  TestService shard("echo",
+                    [](Service& app) { app.serve<EchoService>(std::make_shared<testing::EchoImplementation>()); },
+                    {.environment = {{"SKERRY_SLOT", "0"}, {"SKERRY_SLOTS", "4"}}});
+  const auto echo = shard.client<EchoService>();
+  EXPECT_TRUE(shard.run([&] { return grpc::with_metadata({{"skerry-slot", "0/4"}}, echo->Echo({})); }));
+  EXPECT_EQ(shard.run([&] { return grpc::with_metadata({{"skerry-slot", "0/3"}}, echo->Echo({})); }).error().code(),
+            Code::kUnavailable);
+  const auto all = shard.app().shards<EchoService>(shard.address());
+  EXPECT_EQ(shard.run([&] { return all.gather({.timeout = 30s}, [](EchoService& one) { return one.Echo({}); }); })
+                .value()
+                .answers.size(),
+            1U);
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "skerry/grpc/testing/echo_service.h"
 #include "skerry/service/compute.h"
 #include "skerry/service/service.h"
+#include "skerry/service/shards.h"
 #include "skerry/sql/database.h"
 
 using namespace skerry;
@@ -34,7 +35,7 @@ namespace skerry {
 void schedule();
 }
 
-// The rest is from docs/build/existing-code.md.
+// The rest is from docs/build/existing-code.md and docs/build/shards.md.
 using namespace std::chrono_literals;
 
 using Vector = std::vector<float>;
@@ -80,4 +81,27 @@ int serve_as_guest() {
     if (!step_own_main_loop()) app.stop();
   }
   return exit_code.get();
+}
+
+struct Store {
+  static Store open(const std::filesystem::path& directory);
+};
+Task<> compact_for_ever(std::int64_t token);
+
+void hold_a_shard(Service& app) {
+  const Slot slot = app.slot();
+  auto store = app.resource<Store>("store", [slot] { return Store::open(slot.directory); });
+  app.lead("compaction", [](std::int64_t token) { return compact_for_ever(token); });
+}
+
+using IndexService = skerry::testing::EchoService;
+
+Task<> call_shards(Service& app, skerry::testing::EchoRequest request) {
+  const auto shards = app.shards<IndexService>("index");
+
+  const auto owner = co_await shards.owner_of("product-7");
+  co_await owner->Look(request);
+
+  const auto found = co_await shards.gather({.timeout = 200ms, .allow_partial = true},
+                                            [&](IndexService& shard) { return shard.Look(request); });
 }

@@ -72,7 +72,10 @@ grpc::ServerOptions& Service::grpc_options() { return state_->grpc_options(); }
 RuntimeOptions& Service::runtime_options() { return state_->runtime_options(); }
 http::Routes& Service::admin_routes() { return state_->admin_routes(); }
 http::Client& Service::http_client() { return state_->http_client(); }
-void Service::on_start(std::function<Task<>()> hook) { state_->add_start_hook(std::move(hook)); }
+void Service::on_start(std::function<Task<>()> hook) {
+  if (state_->only_answers()) state_->description().complete = false;
+  state_->add_start_hook(std::move(hook));
+}
 void Service::on_stop(std::function<Task<>()> hook) { state_->add_stop_hook(std::move(hook)); }
 void Service::background(std::string task_name, std::function<Task<>()> task) {
   state_->add_background(std::move(task_name), std::move(task));

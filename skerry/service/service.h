@@ -85,6 +85,8 @@ struct JobDefinition;
 class ServiceJobs;
 // Stands for the types of skerry/service/compute.h, whose names a program gets only by including that.
 struct ServiceCompute;
+// The same for skerry/service/shards.h.
+struct ServiceShards;
 
 void add_service_job(Service& app, JobDefinition job);
 
@@ -253,6 +255,24 @@ class Service {
   template <class F, class Compute = internal::ServiceCompute>
   [[nodiscard]] auto submit(F f) {
     return Compute::submit(*state_, std::move(f));
+  }
+
+  /// Returns this instance's Slot: its number among the instances and a directory, which both outlast a restart.
+  /// Include skerry/service/shards.h for this and the next two functions (docs/build/shards.md).
+  template <class Sharding = internal::ServiceShards>
+  auto slot() {
+    return Sharding::slot(*state_);
+  }
+  /// Returns Shards<S>, which calls one slot of the service or all of them. See client() for the name and the lifetime.
+  template <grpc::Service S, class Sharding = internal::ServiceShards>
+  auto shards(std::string service = internal::service_of_interface(grpc::ServiceTraits<S>::kFullName)) {
+    return Sharding::template shards<S>(*state_, std::move(service), client_interceptors_);
+  }
+  /// Like background(), but only on the one instance that is elected for `role`. The task may take the fencing token, a
+  /// std::int64_t. It is cancelled if the instance loses the role, and runs again when it is elected again.
+  template <class F, class Sharding = internal::ServiceShards>
+  void lead(std::string role, F task) {
+    Sharding::lead(*state_, std::move(role), std::move(task));
   }
 
   /// Serves a generated interface over gRPC, gRPC-Web, Connect and JSON. Call before client<S>().

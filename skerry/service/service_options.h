@@ -14,7 +14,7 @@
 //   --tls-key FILE   SKERRY_TLS_KEY
 //   --tls-client-ca FILE  SKERRY_TLS_CLIENT_CA      requires client certificates signed by these CAs
 //   --tls-ca FILE    SKERRY_TLS_CA                  calls other services over TLS, trusting these CAs
-//   --workers N      SKERRY_WORKERS                 one per CPU
+//   --workers N      SKERRY_WORKERS                 one per CPU; in edition 2027, within the cgroup's quota
 //   --log-level L    SKERRY_LOG_LEVEL               info
 //   --log-format F   SKERRY_LOG_FORMAT              json; "ecs": the Elastic Common Schema
 //   --drain-delay D  SKERRY_DRAIN_DELAY             100ms with a registry: keeps serving this long after SIGTERM
@@ -38,7 +38,7 @@
 //   --shed-load D    SKERRY_SHED_LOAD               none; 100ms: rejects the requests that would wait longer
 //
 // A service with a database also has --migrate-only, --migration-status, --migration-baseline and --no-migrate; see
-// docs/build/migrations.md.
+// docs/build/migrations.md. --describe prints what the program uses, as JSON (docs/build/services.md).
 //
 // SKERRY_SERVICE_CONFIG holds the configuration's file layer as a JSON object, which `skerry dev` takes from
 // `skerry.yaml`.
@@ -82,7 +82,7 @@ struct ServiceOptions {
   std::string otlp;
   std::string instance;
   TlsFiles tls;
-  /// 0: one per CPU.
+  /// As in RuntimeOptions.
   unsigned workers = 0;
   telemetry::LogLevel log_level = telemetry::LogLevel::kInfo;
   /// The value of SKERRY_SERVICE_CONFIG.

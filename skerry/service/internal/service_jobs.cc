@@ -16,9 +16,10 @@ void ServiceJobs::add_to(Service& app, JobDefinition job) {
     app.jobs_ = std::make_shared<ServiceJobs>(app.database(), app.telemetry().metrics(), app.name(),
                                               app.state_->options().instance);
     schedule::internal::add_job_routes(app.admin_routes(), *app.jobs_);
-    app.on_start([&app] { return app.jobs_->open(); });
+    app.state_->add_start_hook([&app] { return app.jobs_->open(); });
     app.background("jobs", [&app] { return app.jobs_->run(); });
   }
+  app.state_->description().jobs.push_back(job.name);
   if (Result<> added = app.jobs_->add(std::move(job)); !added) app.refuse_to_start(std::move(added).error());
 }
 

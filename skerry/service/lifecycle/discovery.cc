@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "skerry/config/yaml.h"
+#include "skerry/discovery/internal/slots.h"
 #include "skerry/net/internal/service_tls_client.h"
 
 namespace skerry::internal {
@@ -68,6 +69,23 @@ std::shared_ptr<http::Resolver> ServiceDiscovery::resolver(TaskQueue& watches, c
   }
   if (!service.empty() && net::internal::is_service_name(service)) resolver_->prepare(service);
   return resolver_;
+}
+
+Task<std::uint32_t> ServiceDiscovery::count_slots(std::string service) {
+  const Live<discovery::Endpoints> endpoints = directory_->endpoints(service);
+  if (endpoints.get()->addresses().empty()) (void)co_await resolver_->resolve(service);
+  const auto now = endpoints.get();
+  if (const std::uint32_t count = discovery::slot_count(*now)) co_return count;
+  if (now->empty()) co_return Error::unavailable("there is no endpoint for {}", service).as_server_fault();
+  co_return Error::failed_precondition("the instances of {} have no slots; give it `slots` in the project file",
+                                       service)
+      .as_server_fault();
+}
+
+bool ServiceDiscovery::may_warn() {
+  const auto now = steady_now();
+  auto due = next_warning_.load();
+  return now >= due && next_warning_.compare_exchange_strong(due, now + std::chrono::seconds(10));
 }
 
 Task<> ServiceDiscovery::keep_registered(Live<discovery::Instance> instance, Live<bool> registered) {

@@ -3,6 +3,7 @@
 // A service's side of discovery: its own registration, and the resolver of its clients.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <string>
 
@@ -31,6 +32,10 @@ class ServiceDiscovery {
   /// The first call queues the registry watch. `service`, if not empty, is looked up before its first call. Not
   /// thread-safe.
   std::shared_ptr<http::Resolver> resolver(TaskQueue& watches, const std::string& service);
+  /// Call resolver() first. Thread-safe, like may_warn().
+  Task<std::uint32_t> count_slots(std::string service);
+  /// True at most once in ten seconds.
+  bool may_warn();
   /// Keeps the instance registered until cancelled. Sets `registered` after the
   /// first registration and never resets it: a registry outage must not take every instance out of rotation.
   Task<> keep_registered(Live<discovery::Instance> instance, Live<bool> registered);
@@ -42,6 +47,7 @@ class ServiceDiscovery {
   telemetry::Telemetry& telemetry_;
   std::shared_ptr<discovery::Directory> directory_;
   std::shared_ptr<discovery::ServiceResolver> resolver_;
+  std::atomic<std::chrono::steady_clock::time_point> next_warning_{};
 };
 
 }  // namespace skerry::internal

@@ -19,4 +19,6 @@ Task<http::Response> grpc_refusal(Error error);
 /// Puts the middleware of guards, the outermost first, in front of native gRPC calls.
 http::Handler behind_guards(const std::vector<http::Middleware>& guards, http::Handler calls);
 
+inline Task<http::Response> http_refusal(Error error) { co_return error; }
+
 }  // namespace skerry::internal

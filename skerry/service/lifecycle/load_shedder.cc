@@ -5,11 +5,10 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/internal/number.h"
-#include "skerry/grpc/timeout.h"
 #include "skerry/http/limit.h"
 #include "skerry/resilience/retry_after.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
+#include "skerry/service/lifecycle/late_start.h"
 #include "skerry/telemetry/internal/request_kinds.h"
 #include "skerry/telemetry/log.h"
 
@@ -22,15 +21,6 @@ struct Arrival {
   bool is_refused;
   mutable ShedQueue::Place place;
 };
-
-bool has_timed_out(const http::Headers& headers, std::chrono::nanoseconds waited) {
-  if (const auto text = headers.get("grpc-timeout")) {
-    const auto timeout = grpc::parse_timeout(*text);
-    return timeout && *timeout <= waited;
-  }
-  const auto ms = parse_number<std::uint32_t>(headers.get("connect-timeout-ms").value_or(""));
-  return ms && std::chrono::milliseconds(*ms) <= waited;
-}
 
 Error overloaded_error() {
   // The status is 429, because a gateway takes an instance that answers 503 out of service, which would overload the
@@ -70,10 +60,8 @@ Task<http::Response> LoadShedder::handle(http::Request request) {
 
 Task<http::Response> LoadShedder::admit(http::Request request, std::chrono::nanoseconds waited) {
   co_await EndIfCancelled();  // the client has given up
-  if (has_timed_out(request.headers, waited)) {
-    co_return co_await refuse(is_grpc_call(request),
-                              http::limit_error("deadline", 504, "the deadline passed before the request could start"));
-  }
+  if (Result<> in_time = spend_timeout(request.headers, waited); !in_time)
+    co_return co_await refuse(is_grpc_call(request), std::move(in_time).error());
   std::optional<DatabaseQueue> database_queue;
   if (const auto route = routes_ != nullptr ? routes_->index_of(request) : std::nullopt) {
     const std::shared_ptr<ShedQueue>& queue = database_queues_.at(*route);

@@ -37,6 +37,9 @@ class LoadShedder {
   /// For ScreenedHandler::on_arrival.
   void note_arrival(http::Request& request);
   Task<http::Response> handle(http::Request request);
+  /// Rejects a request that would wait too long for `resource`, a literal. Call it on an ordinary worker.
+  Task<http::Response> shed(bool is_grpc, std::string_view resource);
+  Task<http::Response> refuse(bool is_grpc, Error error);
 
   /// The gRPC calls that were rejected, which no metric of the gRPC server counts.
   std::uint64_t refused_calls() const { return refused_calls_.load(std::memory_order_relaxed); }
@@ -49,8 +52,6 @@ class LoadShedder {
   };
 
   Task<http::Response> admit(http::Request request, std::chrono::nanoseconds waited);
-  Task<http::Response> shed(bool is_grpc, std::string_view resource);
-  Task<http::Response> refuse(bool is_grpc, Error error);
 
   const std::chrono::milliseconds target_;
   const std::string check_path_;

@@ -18,6 +18,7 @@ class ServiceMigrations {
   /// Call it after the program has declared its own flags, which keep their meaning if they have the same names.
   Result<> read_flags(Flags& flags);
 
+  bool is_empty() const { return listed_.empty() && !files_; }
   /// Whether the process must call run_command() instead of serving.
   bool has_command() const { return migrates_only_ || shows_status_ || baseline_; }
   /// Returns the exit code.
@@ -26,7 +27,6 @@ class ServiceMigrations {
   Task<> prepare(sql::Database& database) const;
 
  private:
-  bool is_empty() const { return listed_.empty() && !files_; }
   sql::MigrationSet all() const;
 
   std::vector<sql::Migration> listed_;

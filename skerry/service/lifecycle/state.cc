@@ -8,11 +8,11 @@
 
 #include "skerry/async/crash_report.h"
 #include "skerry/async/go.h"
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
-#include "skerry/auth/internal/crypto.h"
 #include "skerry/auth/internal/guard_interceptors.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
@@ -29,7 +29,6 @@
 #include "skerry/etcd/connect.h"
 #include "skerry/grpc/openapi.h"
 #include "skerry/grpc/reflection.h"
-#include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/internal/hang_up.h"
@@ -47,6 +46,7 @@
 #include "skerry/service/lifecycle/grpc_refusal.h"
 #include "skerry/service/lifecycle/guest_log.h"
 #include "skerry/service/lifecycle/host_tls_client.h"
+#include "skerry/service/lifecycle/late_start.h"
 #include "skerry/service/lifecycle/request_counts.h"
 #include "skerry/service/lifecycle/start_report.h"
 #include "skerry/telemetry/internal/process_logger.h"
@@ -61,17 +61,18 @@ constexpr std::size_t kMaxSharedChannels = 1024;
 // Runs before main, which may open files before it creates its Service.
 [[gnu::constructor]] void reserve_descriptors_before_main() { reserve_standard_descriptors(); }
 
+[[gnu::constructor(101)]] void describe_nothing_before_main() {
+  const char* value = std::getenv(kDescribeVariable);  // NOLINT(concurrency-mt-unsafe)
+  if (value != nullptr && std::strcmp(value, kDescribeNothing) == 0)
+    std::_Exit(std::fputs(kDescribeMark, stderr) < 0 ? 1 : 0);
+}
+
 using namespace std::chrono_literals;
 
 // The time between deregistering and closing the listeners, so that callers' watches see the change.
 constexpr auto kDefaultDrainDelay = 100ms;
-// How long shutdown waits for requests to the admin listener.
-constexpr auto kStopGrace = 10s;
 // How long shutdown waits for the last spans to be exported.
 constexpr auto kExportGrace = 2s;
-
-// What a start may take besides its resources, before /health fails.
-constexpr auto kStartAllowance = 5min;
 
 // A library may install its own handlers whenever it is first used.
 Task<> keep_reclaiming(SignalSet* signals) {
@@ -79,12 +80,6 @@ Task<> keep_reclaiming(SignalSet* signals) {
     co_await sleep(1s);
     signals->reclaim();
   }
-}
-
-// Metric scrapes and readiness probes are frequent and would flood the trace store.
-Task<net::Address> listen_untraced(http::Server& server, net::Address address) {
-  telemetry::AttachTelemetry none(telemetry::Telemetry::none());
-  co_return co_await server.listen(address);
 }
 
 // The error names the option that the address came from.
@@ -101,8 +96,6 @@ bool is_health_check(const http::Request& request) {
   return path == "/health" || path == "/ready";
 }
 
-Task<http::Response> http_refusal(Error error) { co_return error; }
-
 // Lets a caller find out that the address of a dead instance has passed to another service.
 Task<http::Response> identified(Task<http::Response> handled, std::string service) {
   http::Response response = co_await std::move(handled);
@@ -115,36 +108,6 @@ bool is_standard_method(std::string_view path) {
   return path.starts_with("/grpc.health.") || path.starts_with("/grpc.reflection.");
 }
 
-Task<http::Response> refuse_host() {
-  co_return http::error_response(
-      Error::permission_denied("on loopback, /debug answers only to localhost and IP addresses in the Host header"));
-}
-
-// A web page can point its own name at 127.0.0.1 and then read the answers.
-http::Handler refuse_rebinding(const std::atomic<bool>& is_local, http::Handler handler) {
-  return [&is_local, handler = std::move(handler)](http::Request&& request) {
-    const bool may_be_debug = request.path().starts_with("/debug") || request.path().contains('%');
-    if (is_local && may_be_debug && !request.authority.empty()) {
-      const Result<http::Authority> server = http::Authority::parse(request.authority);
-      if (!server || (server->host != "localhost" && !net::Address::from_ip(server->host, 0))) return refuse_host();
-    }
-    return handler(std::move(request));
-  };
-}
-
-// Probes and scrapers only read, and need no token.
-http::Handler guard_changes(const std::string& token, http::Handler handler) {
-  if (token.empty()) return handler;
-  return [expected = "Bearer " + token, handler = std::move(handler)](http::Request&& request) {
-    if (request.method == "GET" || request.method == "HEAD" ||
-        auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), expected)) {
-      return handler(std::move(request));
-    }
-    return http_refusal(Error::unauthenticated(
-        "a change needs the service's {}; send it as \"Authorization: Bearer TOKEN\"", kServiceTokenVariable));
-  };
-}
-
 }  // namespace
 
 ServiceState::ServiceState(std::string service, const std::vector<std::string>& arguments,
@@ -155,14 +118,14 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
-      admin_server_(http::wrap(
-          http::internal::show_private_messages(),
-          guard_changes(service_token_in(variable(kServiceTokenVariable)),
-                        refuse_rebinding(admin_is_local_, std::bind_front(&ServiceState::handle_admin, this))))) {
+      admin_(service_token_in(variable(kServiceTokenVariable)), readiness_) {
   if (signals_ != nullptr && edition::has("service.unblocked_signals")) signals_->unblock();
   read_options(arguments);
   read_message_limit();
   runtime_options_.workers = options_.workers;
+  runtime_options_.control_worker = edition::has("runtime.control_worker") && !is_platform_command();
+  runtime_options_.spare_workers = edition::has("runtime.spare_workers") && !is_platform_command();
+  description_.guest = guest != nullptr;
   // The watchdog needs a signal.
   if (guest == nullptr) runtime_options_.stall_threshold = kStallThreshold;
   runtime_options_.on_report = [this](const std::string& text) {
@@ -223,18 +186,22 @@ void ServiceState::read_options(const std::vector<std::string>& arguments) {
   } else {
     refuse_every_mode(std::move(options).error());
   }
+  describes_ = variable(kDescribeVariable) == "1" || std::ranges::count(others, "--describe") > 0;
+  if (Result<> read = slot_.read(environment, options_.data); !read) refuse(std::move(read).error());
   flags_ = Flags(std::move(others), environment);
   if (Result<otlp::Settings> settings = otlp::read_settings(options_.otlp, environment)) {
     otlp_ = *std::move(settings);
   } else {
     refuse(std::move(settings).error());
   }
-  if (const std::string text = variable("SKERRY_DRAIN_TIMEOUT").value_or(""); !text.empty()) {
-    const Result<std::chrono::milliseconds> timeout = parse_drain_delay(text);
-    if (timeout) {
-      drain_timeout_ = *timeout;
+  for (const auto& [name, timeout] :
+       {std::pair("SKERRY_DRAIN_TIMEOUT", &drain_timeout_), {"SKERRY_START_TIMEOUT", &start_allowance_}}) {
+    const std::string text = variable(name).value_or("");
+    if (text.empty()) continue;
+    if (const Result<std::chrono::milliseconds> given = parse_drain_delay(text)) {
+      *timeout = *given;
     } else {
-      refuse(Error::invalid_argument("SKERRY_DRAIN_TIMEOUT: expected a duration such as 30s, at most {}m, got '{}'",
+      refuse(Error::invalid_argument("{}: expected a duration such as 30s, at most {}m, got '{}'", name,
                                      kMaxDrainDelay.count(), text));
     }
   }
@@ -297,7 +264,7 @@ void ServiceState::refuse_every_mode(Error error) {
 
 Result<> ServiceState::check_setup() {
   if (Result<> checked = flags_.check(); !checked) refuse(std::move(checked).error());
-  for (const http::Routes* routes : {&routes_, &admin_routes_}) {
+  for (const http::Routes* routes : {&routes_, &admin_.routes()}) {
     if (Result<> checked = routes->check(); !checked) refuse(std::move(checked).error());
   }
   std::lock_guard lock(mutex_);
@@ -452,10 +419,18 @@ http::Client& ServiceState::http_client() {
   return *http_client_;
 }
 
-std::shared_ptr<grpc::Channel> ServiceState::grpc_channel(std::string service, grpc::ClientInterceptors interceptors) {
+void ServiceState::prepare_calls(const std::string& service) {
+  grpc();
+  std::lock_guard lock(clients_mutex_);
+  resolver(service);
+  if (call_configs_.size() < kMaxSharedChannels) call_config(service);
+}
+
+std::shared_ptr<grpc::Channel> ServiceState::grpc_channel(std::string service, grpc::ClientInterceptors interceptors,
+                                                          std::optional<discovery::SlotNumber> slot) {
   std::lock_guard lock(clients_mutex_);
   // Shared, so that a handler that asks for its client on every request does not connect on every request.
-  std::pair key(service, interceptors.size());
+  std::pair key(slot ? service + " " + slot->text() : service, interceptors.size());
   if (const auto found = channels_.find(key); found != channels_.end()) return found->second;
   grpc::ChannelOptions options;
   options.interceptors = std::move(interceptors);
@@ -464,6 +439,13 @@ std::shared_ptr<grpc::Channel> ServiceState::grpc_channel(std::string service, g
   if (!has_identity_ || net::internal::is_service_name(service)) options.tls = tls_client_;
   options.resolver = resolver(service);
   options.balancer = std::make_shared<discovery::PolicyBalancer>(options_.traits.zone);
+  if (slot) {
+    options.balancer = std::make_shared<discovery::SlotBalancer>(*slot);
+    options.interceptors.emplace_back([text = slot->text()](grpc::ClientCall& call, grpc::ClientNext next) {
+      (void)call.options.metadata.add(discovery::kSlotKey, text);
+      return next();
+    });
+  }
   if (channels_.size() == kMaxSharedChannels) return grpc::Channel::create(std::move(service), std::move(options));
   options.service_config = call_config(service);
   std::shared_ptr<grpc::Channel> channel = grpc::Channel::create(std::move(service), std::move(options));
@@ -574,12 +556,35 @@ Task<http::Response> ServiceState::proxy_post(http::Request request) {
 Task<http::Response> ServiceState::route(http::Request&& request) {
   // The browser protocols are served as routes, so that middleware applies to them.
   if (is_grpc_call(request)) {
-    if (!guarded_grpc_ || is_standard_method(request.path())) return grpc_->handle(std::move(request));
-    if (const auto* called = grpc_->dispatcher()->find(request.path()).definition) request.route = called->method.path;
-    return guarded_grpc_(std::move(request));
+    const auto* called = placement_ != nullptr ? grpc_->dispatcher()->find_entry(request.path()) : nullptr;
+    if (called == nullptr) return call_method(std::move(request));
+    using enum http::internal::HandlerShape;
+    return placement_->handle(called, native_grpc_, std::move(request),
+                              called->definition->method.kind == grpc::MethodKind::kUnary ? kUnary : kStream);
   }
   if (request.path() == "/health") return identified(routes_.handle(std::move(request)), registered_name());
   return routes_.handle(std::move(request));
+}
+
+Task<http::Response> ServiceState::call_method(http::Request&& request) {
+  if (Result<> meant = slot_.check_call(request.headers); !meant) return grpc_refusal(std::move(meant).error());
+  if (!guarded_grpc_ || is_standard_method(request.path())) return grpc_->handle(std::move(request));
+  if (const auto* called = grpc_->dispatcher()->find(request.path()).definition) request.route = called->method.path;
+  return guarded_grpc_(std::move(request));
+}
+
+void ServiceState::place_handlers() {
+  if (Runtime::current().spare_workers() == nullptr) return;
+  http::internal::PlacementRules rules{.max_wait = options_.shed_load};
+  rules.shed = [this](const http::Request& request) { return shedder_->shed(is_grpc_call(request), "a spare worker"); };
+  rules.start_late = [this](const http::Handler& handler, http::Request&& request, std::chrono::nanoseconds waited) {
+    const Result<> in_time = spend_timeout(request.headers, waited);
+    if (in_time) return handler(std::move(request));
+    if (shedder_ != nullptr) return shedder_->refuse(is_grpc_call(request), in_time.error());
+    return is_grpc_call(request) ? grpc_refusal(in_time.error()) : http_refusal(in_time.error());
+  };
+  placement_ = std::make_unique<http::internal::HandlerPlacement>(std::move(rules));
+  routes_.place_handlers(placement_.get());
 }
 
 std::string ServiceState::registered_name() const {
@@ -592,6 +597,7 @@ discovery::Instance ServiceState::instance() const {
       .id = options_.instance, .service = registered_name(), .address = address_, .admin_address = admin_address_};
   entry.started_at = discovery::utc_now();
   if (!rest_paths_.empty()) entry.metadata.emplace(kRestPathsKey, rest_paths_);
+  if (const auto slot = slot_.number()) entry.metadata.emplace(discovery::kSlotKey, slot->text());
   entry = with_traits(std::move(entry), options_);
   if (entry.check && has_identity_) entry.check->tls = true;
   return entry;
@@ -650,14 +656,20 @@ int ServiceState::run() {
   if (signals_ != nullptr) std::signal(SIGPIPE, SIG_IGN);
   if (Result<> read = has_database() ? migrations_.read_flags(flags_) : Result<>(); !read)
     refuse_every_mode(read.error());
+  // A program's own flag keeps its meaning.
+  const bool is_asked = !is_platform_command() && !flags_.is_declared("--describe") &&
+                        flags_.boolean({"--describe", "Print what the service uses, as JSON, and exit", ""}, false);
   if (answer_ && answer_->is_help) answer_->text += flags_.help();
   if (answer_) return print_to(stdout, "{}", answer_->text) ? answer_->exit_code : 1;
   if (migrations_.has_command()) return run_migration_command();
   apply_grpc_options();
+  for (const http::RouteName& own : routes_.names()) description_.routes.push_back(own.method + " " + own.pattern);
+  description_.grpc_services = grpc_->dispatcher()->service_names();
   grpc_->add(grpc::health_definition(health_));
   grpc::add_reflection(*grpc_);
   add_grpc_routes();
   grpc::add_openapi(routes_, *grpc_, name_);
+  if (is_asked || variable(kDescribeVariable) == "1") return describe();
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
@@ -671,6 +683,20 @@ int ServiceState::run() {
   Runtime runtime(runtime_options_);
   Result<> outcome = runtime.run([this] { return serve(); });
   return outcome ? 0 : report_failure(outcome.error(), 1, outcome.error().to_string());
+}
+
+int ServiceState::describe() {
+  ProgramDescription& own = description_;
+  own.name = name_;
+  own.edition = edition::name_of(edition::current());
+  if (const Result<> checked = check_setup(); !checked) own.error = checked.error().message();
+  own.database = has_database();
+  own.migrations = !migrations_.is_empty();
+  own.slot = slot_.is_used();
+  for (const auto& [target, config] : call_configs_) own.calls.push_back(target);
+  own.pools.assign(compute_.pools.begin(), compute_.pools.end());
+  own.resources.assign(compute_.resources.begin(), compute_.resources.end());
+  return print_to(stdout, "{}\n", to_json(own)) && std::fflush(stdout) == 0 ? 0 : 1;
 }
 
 // Only the database is opened, so a missing broker or certificate is no obstacle.
@@ -720,7 +746,7 @@ Task<> ServiceState::serve_observed() {
     Result<> done = co_await (*hook)().result();
     if (!done) log::error("on_stop hook failed", {{"error", done.error().to_string()}});
   }
-  co_await admin_server_.stop(kStopGrace);
+  co_await admin_.stop();
   if (failure_) co_await std::move(*failure_);
   // A graceful shutdown cancels the scope, which is not a failure.
   if (!in_order) co_await std::move(ended);
@@ -743,15 +769,9 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
     });
   }
   scope.go([this, &scope] { return watch_for_stop(scope); });
-  if (!compute_.resources.empty()) {
-    // An orchestrator that has seen /health pass would otherwise wait for ever for a start that hangs.
-    starting_routes_.get(
-        "/health", [end = deadline_after(compute_.load_time + kStartAllowance)](http::Request) -> Task<http::Response> {
-          if (steady_now() >= end) co_return Error::unavailable("the start hangs; see /debug/tasks");
-          co_return http::json(R"({"status":"ok"})");
-        });
-    add_health_routes(starting_routes_, *telemetry_, readiness_);
-    add_debug_routes(starting_routes_);
+  Worker* const control = Runtime::current().control_worker();
+  if (!compute_.resources.empty() || control != nullptr) {
+    admin_.prepare_for_start(*telemetry_, compute_.load_time + start_allowance_);
     co_await listen_as_admin();
   }
   if (configuration_ != nullptr) {
@@ -760,6 +780,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   co_await load_configs();
   co_await open_database();
   co_await run_start_hooks();
+  slot_.note_count();
   if (signals_ != nullptr) signals_->reclaim();
   if (!reads_file_config_ && options_.file_config.value_or("{}") != "{}") {
     log::warning("the project file has a config section for this service, which has not called config()");
@@ -769,6 +790,7 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   initial_background_ = background_.take();
   for (const NamedTask& task : initial_background_) run_beside(scope, task.name, task.run);
   scope.go([this] { return run_queued(&background_); });
+  if (control != nullptr) scope.go_on(*control, &AdminPort::watch_workers, &admin_);
   started_.set(true);
   log::info("serving", {{"address", address_},
                         {"admin", admin_address_},
@@ -782,10 +804,11 @@ Task<> ServiceState::start_and_stay(Scope& scope) {
   scope.cancel();
 }
 
-void ServiceState::run_beside(Scope& scope, std::string what, Hook task) {
-  scope.go([this, what = std::move(what), task = std::move(task)]() -> Task<> {
+void ServiceState::run_beside(Scope& scope, std::string what, Hook task, Worker* worker) {
+  scope.go_on(*worker, [this, what = std::move(what), task = std::move(task)]() -> Task<> {
     Result<> ended = co_await task().result();
     if (ended) co_return;
+    const std::lock_guard lock(mutex_);
     if (!failure_) failure_ = std::move(ended).error().annotate(what);
     stop_.set();
   });
@@ -815,14 +838,9 @@ Task<> ServiceState::load_configs() {
   if (configuration_ != nullptr) co_await configuration_->load();
 }
 
-Task<http::Response> ServiceState::handle_admin(http::Request&& request) {
-  return (is_listening_ ? admin_routes_ : starting_routes_).handle(std::move(request));
-}
-
 Task<> ServiceState::listen_as_admin() {
   const net::Address wanted = co_await for_flag("--admin", net::resolve_first(options_.admin));
-  admin_is_local_ = wanted.is_loopback();
-  const net::Address admin = co_await for_flag("--admin", listen_untraced(admin_server_, wanted));
+  const net::Address admin = co_await for_flag("--admin", admin_.listen(wanted));
   admin_address_ = admin.to_string();
   // Nobody on another machine can connect to a wildcard address.
   if (options_.advertise && !options_.advertise->is_unix() && (admin.ip() == "0.0.0.0" || admin.ip() == "::")) {
@@ -832,11 +850,10 @@ Task<> ServiceState::listen_as_admin() {
 
 Task<> ServiceState::listen() {
   add_health_routes(routes_, *telemetry_, readiness_);
-  add_health_routes(admin_routes_, *telemetry_, readiness_);
   if (shedder_ != nullptr) shedder_->start(has_database() || !compute_.pools.empty() ? &routes_ : nullptr);
-  add_debug_routes(admin_routes_);
-  add_call_route(admin_routes_, grpc_->dispatcher(), listed_channels_);
-  is_listening_ = true;
+  place_handlers();
+  add_call_route(admin_.routes(), grpc_->dispatcher(), listed_channels_);
+  admin_.open_routes(*telemetry_);
   if (admin_address_.empty()) co_await listen_as_admin();
   const net::Address served =
       co_await for_flag("--listen", server_->listen(co_await net::resolve_first(options_.listen)));
@@ -851,18 +868,19 @@ Task<> ServiceState::listen() {
 Task<> ServiceState::stay_registered() {
   const discovery::Instance usual = instance();
   const Live<discovery::Instance> entry(with_readiness(usual));
-  Result<> ended =
-      co_await with_scope([&](Scope& scope) -> Task<> {
-        scope.go([&]() -> Task<> { co_await report_health(&usual, entry); });
-        if (discovery_ != nullptr) {
-          run_beside(scope, "registration", [&] { return discovery_->keep_registered(entry, registered_); });
-        }
-        co_await stop_.wait();
-        readiness_.stop();
-        health_->stop();
-        // Deregisters the instance.
-        scope.cancel();
-      }).result();
+  Result<> ended = co_await with_scope([&](Scope& scope) -> Task<> {
+                     scope.go_on(worker_for_upkeep(), [&]() -> Task<> { co_await report_health(&usual, entry); });
+                     if (discovery_ != nullptr) {
+                       run_beside(
+                           scope, "registration", [&] { return discovery_->keep_registered(entry, registered_); },
+                           &worker_for_upkeep());
+                     }
+                     co_await stop_.wait();
+                     readiness_.stop();
+                     health_->stop();
+                     // Deregisters the instance.
+                     scope.cancel();
+                   }).result();
   if (!stop_.is_set()) co_await std::move(ended);
 }
 

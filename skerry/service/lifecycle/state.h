@@ -22,18 +22,22 @@
 #include "skerry/discovery/instance.h"
 #include "skerry/grpc/health.h"
 #include "skerry/http/internal/guard_collector.h"
+#include "skerry/http/internal/handler_placement.h"
 #include "skerry/http/internal/outside_hosts.h"
 #include "skerry/http/server.h"
 #include "skerry/otlp/exporter.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/admin_routes.h"
 #include "skerry/process/internal/caller_rules.h"
+#include "skerry/process/internal/description.h"
 #include "skerry/service/internal/embedding.h"
+#include "skerry/service/lifecycle/admin_port.h"
 #include "skerry/service/lifecycle/configuration.h"
 #include "skerry/service/lifecycle/discovery.h"
 #include "skerry/service/lifecycle/identity_screen.h"
 #include "skerry/service/lifecycle/load_shedder.h"
 #include "skerry/service/lifecycle/migrations.h"
+#include "skerry/service/lifecycle/own_slot.h"
 #include "skerry/service/lifecycle/runtime_settings.h"
 #include "skerry/service/lifecycle/submissions.h"
 #include "skerry/service/lifecycle/task_queue.h"
@@ -73,10 +77,10 @@ class ServiceState {
   RuntimeOptions& runtime_options() { return runtime_options_; }
   ComputeParts& compute() { return compute_; }
   Submissions& submissions() { return submissions_; }
-  bool has_started() const { return is_listening_; }
+  bool has_started() const { return admin_.has_open_routes(); }
   Readiness& readiness() { return readiness_; }
   http::Routes& routes() { return routes_; }
-  http::Routes& admin_routes() { return admin_routes_; }
+  http::Routes& admin_routes() { return admin_.routes(); }
   http::ServerOptions& server_options() { return server_options_; }
   const std::filesystem::path& data_directory();
   sql::DatabaseOptions& database_options() { return database_options_; }
@@ -84,7 +88,18 @@ class ServiceState {
                           std::optional<sql::MigrationSet> files = std::nullopt);
   bool has_database() const { return database_ != nullptr; }
   http::Client& http_client();
-  std::shared_ptr<grpc::Channel> grpc_channel(std::string service, grpc::ClientInterceptors interceptors);
+  std::shared_ptr<grpc::Channel> grpc_channel(std::string service, grpc::ClientInterceptors interceptors,
+                                              std::optional<discovery::SlotNumber> slot = std::nullopt);
+  /// Has the registry asked for a service that will be called.
+  void prepare_calls(const std::string& service);
+  /// These two are null without a registry.
+  ServiceDiscovery* service_discovery() { return discovery_.get(); }
+  const std::shared_ptr<etcd::Client>& etcd_client() const { return registry_; }
+  OwnSlot& slot() { return slot_; }
+  /// Change it before the start.
+  ProgramDescription& description() { return description_; }
+  /// Whether run() will print a description or the help instead of serving.
+  bool only_answers() const { return describes_ || answer_; }
 
   void add_start_hook(Hook hook);
   /// Call before run().
@@ -127,6 +142,7 @@ class ServiceState {
   Live<grpc::ServiceConfig> call_config(const std::string& service);
 
   int run_migration_command();
+  int describe();
   /// Fails when the process is asked to stop.
   Task<int> interruption();
   Task<> serve();
@@ -137,7 +153,7 @@ class ServiceState {
   /// Fails with the first error in the options, routes or configuration.
   Result<> check_setup();
   Task<> load_configs();
-  Task<http::Response> handle_admin(http::Request&& request);
+  void place_handlers();
   Task<> listen_as_admin();
   Task<> listen();
   Task<> stay_registered();
@@ -151,8 +167,9 @@ class ServiceState {
   /// The program behind a sidecar may obey a `_method` field, so the caller rules must allow that method too.
   Task<http::Response> proxy_post(http::Request request);
   Task<http::Response> route(http::Request&& request);
+  Task<http::Response> call_method(http::Request&& request);
   /// Runs the task until shutdown. If the task fails, the service stops.
-  void run_beside(Scope& scope, std::string what, Hook task);
+  void run_beside(Scope& scope, std::string what, Hook task, Worker* worker = Worker::current());
   /// Starts the queue's tasks with run_beside as they arrive, until cancelled.
   Task<> run_queued(TaskQueue* queue);
   /// An element of a list that other threads may append to; null past the end.
@@ -172,6 +189,9 @@ class ServiceState {
   ServiceOptions options_;
   Flags flags_;
   std::optional<CommandLineAnswer> answer_;
+  bool describes_ = false;
+  ProgramDescription description_{.complete = true};
+  OwnSlot slot_;
   std::unique_ptr<telemetry::Telemetry> telemetry_;
   http::internal::InternalHosts internal_hosts_;
   std::optional<http::internal::SystemBoundary> boundary_;
@@ -184,22 +204,20 @@ class ServiceState {
   std::unique_ptr<sql::Database> database_;  // null unless the service asks for it
 
   http::Routes routes_;
-  http::Routes admin_routes_;
-  http::Routes starting_routes_;  // of the admin port, while hooks may still change admin_routes_
-  std::atomic<bool> is_listening_ = false;
+  AdminPort admin_;
   RuntimeOptions runtime_options_;
   ComputeParts compute_;
   grpc::ServerOptions grpc_options_;
   grpc::ServerOptions fixed_grpc_options_;
   std::optional<grpc::Server> grpc_;
   http::Handler guarded_grpc_;  // null unless the guards of the routes apply to native calls
+  const http::Handler native_grpc_ = std::bind_front(&ServiceState::call_method, this);
   std::shared_ptr<grpc::HealthStatuses> health_ = std::make_shared<grpc::HealthStatuses>();
   http::ServerOptions server_options_;
   std::unique_ptr<LoadShedder> shedder_;  // null without --shed-load
   /// Created by run(), once the options are final.
   std::unique_ptr<http::Server> server_;
-  std::atomic<bool> admin_is_local_ = false;
-  http::Server admin_server_;
+  std::unique_ptr<http::internal::HandlerPlacement> placement_;  // null without spare workers
   /// The value for kRestPathsKey.
   std::string rest_paths_;
   std::string address_;
@@ -218,7 +236,8 @@ class ServiceState {
   std::mutex clients_mutex_;
   std::unique_ptr<http::Client> http_client_;
   std::map<std::string, Live<grpc::ServiceConfig>> call_configs_;
-  // By target and number of interceptors, which identifies them because Service only appends to its list.
+  // By target with its slot, and number of interceptors, which identifies them because Service only appends to its
+  // list.
   std::map<std::pair<std::string, std::size_t>, std::shared_ptr<grpc::Channel>> channels_;
   Live<std::vector<std::weak_ptr<grpc::Channel>>> listed_channels_{std::vector<std::weak_ptr<grpc::Channel>>()};
 
@@ -242,6 +261,8 @@ class ServiceState {
   otlp::Settings otlp_;
   /// How long shutdown waits for requests in flight. The default is that of a gateway route's deadline.
   std::chrono::milliseconds drain_timeout_{15'000};
+  /// What a start may take besides its resources, before /health fails.
+  std::chrono::milliseconds start_allowance_ = std::chrono::minutes(5);
   std::unique_ptr<otlp::Exporter> exporter_;
 
   Event stop_;
