@@ -44,7 +44,7 @@ def processes_of(project: Project, name: str) -> list[int]:
     for children in Path(f"/proc/{project.session.process.pid}/task").glob("*/children"):
         with contextlib.suppress(OSError):
             for pid in children.read_text().split():
-                if f"\0--instance\0{name}-".encode() in Path(f"/proc/{pid}/cmdline").read_bytes():
+                if f"SKERRY_INSTANCE={name}-".encode() in Path(f"/proc/{pid}/environ").read_bytes():
                     found.append(int(pid))
     return found
 

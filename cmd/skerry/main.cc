@@ -83,9 +83,10 @@ CLI::App* add_add_command(CLI::App& app, AddOptions& options) {
 }
 
 void add_project_file_commands(CLI::App& app, std::string& file) {
-  app.add_subcommand(kCheck, "Report all mistakes in a project file, without starting anything")
-      ->add_option("FILE", file, "The project file")
-      ->capture_default_str();
+  CLI::App* check = app.add_subcommand(kCheck, "Report all mistakes in a project file, without starting anything");
+  check->add_flag("--programs")
+      ->description("Also run each program with --describe, and compare the answer with the file");
+  check->add_option("FILE", file, "The project file")->capture_default_str();
   app.add_subcommand(kSchema, "Print the JSON Schema of the project file, for editors");
 }
 
@@ -450,7 +451,7 @@ int main(int argc, char** argv) {
   if (const std::optional<int> exit_code = parse_arguments(app, argc, argv)) return *exit_code;
   if (new_command->parsed()) return run_new(project);
   if (add_command->parsed()) return run_add(added);
-  if (app.got_subcommand(kCheck)) return run_check(checked_file);
+  if (app.got_subcommand(kCheck)) return run_check(checked_file, app.get_subcommand(kCheck)->count("--programs") > 0);
   if (app.got_subcommand(kSchema)) return print_schema();
   if (dev_command->parsed()) return run_dev_command(*dev_command, dev);
   if (app.got_subcommand("run")) return run_dev_command(*app.get_subcommand("run"), production);

@@ -96,6 +96,11 @@ struct StoreSurvey {
     }
     add("the release history of " + service.name, settings.data / kReleasesFolder / service.name);
     if (!own_data.empty()) add(kFolderRole + service.name, base / own_data);
+    for (std::uint32_t slot = 0; slot < service.slots; ++slot)
+      add(slot_role(service.name, slot), base / own_data / fmt::format("slot-{}", slot));
+    // Another number leaves the data of some keys in a slot that no longer owns them.
+    if (const std::string slots = "the number of slots of " + service.name; service.slots > 0 || known.contains(slots))
+      found[slots] = {.engine = std::to_string(service.slots)};
   }
 };
 
@@ -119,6 +124,10 @@ std::optional<StoreChange> change_of(const Path& data, const std::string& role, 
 }
 
 }  // namespace
+
+std::string slot_role(std::string_view service, std::uint32_t slot) {
+  return fmt::format("{}slot {} of {}", kFolderRole, slot, service);
+}
 
 std::string Store::text() const {
   if (is_local()) return name;

@@ -43,6 +43,7 @@ BOOST_DESCRIBE_STRUCT(Store, (), (engine, name, hosts, id, holds_data, is_unused
 using StoreMap = std::map<std::string, Store>;
 inline constexpr const char* kDatabaseRole = "the database of ";
 inline constexpr const char* kFolderRole = "the folder of ";
+std::string slot_role(std::string_view service, std::uint32_t slot);
 
 /// `address` is a URL, or a list of hosts or URLs. For PostgreSQL, the `variables` fill its gaps as they do in libpq.
 Store server_store(std::string engine, std::string_view address, std::map<std::string, std::string> variables = {});

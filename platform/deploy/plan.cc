@@ -14,7 +14,7 @@
 #include "platform/deploy/storage.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/settings/settings_document.h"
-#include "platform/supervisor/program_jobs.h"
+#include "platform/supervisor/program_marks.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
@@ -115,12 +115,14 @@ void keep_jobs_awake(Plan& plan) {
     if (!service.scale || service.scale->min > 0 || !service.command.empty()) continue;
     if (!plan.options.knative && !service.scale->lag) continue;
     const Result<std::string> path = find_program(service.program, plan.options.project_file);
-    const Result<bool> has_jobs = path ? program_has_jobs(*path) : Result<bool>(fail(Error(path.error())));
-    if (!has_jobs) {
+    // Its description would depend on the pod's environment, which is not known here.
+    const Result<ProgramMarks> marks =
+        path ? read_program_marks(*path) : Result<ProgramMarks>(fail(Error(path.error())));
+    if (!marks) {
       plan.warnings.insert(
           service.name +
           " can scale to zero, and its program cannot be read here; if it has recurring jobs, set scale.min to 1");
-    } else if (*has_jobs) {
+    } else if (marks->has_jobs) {
       service.scale->min = 1;
       plan.warnings.insert(service.name + " keeps one pod, because it has recurring jobs");
     }

@@ -13,6 +13,7 @@
 #include "platform/deploy/secret_references.h"
 #include "platform/project/supervision.h"
 #include "skerry/config/internal/references.h"
+#include "skerry/discovery/internal/slots.h"
 #include "skerry/kafka/properties.h"
 #include "skerry/process/internal/identity.h"
 
@@ -228,10 +229,13 @@ void Pod::set_kafka(const std::string& own) {
   set(skerry::kafka::kPropertiesVariable, skerry::kafka::format_properties(properties) + own);
 }
 
+void Pod::set_from_field(const std::string& name, std::string_view field) {
+  if (defined_.insert(name).second)
+    variables_.push_back(from_pattern("{name: $0, valueFrom: {fieldRef: {fieldPath: $1}}}", name, field));
+}
+
 void Pod::set_addresses(int port) {
-  if (defined_.insert("POD_IP").second) {
-    variables_.push_back(from_pattern("{name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}"));
-  }
+  set_from_field("POD_IP", "status.podIP");
   // Skerry also reads an IPv4 address in brackets.
   const char* own = plan_.kubernetes && plan_.kubernetes->ipv6 ? "[$(POD_IP)]" : "$(POD_IP)";
   set_verbatim("SKERRY_LISTEN", plan_.listen_address(port));
@@ -304,7 +308,8 @@ std::string Pod::mount_project(const json::value& project) {
 
 void Pod::probe_admin_port(std::optional<std::chrono::milliseconds> start_timeout) {
   using ProbePeriods = std::chrono::duration<std::int64_t, std::ratio<2>>;
-  // A service listens only after its migrations and start hooks, and a server after it has read its data.
+  // A service that answers during its start applies the limit itself.
+  if (start_timeout) set("SKERRY_START_TIMEOUT", fmt::format("{}ms", start_timeout->count()));
   add(from_pattern(R"({startupProbe: {httpGet: {path: /health, port: $0}, periodSeconds: 2, failureThreshold: $1},
                livenessProbe: {httpGet: {path: /health, port: $0}, timeoutSeconds: 5},
                readinessProbe: {httpGet: {path: /ready, port: $0}, periodSeconds: 2}})",
@@ -353,7 +358,7 @@ void Pod::add_workload(std::string_view kind, const json::value& extra) const {
   const json::value selector = from_pattern("{matchLabels: {app.kubernetes.io/name: $0}}", name_);
   json::value workload = extra;
   merge_json(workload, from_pattern("{selector: $0, template: $1}", selector, pod_template()));
-  if (plan_.kubernetes && kind == "Deployment") {
+  if (plan_.kubernetes && (kind == "Deployment" || defined_.contains("SKERRY_SLOTS"))) {
     // A second constraint for nodes would do nothing in a cluster without zones: the scheduler skips the nodes that
     // lack the label of any constraint.
     merge_json(workload, from_pattern(R"({template: {spec: {
@@ -381,12 +386,15 @@ void Pod::add_job(std::optional<std::uint32_t> max_retries) const {
             from_pattern("{metadata: {labels: {app.kubernetes.io/name: $0}}, spec: $1}", name_, job));
 }
 
-void Pod::add_service(const json::value& ports) const {
+void Pod::add_service(const json::value& ports, std::uint32_t slots) const {
   json::value service = from_pattern("{spec: {selector: {app.kubernetes.io/name: $0}, ports: $1}}", name_, ports);
   // The registry kubernetes:// skips the Services with this label.
   if (plan_.kubernetes && name_.starts_with("skerry-")) {
     merge_json(service, from_pattern("{metadata: {labels: {app.kubernetes.io/component: skerry-platform}}}"));
   }
+  if (slots > 0)
+    merge_json(service,
+               from_pattern("{metadata: {labels: $0}}", json::object{{discovery::kSlotsLabel, std::to_string(slots)}}));
   plan_.add("v1", "Service", name_, service);
 }
 

@@ -45,6 +45,8 @@ class Pod {
   void set_kafka(const std::string& own = {});
   /// Sets the addresses at which a Skerry service listens and registers.
   void set_addresses(int port);
+  /// Sets a variable to a field of the pod itself, such as status.podIP.
+  void set_from_field(const std::string& name, std::string_view field);
   /// Makes a Skerry program send its logs to the collector, if the project has the section `kubernetes`.
   void export_logs();
   /// Whether set_registry() has given the pod its own cluster as the registry.
@@ -75,7 +77,7 @@ class Pod {
   /// Adds a Job, whose name changes with its content.
   void add_job(std::optional<std::uint32_t> max_retries) const;
   /// Adds a Service for the pods, with these entries of `spec.ports`.
-  void add_service(const json::value& ports) const;
+  void add_service(const json::value& ports, std::uint32_t slots = 0) const;
 
  private:
   std::string account() const;

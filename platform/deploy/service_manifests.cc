@@ -130,6 +130,34 @@ void probe_command(const Plan& plan, const ServiceEntry& service, Pod& pod) {
   pod.add(from_pattern("{livenessProbe: $0}", probe));
 }
 
+void expose_pods(const Plan& plan, const ServiceEntry& service, const Pod& pod) {
+  if (service.health_check == kNoHealthCheck) return;
+  // The registry kubernetes:// knows only the ports of the Service.
+  const json::value admin = from_pattern("{name: admin, port: $0}", kAdminPort);
+  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}, $1]", Plan::serving_port(service),
+                               plan.kubernetes && pod.watches_endpoints() ? admin : json::value()),
+                  service.slots);
+}
+
+void add_slots(Plan& plan, const ServiceEntry& service, Pod& pod) {
+  if (keeps_files(plan, service) && service.slots > 1)
+    plan.warnings.insert(
+        service.name +
+        " gets an SQLite file for each slot, if it uses a database; to share one, set platform.database");
+  pod.mount("data", "/data", nullptr);
+  pod.set_from_field("SKERRY_SLOT", "metadata.labels['apps.kubernetes.io/pod-index']");
+  pod.set("SKERRY_SLOTS", std::to_string(service.slots));
+  // Only the library creates a directory.
+  pod.set_verbatim("SKERRY_SLOT_DATA", service.command.empty() ? "/data/slot-$(SKERRY_SLOT)" : "/data");
+  if (Plan::uses_library(service)) pod.probe_admin_port(supervision_of(plan.project, service).start_timeout);
+  let_service_finish(plan, service, pod);
+  pod.add_workload("StatefulSet", from_pattern(R"({replicas: $0, serviceName: $1, podManagementPolicy: Parallel,
+      volumeClaimTemplates: [{metadata: {name: data},
+                              spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $2}}}}]})",
+                                               service.slots, service.name, plan.options.volume_size));
+  expose_pods(plan, service, pod);
+}
+
 void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const bool has_volume = keeps_files(plan, service);
   std::uint32_t replicas = service.scale ? std::max(service.scale->min, 1U) : service.instances;
@@ -163,11 +191,7 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   // Applying a number of replicas would undo the autoscaler's work.
   pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1, progressDeadlineSeconds: $2}",
                                               is_scaled ? json::value() : json::value(replicas), strategy, progress));
-  if (service.health_check == kNoHealthCheck) return;
-  // The registry kubernetes:// knows only the ports of the Service.
-  const json::value admin = from_pattern("{name: admin, port: $0}", kAdminPort);
-  pod.add_service(from_pattern("[{name: http, port: 80, targetPort: $0}, $1]", Plan::serving_port(service),
-                               plan.kubernetes && pod.watches_endpoints() ? admin : json::value()));
+  expose_pods(plan, service, pod);
 }
 
 Pod pod_of(Plan& plan, const ServiceEntry& service) {
@@ -232,6 +256,7 @@ void add_service(Plan& plan, const ServiceEntry& service, std::set<std::string> 
   if (service.restart != RestartRule()) {
     plan.warnings.insert(service.name + " always restarts, despite `restart`; only `once: true` makes a Job");
   }
+  if (service.slots > 0) return add_slots(plan, service, pod);
   add_deployment(plan, service, pod);
 }
 

@@ -230,7 +230,10 @@ Task<> DataGuard::admit_start(std::string service) {
       return store.is_local() && store.holds_data && !store.is_unused &&
              !backup::loss_of(settings_->data, role, store).empty();
     };
-    if (!is_lost(backup::kDatabaseRole + service) && !is_lost(backup::kFolderRole + service)) return {};
+    bool has_lost = is_lost(backup::kDatabaseRole + service) || is_lost(backup::kFolderRole + service);
+    for (std::uint32_t slot = 0; !has_lost && identity_.stores.contains(backup::slot_role(service, slot)); ++slot)
+      has_lost = is_lost(backup::slot_role(service, slot));
+    if (!has_lost) return {};
     look_now();
     return loss_.get()->empty() ? Result<>() : fail(Error(Code::kFailedPrecondition, *loss_.get()));
   });

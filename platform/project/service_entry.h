@@ -77,6 +77,8 @@ struct ServiceEntry {
   /// Patterns for the files below `watch` that count, and for the files and directories that do not.
   std::vector<std::string> watch_files = {};
   std::vector<std::string> watch_ignore = {};
+  /// If not 0, `instances` is the same, and `restart_order` is stop_first.
+  std::uint32_t slots = 0;
 
   /// Leaves `env` and `config` to read_service(), and `slo` to the collector.
   void declare(Fields& fields);

@@ -11,12 +11,14 @@
 #include "platform/backup/files.h"
 #include "platform/hosting/this_program.h"
 #include "platform/supervisor/on_worker.h"
+#include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -302,28 +304,42 @@ Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, Re
     return store_program(context_.data, ledger.status.service, staged, added);
   });
   ledger.status.releases.insert(ledger.status.releases.begin(), added);
-  // A program that must not run twice may open its data before it reads its flags.
-  if (!plan.entry.command.empty() || is_released_in_place(service->entry())) {
-    request->migrates = false;
-    co_return std::move(ledger);
+  bool has_migrations = false;
+  if (plan.entry.command.empty()) {
+    const ProgramVersion version{added.number, stored_program(context_.data, ledger.status.service, added),
+                                 ledger.replaces};
+    has_migrations = co_await examine(service, with_version(plan, version).instance.program, request->source);
   }
-  // This also finds a missing library before anything has changed.
-  const ProgramVersion version{added.number, stored_program(context_.data, ledger.status.service, added),
-                               ledger.replaces};
-  const auto start_timeout =
-      supervision_of(context_.supervisor.settings()->project, service->entry()).start_timeout.value_or(kHelpTimeout);
-  Task<SideRunResult> asking = context_.side_runs.run(with_version(plan, version).instance.program, "--help", "");
-  Result<SideRunResult> help =
-      co_await with_timeout(std::max<std::chrono::milliseconds>(kHelpTimeout, start_timeout), std::move(asking))
-          .result();
-  if (!help) co_await Error::failed_precondition("{} --help failed: {}", request->source, help.error().message());
+  request->migrates = request->migrates && has_migrations;
+  co_return std::move(ledger);
+}
+
+Task<bool> ReleaseManager::examine(SupervisedService* service, ProcessOptions program, std::string source) {
+  const auto timeout = std::max<std::chrono::milliseconds>(
+      kHelpTimeout, supervision_of(context_.supervisor.settings()->project, service->entry())
+                        .start_timeout.value_or(context_.supervisor.settings()->start_timeout));
+  const ProgramMarks marks = co_await blocking([&program] { return read_program_marks(program.program); });
+  // A program that must not run twice may open its data before it reads its flags.
+  if (is_released_in_place(service->entry())) {
+    Result<> loaded;
+    if (marks.describes_itself) loaded = co_await context_.side_runs.try_loading(program, timeout).result();
+    if (!loaded) co_return std::move(loaded).error().annotate(source + " cannot be loaded");
+    co_return false;
+  }
+  if (marks.describes_itself && edition::has("platform.describe")) {
+    auto described = co_await context_.side_runs.describe(program, timeout).result();
+    if (!described) co_return std::move(described).error().annotate(source + " --describe failed");
+    co_return described->migrations && !described->guest;
+  }
+  const Result<SideRunResult> help =
+      co_await with_timeout(timeout, context_.side_runs.run(program, "--help", "")).result();
+  if (!help) co_await Error::failed_precondition("{} --help failed: {}", source, help.error().message());
   // After their help, gflags and Abseil exit with 1.
   if (!help->exit.clean() && (help->exit.code != 1 || !help->has_printed("Flags from "))) {
     const std::string output = help->lines.empty() ? "" : ": " + help->lines.back();
-    co_await Error::failed_precondition("{} --help {}{}", request->source, help->exit.to_string(), output);
+    co_await Error::failed_precondition("{} --help {}{}", source, help->exit.to_string(), output);
   }
-  request->migrates = request->migrates && help->has_printed("--migrate-only");
-  co_return std::move(ledger);
+  co_return help->has_printed("--migrate-only");
 }
 
 Task<ServiceReleases> ReleaseManager::roll_back(std::string name, RollbackRequest request, std::string actor) {

@@ -52,6 +52,8 @@ class ReleaseManager final : public dashboard::ApiGroup {
   /// Marks the service as releasing, unless something speaks against a rollout.
   Result<SupervisedService*> reserve(const std::string& name);
   Task<Ledger> store(SupervisedService* service, Ledger ledger, ReleaseRequest* request, std::string actor);
+  /// Finds a missing library before anything has changed. Returns whether to run the migrations beforehand.
+  Task<bool> examine(SupervisedService* service, ProcessOptions program, std::string source);
   Task<> begin(SupervisedService* service, Ledger ledger, std::uint32_t to, ReleaseRequest request);
   Task<> carry_out(SupervisedService* service, Entry* entry);
   Task<std::string> own_checksum(Entry* entry);

@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kInstanceCheckInterval{25};
 constexpr std::chrono::milliseconds kMeasureInterval{500};
 constexpr std::chrono::seconds kScrapeTimeout{5};
 constexpr double kMinRequestsDue = 20;
-// What Service prints for --migrate-only if it has a database, but no migrations of its own.
+// What a program without --describe prints for --migrate-only if it has a database, but no migrations of its own.
 constexpr std::string_view kNoMigrations = "the service has no migrations";
 
 std::string figures_text(const Figures& figures) {

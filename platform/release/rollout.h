@@ -15,7 +15,7 @@
 #include "platform/release/ledger.h"
 #include "platform/release/regression.h"
 #include "platform/release/release_request.h"
-#include "platform/release/side_run.h"
+#include "platform/supervisor/side_run.h"
 #include "platform/supervisor/supervisor.h"
 
 namespace skerry::platform::release {

@@ -24,6 +24,6 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(simulator_test TIMEOUT 600
     SRCS checks_test.cc services_test.cc broker/contract_test.cc schedule/schedule_test.cc search/search_test.cc
          stage/paged_file_test.cc
-    DEPS skerry::platform_kafka skerry::saga skerry::service_queue skerry::sim skerry::simulator)
+    DEPS skerry::platform_kafka skerry::saga skerry::service_queue skerry::sim skerry::simulator skerry_grpc_testing)
   skerry_keep_lines_for_tests(simulator_test)
 endif()

@@ -7,8 +7,11 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/disk/posix_disk.h"
+#include "skerry/grpc/testing/echo_service.h"
 #include "skerry/queue/queue.h"
 #include "skerry/schedule/job.h"
+#include "skerry/service/compute.h"
+#include "skerry/service/shards.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -144,6 +147,41 @@ TEST(Services, queues_and_jobs_of_two_instances_survive_bad_days) {
     EXPECT_GT(ticks, *ticks_at_rest);
   });
   sim::explore(system, {.seeds = 60});
+}
+
+void set_up_shard(Service& app) {
+  using skerry::testing::EchoService;
+  sql::Database& db = app.database({"create table terms (token)"});
+  const auto one = app.resource<int>("one", [slot = app.slot()] { return static_cast<int>(slot.count) - 2; });
+  const auto same = app.pool("cpu").batcher<int, int>({}, [](std::vector<int> all) { return all; });
+  const auto shards = app.shards<EchoService>("app");
+  app.serve<EchoService>(std::make_shared<skerry::testing::EchoImplementation>());
+  app.lead("terms", [&db](std::int64_t token) -> Task<> {
+    (void)co_await db.execute("insert into terms values (?)", token).result();
+  });
+  app.post("/count", [=]() -> Task<Ping> {
+    const auto found = co_await shards.gather({.allow_partial = true}, [](EchoService& slot) { return slot.Echo({}); });
+    co_return Ping{co_await same(*one.get() * static_cast<int>(found.answers.size()))};
+  });
+}
+
+TEST(Services, slots_leaders_pools_and_resources_survive_bad_days_and_repeat_themselves) {
+  const edition::Scoped latest;
+  sim::System system({.gateway = "routes: [{path: /count, service: app}]"});
+  system.service("app", set_up_shard, {.instances = 3, .environment = {{"SKERRY_SLOTS", "3"}}, .workers = 2});
+  system.users(8, [](World& world, int) -> Task<> {
+    const http::Response response = co_await world.post("/count");
+    world.note(fmt::format("{} at {}", response.status, steady_now().time_since_epoch().count()));
+  });
+  system.eventually("all slots answer", [](World& world) -> Task<> {
+    const http::Response response = co_await world.post("/count");
+    EXPECT_EQ(response.body.bytes(), to_json(Ping{3}));
+  });
+  system.always("each term has one leader", [](World& world) {
+    EXPECT_EQ(world.number("app", "select count(*) - count(distinct token) from terms"), 0);
+  });
+  sim::explore(system, {.seeds = 30});
+  EXPECT_EQ(replay(system, "7,crash:app:time:100:10").reached, replay(system, "7,crash:app:time:100:10").reached);
 }
 
 TEST(Services, a_release_replaces_one_instance_at_a_time_and_fails_no_request) {

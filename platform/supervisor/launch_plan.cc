@@ -7,6 +7,8 @@
 #include "platform/hosting/this_program.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/discovery/internal/slots.h"
 
 namespace skerry::platform {
 namespace {
@@ -91,6 +93,17 @@ LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version) {
   return plan;
 }
 
+LaunchPlan in_slot(LaunchPlan plan, std::uint32_t index) {
+  if (plan.entry.slots == 0) return plan;
+  Environment& variables = plan.instance.program.environment;
+  plan.instance.own_directory = std::filesystem::absolute(variables["SKERRY_DATA"] + fmt::format("/slot-{}", index));
+  variables["SKERRY_SLOT"] = std::to_string(index);
+  variables["SKERRY_SLOTS"] = std::to_string(plan.entry.slots);
+  variables["SKERRY_SLOT_DATA"] = plan.instance.own_directory;
+  plan.traits.metadata[discovery::kSlotKey] = discovery::SlotNumber{index, plan.entry.slots}.text();
+  return plan;
+}
+
 bool registers_itself(const ServiceEntry& service) { return service.command.empty() || service.sidecar.has_value(); }
 
 bool speaks_http1(const ServiceEntry& service) {
@@ -131,6 +144,7 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   process.working_directory = *folder;
   // The shell's PORT cannot be meant for all services.
   process.withheld.emplace_back("PORT");
+  plan.instance.gets_instance_flag = !edition::has("supervisor.no_arguments");
   plan.instance.restart.rule = service.restart;
   plan.instance.runs_once = service.once;
   plan.instance.limits = service.limits;

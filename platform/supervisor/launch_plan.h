@@ -48,6 +48,9 @@ std::string releasable_program(const ServiceEntry& service);
 /// Precondition: the version is zero, or replaces the plan's program.
 LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version);
 
+/// Changes nothing for a service without `slots`.
+LaunchPlan in_slot(LaunchPlan plan, std::uint32_t index);
+
 /// Whether the service's processes register under SKERRY_INSTANCE, serve HTTP/2 and have an admin listener, as those
 /// that use the Skerry library do. The supervisor registers the others.
 bool registers_itself(const ServiceEntry& service);

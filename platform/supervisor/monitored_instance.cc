@@ -526,7 +526,8 @@ void MonitoredInstance::describe(ProcessStatus& status) const {
     status.state = RunState::kFailed;
     status.reason = exit_cause_;
     status.since = format_time(crashing_since_);
-  } else if (is_launching && (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
+  } else if (is_launching && !is_progressing() &&
+             (age >= options_.start_timeout || (has_timed_out_ && crashes_ == 0))) {
     status.state = RunState::kStuck;
     status.reason = fmt::format("did not {} within {:g} s{}", awaited_step(),
                                 std::chrono::duration<double>(options_.start_timeout).count(), cause);

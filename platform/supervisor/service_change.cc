@@ -59,13 +59,16 @@ std::optional<ServiceChange> change_between(const ServiceEntry& before, const En
   compare("drain_timeout", &ServiceEntry::drain_timeout, kReplace);
   compare("restart", &ServiceEntry::restart, kReplace);
   compare("limits", &ServiceEntry::limits, kReplace);
+  compare("slots", &ServiceEntry::slots, kRecreate);
   compare("once", &ServiceEntry::once, kRecreate);
   compare("scale", &ServiceEntry::scale, kAdjust);
   if (keys.empty()) return std::nullopt;
   // The gateway calls all instances of a service in the same way.
   if (speaks_http1(before) != speaks_http1(after)) action = kRecreate;
+  const char* caution =
+      before.slots > 0 && after.slots != before.slots ? "; keys change their slots, but no data is moved" : "";
   return ServiceChange{after.name, action,
-                       fmt::format("{} (changed: {})", action_text(action, after), fmt::join(keys, ", "))};
+                       fmt::format("{} (changed: {}){}", action_text(action, after), fmt::join(keys, ", "), caution)};
 }
 
 }  // namespace skerry::platform

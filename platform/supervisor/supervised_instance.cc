@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <utility>
 
 #include "platform/hosting/this_program.h"
 #include "platform/project/project_file.h"
 #include "platform/supervisor/command_port.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -27,6 +29,12 @@ constexpr std::chrono::seconds kKilledGroupTimeout{5};
 constexpr std::size_t kMaxOutputBatchLines = 128;
 constexpr std::chrono::milliseconds kOutputBatchDelay{1};
 constexpr std::size_t kIdSuffixBytes = 6;
+
+Result<> create_own_directory(const std::string& path) {
+  std::error_code failed;
+  std::filesystem::create_directories(path, failed);
+  return failed ? fail(system_error(failed.value(), "cannot create " + path)) : Result<>();
+}
 
 }  // namespace
 
@@ -119,8 +127,10 @@ Task<> SupervisedInstance::run_hook() {
 
 Task<ProcessExit> SupervisedInstance::run_once() {
   const bool is_adopted = process_ != nullptr;
-  if (!is_adopted && hooks_.before_start) {
-    co_await hooks_.before_start(options_.service);
+  if (!is_adopted) {
+    if (hooks_.before_start) co_await hooks_.before_start(options_.service);
+    if (!options_.own_directory.empty())
+      co_await blocking([this] { return create_own_directory(options_.own_directory); });
     if (stopping_.is_set()) co_await Error::cancelled("stopped before its start");
   }
   std::string id =

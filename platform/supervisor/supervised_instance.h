@@ -59,6 +59,8 @@ struct InstanceOptions {
   bool runs_once = false;
   ResourceLimits limits = {};
   Controllers controllers = {};
+  /// Is created before each start, unless it is empty.
+  std::string own_directory = {};
 };
 
 /// All are optional.

@@ -6,12 +6,13 @@
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
-#include "platform/supervisor/program_jobs.h"
+#include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform {
 namespace {
@@ -19,6 +20,8 @@ namespace {
 constexpr std::size_t kMaxKeptExits = 10;
 constexpr std::size_t kMaxRecentExits = 1'000;
 constexpr std::chrono::minutes kRecentExitsWindow{10};
+// Requests for a sleeping service wait meanwhile.
+constexpr std::chrono::seconds kJobsQuestionTimeout{5};
 constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
 void run_instance(Scope& scope, const std::shared_ptr<MonitoredInstance>& instance) {
@@ -74,7 +77,8 @@ void SupervisedService::adjust(const ServiceEntry& entry, const Supervision& sup
   const ServiceEntry before = std::exchange(entry_, entry);
   supervision_ = supervision;
   changed_.set();
-  if (entry.instances != before.instances || entry.scale != before.scale || entry.port != before.port || entry.once)
+  if (entry.instances != before.instances || entry.scale != before.scale || entry.port != before.port || entry.once ||
+      entry.slots > 0)
     pinned_.reset();
   if (entry.scale == before.scale && entry.health_check == before.health_check) return;
   // The requests that wait for the service to wake must go on waiting.
@@ -129,7 +133,9 @@ std::chrono::milliseconds SupervisedService::drain_timeout() const {
 }
 
 ServiceGoal SupervisedService::goal() const {
-  return {.planned = autoscaler_ ? autoscaler_->decision().instances : entry_.instances,
+  // Each process knows the number of slots, so that changes only with the plan.
+  const std::uint32_t fixed = plan_.entry.slots > 0 ? plan_.entry.slots : entry_.instances;
+  return {.planned = autoscaler_ ? autoscaler_->decision().instances : fixed,
           .pinned = pinned_,
           .max_instances = autoscaler_ ? policy_.max : 0,
           .starts_first =
@@ -220,7 +226,7 @@ void SupervisedService::retire(MonitoredInstance& instance) {
 std::shared_ptr<MonitoredInstance> SupervisedService::add_instance(std::uint32_t number,
                                                                    const ProgramVersion& version) {
   auto instance = std::make_shared<MonitoredInstance>(
-      context_, with_version(plan_, version),
+      context_, in_slot(with_version(plan_, version), number - 1),
       MonitoringOptions{.number = number,
                         .start_timeout = supervision_.start_timeout.value_or(start_timeout_),
                         .supervision = supervision_,
@@ -269,11 +275,16 @@ void SupervisedService::direct_requests() {
 
 Task<> SupervisedService::look_for_jobs() {
   if (policy_.min > 0 || !entry_.command.empty()) co_return;
-  const Result<bool> found = co_await blocking([path = with_version(plan_, version()).instance.program.program] {
-                               return program_has_jobs(path);
-                             }).result();
-  if (!found) context_.terminal->note(entry_.name, found.error().message(), Tone::kWarning);
-  has_jobs_ = found.value_or(has_jobs_);
+  const ProcessOptions program = with_version(plan_, version()).instance.program;
+  const Result<ProgramMarks> marks =
+      co_await blocking([&program] { return read_program_marks(program.program); }).result();
+  if (!marks) co_return context_.terminal->note(entry_.name, marks.error().message(), Tone::kWarning);
+  has_jobs_ = marks->has_jobs;
+  if (!has_jobs_ || !marks->describes_itself || !supervision_.starts_first || !edition::has("platform.describe"))
+    co_return;
+  // If this fails, the service starts and shows why.
+  const auto described = co_await context_.side_runs.describe(program, kJobsQuestionTimeout).result();
+  has_jobs_ = !described || !described->complete || !described->jobs.empty();
 }
 
 Task<> SupervisedService::keep_scaling() {
@@ -358,8 +369,9 @@ void SupervisedService::release() {
   hold_reason_.clear();
   is_held_ = false;
   if (next_plan_) {
-    const bool can_mix =
-        plan_.speaks_http1 == next_plan_->speaks_http1 && plan_.instance.runs_once == next_plan_->instance.runs_once;
+    const bool can_mix = plan_.entry.slots == next_plan_->entry.slots &&
+                         plan_.speaks_http1 == next_plan_->speaks_http1 &&
+                         plan_.instance.runs_once == next_plan_->instance.runs_once;
     plan_ = *std::exchange(next_plan_, std::nullopt);
     replace_all();
     for (const auto& instance : instances_) {
@@ -497,6 +509,9 @@ Result<> SupervisedService::scale(std::optional<std::uint32_t> instances) {
     return fail(Error::invalid_argument(
         "{} has the fixed port {}, so only one instance can run; let it listen on $PORT", entry_.name, entry_.port));
   }
+  if (instances && entry_.slots > 0)
+    return fail(Error::invalid_argument(
+        "{} has one instance for each of its `slots`; change that key in the project file", entry_.name));
   if (instances > 1U && entry_.once)
     return fail(Error::invalid_argument("{} runs once, so it has one instance", entry_.name));
   pinned_ = instances;

@@ -416,6 +416,7 @@ Task<> Supervisor::stop() {
 }
 
 bool Supervisor::owns(pid_t pid) const {
+  if (context_.side_runs.owns(pid)) return true;
   const auto is_owner = [pid](const ServicePtr& service) {
     return std::ranges::any_of(service->instances(), [pid](const auto& one) { return one->process().owns(pid); });
   };

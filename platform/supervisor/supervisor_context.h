@@ -11,6 +11,7 @@
 
 #include "platform/supervisor/launch_plan.h"
 #include "platform/supervisor/prober.h"
+#include "platform/supervisor/side_run.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/sync.h"
 #include "skerry/discovery/directory.h"
@@ -35,6 +36,7 @@ struct SupervisorContext {
   std::map<std::string, ProgramVersion> versions = {};
   /// Set when the state of any service may have changed.
   Event changed = {};
+  SideRuns side_runs{terminal};
 };
 
 }  // namespace skerry::platform

@@ -58,11 +58,20 @@ skerry_use_pch(e2e-reviews)
 add_executable(e2e-engine engine/main.cc)
 target_link_libraries(e2e-engine PRIVATE skerry::service)
 skerry_use_pch(e2e-engine)
+add_library(e2e-guest MODULE engine/guest.cc)
+set_target_properties(e2e-guest PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+target_link_libraries(e2e-guest PRIVATE skerry::service)
+skerry_use_pch(e2e-guest)
+
+# A service with slots and a leader, for shards_test.py.
+add_executable(e2e-shard shard/main.cc)
+target_link_libraries(e2e-shard PRIVATE skerry::service grpc_echo_proto)
+skerry_use_pch(e2e-shard)
 
 # What `./dev test NAME` builds for a test that is given the whole directory of programs.
 add_custom_target(e2e_programs)
 add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy e2e-moody e2e-patterns e2e-relay
-  e2e-reviews e2e-hungry e2e-engine)
+  e2e-reviews e2e-hungry e2e-engine e2e-guest e2e-shard)
 
 # Real processes on free ports, seen from the outside.
 set(tests
@@ -79,7 +88,7 @@ set(tests
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
   series_store_test.py waiting_test.py profiles_test.py
-  watch_test.py jobs_test.py limits_test.py incidents_test.py on_call_test.py existing_code_test.py)
+  watch_test.py jobs_test.py limits_test.py incidents_test.py on_call_test.py existing_code_test.py shards_test.py)
 foreach(test IN LISTS tests)
   cmake_path(GET test STEM name)
   add_test(NAME e2e.${name} COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${test}

@@ -4,6 +4,9 @@
 import concurrent.futures
 import gzip
 import http.client
+import pathlib
+import re
+import sys
 
 import running
 from projects import Project
@@ -67,6 +70,21 @@ class Alone(Standalone):
         (self.folder / "slow").unlink()
         wait_until("it is loaded", lambda: self.admin("/resources/index").json["version"] == 2)
 
+    def test_python_loads_a_service_as_a_library(self):
+        library = binary("libe2e-guest.so")
+        if re.search(b"__asan_report|__tsan_read", pathlib.Path(library).read_bytes()):
+            self.skipTest("a sanitizer's runtime must be in the program")
+        address = running.free_address()
+        script = f"""from ctypes import *
+square = CFUNCTYPE(c_int, c_int)(lambda n: n * n)
+print("ended with", CDLL({library!r}).serve_until_asked(b{address!r}, square))"""
+        host = self.start(sys.executable, "-c", script, SKERRY_EDITION="2027")
+        host.wait_for('"serving"')
+        self.assertEqual(running.request(f"http://{address}", "GET", "/square/12").json, 144)
+        running.request(f"http://{address}", "POST", "/stop")
+        self.assertEqual(host.wait(), 0)
+        self.assertIn("ended with 0", host.output())
+
     def test_a_profile_gives_the_work_of_a_pool_to_its_route(self):
         self.launch()
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
@@ -129,6 +147,15 @@ class OnThePlatform(Project):
         slow = self.version("second", '[ "$1" = --help ] && echo "  Flags from main.cc:" && exit 1; sleep 2')
         self.ctl("release", "engine", slow, "--step-duration", "0s")
         self.assertEqual(self.answers(), {(200, "second")})
+
+    def test_a_restart_waits_for_a_load_that_makes_progress(self):
+        self.launch(start_timeout="8s")
+        (self.folder / "first/slow").touch()
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            restart = pool.submit(self.ctl, "restart", "engine")
+            wait_until("the limit has passed", lambda: self.dev.output().count("still loading") >= 2)
+            (self.folder / "first/slow").unlink()
+            restart.result()
 
     def test_a_service_that_cannot_run_twice_is_released_and_rolled_back(self):
         lock = f"exec 9>{self.folder}/lock; flock -n 9 || {{ touch {self.folder}/ran-twice; exit 1; }}"

@@ -160,8 +160,8 @@ class Running:
         found = {}
         for pid in self.process.children():
             with contextlib.suppress(OSError, ValueError):
-                words = pathlib.Path(f"/proc/{pid}/cmdline").read_bytes().split(b"\0")
-                instance = words[words.index(b"--instance") + 1].decode()
+                variables = b"\0" + pathlib.Path(f"/proc/{pid}/environ").read_bytes()
+                instance = variables.partition(b"\0SKERRY_INSTANCE=")[2].partition(b"\0")[0].decode()
                 if instance.startswith(service + "-"):
                     found[instance] = pid
         return found

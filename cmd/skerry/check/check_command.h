@@ -8,6 +8,6 @@
 namespace skerry::cmd {
 
 /// Prints the warnings and the mistakes of a project file, and returns the exit code.
-int run_check(const std::string& project_file);
+int run_check(const std::string& project_file, bool with_programs);
 
 }  // namespace skerry::cmd

@@ -15,6 +15,7 @@
 #include "skerry/base/internal/edition.h"
 #include "skerry/config/internal/references.h"
 #include "skerry/discovery/instance_traits.h"
+#include "skerry/discovery/internal/slots.h"
 #include "skerry/process/options.h"
 
 namespace skerry::platform {
@@ -92,6 +93,18 @@ void declare_scale(Fields& fields, ServiceEntry& service) {
   if (is_fixed) fields.refuse("instances", "conflicts with `scale`; use its min and max");
   read_setting(scale, service.scale.emplace());
   if (service.scale->lag && service.scale->lag->group.empty()) service.scale->lag->group = service.name;
+}
+
+void declare_slots(Fields& fields, ServiceEntry& service) {
+  if (!fields.add("slots", service.slots,
+                  "Instead of `instances`: that many, each with a number and a directory that outlast a restart."))
+    return;
+  if (service.slots < 1 || service.slots > discovery::kMaxSlots)
+    return fields.refuse("slots", fmt::format("expected 1 to {}", discovery::kMaxSlots));
+  service.instances = service.slots;
+  for (const char* key : {"instances", "scale", "once", "release_of", "weight"}) {
+    if (fields.lookup(key).is_set()) fields.refuse(key, "conflicts with `slots`; remove one of them");
+  }
 }
 
 void check_launch(Fields& fields, const ServiceEntry& service) {
@@ -199,6 +212,7 @@ void ServiceEntry::declare(Fields& fields) {
   command = read_command(
       fields.custom<TextList>("command", "Instead of `program`: a shell command, or any program and its arguments."));
   declare_scale(fields, *this);
+  declare_slots(fields, *this);
   fields.custom<TextsByName, TextList>("env", "Environment variables. A list holds `NAME=value`.");
   fields.add("env_file", env_files, "Files of `NAME=value` lines with further variables. `env` overrides them.");
   fields.custom("config", "The service's configuration, as the layer above its defaults.");
@@ -243,6 +257,10 @@ ServiceEntry read_service(const SettingValue& entry, const boost::json::value& t
     if (!for_pods || value.is_set()) service.env[name] = read_variable(name, value, variables);
   }
   if (!for_pods) add_variables_from_files(entry, variables, service);
+  for (const char* name : {"SKERRY_SLOT", "SKERRY_SLOTS", "SKERRY_SLOT_DATA"}) {
+    if (service.slots > 0 && service.env.contains(name))
+      own["env"].refuse(fmt::format("`slots` sets {}; remove it", name));
+  }
   if (const auto chosen = service.env.find(edition::kVariable); chosen != service.env.end()) {
     // An empty variable would turn the project's edition off.
     if (chosen->second.empty() || !edition::parse(chosen->second))

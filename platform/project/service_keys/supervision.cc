@@ -64,7 +64,7 @@ bool has_fixed_port(const ServiceEntry& service) {
 }
 
 bool is_released_in_place(const ServiceEntry& service) {
-  return edition::has("release.in_place") && service.restart_order != "start_first";
+  return service.slots > 0 || (edition::has("release.in_place") && service.restart_order != "start_first");
 }
 
 // Any route may lead to the service, through other services.
@@ -90,6 +90,9 @@ void declare_supervision(Fields& fields, ServiceEntry& service) {
     const SettingValue* defaults = fields.rules().defaults;
     return own.is_written() || defaults == nullptr || (key == "restart_order" && names_port) ? own : (*defaults)[key];
   });
+  if (service.slots > 0 && std::exchange(service.restart_order, "stop_first") == "start_first" &&
+      fields.lookup("restart_order").is_set())
+    fields.refuse("restart_order", "two instances cannot share a slot; remove this key");
   const auto start_timeout = supervision_duration(service.start_timeout).value_or(std::chrono::seconds(0));
   if (service.sidecar && start_timeout.count() > 0 && sidecar_option(service, "--start-timeout").empty())
     service.sidecar->push_back(fmt::format("--start-timeout={}ms", start_timeout.count()));

@@ -23,6 +23,7 @@ Result<> apply_project_file(Blueprint& system) {
     if (entry == project->services.end()) continue;
     if (!options.instances) options.instances = std::max(static_cast<int>(entry->instances), 1);
     options.environment.insert(entry->env.begin(), entry->env.end());
+    if (entry->slots > 0) options.environment.emplace("SKERRY_SLOTS", std::to_string(*options.instances));
     if (options.config.empty() && entry->config.is_object()) options.config = boost::json::serialize(entry->config);
   }
   return {};

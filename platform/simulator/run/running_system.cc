@@ -48,7 +48,10 @@ void RunningSystem::add_service(const sim::SystemParts::Program& service, bool i
     const std::string number = *service.options.instances > 1 ? fmt::format("-{}", i) : "";
     Node& node =
         stage_.add_node(service.name, service.name + (is_next ? "-next" : "") + number, service.options.workers);
-    cluster_.add(node, service_program(service, telemetry_), is_next);
+    sim::SystemParts::Program own = service;
+    if (own.options.environment.contains("SKERRY_SLOTS"))
+      own.options.environment["SKERRY_SLOT"] = std::to_string(i - 1);
+    cluster_.add(node, service_program(own, telemetry_), is_next);
   }
 }
 

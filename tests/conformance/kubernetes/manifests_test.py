@@ -324,6 +324,16 @@ gateway:
         self.assertEqual(deployed.find("Deployment", "b")["spec"]["progressDeadlineSeconds"], 1800)
         self.assertIn("--start-timeout=1200000ms", str(deployed.container("Deployment", "b")))
 
+    def test_each_slot_is_a_pod_with_a_volume_of_its_own(self) -> None:
+        deployed = self.deploy("services: [{name: a, program: x, slots: 3, start_timeout: 20m}]")
+        spec = deployed.find("StatefulSet", "a")["spec"]
+        self.assertEqual((spec["replicas"], spec["volumeClaimTemplates"][0]["metadata"]["name"]), (3, "data"))
+        found = {one["name"]: one for one in deployed.container("StatefulSet", "a")["env"]}
+        self.assertIn("pod-index", found["SKERRY_SLOT"]["valueFrom"]["fieldRef"]["fieldPath"])
+        self.assertEqual([found["SKERRY_" + name]["value"] for name in ("SLOTS", "SLOT_DATA", "START_TIMEOUT")],
+                         ["3", "/data/slot-$(SKERRY_SLOT)", "1200000ms"])
+        self.assertEqual(deployed.find("Service", "a")["metadata"]["labels"]["skerry-slots"], "3")
+
     def test_a_sidecar_leaves_port_8080_to_its_program(self) -> None:
         deployed = self.deploy("services: [{name: a, command: x, port: 8080, sidecar: {http_proxy: true}}]")
         found = deployed.environment("Deployment", "a")

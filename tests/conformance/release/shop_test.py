@@ -19,10 +19,10 @@ import running  # noqa: E402
 RELEASES = int(os.environ.get("SKERRY_RELEASES", "1"))
 SERVICES = ("order", "inventory", "payment", "points", "logistics", "user")
 # What each bad version of payment does before it becomes the real program, and what the rollback says.
-BAD = (('[ "$1" = --instance ] && { (sleep 2; kill -9 $$) & }', "signal 9"),
+BAD = (('[ "$SKERRY_INSTANCE" ] && { (sleep 2; kill -9 $$) & }', "signal 9"),
        ('exec {binaries}/shop-payment-faulty "$@"', " failed "),
        ("export SKERRY_SERVICE_CONFIG='{\"processing_time_ms\": 1100}'", "took more than"),
-       ('[ "$1" = --instance ] && exit 3', "exited with code 3"))
+       ('[ "$SKERRY_INSTANCE" ] && exit 3', "exited with code 3"))
 UPGRADE_EVERY = 5
 
 
