@@ -26,6 +26,7 @@ configure_file(support/targets.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/targets.py C
 
 add_subdirectory(async)
 add_subdirectory(auth)
+add_subdirectory(compute)
 add_subdirectory(discovery)
 add_subdirectory(etcd)
 add_subdirectory(gateway)
