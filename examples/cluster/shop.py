@@ -53,11 +53,11 @@ class Shop:
         """Stops an instance gracefully. `skerry dev` starts it again, on another port."""
         for process in pathlib.Path("/proc").glob("[0-9]*"):
             try:
-                words = (process / "cmdline").read_bytes().decode(errors="replace").split("\0")
+                words = (process / "environ").read_bytes().decode(errors="replace").split("\0")
                 parent = int((process / "stat").read_text(errors="replace").rsplit(")", 1)[1].split()[1])
             except OSError:
                 continue
-            if parent == self.process.pid and instance in words:
+            if parent == self.process.pid and f"SKERRY_INSTANCE={instance}" in words:
                 os.kill(int(process.name), signal.SIGTERM)
 
     def open(self) -> None:
