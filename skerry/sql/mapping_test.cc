@@ -100,8 +100,7 @@ TEST_F(SqlMapping, only_a_member_that_is_optional_or_defaulted_needs_no_column) 
     co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as pet_id"), Code::kInternal, "no column \"pet_born\"");
     co_await expect_refused(db.one<Lodger>("select 1 as id, 'x' as room"), Code::kInternal, "room");
     co_await expect_refused(db.one<Lodger>("select 1 as id, 2 as room, 3 as room"), Code::kInternal, "several columns");
-  });
-  log_of(edition::Edition::kNone, [](Database& db) -> Task<> {
+    const edition::Scoped released(edition::Edition::kNone);
     co_await expect_refused(db.one<Lodger>("select 1 as id"), Code::kInternal, "no column \"room\"");
   });
 }
