@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 PAGE = """<!doctype html><html lang="en"><meta charset="utf-8"><title>Search</title>
 <meta name="viewport" content="width=device-width">
 <body style="font: 1rem/1.6 system-ui; max-width: 40rem; margin: 3rem auto; padding: 0 1rem">
-<h1>Search by meaning</h1>
+<h1>Semantic search</h1>
 <form><input name="q" value="{text}" size="36" aria-label="What you need" placeholder="something to fry eggs in">
 <select name="currency" aria-label="Currency">{options}</select> <button>Search</button></form>
 {results}"""

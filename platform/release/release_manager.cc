@@ -329,6 +329,8 @@ Task<bool> ReleaseManager::examine(SupervisedService* service, ProcessOptions pr
   if (marks.describes_itself && edition::has("platform.describe")) {
     auto described = co_await context_.side_runs.describe(program, timeout).result();
     if (!described) co_return std::move(described).error().annotate(source + " --describe failed");
+    if (!described->error.empty())
+      co_await Error::failed_precondition("{} would not start: {}", source, described->error);
     co_return described->migrations && !described->guest;
   }
   const Result<SideRunResult> help =

@@ -96,7 +96,9 @@ LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version) {
 LaunchPlan in_slot(LaunchPlan plan, std::uint32_t index) {
   if (plan.entry.slots == 0) return plan;
   Environment& variables = plan.instance.program.environment;
-  plan.instance.own_directory = std::filesystem::absolute(variables["SKERRY_DATA"] + fmt::format("/slot-{}", index));
+  plan.instance.own_directory =
+      std::filesystem::absolute(std::filesystem::path(plan.instance.program.working_directory) /
+                                variables["SKERRY_DATA"] / fmt::format("slot-{}", index));
   variables["SKERRY_SLOT"] = std::to_string(index);
   variables["SKERRY_SLOTS"] = std::to_string(plan.entry.slots);
   variables["SKERRY_SLOT_DATA"] = plan.instance.own_directory;

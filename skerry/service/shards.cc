@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "skerry/base/check.h"
 #include "skerry/net/internal/service_tls_client.h"
 #include "skerry/service/lifecycle/leader.h"
 #include "skerry/service/lifecycle/state.h"
@@ -70,8 +71,11 @@ Task<std::map<std::uint32_t, Error>> ShardCaller::gather(ShardCaller self, Gathe
 Slot ServiceShards::slot(ServiceState& state) {
   if (state.has_started() && !state.slot().number())
     state.refuse(Error::failed_precondition("call slot() before run()"));
-  if (Result<> taken = state.slot().use(!state.only_answers()); !taken)
+  if (Result<> taken = state.slot().use(!state.only_answers()); !taken) {
+    // It is too late to refuse the start, and what the caller writes to the temporary directory would be lost.
+    SKERRY_CHECK(!state.has_started(), std::string(taken.error().message()).c_str());
     state.refuse_every_mode(std::move(taken).error());
+  }
   const discovery::SlotNumber number = state.slot().number().value_or(discovery::SlotNumber());
   return {number.index, number.count, fmt::format("{}-slot-{}", state.name(), number.index), state.slot().directory()};
 }

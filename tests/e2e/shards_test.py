@@ -109,6 +109,16 @@ class Leases(Standalone):
             self.assertEqual(refused.wait(), 2)
             self.assertIn(message, refused.output())
 
+    def test_no_instance_serves_from_a_temporary_directory(self):
+        refused = self.start(binary("e2e-shard"), "--etcd", self.registry, "--own-describe", "--describe")
+        self.assertEqual(refused.wait(), 2)
+        self.assertIn("rename your own flag", refused.output())
+        self.launch(SHARD_KEYS="true")
+        late = self.launch()
+        self.pool.submit(running.request, late.url, "GET", "/late-slot")
+        self.assertEqual(late.wait(), -signal.SIGABRT)
+        self.assertIn("another instance uses", late.output())
+
 
 class Slots(Project):
     def save_shard(self, *others, **entry):
@@ -178,6 +188,18 @@ class Slots(Project):
         self.launch(script("plain", command, slots=2), slots=1)
         wait_until("both have written", lambda: [path.read_text() for path in sorted(
             self.folder.glob("data/services/plain/slot-*/own"))] == ["0/2\n", "1/2\n"])
+
+    def test_a_relative_data_directory_is_below_the_working_directory(self):
+        (self.folder / "work").mkdir()
+        self.launch(slots=1, working_directory="work", env={"SKERRY_DATA": "state"})
+        self.fill()
+        self.assertTrue((self.folder / "work/state/slot-0/key0").exists())
+
+    def test_a_release_is_refused_if_the_program_says_that_it_would_not_start(self):
+        self.launch(program=binary("hello"), restart_order="start_first", env={"SHARD_JOB": "maybe"})
+        before = self.pids("shard")
+        self.assertIn("would not start", self.ctl("release", "shard", binary("e2e-shard"), code=1))
+        self.assertEqual(self.pids("shard"), before)
 
     def test_a_release_in_place_finds_a_missing_library_first(self):
         self.launch(slots=1)

@@ -11,7 +11,7 @@
 
 namespace search {
 
-/// Returns a vector of length 1 for each text. Thread-safe; each call uses one thread.
+/// Returns an embedding, as a unit vector, for each text. Thread-safe; each call uses one thread.
 using Model = std::function<std::vector<std::vector<float>>(const std::vector<std::string>&, const std::stop_token&)>;
 
 /// The folder has vocab.txt and onnx/model.onnx. Throws if one is damaged.

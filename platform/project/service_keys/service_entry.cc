@@ -96,8 +96,9 @@ void declare_scale(Fields& fields, ServiceEntry& service) {
 }
 
 void declare_slots(Fields& fields, ServiceEntry& service) {
-  if (!fields.add("slots", service.slots,
-                  "Instead of `instances`: that many, each with a number and a directory that outlast a restart."))
+  if (!fields.add(
+          "slots", service.slots,
+          "Instead of `instances`: that many, at least 1, each with a number and a directory that outlast a restart."))
     return;
   if (service.slots < 1 || service.slots > discovery::kMaxSlots)
     return fields.refuse("slots", fmt::format("expected 1 to {}", discovery::kMaxSlots));

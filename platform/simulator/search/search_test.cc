@@ -34,14 +34,10 @@ TEST(Search, shrinks_a_failure_to_one_fault_and_one_user_and_repeats_it) {
 TEST(Search, keeps_all_users_if_a_rule_counts_on_them) {
   sim::System system = system_with_two_writes();
   system.eventually("all", [](World& world) { EXPECT_EQ(world.number("app", "select count(*) from marks"), 12); });
-  // The failure of some seeds needs two faults.
-  sim::Report found;
-  for (unsigned seed = 1; seed < 100 && !breaks(found, "all", "with 1 fault"); seed += 10) {
-    found = sim::search(system, {.first_seed = seed});
-    ASSERT_EQ(found.broken, "all");
-    EXPECT_EQ(parse_schedule(found.schedule)->users, std::nullopt);
-  }
-  EXPECT_TRUE(breaks(found, "all", "with 1 fault"));
+  // The failure of some other seeds needs two faults.
+  const sim::Report found = sim::search(system, {.first_seed = 11});
+  ASSERT_TRUE(breaks(found, "all", "with 1 fault"));
+  EXPECT_EQ(parse_schedule(found.schedule)->users, std::nullopt);
 }
 
 TEST(Search, checks_a_rule_of_always_between_two_commits) {

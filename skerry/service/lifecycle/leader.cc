@@ -16,8 +16,7 @@ namespace skerry::internal {
 namespace {
 
 // The lock's own token is a revision, which goes back when etcd is restored.
-Task<std::int64_t> take_token(const Candidacy* candidacy, etcd::LockHeld held) {
-  const std::string key = fmt::format("/skerry/leaders/{}/{}", candidacy->service, candidacy->role);
+Task<std::int64_t> take_token(const Candidacy* candidacy, std::string key, etcd::LockHeld held) {
   const std::optional<etcd::KeyValue> last = co_await candidacy->client->get(key);
   const std::int64_t token = std::max<std::int64_t>(parse_number<std::int64_t>(last ? last->value : "").value_or(0) + 1,
                                                     system_now().time_since_epoch() / std::chrono::milliseconds(1));
@@ -41,7 +40,7 @@ Task<> campaign(Candidacy candidacy) {
   for (bool has_warned = false;; co_await sleep(backoff.next())) {
     Result<> worked;
     const Result<> term = co_await etcd::with_lock(candidacy.client, lock, [&](etcd::LockHeld held) -> Task<> {
-                            const std::int64_t token = co_await take_token(&candidacy, std::move(held));
+                            const std::int64_t token = co_await take_token(&candidacy, lock.name, std::move(held));
                             log::info("elected", {{"role", role}, {"token", token}});
                             has_warned = false;
                             backoff.reset();
@@ -60,7 +59,8 @@ Task<> campaign(Candidacy candidacy) {
     const Error& cause = term.error();
     if (cause.code() == Code::kPermissionDenied) co_await Error(cause).annotate("the election at " + lock.name);
     if (!std::exchange(has_warned, true))
-      log::warning("out of an election; trying again", {{"role", role}, {"error", cause.to_string()}});
+      log::warning("leader election failed or leadership was lost; retrying",
+                   {{"role", role}, {"error", cause.to_string()}});
   }
 }
 

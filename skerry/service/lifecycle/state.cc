@@ -670,6 +670,9 @@ int ServiceState::run() {
   add_grpc_routes();
   grpc::add_openapi(routes_, *grpc_, name_);
   if (is_asked || variable(kDescribeVariable) == "1") return describe();
+  // slot() has returned a temporary directory.
+  if (describes_ && slot_.is_used())
+    refuse(Error::failed_precondition("--describe is reserved in a service that calls slot(); rename your own flag"));
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }

@@ -77,6 +77,8 @@ int main(int argc, char** argv) {
       co_return;
     });
   }
+  if (app.flag("--own-describe", false, "Whether it declares --describe")) app.flag("--describe", false, "Its own");
+  app.get("/late-slot", [&app]() -> Task<http::Response> { co_return http::json(std::to_string(app.slot().index)); });
   app.get("/hold", [hold]() -> Task<> {
     log::info("holding");
     co_return hold_while(hold);
