@@ -97,7 +97,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "runtime.cpu_quota", "The default number of workers stays within the cgroup's CPU quota."},
     {k2027, kService, "runtime.control_worker",
      "Leases, heartbeats and the admin port's probes have a worker of their own, and that port opens before the "
-     "`on_start` hooks. The probes fail once a task has held a worker for 30 seconds "
+     "`on_start` hooks and takes no upgrade to another protocol. "
+     "The probes fail once a task has held a worker for 30 seconds "
      "(`RuntimeOptions::hang_timeout`). A task that has computed notices its cancellation at the next message of a "
      "stream or SQLite write."},
     {k2027, kService, "runtime.spare_workers",
