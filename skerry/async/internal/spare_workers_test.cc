@@ -3,7 +3,6 @@
 
 #include <gtest/gtest.h>
 
-#include <semaphore>
 #include <stdexcept>
 #include <thread>
 
@@ -19,13 +18,12 @@ using namespace std::chrono_literals;
 
 class Spares : public ::testing::Test {
  protected:
-  /// Holds both spare workers until `release_` lets them go.
+  /// Holds both spare workers until `released_` lets them go.
   Task<> occupy(Scope* scope) {
     for (int i = 0; i < 2; ++i) {
       scope->go([this] {
         return spares_.run(&lane_, [this]() -> Task<> {
-          ++held_;
-          release_.acquire();
+          for (const int place = ++held_; released_ < place;) std::this_thread::yield();
           co_return;
         });
       });
@@ -37,7 +35,7 @@ class Spares : public ::testing::Test {
   SpareWorkers& spares_ = *runtime_.spare_workers();
   SpareWorkers::Lane lane_;
   std::atomic<int> held_ = 0;
-  std::counting_semaphore<2> release_{0};
+  std::atomic<int> released_ = 0;
 };
 
 TEST_F(Spares, lanes_take_turns_and_a_cancelled_task_never_starts) {
@@ -49,7 +47,7 @@ TEST_F(Spares, lanes_take_turns_and_a_cancelled_task_never_starts) {
       const auto add = [&](char name) {
         return spares_.run(name < 'x' ? &lane_ : &other, [&order, name, this]() -> Task<> {
           order += name;
-          if (name == 'c') release_.release();
+          if (name == 'c') ++released_;
           co_return;
         });
       };
@@ -57,7 +55,7 @@ TEST_F(Spares, lanes_take_turns_and_a_cancelled_task_never_starts) {
       const Result<> late = co_await with_timeout(1ms, add('y')).result();
       EXPECT_EQ(late.error().code(), Code::kDeadlineExceeded);
       EXPECT_EQ(spares_.queued(), 4U);
-      release_.release();
+      ++released_;
     });
   }));
   EXPECT_TRUE(order == "axbc" || order == "xabc") << order;
