@@ -12,7 +12,7 @@ import urllib.parse
 
 import chromium
 from console import QUICK_TELEMETRY, Json, ctl, export_calls
-from running import ROOT, EndToEnd, Running, main, request, wait_until
+from running import ROOT, EndToEnd, Running, main, request, suspend, wait_until
 from standalone import Program, binary
 from supervision import app
 
@@ -90,7 +90,7 @@ class ManyFaults(InChromium):
         wait_until("it has stopped", lambda: cls.api("/api/project/services/sleeper")["state"] == "stopped")
         cls.dev.request("POST", "/api/project/services/sleeper/start", {}, to="dashboard")
         frozen = cls.pid_of("freezer")
-        os.kill(frozen, signal.SIGSTOP)
+        suspend(frozen)
         cls.addClassCleanup(os.kill, frozen, signal.SIGCONT)
         for path in "/api/events/", "/api/sagas/":
             wait_until(path, lambda path=path: cls.dev.request("POST", path + quoted(MARKUP)).status == 202)

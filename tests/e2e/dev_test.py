@@ -137,7 +137,7 @@ class ProcessGroups(DevTest):
 
     def test_a_suspended_service_stops_gracefully(self) -> None:
         self.start(self.script(f"echo service=$$; {RUN_HELLO}"))
-        os.kill(self.pid("service"), signal.SIGSTOP)
+        running.suspend(self.pid("service"))
         self.end(self.dev)
         self.logged("^hello-1 .*stopped")
 

@@ -56,7 +56,7 @@ class Kill(running.EndToEnd):
         before = self.stock(sku)
         pids = self.shop.pids("inventory").values()
         for pid in pids:
-            os.kill(pid, signal.SIGSTOP)
+            running.suspend(pid)
         try:
             self.assert_error(self.order(items=[(sku, 1)]), 504, "DEADLINE_EXCEEDED")
         finally:

@@ -102,7 +102,7 @@ class LogsTest(Standalone):
         wait_until("the service's first lines", lambda: search(query, service="lazy"))
         self.assertEqual(search(dev.endpoints["trace_query"]), [])
 
-        collector.program.send_signal(signal.SIGSTOP)
+        running.suspend(collector.program.pid)
         (self.folder / "go").touch()
         wait_until("the flood has been printed", (self.folder / "go.done").exists)
         for _ in range(20):

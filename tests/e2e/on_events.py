@@ -93,7 +93,7 @@ def stopped(pids):
     """The processes stand still meanwhile."""
 
     for pid in pids:
-        os.kill(pid, signal.SIGSTOP)
+        running.suspend(pid)
     try:
         yield
     finally:

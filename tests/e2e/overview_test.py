@@ -7,7 +7,7 @@ import signal
 import tempfile
 
 from console import QUICK_TELEMETRY, Json, ctl, export_calls
-from running import EndToEnd, Running, main, request, wait_until
+from running import EndToEnd, Running, main, request, suspend, wait_until
 from standalone import Standalone, binary
 
 
@@ -96,7 +96,7 @@ class Overview(Standalone):
     def test_a_service_outside_the_project_is_reported_when_it_freezes_or_disappears(self) -> None:
         lazy = self.start(binary("e2e-lazy"), SKERRY_ETCD=self.dev.endpoints["etcd"])
         wait_until("it is scraped", lambda: self.api("/api/v1/query?query=up%7Bjob=%22lazy%22%7D")["data"]["result"])
-        lazy.send_signal(signal.SIGSTOP)
+        suspend(lazy.pid)
         (frozen,) = wait_until("frozen", lambda: self.problems("lazy does not respond"))
         self.assertEqual(frozen["severity"], "critical")
         lazy.send_signal(signal.SIGCONT)

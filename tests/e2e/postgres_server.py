@@ -59,8 +59,7 @@ class PostgresServer:
 
     def signal_backends(self, number: signal.Signals) -> list[int]:
         """Suspends the server, so that it starts no further backends, and signals those that it has."""
-        self.process.send_signal(signal.SIGSTOP)
-        running.wait_until("the server is suspended", lambda: running.process_status(self.process.pid)[0] == "T")
+        running.suspend(self.process.pid)
         children = self.process.children()
         for pid in children:
             with contextlib.suppress(ProcessLookupError):

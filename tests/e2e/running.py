@@ -28,7 +28,7 @@ import urllib.parse
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.append(str(ROOT / "tests/support"))
 from processes import (BETWEEN_LOOKS_SECONDS, LIMIT_SECONDS, Process, clean_environment,  # noqa: E402, F401
-                       free_address, free_ports, is_alive, process_status, process_table, wait_until)
+                       free_address, free_ports, is_alive, process_status, process_table, suspend, wait_until)
 
 # The exit code that ctest takes for a test that was skipped.
 SKIPPED = 77

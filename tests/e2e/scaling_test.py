@@ -11,7 +11,7 @@ import socket
 import time
 import urllib.parse
 
-from running import LIMIT_SECONDS, Answer, is_alive, main, request, wait_until
+from running import LIMIT_SECONDS, Answer, is_alive, main, request, suspend, wait_until
 from supervision import Supervised, app
 
 QUICK = {"idle_timeout": "300ms", "window": "1s"}
@@ -128,7 +128,7 @@ class ByRequests(Scaling):
         hang = self.flag("slow.hang")
         self.assert_refused(self.dev.request("GET", "/slow/a"), "START_TIMEOUT")
         (instance,) = self.service("slow")["instances"]
-        os.kill(instance["pid"], signal.SIGSTOP)
+        suspend(instance["pid"])
         self.addCleanup(lambda: is_alive(instance["pid"]) and os.kill(instance["pid"], signal.SIGCONT))
         hang.unlink()
         wait_until("an answer", lambda: self.dev.request("GET", "/slow/a").status == 200)

@@ -70,7 +70,7 @@ class Readiness(Standalone):
         service = self.service("--etcd", etcd.url)
         gateway = self.server("gateway", self.project(), "--etcd", etcd.url)
         wait_until("the gateway finds the service", lambda: gateway.get("/name").status == 200)
-        etcd.send_signal(signal.SIGSTOP)
+        running.suspend(etcd.pid)
         service.wait_for(r'(?s)"message":"registered".*"message":"not registered"')
         self.assertTrue(service.ready())
         self.assertEqual(health(service, ""), "SERVING")
@@ -79,7 +79,7 @@ class Readiness(Standalone):
 
     def test_service_and_gateway_are_unready_until_they_first_reach_the_registry(self) -> None:
         etcd = self.server("etcd")
-        etcd.send_signal(signal.SIGSTOP)
+        running.suspend(etcd.pid)
         service = self.start(binary("e2e-lazy"), "--etcd", etcd.url)
         service.admin = "http://" + service.wait_for(r'"admin":"([^"]+)"')[1]
         gateway = self.server("gateway", self.project(), "--etcd", etcd.url)

@@ -88,7 +88,7 @@ class Leases(Standalone):
     def test_a_leader_without_etcd_stops_and_is_elected_again(self):
         leader = self.launch()
         leader.wait_for("sweeping")
-        self.etcd.send_signal(signal.SIGSTOP)
+        running.suspend(self.etcd.pid)
         leader.wait_for("swept")
         self.etcd.send_signal(signal.SIGCONT)
         wait_until("it leads again", lambda: leader.output().count("sweeping") == 2)
@@ -168,7 +168,7 @@ class Slots(Project):
         counts = self.fill()
         first, second = self.service("shard")["instances"]
         url = "http://" + first["registration"]["address"]
-        os.kill(second["pid"], signal.SIGSTOP)
+        running.suspend(second["pid"])
         self.addCleanup(os.kill, second["pid"], signal.SIGCONT)
         self.assertEqual(running.request(url, "GET", "/shard/count/some").json, {"0": counts["0"]})
         self.dev.process.wait_for("a result is partial.*slot 1 of shard")

@@ -62,7 +62,7 @@ class Restartable:
 
     def freeze(self) -> None:
         if self.process:
-            self.process.send_signal(signal.SIGSTOP)
+            running.suspend(self.process.pid)
 
     def resume(self) -> None:
         if self.process:

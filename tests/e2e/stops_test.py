@@ -12,7 +12,7 @@ import sys
 import urllib.parse
 
 from projects import Project
-from running import LIMIT_SECONDS, ROOT, Answer, Running, free_ports, is_alive, main, request, wait_until
+from running import LIMIT_SECONDS, ROOT, Answer, Running, free_ports, is_alive, main, request, suspend, wait_until
 from standalone import Standalone, binary
 from supervision import Json, Supervised, app
 
@@ -142,7 +142,7 @@ class Restarts(Stops):
 
     def test_a_process_that_does_not_respond_is_restarted(self) -> None:
         pid = self.wait_for("frozen", state="ready")["instances"][0]["pid"]
-        os.kill(pid, signal.SIGSTOP)
+        suspend(pid)
         wait_until("it is killed", lambda: not is_alive(pid))
         self.assertIn("300ms without a response", self.wait_for("frozen", state="ready")["exits"][0]["cause"])
 
@@ -373,7 +373,7 @@ class OwnProject(Standalone):
         program = {"name": "hello", "program": "hello", "scale": {"start_timeout": "5s"}}
         dev = self.run_dev(app("plain", scale=QUICK), program, options=("--etcd", etcd.url))
         wait_until("both activators are known", lambda: dev.instances("plain") and dev.instances("hello"))
-        os.kill(etcd.pid, signal.SIGSTOP)
+        suspend(etcd.pid)
         self.addCleanup(os.kill, etcd.pid, signal.SIGCONT)
         self.assertEqual(dev.request("GET", "/plain/a").status, 200)
         cause = b"the registry does not answer"

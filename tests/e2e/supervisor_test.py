@@ -13,7 +13,7 @@ import termios
 import threading
 import unittest
 
-from running import EndToEnd, Process, is_alive, main, wait_until
+from running import EndToEnd, Process, is_alive, main, suspend, wait_until
 from supervision import Supervised, app
 
 QUICK_CHECK = {"kind": "http", "path": "/health", "interval_ms": 100, "timeout_ms": 1000, "failures": 2}
@@ -145,7 +145,7 @@ class Faults(Supervised):
 
     def test_a_frozen_service_is_a_problem_and_is_left_alone(self) -> None:
         pid = self.wait_for("fine", state="ready")["instances"][0]["pid"]
-        os.kill(pid, signal.SIGSTOP)
+        suspend(pid)
         try:
             self.assertIn("suspended", self.wait_for_problem("fine", "fine does not respond")["cause"])
         finally:

@@ -131,6 +131,18 @@ def is_alive(pid: int) -> bool:
     return process_status(pid)[:1] not in ([], ["Z"], ["X"])
 
 
+def suspend(pid: int) -> None:
+    """Sends SIGSTOP, and returns once every thread stands still. The others run on until one has taken the signal."""
+
+    def stands_still() -> bool:
+        return all(process_status(int(thread.name))[:1] in ([], ["T"], ["Z"], ["X"])
+                   for thread in Path(f"/proc/{pid}/task").iterdir())
+
+    os.kill(pid, signal.SIGSTOP)
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+        wait_until(f"process {pid} stands still", stands_still, interval=0.002)
+
+
 class Process(subprocess.Popen[bytes]):
     """A program whose output is captured in memory, or appended to `log`. It never blocks on a full pipe.
 
