@@ -33,7 +33,7 @@ skerry_library(platform_kafka
     protocol/compression_test.cc protocol/header_test.cc protocol/messages_test.cc protocol/record_batch_test.cc
     protocol/wire_test.cc
     testing/group_simulation.cc
-    broker/security_test.cc broker/topic_ids_test.cc broker/broker_limits_test.cc)
+    broker/security_test.cc broker/topic_ids_test.cc broker/broker_limits_test.cc broker/refusals_test.cc)
 # Apart from the server, which needs no Kafka client.
 skerry_library(platform_kafka_stored_log
   SRCS stored_log.cc

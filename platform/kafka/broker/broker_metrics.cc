@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/kafka/broker/broker_metrics.h"
 
+#include "platform/kafka/broker/broker.h"
 #include "platform/kafka/protocol/errors.h"
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
@@ -78,17 +79,40 @@ void BrokerMetrics::fetched(const std::string& topic, std::size_t bytes) {
 
 void BrokerMetrics::refused(protocol::ErrorCode code) { errors_.with({protocol::error_name(code)}).increment(); }
 
-void BrokerMetrics::limit_reached(const std::string& message) {
+bool BrokerMetrics::may_warn(const std::string& message) {
   const auto now = steady_now();
   const std::lock_guard lock(warnings_mutex_);
   auto& due = next_warnings_[message];
-  if (now < due) return;
+  if (now < due) return false;
   due = now + std::chrono::minutes(1);
-  skerry::log::warning(message);
+  return true;
+}
+
+void BrokerMetrics::limit_reached(const std::string& message) {
+  if (may_warn(message)) skerry::log::warning(message);
 }
 
 void BrokerMetrics::report_limit(const Error& error) {
   if (protocol::error_code_of(error) == protocol::ErrorCode::kPolicyViolation) limit_reached(error.message());
+}
+
+void BrokerMetrics::report_refusal(const std::string& message, const Caller& caller, std::string_view detail) {
+  if (!may_warn(message)) return;
+  skerry::log::warning(message, {{"client", caller.client_host}, {"client_id", caller.client_id}, {"detail", detail}});
+}
+
+void BrokerMetrics::report_transaction(const Caller& caller, std::string_view transactional_id) {
+  report_refusal(
+      "refused a transactional producer, which may report failed authorization: the embedded broker has no "
+      "transactions; remove transactional.id (in Spring, transaction-id-prefix) or use Apache Kafka",
+      caller, fmt::format("transactional.id={}", transactional_id));
+}
+
+void BrokerMetrics::report_topic_settings(const Caller& caller, std::string_view topic, const Error& error) {
+  const protocol::ErrorCode code = protocol::error_code_of(error);
+  if (code != protocol::ErrorCode::kInvalidConfig && code != protocol::ErrorCode::kInvalidReplicationFactor) return;
+  report_refusal("refused a topic setting; change or remove it", caller,
+                 fmt::format("topic {}: {}", topic, error.message()));
 }
 
 }  // namespace skerry::platform::kafka

@@ -7,6 +7,7 @@
 #include <map>
 #include <mutex>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "platform/kafka/group/group_coordinator.h"
@@ -16,6 +17,8 @@
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::kafka {
+
+struct Caller;
 
 /// Safe to use from any worker.
 class BrokerMetrics {
@@ -35,10 +38,17 @@ class BrokerMetrics {
   void limit_reached(const std::string& message);
   /// The same for an error of the store, if it is about a limit.
   void report_limit(const Error& error);
+  /// Logs what the broker cannot do for a client, at most once a minute for each `message`. Clients must not be able to
+  /// cause more than a few different messages; the rest belongs in `detail`.
+  void report_refusal(const std::string& message, const Caller& caller, std::string_view detail);
+  void report_transaction(const Caller& caller, std::string_view transactional_id);
+  /// Ignores an error that is not about a topic's settings.
+  void report_topic_settings(const Caller& caller, std::string_view topic, const Error& error);
   void connection_opened() { connections_.add(1); }
   void connection_closed() { connections_.subtract(1); }
 
  private:
+  bool may_warn(const std::string& message);
   void add_store(telemetry::Metrics& metrics, const log::LogStore& store);
   void add_groups(telemetry::Metrics& metrics, GroupCoordinator& groups);
 

@@ -14,6 +14,7 @@ namespace {
 using protocol::ErrorCode;
 
 constexpr std::int8_t kGroupKey = 0;
+constexpr std::int8_t kTransactionKey = 1;
 constexpr std::int8_t kBrokerEndpoint = 1;
 /// First version in which the client identifies its software.
 constexpr std::int16_t kFirstVersionWithNames = 3;
@@ -57,6 +58,8 @@ Task<protocol::FindCoordinatorResponse> handle(Broker& broker, Caller caller,
     found.error_code = ErrorCode::kTransactionalIdAuthorizationFailed;
     found.error_message = "transactions are not supported; produce without a transactional id";
     broker.metrics.refused(found.error_code);
+    if (request.key_type == kTransactionKey)
+      broker.metrics.report_transaction(caller, request.keys.empty() ? request.key : request.keys.front());
   }
   response.error_code = found.error_code;
   response.error_message = found.error_message;
@@ -84,9 +87,10 @@ Task<protocol::DescribeClusterResponse> handle(Broker& broker, Caller caller,
   co_return response;
 }
 
-Task<protocol::InitProducerIdResponse> handle(Broker& broker, Caller, protocol::InitProducerIdRequest request) {
+Task<protocol::InitProducerIdResponse> handle(Broker& broker, Caller caller, protocol::InitProducerIdRequest request) {
   protocol::InitProducerIdResponse response;
   if (request.transactional_id) {
+    broker.metrics.report_transaction(caller, *request.transactional_id);
     response.error_code = ErrorCode::kTransactionalIdAuthorizationFailed;
     broker.metrics.refused(response.error_code);
     co_return response;

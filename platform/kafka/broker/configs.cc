@@ -148,19 +148,21 @@ Task<DescribeConfigsResponse> handle(Broker& broker, Caller, DescribeConfigsRequ
   co_return response;
 }
 
-Task<AlterConfigsResponse> handle(Broker& broker, Caller, AlterConfigsRequest request) {
+Task<AlterConfigsResponse> handle(Broker& broker, Caller caller, AlterConfigsRequest request) {
   AlterConfigsResponse response;
   for (const AlterConfigsRequest::Resource& resource : request.resources) {
     const Result<> changed = co_await replace_all(broker, resource, request.validate_only).result();
+    if (!changed) broker.metrics.report_topic_settings(caller, resource.name, changed.error());
     answer_for(broker, response.resources.emplace_back(), resource, changed);
   }
   co_return response;
 }
 
-Task<IncrementalAlterConfigsResponse> handle(Broker& broker, Caller, IncrementalAlterConfigsRequest request) {
+Task<IncrementalAlterConfigsResponse> handle(Broker& broker, Caller caller, IncrementalAlterConfigsRequest request) {
   IncrementalAlterConfigsResponse response;
   for (const IncrementalAlterConfigsRequest::Resource& resource : request.resources) {
     const Result<> changed = co_await change_some(broker, resource, request.validate_only).result();
+    if (!changed) broker.metrics.report_topic_settings(caller, resource.name, changed.error());
     answer_for(broker, response.resources.emplace_back(), resource, changed);
   }
   co_return response;

@@ -122,6 +122,23 @@ std::string unknown_api_versions(std::int32_t correlation_id) {
       correlation_id);
 }
 
+// A client that heeds ApiVersions sends none of these.
+const char* refusal_of_api_key(std::int16_t key) {
+  constexpr std::int16_t kDescribeLogDirs = 35, kOffsetDelete = 47, kConsumerGroupHeartbeat = 68,
+                         kConsumerGroupDescribe = 69;
+  switch (key) {
+    case kDescribeLogDirs:
+      return "refused DescribeLogDirs, which the embedded broker lacks; read the metric kafka_log_size_bytes instead";
+    case kOffsetDelete:
+      return "refused OffsetDelete, which the embedded broker lacks; reset the offsets or delete the group instead";
+    case kConsumerGroupHeartbeat:
+    case kConsumerGroupDescribe:
+      return "refused the consumer group protocol, which the embedded broker lacks; set group.protocol=classic";
+    default:
+      return "refused a request that the embedded broker lacks; use Apache Kafka if the client needs it";
+  }
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Incoming>> Incoming::read(std::string frame) {
@@ -136,11 +153,19 @@ Result<std::unique_ptr<Incoming>> Incoming::read(std::string frame) {
 Task<Begun> begin_request(Broker& broker, Caller caller, std::unique_ptr<Incoming> incoming) {
   const protocol::RequestHead& head = incoming->head;
   const Api* api = protocol::find_api(head.key);
-  if (api == nullptr) co_return Error::unimplemented("unsupported API key {}", head.key);
+  if (api == nullptr) {
+    Error error = Error::unimplemented("unsupported API key {}", head.key);
+    broker.metrics.report_refusal(refusal_of_api_key(head.key), caller, error.message());
+    co_return error;
+  }
   if (!api->serves(head.version)) {
     if (api->key == ApiKey::kApiVersions) co_return Begun{.response = unknown_api_versions(head.correlation_id)};
-    co_return Error::unimplemented("{} supports versions {} to {}, but the request has version {}", api->name,
-                                   api->first_version, api->last_version, head.version);
+    Error error = Error::unimplemented("{} supports versions {} to {}, but the request has version {}", api->name,
+                                       api->first_version, api->last_version, head.version);
+    broker.metrics.report_refusal(
+        "refused a request's version; let the client negotiate versions, or change its Kafka version", caller,
+        error.message());
+    co_return error;
   }
   const auto index = static_cast<std::size_t>(api - protocol::apis().data());
   co_return co_await kRoutes[index](broker, std::move(caller), std::move(incoming));

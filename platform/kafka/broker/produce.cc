@@ -74,6 +74,7 @@ Task<ProduceUnderWay> begin(Broker& broker, Caller caller, ProduceRequest reques
   std::vector<ProduceUnderWay::Append> places;
   std::vector<log::AppendRequest> appends;
   const Result<> acceptable = check_request(request, caller.version);
+  if (request.transactional_id) broker.metrics.report_transaction(caller, *request.transactional_id);
   for (ProduceRequest::Topic& topic : request.topics) {
     ProduceResponse::Topic& answer = response.topics.emplace_back();
     answer.name = topic.name;

@@ -129,7 +129,7 @@ Task<> delete_topic(Broker& broker, protocol::DeleteTopicsResponse::Topic* topic
 
 }  // namespace
 
-Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest request) {
+Task<CreateTopicsResponse> handle(Broker& broker, Caller caller, CreateTopicsRequest request) {
   CreateTopicsResponse response;
   std::map<std::string, int> mentioned;
   for (const CreateTopicsRequest::Topic& topic : request.topics) ++mentioned[topic.name];
@@ -143,6 +143,7 @@ Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest re
     Result<log::TopicSpec> spec = spec_of(topic, broker.options.default_partitions);
     if (!spec) {
       refuse(broker, answer, spec.error());
+      broker.metrics.report_topic_settings(caller, topic.name, spec.error());
       continue;
     }
     Result<log::Topic> made = co_await create(broker, *std::move(spec), request.validate_only).result();
@@ -151,6 +152,7 @@ Task<CreateTopicsResponse> handle(Broker& broker, Caller, CreateTopicsRequest re
       describe(broker, *made, answer);
     } else {
       refuse(broker, answer, made.error());
+      broker.metrics.report_topic_settings(caller, topic.name, made.error());
     }
   }
   co_return response;
