@@ -20,10 +20,11 @@ boost::json::object waiting_json(events::internal::WaitingPlace place, const eve
   const std::optional<skerry::kafka::Record> record = event.record();
   boost::json::object json{{"id", event.id}, {"corrupt", !record}};
   if (const auto number = parse_number(event.id)) json["id"] = *number;
-  if (event.time_ms) json[place == WaitingPlace::kOutbox ? "created_at" : "due_at"] = waiting_time_text(event);
+  const bool is_unsent = place == WaitingPlace::kOutbox || place == WaitingPlace::kTasks;
+  if (event.time_ms) json[is_unsent ? "created_at" : "due_at"] = waiting_time_text(event);
   if (place == WaitingPlace::kScheduled) json["name"] = event.name;
-  if (place == WaitingPlace::kRetries) {
-    json["group"] = event.name;
+  if (place == WaitingPlace::kRetries || place == WaitingPlace::kTasks) {
+    json[place == WaitingPlace::kTasks ? "queue" : "group"] = event.name;
     json["attempts"] = event.attempts;
   }
   if (!record) return json;

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dashboard's routes for events, queues, sagas, configuration and the gateway, beside `skerry ctl`."""
 
+import base64
 import contextlib
 import json
 import sqlite3
@@ -81,6 +82,19 @@ class Routes(operating.Operating):
         self.assertRegex(mixed, "discarded 1 failed task.*no dead task unknown")
         self.assertEqual(self.post(f"queues/{QUEUE}/discard", {"all": True}), {"discarded": 1})
         wait_until("no task has failed", lambda: self.get(f"queues/{QUEUE}")["failed"] == 0)
+
+    def test_ctl_lists_shows_redrives_and_discards_dead_tasks(self) -> None:
+        first, second, _ = (self.failed_task(text) for text in ("c1", "c2", "c3"))
+        self.assertEqual(self.ctl("dlq", "tasks", "list"), {"queues": [{"queue": QUEUE, "tasks": 3}]})
+        self.assertEqual(self.ctl("dlq", "tasks", "list", QUEUE, "--limit", "2"),
+                         {"tasks": [first, second], "more": True})
+        [shown] = self.ctl("dlq", "tasks", "show", QUEUE, second["id"])["tasks"]
+        self.assertEqual(json.loads(base64.b64decode(shown["value_base64"])), {"patient": "c2"})
+        self.be("well")
+        self.assertEqual(self.ctl("dlq", "tasks", "redrive", QUEUE, first["id"]), {"redriven": 1})
+        self.wait_until_handled("c1")
+        self.assertEqual(self.ctl("dlq", "tasks", "discard", QUEUE, "--all"), {"discarded": 2})
+        self.assertEqual(self.ctl("dlq", "tasks", "list"), {"queues": []})
 
     def test_a_saga_that_no_instance_can_run_is_reported(self) -> None:
         name = "sagas/unknown/clinic/treatment/7"

@@ -84,6 +84,31 @@ void add_letter_filter(CLI::App& command, platform::LetterFilter& filter) {
   add("--to", filter.to, "Only letters before this time");
 }
 
+void add_dead_tasks(CLI::App& dlq, DeadLetterArguments& options) {
+  constexpr const char* kIdHelp = "The task's ID, as `list` shows it";
+  CLI::App* tasks = dlq.add_subcommand("tasks", "Manage the dead tasks of work queues");
+  tasks->require_subcommand(1);
+  const auto add = [&](const char* name, const char* what, DeadLetterAction action) {
+    CLI::App* command = tasks->add_subcommand(name, what);
+    add_broker_options(*command, options);
+    command->add_option("--amqp", options.amqp, "URL of RabbitMQ, if the queues are there (default: SKERRY_AMQP)");
+    command->add_option("QUEUE", options.queue, "The work queue")->required(action != DeadLetterAction::kList);
+    command->preparse_callback([&options, action](std::size_t) {
+      options.tasks = true;
+      options.action = action;
+    });
+    return command;
+  };
+  add_limit(*add("list", "List the queues with dead tasks, or the dead tasks of one queue", DeadLetterAction::kList),
+            options.limit);
+  CLI::App* show = add("show", "Show the error and data of dead tasks", DeadLetterAction::kShow);
+  show->add_option("ID", options.ids, kIdHelp)->required();
+  for (CLI::App* command : {add("redrive", "Send dead tasks back to their queue", DeadLetterAction::kRedrive),
+                            add("discard", "Discard dead tasks without running them", DeadLetterAction::kDiscard)}) {
+    add_selection(*command, options.ids, options.all, kIdHelp);
+  }
+}
+
 std::string check_letter_id(const std::string& text) {
   const auto id = platform::parse_letter_id(text);
   return id ? std::string() : id.error().message();
@@ -158,6 +183,7 @@ void CtlArguments::add_dead_letters(CLI::App& ctl) {
   CLI::App* release =
       add("release", "Stop holding a key, so that its later events are handled", DeadLetterAction::kRelease);
   release->add_option("KEY", options.key, "The record key")->required();
+  add_dead_tasks(*dead_letter_command_, options);
 }
 
 void CtlArguments::add_catch_up(CLI::App& ctl) {
@@ -365,7 +391,11 @@ std::optional<GatewayArguments> CtlArguments::gateway() const {
 }
 
 std::optional<DeadLetterArguments> CtlArguments::dead_letters() const {
-  return broker_arguments(dead_letter_command_, dead_letters_);
+  DeadLetterArguments arguments = dead_letters_;
+  // An explicit --kafka is not overridden by a variable.
+  if (arguments.amqp.empty() && arguments.kafka.empty()) arguments.amqp = process_variable("SKERRY_AMQP").value_or("");
+  if (arguments.amqp == kNone) arguments.amqp.clear();
+  return broker_arguments(dead_letter_command_, std::move(arguments));
 }
 
 std::optional<WaitingArguments> CtlArguments::waiting() const {

@@ -7,6 +7,7 @@
 //   skerry ctl dlq redrive TOPIC GROUP ID...   skerry ctl saga retry ID...
 //   skerry ctl dlq discard TOPIC GROUP ID...   skerry ctl saga compensate ID... [--reason TEXT]
 //   skerry ctl dlq release TOPIC GROUP KEY
+//   skerry ctl dlq tasks list [QUEUE] | show | redrive | discard QUEUE ID...
 //   skerry ctl jobs [list | history JOB | pause JOB | resume JOB | run JOB]
 //   skerry ctl outbox | scheduled | retries  list SERVICE | show | discard | send SERVICE ID...
 //   skerry ctl group pause GROUP | resume GROUP
@@ -67,6 +68,11 @@ struct DeadLetterArguments : CtlOptions {
   std::string key = {};
   /// For `list` and --all.
   platform::LetterFilter filter = {};
+  /// Set by `dlq tasks`, which has a queue instead of a topic and a group, and the ids of tasks.
+  bool tasks = false;
+  std::string queue = {};
+  /// The URL of RabbitMQ. Empty: the queues are on the event broker.
+  std::string amqp = {};
 };
 
 enum class SagaAction : std::uint8_t { kList, kShow, kRetry, kCompensate };

@@ -52,6 +52,22 @@ std::string refusal_of(Words words) {
   return ParsedLine(std::move(words)).failure;
 }
 
+TEST(CtlArguments, tells_tasks_from_events) {
+  const auto redrive = dead_letter_line({"tasks", "redrive", "email", "a", "b", "--amqp", "none"});
+  EXPECT_TRUE(redrive->tasks);
+  EXPECT_EQ(redrive->action, DeadLetterAction::kRedrive);
+  EXPECT_EQ(redrive->queue, "email");
+  EXPECT_EQ(redrive->ids, (Words{"a", "b"}));
+  EXPECT_EQ(redrive->amqp, "");
+  const auto topic = dead_letter_line({"list", "tasks", "tasks"});
+  EXPECT_FALSE(topic->tasks);
+  EXPECT_EQ(topic->group, "tasks");
+  EXPECT_NE(refusal_of({"dlq", "tasks", "discard", "email"}), "");
+  EXPECT_EQ(refusal_of({"outbox", "send", "mailer", "--tasks", "--all", "--queue", "email"}), "");
+  EXPECT_NE(refusal_of({"outbox", "list", "mailer", "--queue", "email"}), "");
+  EXPECT_NE(refusal_of({"retries", "list", "mailer", "--tasks"}), "");
+}
+
 TEST(CtlArguments, parses_dead_letter_topic_group_and_ids) {
   const auto list = dead_letter_line({"list"});
   EXPECT_EQ(list->action, DeadLetterAction::kList);

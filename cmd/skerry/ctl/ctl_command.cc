@@ -7,6 +7,7 @@
 #include "cmd/skerry/ctl/config_command.h"
 #include "cmd/skerry/ctl/conventions.h"
 #include "cmd/skerry/ctl/dead_letter_command.h"
+#include "cmd/skerry/ctl/dead_task_command.h"
 #include "cmd/skerry/ctl/saga_command.h"
 
 #include "skerry/async/runtime.h"
@@ -40,7 +41,8 @@ int run_ctl(const CtlArguments& arguments) {
     return finish_ctl("delete-series", outcome, output);
   }
   if (const auto dead_letters = arguments.dead_letters()) {
-    const Result<> outcome = runtime.run([&] { return run_dead_letter_command(*dead_letters, output); });
+    const auto command = dead_letters->tasks ? run_dead_task_command : run_dead_letter_command;
+    const Result<> outcome = runtime.run([&] { return command(*dead_letters, output); });
     return finish_ctl("dlq", outcome, output);
   }
   if (const auto waiting = arguments.waiting()) {

@@ -66,7 +66,19 @@ boost::json::array waiting_list(WaitingPlace place, const std::vector<WaitingEve
   return list;
 }
 
+std::string waiting_task_table(const std::vector<WaitingEvent>& tasks) {
+  TextTable table({"ID", "CREATED", "QUEUE", "TASK", "BYTES", "ATTEMPTS"});
+  for (const WaitingEvent& task : tasks) {
+    const std::optional<kafka::Record> record = task.record();
+    table.add({task.id, platform::waiting_time_text(task), task.name,
+               record ? platform::escaped_bytes(record->key.value_or("")) : "(corrupt)",
+               record ? std::to_string(task.bytes) : "", std::to_string(task.attempts)});
+  }
+  return table.empty() ? "" : table.text();
+}
+
 std::string waiting_table(WaitingPlace place, const std::vector<WaitingEvent>& events) {
+  if (place == WaitingPlace::kTasks) return waiting_task_table(events);
   std::vector<std::string> heads{"ID",   place == WaitingPlace::kOutbox ? "CREATED" : "DUE", "TOPIC", "KEY", "TYPE",
                                  "BYTES"};
   if (place != WaitingPlace::kOutbox) heads.emplace_back(place == WaitingPlace::kScheduled ? "NAME" : "ATTEMPTS");
@@ -97,19 +109,24 @@ std::string waiting_details(WaitingPlace place, const WaitingEvent& event) {
   return text + fmt::format("value\n  {}\n", platform::escaped_bytes(record->value.value_or("none")));
 }
 
-std::string waiting_result(std::string_view action, std::int64_t count) {
+std::string waiting_result(WaitingPlace place, std::string_view action, std::int64_t count) {
   return fmt::format("{} {}\n", action == "send" ? "ended the delay of" : "discarded",
-                     platform::counted(count, "event"));
+                     platform::counted(count, waiting_noun(place)));
 }
+
+const char* waiting_plural(WaitingPlace place) { return place == WaitingPlace::kTasks ? "tasks" : "events"; }
 
 Task<> list_waiting(WaitingEvents waiting, WaitingArguments arguments, std::string& output) {
   const events::internal::WaitingPage page = co_await waiting.list(arguments.filter);
   if (arguments.json) {
-    const boost::json::object json{{"events", waiting_list(arguments.place, page.events)}, {"more", page.more}};
+    const boost::json::object json{{waiting_plural(arguments.place), waiting_list(arguments.place, page.events)},
+                                   {"more", page.more}};
     output += json_text(json) + '\n';
     co_return;
   }
-  if (page.events.empty()) output += arguments.place == WaitingPlace::kOutbox ? "no unsent events\n" : "no events\n";
+  const bool is_unsent = arguments.place == WaitingPlace::kOutbox || arguments.place == WaitingPlace::kTasks;
+  if (page.events.empty())
+    output += fmt::format("no {}{}\n", is_unsent ? "unsent " : "", waiting_plural(arguments.place));
   output += waiting_table(arguments.place, page.events);
   if (page.more) output += fmt::format("showing the first {}; raise --limit for more\n", arguments.filter.limit);
 }
@@ -131,13 +148,14 @@ Task<> act_on_waiting(WaitingEvents waiting, WaitingArguments arguments, std::st
     if (ended.error().code() != Code::kNotFound) break;
   }
   if (arguments.json) {
-    const char* name = arguments.action == "discard" ? "discarded" : "events";
+    const char* name = arguments.action == "discard" ? "discarded" : waiting_plural(arguments.place);
     output += json_text(boost::json::object{{name, waiting_list(arguments.place, done)}}) + '\n';
   } else if (arguments.action == "show") {
     for (const WaitingEvent& event : done)
       output += (output.empty() ? "" : "\n") + waiting_details(arguments.place, event);
   } else {
-    output += waiting_table(arguments.place, done) + waiting_result(arguments.action, std::ssize(done));
+    output +=
+        waiting_table(arguments.place, done) + waiting_result(arguments.place, arguments.action, std::ssize(done));
   }
   co_await std::move(ended);
 }
@@ -149,7 +167,9 @@ void add_waiting_filter(CLI::App& command, WaitingPlace place, events::internal:
     // An empty text, as from an unset shell variable, would select all.
     option->check([](const std::string& text) { return std::string(text.empty() ? "must not be empty" : ""); }, "", "");
     if (needed != nullptr) option->needs(needed);
+    return option;
   };
+  if (place == WaitingPlace::kOutbox) add("--queue", filter.topic, "Only tasks of this queue")->needs("--tasks");
   if (place != WaitingPlace::kOutbox) add("--topic", filter.topic, "Only events of this topic");
   if (place == WaitingPlace::kScheduled) add("--name", filter.name, "Only events with this schedule name");
   if (place != WaitingPlace::kRetries) return;
@@ -171,6 +191,10 @@ void add_waiting_command(CLI::App& ctl, WaitingArguments& arguments, WaitingPlac
     command->add_option("SERVICE", arguments.service, "The service in whose database the events wait")->required();
     command->add_option("--database", arguments.database,
                         "The service's database; default: SKERRY_DATABASE, then its file in the data directory");
+    if (place == WaitingPlace::kOutbox) {
+      command->add_flag("--tasks", arguments.tasks,
+                        "The tasks of work queues instead of events; an ID such as task:7 implies it");
+    }
     return command;
   };
   CLI::App* list = add("list", "List the events, each key's in their order");
@@ -195,18 +219,23 @@ void add_waiting_command(CLI::App& ctl, WaitingArguments& arguments, WaitingPlac
 
 void add_waiting_commands(CLI::App& ctl, WaitingArguments& arguments) {
   add_waiting_command(ctl, arguments, WaitingPlace::kOutbox,
-                      "Manage the events that a service has not yet sent to the broker");
+                      "Manage the events and tasks that a service has not yet sent to the broker");
   add_waiting_command(ctl, arguments, WaitingPlace::kScheduled, "Manage the events that a service will publish later");
   add_waiting_command(ctl, arguments, WaitingPlace::kRetries, "Manage the events in a service's retry queue");
 }
 
 Task<> run_waiting_command(WaitingArguments arguments, std::string& output) {
+  const bool names_task =
+      !arguments.ids.empty() && arguments.ids.front().starts_with(events::internal::kWaitingTaskPrefix);
+  if (arguments.place == WaitingPlace::kOutbox && (arguments.tasks || names_task))
+    arguments.place = WaitingPlace::kTasks;
   for (const std::string& id : arguments.ids) co_await check_waiting_id(arguments.place, id);
   const std::unique_ptr<sql::Database> database = co_await open_service_database(arguments);
   const WaitingEvents waiting(*database, arguments.place);
   if (arguments.all) {
     const std::int64_t count = co_await waiting.send_all(arguments.filter);
-    output += arguments.json ? json_text(boost::json::object{{"count", count}}) + '\n' : waiting_result("send", count);
+    output += arguments.json ? json_text(boost::json::object{{"count", count}}) + '\n'
+                             : waiting_result(arguments.place, "send", count);
     co_return;
   }
   const auto run = arguments.action == "list" ? list_waiting : act_on_waiting;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // `skerry ctl outbox`, `scheduled` and `retries`: list, show, discard and send the events in a service's database.
+// `outbox` also covers the tasks of work queues.
 #pragma once
 
 #include <CLI/App.hpp>
@@ -24,6 +25,8 @@ struct WaitingArguments : CtlOptions {
   events::internal::WaitingFilter filter;
   std::vector<std::string> ids;
   bool all = false;
+  /// For the outbox: tasks instead of events. The ID of a task implies it.
+  bool tasks = false;
 };
 
 /// `arguments` must outlive the parser.

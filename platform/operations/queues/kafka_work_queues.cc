@@ -2,7 +2,8 @@
 #include <algorithm>
 #include <map>
 
-#include "platform/operations/queues/work_queues.h"
+#include "platform/operations/events/broker_session.h"
+#include "platform/operations/work_queues.h"
 #include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
@@ -10,8 +11,8 @@ namespace {
 
 class KafkaWorkQueues final : public WorkQueues {
  public:
-  KafkaWorkQueues(std::shared_ptr<BrokerAccess> access, std::shared_ptr<queue::Broker> broker)
-      : access_(std::move(access)), broker_(std::move(broker)) {}
+  KafkaWorkQueues(std::shared_ptr<BrokerAccess> access, bool owns_access, std::shared_ptr<queue::Broker> broker)
+      : access_(std::move(access)), owns_access_(owns_access), broker_(std::move(broker)) {}
 
   std::string_view system() const override { return "kafka"; }
 
@@ -31,7 +32,10 @@ class KafkaWorkQueues final : public WorkQueues {
     co_await action(tasks);
   }
 
-  Task<> close() override { return broker_->close(); }
+  Task<> close() override {
+    if (owns_access_) co_await access_->stop();
+    co_await broker_->close();
+  }
 
  private:
   struct FailedCount {
@@ -101,6 +105,7 @@ class KafkaWorkQueues final : public WorkQueues {
   }
 
   const std::shared_ptr<BrokerAccess> access_;
+  const bool owns_access_;
   const std::shared_ptr<queue::Broker> broker_;
   Mutex acting_;
   Mutex counting_;
@@ -116,7 +121,10 @@ Result<std::shared_ptr<WorkQueues>> kafka_work_queues(std::shared_ptr<BrokerAcce
                                                                      .name = connection.client_id,
                                                                      .timeout = kOperatorBrokerTimeout});
   if (!made) return fail(std::move(made));
-  return std::make_shared<KafkaWorkQueues>(std::move(broker), *std::move(made));
+  const bool owns_access = broker == nullptr;
+  if (owns_access)
+    broker = std::make_shared<BrokerAccess>([connection] { return BrokerSession::open(connection, {}); });
+  return std::make_shared<KafkaWorkQueues>(std::move(broker), owns_access, *std::move(made));
 }
 
 }  // namespace skerry::platform

@@ -4,9 +4,6 @@
 #include <boost/json/array.hpp>
 #include <boost/json/value.hpp>
 
-#include <algorithm>
-
-#include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
 #include "platform/operations/selection.h"
 #include "skerry/queue/internal/layout.h"
@@ -15,14 +12,6 @@ namespace skerry::platform {
 namespace {
 
 using queue::internal::UntypedQueue;
-
-boost::json::object task_json(queue::DeadTask task) {
-  return {{"id", task.id},
-          {"attempts", task.attempts},
-          {"error", task.error},
-          {"trace_id", trace_id_in(task.traceparent)},
-          {"data", data_json(std::move(task.body), task.content_type)}};
-}
 
 }  // namespace
 
@@ -54,7 +43,7 @@ Task<http::Response> QueueRoutes::failed_tasks(http::Request request) {
   boost::json::array found;
   co_await queues->with_failed_tasks(request.param("queue"), [&](UntypedQueue& tasks) {
     return tasks.visit_dead(query.limit + 1,
-                            [&](queue::DeadTask task) { found.push_back(task_json(std::move(task))); });
+                            [&](queue::DeadTask task) { found.push_back(dead_task_json(std::move(task))); });
   });
   const bool more = found.size() > query.limit;
   if (more) found.pop_back();
@@ -66,15 +55,7 @@ Task<http::Response> QueueRoutes::settle(Settlement settlement, http::Request re
   const std::string name = request.param("queue");
   const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
   std::vector<std::string> taken;
-  const auto action = [&](UntypedQueue& tasks) {
-    return tasks.take_dead_into(taken, selection.all ? std::nullopt : std::optional(selection.ids),
-                                settlement == Settlement::kRedrive);
-  };
-  Result<> ended = co_await queues->with_failed_tasks(name, action).result();
-  for (const std::string& id : selection.ids) {
-    if (ended && std::ranges::count(taken, id) == 0)
-      ended = fail(Error::not_found("queue {} has no dead task {}", name, id));
-  }
+  Result<> ended = co_await queues->settle(settlement, name, selection, taken).result();
   const std::size_t settled = taken.size();
   const std::string done = fmt::format("{} {} of {}", settlement == Settlement::kRedrive ? "redrove" : "discarded",
                                        counted(static_cast<std::int64_t>(settled), "failed task"), name);

@@ -9,8 +9,9 @@
 #include <string>
 #include <utility>
 
-#include "platform/operations/queues/work_queues.h"
+#include "platform/operations/events/on_demand.h"
 #include "platform/operations/replies.h"
+#include "platform/operations/work_queues.h"
 
 namespace skerry::platform {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/operations/queues/work_queues.h"
+#include "platform/operations/work_queues.h"
 #include "skerry/amqp/client.h"
+#include "skerry/async/sync.h"
 #include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
@@ -73,12 +74,13 @@ class RabbitWorkQueues final : public WorkQueues {
 }  // namespace
 
 Result<std::shared_ptr<WorkQueues>> rabbitmq_work_queues(const std::string& url,
-                                                         std::function<Task<std::vector<std::string>>()> list_names) {
-  const std::string name = "skerry-dashboard";
-  Result<amqp::Client> client = amqp::Client::make({.url = url, .name = name, .timeout = kOperatorBrokerTimeout});
+                                                         std::function<Task<std::vector<std::string>>()> list_names,
+                                                         const std::string& client_name) {
+  Result<amqp::Client> client =
+      amqp::Client::make({.url = url, .name = client_name, .timeout = kOperatorBrokerTimeout});
   if (!client) return fail(std::move(client));
   Result<std::shared_ptr<queue::Broker>> broker =
-      queue::Broker::make({.amqp = url, .name = name, .timeout = kOperatorBrokerTimeout});
+      queue::Broker::make({.amqp = url, .name = client_name, .timeout = kOperatorBrokerTimeout});
   if (!broker) return fail(std::move(broker));
   return std::make_shared<RabbitWorkQueues>(*std::move(client), *std::move(broker), std::move(list_names));
 }

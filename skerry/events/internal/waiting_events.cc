@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/internal/waiting_events.h"
 
+#include <map>
 #include <utility>
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/json.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/storage/record_storage.h"
@@ -26,7 +28,7 @@ struct WaitingTable {
   std::string name() const { return fmt::format("skerry_{}", place); }
 };
 
-constexpr std::array<WaitingTable, 3> kWaitingTables{{
+constexpr std::array<WaitingTable, 4> kWaitingTables{{
     {"outbox", "outbox", "''",
      "position as number, created_at as time_ms, '' as lane_topic, 0 as part, 0 as lane, 0 as record_time, 0 as tries",
      "position"},
@@ -37,6 +39,8 @@ constexpr std::array<WaitingTable, 3> kWaitingTables{{
      "record_offset as number, due_at as time_ms, {topic} as lane_topic, \"partition\" as part, lane, record_time, "
      "attempts + waits as tries",
      "consumer, topic, lane, era, record_offset, record_time, \"partition\""},
+    {"task_outbox", "task outbox", "queue", "position, created_at, claims, id, content_type, headers, body",
+     "position"},
 }};
 
 const WaitingTable& table_of(WaitingPlace place) { return kWaitingTables.at(std::to_underlying(place)); }
@@ -51,8 +55,34 @@ struct WaitingRow {
   std::int64_t record_time = 0;
   std::int64_t tries = 0;
   sql::Blob record;
+  sql::Blob task_id = {};
 };
 BOOST_DESCRIBE_STRUCT(WaitingRow, (), (label, number, time_ms, lane_topic, part, lane, record_time, tries, record))
+
+/// As skerry/queue/outbox/task_outbox.cc writes it.
+struct WaitingTaskRow {
+  std::int64_t position = 0, created_at = 0, claims = 0;
+  std::string label, content_type, headers;
+  sql::Blob id, body;
+};
+BOOST_DESCRIBE_STRUCT(WaitingTaskRow, (), (position, created_at, claims, label, content_type, headers, id, body))
+
+WaitingRow waiting_row_of(WaitingTaskRow task) {
+  constexpr const char* kCorruptRecord = "\xff";
+  WaitingRow row{.label = task.label,
+                 .number = task.position,
+                 .time_ms = task.created_at,
+                 .tries = task.claims,
+                 .record = sql::Blob{kCorruptRecord},
+                 .task_id = task.id};
+  const auto headers = parse_json<std::map<std::string, std::string>>(task.headers);
+  if (!headers) return row;
+  kafka::Record record{.topic = task.label, .key = task.id.bytes, .value = std::move(task.body.bytes)};
+  record.headers.push_back({"content-type", task.content_type});
+  for (const auto& [name, value] : *headers) record.headers.push_back({name, value});
+  row.record.bytes = store_record(record);
+  return row;
+}
 
 struct RowCondition {
   std::string text = " where 1 = 1";
@@ -86,9 +116,10 @@ std::optional<RowCondition> retry_id_condition(std::string_view id) {
 }
 
 Result<RowCondition> id_condition(WaitingPlace place, std::string_view id) {
+  const std::string_view prefix = place == WaitingPlace::kTasks ? kWaitingTaskPrefix : "";
   if (place == WaitingPlace::kRetries) {
     if (std::optional<RowCondition> condition = retry_id_condition(id)) return *std::move(condition);
-  } else if (const auto position = parse_number(id)) {
+  } else if (const auto position = parse_number(id.starts_with(prefix) ? id.substr(prefix.size()) : "")) {
     RowCondition condition;
     condition.add("position", *position);
     return condition;
@@ -106,7 +137,7 @@ Result<RowCondition> filter_condition(WaitingPlace place, const WaitingFilter& f
     return fail(Error::invalid_argument("the {} cannot be filtered by {}", table_of(place).title, unknown));
   }
   RowCondition condition;
-  if (!filter.topic.empty()) condition.add("topic", filter.topic);
+  if (!filter.topic.empty()) condition.add(place == WaitingPlace::kTasks ? "queue" : "topic", filter.topic);
   if (!filter.name.empty()) condition.add("name", filter.name);
   if (!filter.group.empty()) condition.add("consumer", filter.group);
   if (!filter.key.empty()) condition.add("lane", retry_lane({.topic = {}, .key = filter.key}));
@@ -128,10 +159,15 @@ Task<std::vector<WaitingRow>> waiting_rows(sql::Executor& executor, WaitingPlace
   };
   const WaitingTable& table = table_of(place);
   const std::string columns = fmt::format(fmt::runtime(table.columns), fmt::arg("topic", text("topic")));
+  const bool has_records = place != WaitingPlace::kTasks;
   const std::string query =
-      fmt::format("select {} as label, {}, record from {}{} order by {} limit {}", text(table.name_column), columns,
-                  table.name(), condition.text, table.order, limit);
-  co_return co_await executor.query<WaitingRow>(query, std::move(condition.arguments));
+      fmt::format("select {} as label, {}{} from {}{} order by {} limit {}", text(table.name_column), columns,
+                  has_records ? ", record" : "", table.name(), condition.text, table.order, limit);
+  if (has_records) co_return co_await executor.query<WaitingRow>(query, std::move(condition.arguments));
+  std::vector<WaitingTaskRow> tasks = co_await executor.query<WaitingTaskRow>(query, std::move(condition.arguments));
+  std::vector<WaitingRow> rows;
+  for (WaitingTaskRow& task : tasks) rows.push_back(waiting_row_of(std::move(task)));
+  co_return rows;
 }
 
 Task<WaitingRow> waiting_row(sql::Database& database, WaitingPlace place, std::string id) {
@@ -139,7 +175,8 @@ Task<WaitingRow> waiting_row(sql::Database& database, WaitingPlace place, std::s
   co_await require_place(database, place);
   std::vector<WaitingRow> rows = co_await waiting_rows(database, place, std::move(condition), 1);
   if (!rows.empty()) co_return std::move(rows.front());
-  co_return Error::not_found("there is no event {} in the {}; it may have left meanwhile", id, table_of(place).title);
+  co_return Error::not_found("there is no {} {} in the {}; it may have left meanwhile", waiting_noun(place), id,
+                             table_of(place).title);
 }
 
 WaitingEvent waiting_event_of(WaitingPlace place, const WaitingRow& row) {
@@ -151,6 +188,7 @@ WaitingEvent waiting_event_of(WaitingPlace place, const WaitingRow& row) {
   if (place == WaitingPlace::kRetries) {
     event.id = fmt::format("{}:{}:{}:{}:{}", row.label, row.lane_topic, row.part, row.number, row.record_time);
   }
+  if (place == WaitingPlace::kTasks) event.id.insert(0, kWaitingTaskPrefix);
   if (const Result<kafka::Record> record = load_record(row.record.bytes)) event.bytes = record->size_bytes();
   return event;
 }
@@ -172,6 +210,9 @@ RowCondition row_condition(WaitingPlace place, const WaitingRow& row) {
     condition = lane_condition(row);
     condition.add("record_offset", row.number);
     condition.add("record_time", row.record_time);
+  } else if (place == WaitingPlace::kTasks) {
+    condition.add("position", row.number);
+    condition.add("id", row.task_id);
   } else {
     condition.add("position", row.number);
     condition.add("record", row.record);
@@ -190,6 +231,37 @@ Task<> discard_retry(sql::Transaction& tx, WaitingRow row) {
   const std::vector<WaitingRow> first = co_await waiting_rows(tx, WaitingPlace::kRetries, lane_condition(row), 1);
   if (first.empty() || first.front().time_ms) co_return;
   co_await change_row(tx, "update skerry_retries set due_at = 0", row_condition(WaitingPlace::kRetries, first.front()));
+}
+
+// No worker will release the task's unique key. A corrupt row does not tell its key, which is then found by the id.
+Task<> discard_waiting_task(sql::Transaction& tx, WaitingRow row) {
+  RowCondition task = row_condition(WaitingPlace::kTasks, row);
+  const std::int64_t deleted =
+      co_await tx.execute("delete from skerry_task_outbox" + task.text, std::move(task.arguments));
+  if (deleted == 0) co_await Error::not_found("the task has left meanwhile; list the tasks again");
+  RowCondition key;
+  key.add("queue", row.label);
+  key.add("task", row.task_id);
+  if (const Result<kafka::Record> record = load_record(row.record.bytes)) {
+    const std::string* name = record->header("skerry-unique-key");
+    if (name == nullptr) co_return;
+    key.add("name", sql::Blob{*name});
+  }
+  co_await tx.execute("delete from skerry_task_keys" + key.text, std::move(key.arguments));
+}
+
+// For the retry queue and for tasks. Returns the number of rows.
+Task<std::int64_t> end_retry_delays(sql::Database& database, WaitingPlace place, RowCondition rows) {
+  std::vector<sql::Statement> update;
+  update.push_back(
+      {place == WaitingPlace::kTasks
+           ? fmt::format("update skerry_task_outbox set hidden_until = 0{} and hidden_until > 0", rows.text)
+           : fmt::format("update skerry_retries set due_at = 0{} and due_at is not null", rows.text),
+       std::move(rows.arguments)});
+  // At a higher level, it would keep conflicting with the retries that are running.
+  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
+  const std::vector<sql::StatementResult> results = co_await database.batch(options, std::move(update));
+  co_return results.front().changes;
 }
 
 // With a time in the future, the event would make the next ones stale for subscribers that order by time.
@@ -270,6 +342,9 @@ Task<WaitingEvent> WaitingEvents::discard(std::string id) const {
   if (place_ == WaitingPlace::kRetries) {
     co_await database_.transaction(retry_lane_lock(row.lane),
                                    [&row](sql::Transaction& tx) { return discard_retry(tx, row); });
+  } else if (place_ == WaitingPlace::kTasks) {
+    const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
+    co_await database_.transaction(options, [&row](sql::Transaction& tx) { return discard_waiting_task(tx, row); });
   } else {
     co_await change_row(database_, "delete from " + table_of(place_).name(), row_condition(place_, row));
   }
@@ -280,7 +355,9 @@ Task<WaitingEvent> WaitingEvents::discard(std::string id) const {
 
 Task<WaitingEvent> WaitingEvents::send(std::string id) const {
   WaitingRow row = co_await waiting_row(database_, place_, id);
-  if (!load_record(row.record.bytes)) co_return Error::failed_precondition("the event {} is corrupt; discard it", id);
+  if (!load_record(row.record.bytes)) {
+    co_return Error::failed_precondition("the {} {} is corrupt; discard it", waiting_noun(place_), id);
+  }
   if (!row.time_ms) {
     co_return Error::failed_precondition("{} waits behind an earlier event of its key; send or discard that one", id);
   }
@@ -288,6 +365,8 @@ Task<WaitingEvent> WaitingEvents::send(std::string id) const {
     co_await retry_outbox(database_);
   } else if (place_ == WaitingPlace::kScheduled) {
     co_await make_due(database_, row);
+  } else if (place_ == WaitingPlace::kTasks) {
+    co_await end_retry_delays(database_, place_, row_condition(place_, row));
   } else {
     co_await change_row(database_, "update skerry_retries set due_at = 0", row_condition(place_, row));
     row.time_ms = 0;
@@ -304,13 +383,7 @@ Task<std::int64_t> WaitingEvents::send_all(WaitingFilter filter) const {
     co_await retry_outbox(database_);
     co_return events;
   }
-  std::vector<sql::Statement> update;
-  update.push_back({fmt::format("update skerry_retries set due_at = 0{} and due_at is not null", condition.text),
-                    std::move(condition.arguments)});
-  // At a higher level, it would keep conflicting with the retries that are running.
-  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-  const std::vector<sql::StatementResult> results = co_await database_.batch(options, std::move(update));
-  co_return results.front().changes;
+  co_return co_await end_retry_delays(database_, place_, std::move(condition));
 }
 
 }  // namespace skerry::events::internal

@@ -22,19 +22,25 @@ class Database;
 
 namespace skerry::events::internal {
 
-enum class WaitingPlace : std::uint8_t { kOutbox, kScheduled, kRetries };
+/// kTasks is the outbox of the work queues. A task appears as a record with its queue as the topic and its id as the
+/// key.
+enum class WaitingPlace : std::uint8_t { kOutbox, kScheduled, kRetries, kTasks };
+/// The places of events.
 inline constexpr std::array kWaitingPlaces{WaitingPlace::kOutbox, WaitingPlace::kScheduled, WaitingPlace::kRetries};
-/// "outbox", "scheduled" or "retries".
+/// "outbox", "scheduled", "retries" or "task_outbox".
 std::string place_name(WaitingPlace place);
+inline std::string_view waiting_noun(WaitingPlace place) { return place == WaitingPlace::kTasks ? "task" : "event"; }
 
 inline constexpr std::int64_t kMaxListedWaitingEvents = 1'000;
+/// Precedes the number in the ID of a task, so that it never selects an event.
+inline constexpr std::string_view kWaitingTaskPrefix = "task:";
 
 struct WaitingEvent {
   /// A number that is never reused or, in the retry queue, GROUP:TOPIC:PARTITION:OFFSET:TIMESTAMP.
   std::string id;
   /// When it entered the outbox, or else when it is due. Unset behind an earlier event of its key in the retry queue.
   std::optional<std::int64_t> time_ms = {};
-  /// The name in the schedule, or the group that retries it.
+  /// The name in the schedule, the group that retries it, or the queue of a task.
   std::string name = {};
   std::int64_t attempts = 0;
   std::uint64_t bytes = 0;
@@ -49,6 +55,7 @@ struct WaitingEvent {
 BOOST_DESCRIBE_STRUCT(WaitingEvent, (), (id, time_ms, name, attempts, bytes, stored, value_omitted))
 
 /// Empty fields select all. The schedule has `topic` and `name`, and the retry queue `topic`, `group` and `key`.
+/// Tasks have `topic`.
 struct WaitingFilter {
   std::string topic = {};
   std::string name = {};
@@ -80,6 +87,7 @@ class WaitingEvents {
   Task<WaitingPage> list(WaitingFilter filter) const;
   Task<WaitingEvent> show(std::string id) const;
   /// Deletes the event, so that its key goes on. If it is being sent or handled at this moment, that may still succeed.
+  /// A task also gives up its unique key.
   Task<WaitingEvent> discard(std::string id) const;
   /// Ends the event's delay; in the outbox, those of all events. FAILED_PRECONDITION if it is corrupt, or is behind
   /// another in the retry queue.

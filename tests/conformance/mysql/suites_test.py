@@ -66,7 +66,7 @@ class OnMysql(unittest.TestCase):
         self.run_suite("idempotency_test", "Idempotent.*")
 
     def test_ctl_outbox(self) -> None:
-        self.run_suite("cmd_ctl_test", "EventsOnBroker.an_operator_discards*")
+        self.run_suite("cmd_ctl_test", "EventsOnBroker.an_operator_discards*:WaitingTasks.*")
 
 
 class OnMariadb(OnMysql):

@@ -11,11 +11,16 @@
 #include <string>
 #include <vector>
 
-#include "platform/operations/events/broker_session.h"
+#include "platform/operations/dead_letter_admin.h"
+#include "platform/operations/selection.h"
 #include "skerry/base/json.h"
 #include "skerry/queue/internal/untyped_queue.h"
 
 namespace skerry::platform {
+
+class BrokerSession;
+template <class T>
+class OnDemand;
 
 struct QueueDepth {
   std::string name;
@@ -45,13 +50,20 @@ class WorkQueues {
   /// Runs one action at a time. May skip it if the queue has no failed task.
   virtual Task<> with_failed_tasks(std::string name, Action action) = 0;
   virtual Task<> close() = 0;
+
+  /// Adds the id of each task that it settles to `taken`, also if it fails later. NOT_FOUND for an unknown id.
+  Task<> settle(Settlement settlement, std::string name, Selection selection, std::vector<std::string>& taken);
 };
 
-/// Neither function connects.
-Result<std::shared_ptr<WorkQueues>> kafka_work_queues(std::shared_ptr<BrokerAccess> broker,
+/// {"id", "attempts", "error", "trace_id", "data"}
+boost::json::object dead_task_json(queue::DeadTask task);
+
+/// Neither function connects. If `broker` is null, the result has a session of its own.
+Result<std::shared_ptr<WorkQueues>> kafka_work_queues(std::shared_ptr<OnDemand<BrokerSession>> broker,
                                                       const skerry::kafka::ConnectionOptions& connection);
 /// AMQP cannot list queues, so `list_names` supplies the candidates.
 Result<std::shared_ptr<WorkQueues>> rabbitmq_work_queues(const std::string& url,
-                                                         std::function<Task<std::vector<std::string>>()> list_names);
+                                                         std::function<Task<std::vector<std::string>>()> list_names,
+                                                         const std::string& client_name = "skerry-dashboard");
 
 }  // namespace skerry::platform
