@@ -38,7 +38,7 @@ def check_answers(rig: Rig, programs: Sequence[Services]) -> None:
             answers = {}
             for services in programs:
                 if route.method == "POST":
-                    rig.run_sql(FULL_SHELVES)
+                    rig.database.run(FULL_SHELVES)
                 answers[services.name] = json.loads(services.answer(path, route.method))
             if any(answer != answers[programs[0].name] for answer in answers.values()):
                 raise SystemExit(f"the answers to {path} differ: {answers}")
@@ -60,11 +60,11 @@ def measure_route(rig: Rig, programs: Sequence[Services], route: Route, title: s
     for _ in range(options.rounds):
         for services in programs:
             if route.method == "POST":
-                rig.run_sql(FULL_SHELVES)
-            own_before, database_before = services.processor_seconds(), rig.database_seconds()
+                rig.database.run(FULL_SHELVES)
+            own_before, database_before = services.processor_seconds(), rig.database.processor_seconds()
             requests, rate = rig.closed_loop(services, route, options.seconds)
             efficiency[services.name].append(requests / (services.processor_seconds() - own_before))
-            database[services.name].append(1e6 * (rig.database_seconds() - database_before) / requests)
+            database[services.name].append(1e6 * (rig.database.processor_seconds() - database_before) / requests)
             rates[services.name].append(rate)
     figures = compare(title, "per CPU s", efficiency)
     if route not in (ROUTES["json"], ROUTES["cached"]):

@@ -9,8 +9,6 @@ import dataclasses
 import os
 import re
 import resource
-import shutil
-import signal
 import statistics
 import subprocess
 import tempfile
@@ -19,12 +17,12 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from dev_session import PROGRAM_FOLDER, Session
+from postgres import Postgres
 from processes import Process, clean_environment, free_ports, process_status, wait_until
 from targets import Figure
 
 SERVICE_PROCESSOR, LOAD_PROCESSOR = sorted(os.sched_getaffinity(0))[:2]
 CONNECTIONS = 64
-POSTGRES = Path(os.environ.get("SKERRY_POSTGRES_BIN", "/usr/lib/postgresql/15/bin"))
 PRODUCTS = 10_000
 CATEGORIES = 100
 TABLES = f"""
@@ -96,36 +94,11 @@ class Rig:
         os.sched_setaffinity(0, {LOAD_PROCESSOR})
         self._stack = stack
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="skerry-bench-")))
-        self._start_postgres()
+        self.database = Postgres(stack, "--max-connections=200", "--synchronous-commit=off")
+        self.database.run(TABLES + FULL_SHELVES)
         (self.folder / "skerry.yaml").write_text("gateway: {routes: []}\nservices: []\n")
         _, most_files = resource.getrlimit(resource.RLIMIT_NOFILE)
         resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
-
-    def _start_postgres(self) -> None:
-        # PostgreSQL refuses to run as root.
-        user = ["--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.getuid() == 0 else []
-        if user:
-            shutil.chown(self.folder, "postgres")
-        as_server = ["setpriv", *user, "--pdeathsig=QUIT"]
-        subprocess.run([*as_server, POSTGRES / "initdb", "--no-sync", "--no-locale", "--encoding=UTF8", "--auth=trust",
-                        "--username=bench", "data"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
-        port = free_ports(1)[0]
-        self.database_url = f"postgres://bench@127.0.0.1:{port}/postgres?sslmode=disable"
-        self._postgres = Process([*as_server, POSTGRES / "postgres", "-D", "data", f"--port={port}",
-                                  "--listen-addresses=127.0.0.1", "--unix-socket-directories=", "--max-connections=200",
-                                  "--synchronous-commit=off", "--autovacuum=off"], cwd=self.folder)
-        self._stack.callback(self._postgres.stop, signal.SIGQUIT)
-        self._postgres.wait_for("ready to accept connections")
-        self.run_sql(TABLES + FULL_SHELVES)
-
-    def run_sql(self, script: str) -> None:
-        subprocess.run([POSTGRES / "psql", "-Xq", "-v", "ON_ERROR_STOP=1", self.database_url], input=script, text=True,
-                       check=True)
-
-    def database_seconds(self) -> float:
-        """Includes the backends that have ended, whose times their parent holds."""
-        statuses = map(process_status, [self._postgres.pid, *self._postgres.children()])
-        return sum(int(ticks) for status in statuses for ticks in status[11:15]) / os.sysconf("SC_CLK_TCK")
 
     def _start(self, command: Sequence[str], port: int, variables: dict[str, str]) -> Process:
         process = Process(["taskset", "-c", str(SERVICE_PROCESSOR), *command], env=clean_environment() | variables,
@@ -137,7 +110,7 @@ class Rig:
     def peer(self, name: str) -> Services:
         program = f"{PROGRAM_FOLDER}/service_bench_{name.lower()}"
         front, stock = free_ports(2)
-        variables = {"DATABASE_URL": self.database_url, "STOCK_ADDRESS": f"127.0.0.1:{stock}"}
+        variables = {"DATABASE_URL": self.database.url, "STOCK_ADDRESS": f"127.0.0.1:{stock}"}
         return Services(name, front, [self._start([program, role], port, variables | {"PORT": str(port)})
                                       for role, port in (("stock", stock), ("front", front))])
 
@@ -147,7 +120,7 @@ class Rig:
         platform = self._stack.enter_context(Session(str(self.folder / "skerry.yaml"), data))
         platform.seconds_to_ready()
         endpoints = platform.endpoints()
-        variables = {"SKERRY_DATABASE": self.database_url, "SKERRY_ETCD": endpoints["etcd"],
+        variables = {"SKERRY_DATABASE": self.database.url, "SKERRY_ETCD": endpoints["etcd"],
                      "OTEL_EXPORTER_OTLP_ENDPOINT": "http://" + endpoints["otlp_grpc"]}
         front, stock = free_ports(2)
         services = Services(name, front, [

@@ -3,29 +3,25 @@
 """What the callers of the shop gain by events: the latency of three operations by calls (mode sync) and by events, with
 the service times below. Without those, in both modes: an order's latency from end to end, the orders that the shop
 sustains, and their processor time. The peer is the mode sync. Every session has a platform, processes and data of its
-own, with all guarantees on.
+own, with all guarantees on. Those sessions use SQLite; the last part counts the work of an order on PostgreSQL.
 
-    bench_shop [--rounds N] [--requests N] [--seconds N] [--orders-only]
+    bench_shop [--rounds N] [--requests N] [--seconds N] [--orders-only] [--database sqlite]
+    bench_shop --database postgres [--quick] [--instances N...] [--phases NAME...] [--statements N]
 """
 
 import argparse
-import json
 import os
 import statistics
 import sys
 import tempfile
 
 import shop_load
+import shop_postgres
 from dev_session import Session
+from shop_project import NO_TIMES_MS, SERVICE_TIMES_MS, project_text
+from targets import write_figures
 
-RESULT = "build/bench/shop.json"
-# By calls an order takes the first three of them and the longest of the others: 380 ms.
-SERVICE_TIMES_MS = {"user": 20, "inventory": 30, "payment": 30, "points": 210, "logistics": 300}
-NO_TIMES_MS = dict.fromkeys(SERVICE_TIMES_MS, 0)
-# The services that answer their operation by events.
-WITH_MODES = ("order", "points", "logistics")
 INSTANCES = {"inventory": 2}
-ROUTES = {"/api/orders": "order", "/api/points": "points", "/api/shipments": "logistics"}
 REQUESTS_PER_SECOND = 10
 END_TO_END_ORDERS_PER_SECOND = 50
 CALLERS = 16
@@ -39,26 +35,12 @@ FIRST_ORDERS = 4_400
 TARGETS = {"p50": 95, "p99": 90}
 
 
-def project_text(mode, times):
-    """A project file: the shop in this mode. JSON is YAML."""
-    services = []
-    for name in [*times, "order"]:
-        config = {"processing_time_ms": times[name]} if name in times else {}
-        if name in WITH_MODES:
-            config["mode"] = mode
-        services.append({"name": name, "program": f"shop-{name}", "instances": INSTANCES.get(name, 1),
-                         "config": config})
-    routes = [{"path_prefix": path, "methods": ["GET", "POST"], "service": service}
-              for path, service in ROUTES.items()]
-    return f"gateway: {json.dumps({'routes': routes})}\nservices: {json.dumps(services)}\n"
-
-
 def in_session(mode, times, measure):
     """Gives measure(session) of the shop in this mode."""
     with tempfile.TemporaryDirectory() as folder:
         project = os.path.join(folder, "skerry.yaml")
         with open(project, "w", encoding="utf-8") as file:
-            file.write(project_text(mode, times))
+            file.write(project_text(mode, times, INSTANCES))
         with Session(project, os.path.join(folder, "data")) as session:
             session.seconds_to_ready()
             shop_load.wait_until_known(session.data)
@@ -151,13 +133,17 @@ def main():
     parser.add_argument("--requests", type=int, default=150, help="of each operation, mode and round")
     parser.add_argument("--seconds", type=int, default=15, help="of each load for the orders per second")
     parser.add_argument("--orders-only", action="store_true", help="skip the sessions with service times")
+    parser.add_argument("--database", choices=("sqlite", "postgres"), help="run only this part")
+    shop_postgres.add_options(parser)
     options = parser.parse_args()
-    figures = [] if options.orders_only else latency_figures(measure_latencies(options.rounds, options.requests))
-    figures += order_figures(measure_without_times(options.rounds, options.requests, options.seconds))
-    os.makedirs(os.path.dirname(RESULT), exist_ok=True)
-    with open(RESULT, "w", encoding="utf-8") as file:
-        json.dump(figures, file, indent=2)
-        file.write("\n")
+    figures = []
+    if options.database != "postgres":
+        if not options.orders_only:
+            figures += latency_figures(measure_latencies(options.rounds, options.requests))
+        figures += order_figures(measure_without_times(options.rounds, options.requests, options.seconds))
+    if options.database != "sqlite":
+        figures += shop_postgres.postgres_figures(options)
+    write_figures("shop", figures)
     missed = [entry["name"] for entry in figures if entry.get("percent_lower", 100) < entry.get("target", 0)]
     if missed:
         print("below the target: " + ", ".join(missed), file=sys.stderr)
