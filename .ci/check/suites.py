@@ -22,7 +22,7 @@ SELF_CONTAINED = ("tests/conformance/postgres", "tests/conformance/redis")
 # ThreadSanitizer covers the folders in which several threads share an object: these, and all of platform/.
 TSAN_MODULES = ("amqp", "async", "auth", "cache", "config", "discovery", "disk", "etcd", "events", "grpc", "http",
                 "kafka", "net", "otlp", "process", "queue", "redis", "resilience", "saga", "service", "sql",
-                "telemetry", "idempotency", "schedule", "nacos", "profile", "compute")
+                "telemetry", "idempotency", "schedule", "nacos", "profile", "compute", "durable")
 TSAN_FOLDERS = (*(f"skerry/{module}" for module in TSAN_MODULES), "cmd/skerry", *SELF_CONTAINED)
 # Folders that only group other folders.
 GROUPS = (".", "skerry", "platform", "cmd", "examples", "tests", "tests/conformance")

@@ -27,6 +27,9 @@ def allowed_below():
     allowed["compute"] = {"base", "async", "telemetry", "resilience"}
     allowed["process"] = set(STACK) | set(CLIENTS)
     allowed["service"] = set(STACK) | set(CLIENTS) | set(MIDDLE) | {"saga", "queue", "schedule", "process", "compute"}
+    allowed["durable"] = {"base", "disk", "async", "telemetry", "resilience", "sql"}
+    for name in ("events", "idempotency", "saga", "queue", "schedule", "service"):
+        allowed[name].add("durable")
     allowed["testing"] = allowed["service"] | {"service"}
     allowed["simulator"] = allowed["testing"] | {"testing"}
     allowed["sim"] = {"base", "disk", "async", "net"}

@@ -81,6 +81,14 @@ constexpr Change kChanges[] = {
     {k2027, kService, "events.outlast_overload",
      "An event whose handler is turned away by an overloaded service or pool uses up no attempts, as with "
      "`UNAVAILABLE`."},
+    {k2027, kService, "events.housekeeping",
+     "The outbox keeps its lease while events flow. Sent rows and the offsets of groups with an inbox are committed "
+     "together, once a second. So a crash sends up to a second of events again, with the same IDs."},
+    {k2027, kService, "events.ease_conflicts",
+     "A group runs fewer handlers at once while their transactions keep aborting each other."},
+    {k2027, kService, "sagas.outlast_broker",
+     "A command neither times out nor is sent again while it is in the outbox or the broker is away. "
+     "`Definition::deadline` limits the wait."},
     {k2027, kService, "events.keep_late",
      "With `Ordering::kBySequence`, an event that arrives after its gap was skipped becomes a dead letter instead of "
      "being dropped."},
@@ -179,6 +187,9 @@ constexpr Change kChanges[] = {
      "A service restarts when the file of one of its secrets changes.", "true"},
     {k2027, kPlatform, "supervisor.no_arguments",
      "A `program` gets its id only in `SKERRY_INSTANCE`, without the arguments `--instance ID`."},
+    {k2027, kPlatform, "platform.wake_when_due",
+     "A program that scales to zero wakes for its sagas, scheduled events, retries and unsent rows. It runs once at "
+     "the start to report them."},
     {k2027, kPlatform, "platform.describe",
      "A release asks a program for `--describe` instead of `--help`. A program that has the code for recurring jobs "
      "may sleep if it schedules none."},

@@ -50,6 +50,9 @@ class OnMysql(unittest.TestCase):
         self.run_suite("sql_test", "QueryTest.*:MigrationSetTest.*")
         self.run_suite("sql_models_test", "*")
 
+    def test_durable_work(self) -> None:
+        self.run_suite("durable_test", "Durable.*")
+
     def test_events(self) -> None:
         self.run_suite("events_test", "InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.*")
 

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The agenda tells when this process next has durable work, so that a supervisor can let it sleep until then.
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "skerry/durable/internal/rows.h"
+
+namespace skerry::durable {
+
+/// Puts work on the agenda until cancelled. Each query returns a due time in milliseconds, null, or no row.
+Task<> keep_on_agenda(sql::Database& database, Statements queries);
+
+/// Asks the databases. Returns zero if work is due, `most` if none is before that, and nullopt for an empty agenda.
+Task<std::optional<std::chrono::milliseconds>> time_until_work(std::chrono::milliseconds most);
+
+}  // namespace skerry::durable
