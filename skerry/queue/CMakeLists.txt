@@ -5,7 +5,7 @@ skerry_library(queue
        internal/memory_broker.cc outbox/task_outbox.cc outbox/task_relay.cc internal/moved_tasks.cc
        storage/kafka_lanes.cc storage/watchful_member.cc
   DEPS skerry::async skerry::resilience
-  PRIVATE_DEPS skerry::amqp skerry::kafka skerry::sql skerry::telemetry
+  PRIVATE_DEPS skerry::amqp skerry::durable skerry::kafka skerry::sql skerry::telemetry
   TESTS queue_test.cc storage/storage_test.cc worker/decisions_test.cc outbox/outbox_test.cc
         internal/moved_tasks_test.cc
   ON_POSTGRES QueueOutbox.*

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/durable/internal/rows.h"
 #include "skerry/idempotency/internal/key_schema.h"
 
 namespace skerry::idempotency {
@@ -60,48 +61,31 @@ void KeyTable::set_allowance(std::string caller, std::int64_t keys) {
 }
 
 Task<bool> KeyTable::claim(const Attempt* attempt, std::string abandoned) {
-  const bool on_mysql = database_.engine() == sql::Engine::kMysql;
-  if (claims_++ % kClaimsPerPruning == 0) {
-    const char* prune =
-        on_mysql ? "delete from skerry_idempotency where expires_at <= ? order by expires_at limit ?"
-                 : "delete from skerry_idempotency where expires_at <= ?1 and (caller, id) in "
-                   "(select caller, id from skerry_idempotency where expires_at <= ?1 order by expires_at limit ?2)";
-    co_await database_.execute(prune, clock_.now_ms(), kMaxPrunedKeys);
-  }
+  if (claims_++ % kClaimsPerPruning == 0)
+    co_await durable::delete_oldest(database_, {"skerry_idempotency", "caller, id", "expires_at"}, clock_.now_ms() + 1,
+                                    kMaxPrunedKeys);
   const std::int64_t now = clock_.now_ms();
-  const std::vector<sql::Value> row =
-      sql::values(attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
-                  now + lease_ms_ + retention_ms_, now, std::move(abandoned));
-  if (on_mysql) {
-    std::vector<sql::Statement> statements{
-        {"insert into skerry_idempotency values (?, ?, ?, ?, ?, ?, 0, null) on duplicate key update id = id",
-         {row.begin(), row.begin() + 6}},
-        {"update skerry_idempotency set fingerprint = ?3, attempt = ?4, leased_until = ?5, expires_at = ?6, "
-         "status = 0, response = null "
-         "where caller = ?1 and id = ?2 and (expires_at <= ?7 or (attempt in (?8, ?4) and status = 0))",
-         row}};
-    const auto results = co_await database_.batch(std::move(statements));
-    co_return results.back().changes == 1;
-  }
-  const std::int64_t changed = co_await database_.execute(
-      "insert into skerry_idempotency as known values (?, ?, ?, ?, ?, ?, 0, null) on conflict (caller, id) do update "
-      "set fingerprint = excluded.fingerprint, attempt = excluded.attempt, leased_until = excluded.leased_until, "
-      "expires_at = excluded.expires_at, status = 0, response = null "
-      "where known.expires_at <= ? or (known.attempt in (?, excluded.attempt) and known.status = 0)",
-      row);
-  co_return changed == 1;
+  durable::RowClaim claim{
+      .table = "skerry_idempotency",
+      .key = {"caller", "id"},
+      .columns = {"fingerprint", "attempt", "leased_until", "expires_at", "status", "response"},
+      .values = sql::values(attempt->caller, attempt->key, attempt->fingerprint, attempt->id, now + lease_ms_,
+                            now + lease_ms_ + retention_ms_, 0, nullptr, now, std::move(abandoned), attempt->id),
+      .condition = "known.expires_at <= ? or (known.attempt in (?, ?) and known.status = 0)"};
+  co_return co_await durable::claim_row(database_, std::move(claim));
 }
 
 Task<> KeyTable::finish(const Attempt* attempt, int status, std::optional<sql::Blob> response) {
-  co_await database_.execute(
-      "update skerry_idempotency set leased_until = 0, expires_at = ?, status = ?, response = ? "
-      "where caller = ? and id = ? and attempt = ?",
-      clock_.now_ms() + retention_ms_, status, std::move(response), attempt->caller, attempt->key, attempt->id);
+  co_await durable::run_apart(
+      database_, {"update skerry_idempotency set leased_until = 0, expires_at = ?, status = ?, response = ? "
+                  "where caller = ? and id = ? and attempt = ?",
+                  sql::values(clock_.now_ms() + retention_ms_, status, std::move(response), attempt->caller,
+                              attempt->key, attempt->id)});
 }
 
 Task<> KeyTable::release(const Attempt* attempt) {
-  co_await database_.execute("delete from skerry_idempotency where caller = ? and id = ? and attempt = ?",
-                             attempt->caller, attempt->key, attempt->id);
+  co_await durable::run_apart(database_, {"delete from skerry_idempotency where caller = ? and id = ? and attempt = ?",
+                                          sql::values(attempt->caller, attempt->key, attempt->id)});
 }
 
 }  // namespace skerry::idempotency

@@ -137,7 +137,7 @@ TEST_F(QueueOutbox, damaged_hanging_and_refused_rows_are_kept_and_block_no_other
                     co_await eventually([&] { return storage.stored.size() == 197; });
                     // As after a jump of the clock, which must not duplicate the tasks that are being sent.
                     co_await eventually([&]() -> Task<bool> {
-                      outbox.added().set();
+                      outbox.alarm().wake();
                       const auto claims =
                           co_await db->one<int>("select claims from skerry_task_outbox where position = 2");
                       co_await db->execute("update skerry_task_outbox set hidden_until = 0 where position = 2");

@@ -5,6 +5,9 @@
 #include <map>
 
 #include "skerry/base/json.h"
+#include "skerry/durable/internal/agenda.h"
+#include "skerry/durable/internal/receipt.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/sql/database.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/telemetry/log.h"
@@ -46,58 +49,6 @@ Result<Envelope> task_of_row(TaskRow& row) {
   return task;
 }
 
-sql::TransactionOptions read_committed() { return {.isolation = sql::Isolation::kReadCommitted}; }
-
-// A serializable statement would conflict with the transactions that push. A batch reaches PostgreSQL together with
-// its commit, so a process that freezes leaves no row locked.
-Task<sql::StatementResult> run_read_committed(sql::Database& database, std::string text,
-                                              std::vector<sql::Value> arguments) {
-  std::vector<sql::Statement> statements;
-  statements.push_back({std::move(text), std::move(arguments)});
-  std::vector<sql::StatementResult> results = co_await database.batch(read_committed(), std::move(statements));
-  co_return std::move(results.front());
-}
-
-// For `position in (?)`, MySQL may scan the table, and then waits for the rows of open transactions.
-Task<> run_for_each_row(sql::Database& database, std::string text, std::vector<std::vector<sql::Value>> rows) {
-  co_await database.transaction(read_committed(), [&](sql::Transaction& tx) { return tx.execute_each(text, rows); });
-}
-
-// In both functions, the arguments are the queue, the time and the limit.
-Task<std::vector<sql::Row>> claim_in_one_statement(sql::Database& database, std::int64_t until,
-                                                   std::vector<sql::Value> arguments) {
-  const std::string visible =
-      "select position from skerry_task_outbox where queue = ? and hidden_until <= ? "
-      "order by hidden_until, position limit ?";
-  // PostgreSQL may run the subquery of `in` repeatedly, and then exceed the limit.
-  const std::string chosen = database.engine() == sql::Engine::kSqlite
-                                 ? "in (" + visible + ")"
-                                 : "= any(array(" + visible + " for update skip locked))";
-  arguments.emplace(arguments.begin(), until);
-  sql::StatementResult claimed = co_await run_read_committed(
-      database,
-      "update skerry_task_outbox set hidden_until = ?, claims = claims + 1 where position " + chosen +
-          " returning position, created_at, claims, id, body, content_type, headers",
-      std::move(arguments));
-  co_return std::move(claimed.rows);
-}
-
-Task<std::vector<sql::Row>> claim_on_mysql(sql::Database& database, std::int64_t until,
-                                           std::vector<sql::Value> arguments) {
-  co_return co_await database.transaction(read_committed(), [&](sql::Transaction& tx) -> Task<std::vector<sql::Row>> {
-    std::vector<sql::Row> rows = co_await tx.query(
-        "select position, created_at, claims + 1 as claims, id, body, content_type, headers "
-        "from skerry_task_outbox force index (skerry_task_outbox_by_time) where queue = ? and hidden_until <= ? "
-        "order by hidden_until, position limit ? for update skip locked",
-        arguments);
-    std::vector<std::vector<sql::Value>> claims;
-    for (const sql::Row& row : rows) claims.push_back(sql::values(until, row.values().front()));
-    co_await tx.execute_each("update skerry_task_outbox set hidden_until = ?, claims = claims + 1 where position = ?",
-                             std::move(claims));
-    co_return rows;
-  });
-}
-
 }  // namespace
 
 TaskOutbox::TaskOutbox(std::string queue, const QueueOptions& options)
@@ -125,15 +76,13 @@ Task<std::string> TaskOutbox::add(sql::Transaction& tx, Envelope task, std::chro
     const sql::Blob key{task.unique_key};
     const auto lifetime = std::max(task.due - current_time(), std::chrono::milliseconds(0)) + unique_timeout;
     // This locks the row even if it changes nothing, so the holder is still there for the next statement.
-    const char* take =
-        tx.engine() == sql::Engine::kMysql
-            ? "insert into skerry_task_keys values (?1, ?2, ?3, ?4) "
-              "on duplicate key update task = if(expires_at <= ?5, ?3, task), expires_at = if(expires_at <= ?5, ?4, "
-              "expires_at)"
-            : "insert into skerry_task_keys values (?, ?, ?, ?) on conflict (queue, name) do update "
-              "set task = excluded.task, expires_at = excluded.expires_at where skerry_task_keys.expires_at <= ?";
-    const std::int64_t taken = co_await tx.execute(take, queue_, key, id, now + lifetime.count(), now);
-    if (taken == 0) {
+    const durable::RowClaim take{.table = "skerry_task_keys",
+                                 .key = {"queue", "name"},
+                                 .columns = {"task", "expires_at"},
+                                 .values = sql::values(queue_, key, id, now + lifetime.count(), now),
+                                 .condition = "known.expires_at <= ?"};
+    const durable::Results taken = co_await tx.batch(take.statements(tx.engine()));
+    if (!durable::RowClaim::has_succeeded(tx.engine(), taken)) {
       const auto holder =
           co_await tx.one<sql::Blob>("select task from skerry_task_keys where queue = ? and name = ?", queue_, key);
       const telemetry::Counter duplicates = telemetry::current().metrics().counter(
@@ -145,24 +94,25 @@ Task<std::string> TaskOutbox::add(sql::Transaction& tx, Envelope task, std::chro
   StoredHeaders headers;
   write_headers(task, [&](std::string_view name, std::string value) { headers.emplace(name, std::move(value)); });
   sql::Blob body{std::move(task.body)};
-  co_await tx.execute(
+  sql::Statement insert{
       "insert into skerry_task_outbox (queue, created_at, id, content_type, headers, body) values (?, ?, ?, ?, ?, ?)",
-      queue_, now, id, task.content_type, to_json(headers), std::move(body));
-  tx.on_commit([event = added_] { event->set(); });
+      sql::values(queue_, now, id, task.content_type, to_json(headers), std::move(body))};
+  co_await durable::add_to_outbox(tx, durable::kTaskOutbox, std::move(insert));
+  tx.on_commit([alarm = alarm_] { alarm->wake(); });
   co_return std::move(task.id);
 }
 
 Task<std::string> TaskOutbox::add_alone(Envelope task, std::chrono::milliseconds unique_timeout) {
   co_await open();
-  co_return co_await database_.transaction(read_committed(),
+  co_return co_await database_.transaction(durable::apart(),
                                            [&](sql::Transaction& tx) { return add(tx, task, unique_timeout); });
 }
 
 Task<> TaskOutbox::release_key(std::string key, std::string id) {
   co_await open();
   std::vector<sql::Value> row = sql::values(queue_, sql::Blob{std::move(key)}, sql::Blob{id});
-  const sql::StatementResult released = co_await run_read_committed(
-      database_, "delete from skerry_task_keys where queue = ? and name = ? and task = ?", std::move(row));
+  const sql::StatementResult released = co_await durable::run_apart(
+      database_, {"delete from skerry_task_keys where queue = ? and name = ? and task = ?", std::move(row)});
   if (released.changes > 0) co_return;
   log::warning(
       "a task's unique key is not in this database; unless it has expired or the task ran twice, it stays "
@@ -172,15 +122,20 @@ Task<> TaskOutbox::release_key(std::string key, std::string id) {
 
 Task<> TaskOutbox::remove_expired_keys() {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  co_await run_read_committed(database_, "delete from skerry_task_keys where queue = ? and expires_at <= ?",
-                              sql::values(queue_, now));
+  co_await durable::run_apart(
+      database_, {"delete from skerry_task_keys where queue = ? and expires_at <= ?", sql::values(queue_, now)});
 }
 
 Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono::milliseconds duration) {
   const std::int64_t now = co_await clock_.synchronize(database_);
-  const auto claim_rows = database_.engine() == sql::Engine::kMysql ? claim_on_mysql : claim_in_one_statement;
-  const std::vector<sql::Row> rows =
-      co_await claim_rows(database_, now + duration.count(), sql::values(queue_, now, limit));
+  durable::RowsUpdate claim{.table = durable::kTaskOutbox,
+                            .key = "position",
+                            .change = {"hidden_until = ?, claims = claims + 1", sql::values(now + duration.count())},
+                            .choice = {"queue = ? and hidden_until <= ? order by hidden_until, position limit ?",
+                                       sql::values(queue_, now, limit)},
+                            .returning = "position, created_at, claims, id, body, content_type, headers",
+                            .mysql_index = "skerry_task_outbox_by_time"};
+  const std::vector<sql::Row> rows = co_await durable::update_unlocked(database_, std::move(claim));
   std::vector<Claimed> claimed;
   for (const sql::Row& found : rows) {
     TaskRow row = co_await found.as<TaskRow>();
@@ -194,18 +149,12 @@ Task<std::vector<TaskOutbox::Claimed>> TaskOutbox::claim(int limit, std::chrono:
 Task<> TaskOutbox::hide(std::vector<std::int64_t> positions, std::chrono::milliseconds duration) {
   if (positions.empty()) co_return;
   const std::int64_t now = co_await clock_.synchronize(database_);
-  co_await run_read_committed(database_, "update skerry_task_outbox set hidden_until = ? where position in (?)",
-                              sql::values(now + duration.count(), std::move(positions)));
+  co_await durable::run_apart(database_, {"update skerry_task_outbox set hidden_until = ? where position in (?)",
+                                          sql::values(now + duration.count(), std::move(positions))});
 }
 
 Task<> TaskOutbox::remove(std::vector<const Claimed*> rows) {
   if (rows.empty()) co_return;
-  if (database_.engine() == sql::Engine::kMysql) {
-    std::vector<std::vector<sql::Value>> keys;
-    for (const Claimed* row : rows) keys.push_back(sql::values(row->position, row->created_at, sql::Blob{row->id}));
-    co_return co_await run_for_each_row(
-        database_, "delete from skerry_task_outbox where position = ? and created_at = ? and id = ?", std::move(keys));
-  }
   std::vector<std::int64_t> positions, times;
   std::vector<sql::Blob> ids;
   for (const Claimed* row : rows) {
@@ -213,9 +162,14 @@ Task<> TaskOutbox::remove(std::vector<const Claimed*> rows) {
     times.push_back(row->created_at);
     ids.push_back({row->id});
   }
-  co_await run_read_committed(
-      database_, "delete from skerry_task_outbox where position in (?) and created_at in (?) and id in (?)",
-      sql::values(std::move(positions), std::move(times), std::move(ids)));
+  co_await database_.batch(
+      durable::apart(), durable::removal_of(database_.engine(), durable::kTaskOutbox, {"position", "created_at", "id"},
+                                            positions, times, ids));
+}
+
+Task<> TaskOutbox::keep_on_agenda() {
+  return durable::keep_on_agenda(database_,
+                                 {{"select 0 from skerry_task_outbox where queue = ? limit 1", sql::values(queue_)}});
 }
 
 Task<TaskOutbox::Backlog> TaskOutbox::measure() {

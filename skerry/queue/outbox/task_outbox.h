@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "skerry/async/once.h"
-#include "skerry/async/sync.h"
+#include "skerry/durable/internal/alarm.h"
 #include "skerry/queue/storage/envelope.h"
 #include "skerry/sql/internal/database_clock.h"
 
@@ -53,8 +53,10 @@ class TaskOutbox {
   /// Also decides whether the outbox is full, until the next call.
   Task<Backlog> measure();
 
-  /// Set by each commit that adds a task through this object.
-  Event& added() { return *added_; }
+  /// Woken by each commit that adds a task through this object.
+  durable::Alarm& alarm() { return *alarm_; }
+  /// Runs until cancelled.
+  Task<> keep_on_agenda();
 
  private:
   const std::string queue_;
@@ -64,7 +66,7 @@ class TaskOutbox {
   Once opened_;
   std::atomic<bool> is_full_ = false;
   /// Shared with transactions, which may commit after the queue's handle is gone.
-  const std::shared_ptr<Event> added_ = std::make_shared<Event>();
+  const std::shared_ptr<durable::Alarm> alarm_ = std::make_shared<durable::Alarm>();
 };
 
 }  // namespace skerry::queue::internal

@@ -23,7 +23,8 @@ constexpr BackoffPolicy kResendBackoff{.first = std::chrono::milliseconds(500), 
 
 Task<> TaskRelay::run() {
   Task<> relaying = race(with_scope([this](Scope& scope) { return claim_batches(scope); }), limit_stopping());
-  return race(stop_on_cancellation(), maintain(), shielded(std::chrono::nanoseconds::max(), std::move(relaying)));
+  return race(stop_on_cancellation(), maintain(), outbox_.keep_on_agenda(),
+              shielded(std::chrono::nanoseconds::max(), std::move(relaying)));
 }
 
 Task<> TaskRelay::stop_on_cancellation() {
@@ -33,7 +34,7 @@ Task<> TaskRelay::stop_on_cancellation() {
 
 Task<> TaskRelay::limit_stopping() {
   co_await stopping_.wait();
-  outbox_.added().set();
+  outbox_.alarm().wake();
   co_await sleep(kHandBackTimeout);
 }
 
@@ -57,18 +58,16 @@ Task<> TaskRelay::maintain() {
 }
 
 Task<> TaskRelay::claim_batches(Scope& scope) {
-  for (;;) {
+  const durable::AlarmOptions options{kOutboxPollInterval, std::bind_front(&TaskRelay::warn_of_database, this)};
+  co_await outbox_.alarm().run(options, [&]() -> Task<durable::NextLook> {
     co_await batches_.acquire();
-    outbox_.added().reset();
     const bool is_last = stopping_.is_set();
     Result<Batch> batch = co_await claim().result();
     if (!batch) warn_of_database(batch.error());
     const bool has_more = batch && std::ssize(*batch) == kMaxBatchTasks;
     scope.go([this](Batch own) { return relay_batch(std::move(own)); }, std::move(batch).value_or(Batch()));
-    if (has_more) continue;
-    if (is_last) co_return;
-    (void)co_await with_timeout(kOutboxPollInterval, outbox_.added().wait()).result();
-  }
+    co_return durable::NextLook{.due_ms = has_more ? 0 : durable::kNever, .is_done = is_last && !has_more};
+  });
 }
 
 // A clock that jumps forward ends the claims on rows that this relay is still sending.
@@ -127,10 +126,11 @@ Task<> TaskRelay::settle(Batch& batch) {
   }
   co_await outbox_.remove(std::move(sent));
   if (last_failed == nullptr) co_return;
-  log::warning("tasks could not be sent and will be retried; to drop one, delete its row in skerry_task_outbox",
+  log::warning("tasks could not be sent and will be retried; to drop one, use `skerry ctl outbox discard`",
                {{"queue", storage_.queue()},
                 {"tasks", failed.size()},
                 {"position", last_failed->position},
+                {"id", fmt::format("task:{}", last_failed->position)},
                 {"error", last_failed->task.error().to_string()}});
   const auto delay = backoff_delay(kResendBackoff, last_failed->claims);
   co_await outbox_.hide(std::move(failed), std::chrono::ceil<std::chrono::milliseconds>(delay));

@@ -59,26 +59,16 @@ Task<> JobRunner::limit_drain() {
 
 Task<> JobRunner::take_turns(Scope& scope) {
   const auto interval = std::min(kMaxTurnInterval, options().lease_timeout / 6);
-  Backoff backoff({.first = std::chrono::milliseconds(100), .max = interval});
-  const auto is_done = [this] { return stopping_.is_set() && attempts_.empty(); };
+  const auto warn = [this](const Error& error) {
+    log::warning("cannot schedule a job; retrying", {{"name", job_.definition.name}, {"error", error.to_string()}});
+  };
   stored_at_ = steady_now();
-  while (!is_done()) {
-    wake_.reset();
-    Result<Moment> due = co_await with_timeout(kTurnTimeout, take_turn(scope)).result();
-    if (due) {
-      backoff.reset();
-    } else {
-      log::warning("cannot schedule a job; retrying",
-                   {{"name", job_.definition.name}, {"error", due.error().to_string()}});
-      due = steady_now() + backoff.next();
-    }
-    if (is_done()) break;
-    const Moment until = std::min<Moment>(*due, steady_now() + interval);
-    (void)co_await with_deadline(until, wake_.wait()).result();
-  }
+  return alarm_.run({interval, warn, {.first = std::chrono::milliseconds(100), .max = interval}},
+                    [this, &scope] { return with_timeout(kTurnTimeout, take_turn(scope)); });
 }
 
-Task<JobRunner::Moment> JobRunner::take_turn(Scope& scope) {
+Task<durable::NextLook> JobRunner::take_turn(Scope& scope) {
+  if (is_done()) co_return durable::NextLook{.is_done = true};
   const Moment asked = steady_now();
   Moment decided;
   const Decisions stored = co_await store_.update([&](Decisions& decisions) {
@@ -105,9 +95,9 @@ Task<JobRunner::Moment> JobRunner::take_turn(Scope& scope) {
     log::error("job is held up", {{"name", job_.definition.name}, {"reason", obstacle_}});
   }
   match_attempts(scope, stored, asked);
-  const std::optional<std::int64_t> due = stored.next_due();
-  if (!due || stopping_.is_set()) co_return Moment::max();
-  co_return decided + std::min(kMaxTurnInterval, std::chrono::milliseconds(*due - stored.now()));
+  if (stopping_.is_set()) co_return durable::NextLook{.is_done = is_done()};
+  co_return durable::NextLook{stored.next_due().value_or(durable::kNever),
+                              stored.now() + (steady_now() - decided) / std::chrono::milliseconds(1)};
 }
 
 void JobRunner::match_attempts(Scope& scope, const Decisions& decisions, Moment asked) {

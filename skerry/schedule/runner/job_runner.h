@@ -12,6 +12,7 @@
 
 #include "skerry/async/scope.h"
 #include "skerry/async/sync.h"
+#include "skerry/durable/internal/alarm.h"
 #include "skerry/schedule/runner/job_reporter.h"
 #include "skerry/schedule/runner/job_store.h"
 
@@ -29,7 +30,7 @@ class JobRunner {
 
   /// Stores a decision from outside, and has run() act on it.
   Task<JobView> change(Decide decide);
-  void wake() { wake_.set(); }
+  void wake() { alarm_.wake(); }
   /// Calls the handler, with its timeout.
   Task<> call(Run run) const;
   const JobStore& store() const { return store_; }
@@ -48,9 +49,9 @@ class JobRunner {
   };
 
   const Options& options() const { return job_.definition.options; }
+  bool is_done() const { return stopping_.is_set() && attempts_.empty(); }
   Task<> take_turns(Scope& scope);
-  /// Returns when the next turn is due at the latest.
-  Task<Moment> take_turn(Scope& scope);
+  Task<durable::NextLook> take_turn(Scope& scope);
   void match_attempts(Scope& scope, const Decisions& decisions, Moment asked);
   Task<> limit_drain();
   Task<> run_attempt(Attempt& attempt, Run run);
@@ -70,7 +71,7 @@ class JobRunner {
   Moment patient_until_ = Moment::min();
   /// That of the last turn, so that each is logged once.
   std::string obstacle_;
-  Event wake_;
+  durable::Alarm alarm_;
   Event stopping_;
 };
 

@@ -3,6 +3,7 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/base/json.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 
@@ -34,16 +35,13 @@ Task<> JobStore::create_tables(sql::Database& database) {
 std::vector<sql::Statement> JobStore::writes(const std::string& old_revision, const Decisions& decisions) const {
   const std::string& name = job_.definition.name;
   const std::string revision = random_id();
-  const char* swap =
-      database_.engine() == sql::Engine::kMysql
-          ? "insert into skerry_job (service, name, revision, state) values (?1, ?2, ?3, ?4) "
-            "on duplicate key update state = if(revision = ?5, ?4, state), revision = if(revision = ?5, ?3, "
-            "revision)"
-          : "insert into skerry_job (service, name, revision, state) values (?, ?, ?, ?) "
-            "on conflict (service, name) do update set revision = excluded.revision, "
-            "state = excluded.state where skerry_job.revision = ?";
-  std::vector<sql::Statement> statements;
-  statements.push_back({swap, sql::values(service_, name, revision, to_json(decisions.state()), old_revision)});
+  const durable::RowClaim swap{
+      .table = "skerry_job",
+      .key = {"service", "name"},
+      .columns = {"revision", "state"},
+      .values = sql::values(service_, name, revision, to_json(decisions.state()), old_revision),
+      .condition = "known.revision = ?"};
+  durable::Statements statements = swap.statements(database_.engine());
   if (decisions.entries().empty()) return statements;
   const std::int64_t last = decisions.state().entries;
   const std::int64_t first_kept = last - job_.definition.options.max_history + 1;
@@ -66,7 +64,6 @@ std::vector<sql::Statement> JobStore::writes(const std::string& old_revision, co
 
 Task<Decisions> JobStore::update(Decide decide) const {
   const std::string& name = job_.definition.name;
-  const sql::TransactionOptions read_committed{.isolation = sql::Isolation::kReadCommitted};
   for (int conflicts = 0; conflicts < kMaxJobConflicts; ++conflicts) {
     const auto found = co_await database_.one<JobRow>(
         "select revision, state from skerry_job where service = ? and name = ?", service_, name);
@@ -83,8 +80,8 @@ Task<Decisions> JobStore::update(Decide decide) const {
     if (!found) decisions.adopt_schedule();
     co_await decide(decisions);
     if (to_json(decisions.state()) == before) co_return decisions;
-    const auto results = co_await database_.batch(read_committed, writes(row.revision, decisions));
-    if (results.front().changes > 0) co_return decisions;
+    const auto results = co_await database_.batch(durable::apart(), writes(row.revision, decisions));
+    if (durable::RowClaim::has_succeeded(database_.engine(), results)) co_return decisions;
   }
   co_return Error::aborted("other instances keep changing the job {}; try again", name);
 }
