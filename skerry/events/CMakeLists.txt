@@ -24,8 +24,8 @@ skerry_library(events
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
        storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc bus/unsent_table.cc
-       internal/event_tables.cc internal/moved_events.cc
-  DEPS skerry::async skerry::resilience skerry::kafka skerry::sql skerry::telemetry
+       internal/event_tables.cc internal/moved_events.cc outbox/floor.cc outbox/failure_log.cc subscriber/batcher.cc
+  DEPS skerry::async skerry::durable skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc
         outbox/relay_test.cc subscriber/dead_letter_test.cc subscriber/keyed_dispatcher_test.cc subscriber/model_test.cc
@@ -34,6 +34,7 @@ skerry_library(events
         replay/replay_test.cc subscriber/retry_test.cc schedule/schedule_test.cc schema_test.cc
         subscriber/data_fit_test.cc subscriber/held_key_test.cc subscriber/interruption_test.cc
         internal/waiting_events_test.cc subscriber/checkpoints_test.cc internal/moved_events_test.cc
+        subscriber/batch_test.cc subscriber/conflict_test.cc
   ON_POSTGRES InboxTest.*:OrderingGuardTest.*:Outbox*:Subscriber*:BusTest.handles_every*
   TEST_DEPS skerry::disk skerry_sql_testing skerry::kafka_testing skerry_events_guide_proto protobuf::libprotobuf)
 

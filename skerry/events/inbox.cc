@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "skerry/durable/internal/rows.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
@@ -34,13 +35,8 @@ Task<bool> Inbox::was_handled(sql::Executor& executor, std::string group, std::s
 }
 
 Task<std::int64_t> Inbox::prune(Time horizon) {
-  if (database_.engine() == sql::Engine::kMysql)
-    return database_.execute("delete from skerry_inbox where handled_at < ? order by handled_at limit ?",
-                             internal::to_ms(horizon), kMaxPrunedIds);
-  return database_.execute(
-      "delete from skerry_inbox where (consumer, source, id) in "
-      "(select consumer, source, id from skerry_inbox where handled_at < ? order by handled_at limit ?)",
-      internal::to_ms(horizon), kMaxPrunedIds);
+  return durable::delete_oldest(database_, {"skerry_inbox", "consumer, source, id", "handled_at"},
+                                internal::to_ms(horizon), kMaxPrunedIds);
 }
 
 }  // namespace skerry::events

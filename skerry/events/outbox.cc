@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "skerry/async/sleep.h"
+#include "skerry/durable/internal/agenda.h"
 #include "skerry/events/outbox/relay.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/outbox/store.h"
@@ -19,9 +19,7 @@ Outbox::Outbox(sql::Database& database, OutboxOptions options)
     : options_(std::move(options)),
       store_(std::make_unique<internal::OutboxStore>(database)),
       metrics_(std::make_unique<internal::EventMetrics>(telemetry::current().metrics())),
-      schedule_(std::make_unique<internal::Schedule>(database, metrics_->scheduled)) {
-  for (std::size_t shard = 0; shard < store_->shards(); ++shard) wakes_.emplace_back(1);
-}
+      schedule_(std::make_unique<internal::Schedule>(database, metrics_->scheduled)) {}
 Outbox::~Outbox() = default;
 
 Task<std::unique_ptr<Outbox>> Outbox::create(sql::Database& database, OutboxOptions options) {
@@ -54,42 +52,27 @@ Task<bool> Outbox::cancel(sql::Transaction& tx, std::string schedule_name) {
 
 Task<> Outbox::enqueue(sql::Transaction& tx, OutgoingEvent outgoing) {
   const std::string topic = outgoing.topic;
-  const std::size_t shard = co_await store_->insert(tx, std::move(outgoing));
-  // There is nothing to relay before the commit. An already pending wakeup covers this event too.
-  tx.on_commit([wake = wakes_[shard], sent = metrics_->sent.with({topic})]() mutable {
-    sent.increment();
-    wake.try_send(true);
-  });
+  co_await store_->insert(tx, std::move(outgoing));
+  tx.on_commit([sent = metrics_->sent.with({topic})] { sent.increment(); });
 }
 
 Task<> Outbox::relay(Send send) {
+  internal::OutboxRelay relay(*store_, options_, std::move(send), *metrics_);
   co_await with_scope([&](Scope& scope) -> Task<> {
-    for (std::size_t shard = 0; shard < wakes_.size(); ++shard) {
-      scope.go([this, shard, &send]() -> Task<> {
-        internal::OutboxRelay relay(*store_, shard, options_, std::ref(send), wakes_[shard], *metrics_);
-        co_await relay.run();
-      });
-    }
     scope.go([this] {
       return schedule_->run([this](sql::Transaction& tx, OutgoingEvent due) { return enqueue(tx, std::move(due)); });
     });
-    co_await report_backlog();
+    scope.go([this] {
+      return durable::keep_on_agenda(
+          store_->database(), {{"select 0 from skerry_outbox limit 1"}, {"select min(due_at) from skerry_scheduled"}});
+    });
+    co_await relay.run();
   });
 }
 
-Task<> Outbox::report_backlog() {
-  for (;;) {
-    // The relays log an outage of the database.
-    const Result<OutboxBacklog> unsent = co_await backlog().result();
-    if (unsent) {
-      metrics_->outbox_events.set(static_cast<double>(unsent->events));
-      const std::chrono::duration<double> age = unsent->oldest_age.value_or(std::chrono::milliseconds(0));
-      metrics_->outbox_oldest.set(age.count());
-    }
-    co_await sleep(options_.sweep_interval);
-  }
+Task<OutboxBacklog> Outbox::backlog() {
+  internal::OutboxFloor none;
+  co_return co_await store_->backlog(none);
 }
-
-Task<OutboxBacklog> Outbox::backlog() { return store_->backlog(); }
 
 }  // namespace skerry::events

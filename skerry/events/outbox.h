@@ -21,7 +21,7 @@
 //     until the transaction ends.
 //  2. For each topic and key, only the row with the lowest position is in flight. The next row is sent after that one
 //     is acknowledged.
-//  3. Only the lease holder deletes a row, and only after Kafka has acknowledged it.
+//  3. Only the relay that has sent a row deletes it, and only after Kafka has acknowledged it.
 #pragma once
 
 #include <chrono>
@@ -107,13 +107,11 @@ class Outbox {
   Outbox(sql::Database& database, OutboxOptions options);
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
   Task<> enqueue(sql::Transaction& tx, OutgoingEvent outgoing);
-  Task<> report_backlog();
 
   const OutboxOptions options_;
   const std::unique_ptr<internal::OutboxStore> store_;
   const std::unique_ptr<internal::EventMetrics> metrics_;
   const std::unique_ptr<internal::Schedule> schedule_;
-  std::vector<Channel<bool>> wakes_;  // by shard
 };
 
 }  // namespace skerry::events

@@ -34,6 +34,7 @@
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/resilience/backoff.h"
+#include "skerry/sql/options.h"
 #include "skerry/sql/transaction.h"
 
 namespace skerry::events {
@@ -115,6 +116,9 @@ struct SubscribeOptions {
   /// A partition is paused while this many of its events are in the retry queue.
   std::size_t max_queued_retries = 100'000;
   OnReplay on_replay = OnReplay::kSkipHandled;
+  /// The isolation level of the transaction that a handler is given. The default is the database's. At every level, an
+  /// event takes effect once and its key keeps its order.
+  std::optional<sql::Isolation> isolation = {};
 
   friend bool operator==(const SubscribeOptions&, const SubscribeOptions&) = default;
 };
@@ -165,5 +169,16 @@ class EventContext {
  private:
   const internal::HandledEvent* handled_;
 };
+
+template <class T>
+struct BatchItem {
+  T message;
+  EventContext context;
+};
+
+/// A handler `Task<>(Batch<T>)` or `Task<>(Batch<T>, sql::Transaction&)` gets the events that have arrived during its
+/// last call: at most one of each key, and up to BusOptions::max_parallel. If it fails, it gets each of them alone.
+template <class T>
+using Batch = std::vector<BatchItem<T>>;
 
 }  // namespace skerry::events

@@ -191,6 +191,8 @@ class Soak(on_events.WithShop):
         wait_until("risk has reviewed", lambda: self.shop.request("GET", f"/api/reviews/{newest}").status == 200)
         wait_until("risk sleeps", lambda: self.service("risk")["state"] == "sleeping")
         books.wait_until_they_add_up(self.shop.data, running.LIMIT_SECONDS)
+        wait_until("the sent events are deleted", lambda: not any(
+            books.rows(self.shop.data, name, "select 1 from skerry_outbox") for name in WITH_TABLES))
 
     def rename_table(self, old, new):
         path = self.shop.data / "services/points/points.db"

@@ -27,6 +27,11 @@ namespace {
 // Give up only on malformed messages: an order cannot finish until its messages are handled.
 events::RetryPolicy patient() { return {.max_attempts = 1'000'000}; }
 
+// An answer locks its saga before it touches the order, so the answers of parallel steps need not abort each other.
+events::SubscribeOptions for_answers() {
+  return {.retry = patient(), .isolation = skerry::sql::Isolation::kReadCommitted};
+}
+
 }  // namespace
 
 EventsFlow::EventsFlow(std::shared_ptr<OrderStore> store, std::shared_ptr<skerry::events::ServiceBus> events,
@@ -78,19 +83,21 @@ void EventsFlow::keep_catalogue() {
 
 template <class Done>
 void EventsFlow::take_answers(std::string topic) {
-  events_->bus()->subscribe<Done>(std::move(topic), options_.group,
-                                  [this](const Done& done, events::EventContext, Transaction& tx) {
-                                    return answer(tx, done.step(), saga::Reply::done());
-                                  },
-                                  {.retry = patient()});
+  events_->bus()->subscribe<Done>(
+      std::move(topic), options_.group,
+      [this](const Done& done, events::EventContext, Transaction& tx) {
+        return answer(tx, done.step(), saga::Reply::done());
+      },
+      for_answers());
 }
 
 void EventsFlow::take_refusals(std::string topic) {
-  events_->bus()->subscribe<StepRefused>(std::move(topic), options_.group,
-                                         [this](const StepRefused& refused, events::EventContext, Transaction& tx) {
-                                           return answer(tx, refused.step(), saga::Reply::refused(refused.reason()));
-                                         },
-                                         {.retry = patient()});
+  events_->bus()->subscribe<StepRefused>(
+      std::move(topic), options_.group,
+      [this](const StepRefused& refused, events::EventContext, Transaction& tx) {
+        return answer(tx, refused.step(), saga::Reply::refused(refused.reason()));
+      },
+      for_answers());
 }
 
 Task<> EventsFlow::answer(Transaction& tx, std::string step, saga::Reply reply) {

@@ -3,13 +3,12 @@
 
 #include <algorithm>
 
-#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
+#include "skerry/durable/internal/alarm.h"
 #include "skerry/events/inbox.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/events/subscriber/attempts.h"
 #include "skerry/events/subscriber/ordering_guard.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::events::internal {
 namespace {
@@ -42,11 +41,8 @@ Task<bool> prune_some(const BusOptions* options) {
 }
 
 Task<> keep_pruned(const BusOptions* options) {
-  for (;;) {
-    const auto more = co_await prune_some(options).result();
-    if (!more) log::warning("the inbox could not be pruned", {{"error", more.error().to_string()}});
-    co_await sleep(more && *more ? std::chrono::seconds(1) : std::chrono::seconds(kPruneInterval));
-  }
+  return durable::keep_pruning(kPruneInterval, "the inbox could not be pruned",
+                               [options] { return prune_some(options); });
 }
 
 }  // namespace skerry::events::internal

@@ -12,6 +12,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/durable/internal/agenda.h"
 #include "skerry/events/bus/partition_watch.h"
 #include "skerry/events/bus/pruning.h"
 #include "skerry/events/dead_letters/redrive_forwarder.h"
@@ -80,6 +81,21 @@ std::vector<SchemaEntry> subscribed_schemas(const std::string& group, const Subs
     }
   }
   return entries;
+}
+
+durable::Statements due_times_of(const GroupParts& parts) {
+  durable::Statements queries{{"select 0 from skerry_unsent_dead_letters limit 1"}};
+  for (const auto& [topic, subscription] : parts.topics) {
+    const SubscribeOptions& options = subscription.options;
+    if (options.retry_queue)
+      queries.push_back(
+          {"select min(due_at) from skerry_retries where consumer = ? and topic = ?", sql::values(parts.group, topic)});
+    if (options.ordering != Ordering::kBySequence || options.park_limit > std::chrono::years(100)) continue;
+    queries.push_back({fmt::format("select min(parked_at) + {} from skerry_parked where consumer = ? and topic = ?",
+                                   options.park_limit.count()),
+                       sql::values(parts.group, topic)});
+  }
+  return queries;
 }
 
 Task<> fold_retry_queue(const RetryQueue* queue, kafka::Admin& admin, std::string topic) {
@@ -203,7 +219,6 @@ Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   if (outbox_) scope.go([this] { return resend_dead_letters(); });
   for (const auto& [group, topics] : subscriptions_.groups()) {
     for (const auto& [topic, subscription] : topics) {
-      if (outbox_) scope.go([this, topic, group] { return check_retry_queue(topic, group); });
       if (!outbox_ || subscription.options.after_dead_letter != AfterDeadLetter::kHoldKey) continue;
       scope.go([this, topic, group] { return check_holds(topic, group); });
     }
@@ -288,6 +303,10 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
     forwarder.note_assignment();
     partitions.note_assignment();
   };
+  const auto watch_broker = [&store, consumer] {
+    const kafka::ConnectionState state = consumer->connection();
+    if (store && !state.connected && state.last_error) store->housekeeping->report_broker_outage();
+  };
   Checkpoints checkpoints(handler.parts());
   std::unique_ptr<RecordSource> source = source_of(std::move(consumer), std::move(admission), on_assignment);
   if (database_check_) source = checkpoints.around(std::move(source));
@@ -299,13 +318,18 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
                          .on_record = std::bind_front(&PartitionWatch::note, &partitions),
                          .forward = std::bind_front(&RedriveForwarder::forward, &forwarder),
                          .looks_moved = std::bind_front(&RedriveForwarder::looks_moved, &forwarder),
-                         .pause = &pause});
+                         .pause = &pause,
+                         .on_tick = watch_broker});
   std::vector<Task<>> tasks;
   tasks.push_back(subscriber.run(std::move(stop)));
   tasks.push_back(partitions.run());
   tasks.push_back(pause.run());
   if (database_check_) tasks.push_back(checkpoints.run());
   if (watches_keys) tasks.push_back(moved_keys.run());
+  if (store) tasks.push_back(durable::keep_on_agenda(store->database, due_times_of(handler.parts())));
+  for (const auto& [topic, subscription] : handler.parts().topics) {
+    if (store && subscription.options.retry_queue) tasks.push_back(check_retry_queue(topic, handler.parts().group));
+  }
   co_await race(std::move(tasks));
 }
 

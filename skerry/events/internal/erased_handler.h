@@ -22,6 +22,8 @@ struct ErasedHandler {
   std::function<Task<>(EventContext, sql::Transaction*)> handle;
   DataFormat format = DataFormat::kProtobuf;
   const EventSchema* schema = nullptr;
+  /// Set if the handler takes a batch.
+  std::function<Task<>(std::vector<EventContext>, sql::Transaction*)> handle_batch = nullptr;
 };
 
 /// Error detail for data that does not parse as its message type.
@@ -68,8 +70,40 @@ Task<> call(std::shared_ptr<H> handler, EventContext context, sql::Transaction* 
   } else {
     static_assert(sizeof(H) == 0,
                   "an event handler must return Task<> and take (T), (T, EventContext), (T, sql::Transaction&) or "
-                  "(T, EventContext, sql::Transaction&)");
+                  "(T, EventContext, sql::Transaction&), or else (Batch<T>) or (Batch<T>, sql::Transaction&)");
   }
+}
+
+// A concept stops at the first match, so a generic lambda for one event is never tried with a batch.
+template <class H, class T>
+concept TakesOneEvent = kTransactional<T, H> || kTakes<H, T, EventContext> || kTakes<H, T>;
+template <class H, class T>
+concept TakesBatch = (!TakesOneEvent<H, T>) && (kTakes<H, Batch<T>, sql::Transaction&> || kTakes<H, Batch<T>>);
+
+template <class T, class H>
+Task<> call_with_batch(std::shared_ptr<H> handler, std::vector<EventContext> contexts, sql::Transaction* tx) {
+  Batch<T> batch;
+  for (const EventContext& context : contexts) {
+    T message = co_await parse<T>(context.event());
+    batch.push_back({std::move(message), context});
+  }
+  if constexpr (kTakes<H, Batch<T>, sql::Transaction&>) {
+    co_await (*handler)(std::move(batch), *tx);
+  } else {
+    co_await (*handler)(std::move(batch));
+  }
+}
+
+template <class T, class H>
+  requires TakesBatch<H, T>
+ErasedHandler erase(H handler) {
+  const auto handle = std::bind_front(&call_with_batch<T, H>, std::make_shared<H>(std::move(handler)));
+  return {.type = event_type<T>(),
+          .transactional = kTakes<H, Batch<T>, sql::Transaction&>,
+          .handle = [handle](EventContext context, sql::Transaction* tx) { return handle(std::vector{context}, tx); },
+          .format = kFormatOf<T>,
+          .schema = &schema_of<T>(),
+          .handle_batch = handle};
 }
 
 template <class T, class H>

@@ -32,18 +32,15 @@ std::chrono::milliseconds gather_delay(std::size_t lanes) {
   return std::min(kMaxGatherDelay, counted * kGatherDelayPerLane);
 }
 
-OutboxRelay::OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOptions& options, Outbox::Send send,
-                         Channel<bool> wake, EventMetrics& metrics)
+OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, EventMetrics& metrics)
     : store_(store),
-      shard_(shard),
       options_(options),
       // Includes the PID: after a fork, both processes generate the same random IDs.
       owner_(fmt::format("{}-{}", ::getpid(), random_id())),
       send_(std::move(send)),
-      wake_(std::move(wake)),
       metrics_(metrics),
       // Large enough for all in-flight lanes.
-      ends_(options.max_batch * kMaxRelayBatches) {}
+      ends_(max_in_flight()) {}
 
 Task<> OutboxRelay::run() {
   return finally(with_scope([this](Scope& scope) { return keep_working(scope); }), [this] { return leave(); },
@@ -51,6 +48,7 @@ Task<> OutboxRelay::run() {
 }
 
 Task<> OutboxRelay::keep_working(Scope& scope) {
+  scope.go([this] { return report_backlog(); });
   for (;;) {
     const Result<> done = co_await work(scope).result();
     if (done) continue;
@@ -61,11 +59,10 @@ Task<> OutboxRelay::keep_working(Scope& scope) {
 
 // After a failure, the rows are sent again and the lease expires, as after a crash.
 Task<> OutboxRelay::leave() {
-  if (!leased_) co_return;
   end_lanes();
+  if ((held_ | unread_).none() && acknowledged_.empty()) co_return;
   // The producer may still deliver a record whose send was cancelled, which another relay must not overtake.
-  if (co_await store_.leave(shard_, acknowledged_, is_sending() ? std::nullopt : std::optional(owner_)).result())
-    forget_deleted();
+  if (co_await store_.leave(store_.shards() & ~sending(), acknowledged_, owner_).result()) forget_deleted();
 }
 
 // One iteration. Fails only on a database error, without losing data.
@@ -76,52 +73,83 @@ Task<> OutboxRelay::work(Scope& scope) {
   if (now >= next_sweep_) {
     co_await sweep();
     co_await follow_retry_requests();
-    next_sweep_ = now + options_.sweep_interval;
+    next_sweep_ = steady_now() + options_.sweep_interval;
   }
-  if (!leased_ && unread_) co_await take_lease();
-  if (leased_) end_lanes();
-  if (leased_ && is_stepping_back_ && !is_sending()) co_await step_back();
-  if (leased_ && !(is_idle() && now >= release_at_)) co_await settle();
+  end_lanes();
+  if (is_stepping_back_ && !is_sending()) co_await step_back();
+  if (has_room()) co_await take_leases();
+  const auto must_release = [this] { return idle().any() && steady_now() >= release_at_; };
+  if (!must_release()) co_await settle();
   if (can_read()) co_await read_on(scope);
-  if (leased_ && is_idle() && steady_now() >= release_at_) co_await give_back_lease();
+  if (must_release()) co_await give_back_leases();
   if (!can_read()) co_await wait();
 }
 
 Task<> OutboxRelay::gather() {
   if (steady_now() < next_round_) co_await sleep_until(next_round_);
   // Otherwise the relay would give back its lease, only to find this signal and ask for it again.
-  if (wake_.try_receive()) note_commit();
+  if (store_.commits().wake.try_receive()) note_commit();
 }
 
 void OutboxRelay::delay_next_round(Moment now, std::chrono::milliseconds delay) {
   next_round_ = now + std::min(delay, options_.lease / 4);
 }
 
+// A commit in this process requests the lease again, so that a holder about to release it checks for rows once more.
 void OutboxRelay::note_commit() {
-  unread_ = true;
-  // A commit in this process requests the lease again, so that a holder about to release it checks for rows once more.
-  if (!leased_) lease_end_ = Moment();
+  const Shards written(store_.commits().shards.exchange(0));
+  unread_ |= written;
+  for (std::size_t i = 0; i < kServerShards; ++i) {
+    if (written[i]) shards_[i].ask_at = shards_[i].ask_after_commit_at;
+  }
 }
 
-bool OutboxRelay::can_read() const {
-  return leased_ && unread_ && !is_stepping_back_ && in_flight_.size() <= options_.max_batch * (kMaxRelayBatches - 1);
+void OutboxRelay::read_again(Shards shards, std::int64_t after) {
+  unread_ |= shards;
+  if (shards.any()) cursor_ = std::min(cursor_, after);
+}
+
+Shards OutboxRelay::sending() const {
+  Shards busy;
+  for (std::size_t i = 0; i < kServerShards; ++i) busy[i] = shards_[i].busy_lanes > 0;
+  return busy;
+}
+
+OutboxRelay::Moment OutboxRelay::renew_at() const {
+  Moment first = Moment::max();
+  for (std::size_t i = 0; i < kServerShards; ++i) {
+    if (held_[i]) first = std::min(first, shards_[i].held_until - options_.lease / 2);
+  }
+  return first;
 }
 
 // Polls for rows that no commit in this process has signalled.
 Task<> OutboxRelay::sweep() {
-  if (!in_flight_.empty()) {
-    // A slow lane keeps the lease here, so this relay has to send the rows of other processes too.
-    unread_ = true;
-    co_return;
-  }
+  if (const Result<> raised = co_await floor_.raise(store_.database()).result(); !raised)
+    log::warning("cannot find where the outbox begins, so its reads may get slower",
+                 {{"error", raised.error().to_string()}});
+  const auto ages = co_await store_.first_rows(floor_);
+  swept_.try_send(!ages.empty());
+  // A young row may be one that another relay has sent, and deletes in its next round.
+  const bool is_patient = store_.housekeeping().has_rounds() && next_sweep_ != Moment();
+  const auto patience = std::min(options_.sweep_interval, durable::kRoundInterval * 3 / 2);
+  Shards found;
+  for (const auto& [shard, age] : ages) found[shard] = held_[shard] || !is_patient || std::chrono::abs(age) >= patience;
   // Rows that were awaiting a retry and are now gone were sent by another relay.
-  std::erase_if(lanes_, [](const auto& lane) { return lane.second.retry_at == Moment(); });
+  std::erase_if(lanes_, [this](const auto& lane) { return !lane.second.blocked() && !unread_[lane.second.shard]; });
   // Restarting a long pass would keep it from reaching the end.
-  if (unread_) co_return;
-  const std::vector<OutboxRow> first = co_await store_.rows(shard_, {}, 1);
-  if (first.empty()) co_return;
-  unread_ = true;
-  cursor_ = 0;
+  read_again(found, is_sending() || unread_.any() ? cursor_ : 0);
+}
+
+// Apart from the relay's loop, because counting a large backlog takes long.
+Task<> OutboxRelay::report_backlog() {
+  while (const std::optional<bool> has_rows = co_await swept_.receive()) {
+    Result<OutboxBacklog> unsent = OutboxBacklog();
+    if (*has_rows) unsent = co_await store_.backlog(floor_).result();
+    if (!unsent) continue;  // the loop logs an outage of the database
+    metrics_.outbox_events.set(static_cast<double>(unsent->events));
+    metrics_.outbox_oldest.set(unsent->oldest_age ? std::chrono::duration<double>(*unsent->oldest_age).count() : 0);
+  }
 }
 
 Task<> OutboxRelay::follow_retry_requests() {
@@ -132,55 +160,78 @@ Task<> OutboxRelay::follow_retry_requests() {
   for (auto& [name, lane] : lanes_) lane.retry_at = std::min(lane.retry_at, now);
 }
 
-Task<> OutboxRelay::take_lease() {
+Task<> OutboxRelay::take_leases() {
   const Moment now = steady_now();
-  if (now < lease_end_) co_return;  // another relay holds the lease and knows that work is pending
-  if (now < reserve_until_) co_return co_await watch_from_reserve();
-  const auto left = co_await store_.acquire(shard_, owner_, options_.lease);
-  leased_ = !left;
-  lease_end_ = now + (left ? std::min(*left, kLeaseRequestInterval) : options_.lease);
-  if (leased_) {
-    is_stepping_back_ = false;
-    cursor_ = 0;
-    co_return;
+  Shards asked = unread_ & ~held_;
+  for (std::size_t i = 0; i < kServerShards; ++i) {
+    if (now < shards_[i].ask_at) asked.reset(i);  // another relay holds the lease and knows that work is pending
   }
-  note_contention();
-  // Each request is a commit, and a holder that stays busy finds this process's rows without one.
-  delay_next_round(now, kMaxGatherDelay);
+  if (asked.none()) co_return;
+  if (now < reserve_until_) co_return co_await watch_from_reserve();
+  asked = (lingers_across_rounds() ? store_.shards() : unread_) & ~held_;
+  const OutboxLeases leases = co_await store_.acquire(asked, owner_, options_.lease);
+  for (std::size_t i = 0; i < kServerShards; ++i) {
+    if (asked[i] && leases.own[i]) {
+      shards_[i].held_until = now + options_.lease;
+      shards_[i].ask_at = shards_[i].ask_after_commit_at = {};
+    } else if (asked[i]) {
+      shards_[i].ask_at = now + std::min(leases.left[i], kLeaseRequestInterval);
+      // A holder that stays busy finds this process's rows without a request.
+      shards_[i].ask_after_commit_at = now + std::min(leases.left[i], kMaxGatherDelay);
+      note_contention();
+    }
+  }
+  held_ |= asked & leases.own;
+  read_again(asked & leases.own);
+  note_leases(leases);
 }
 
-Task<> OutboxRelay::give_back_lease() {
-  const bool is_released = co_await store_.release(shard_, acknowledged_, owner_);
+void OutboxRelay::note_contention() {
+  if (!is_contended()) release_at_ = {};
+  contended_until_ = steady_now() + kContentionMemory;
+}
+
+void OutboxRelay::note_leases(const OutboxLeases& leases) {
+  const Shards lost = held_ & ~leases.own;
+  held_ &= leases.own;
+  unread_ |= lost | leases.wanted;
+  if ((lost | leases.wanted).any()) note_contention();
+  next_watch_ = steady_now() + kLeaseWatchInterval;
+}
+
+Task<> OutboxRelay::give_back_leases() {
+  const Shards given = idle();
+  // After an error, the leases may or may not have been released, so they are taken again.
+  held_ &= ~given;
+  unread_ |= given;
+  const OutboxLeases leases = co_await store_.release(given, acknowledged_, owner_);
   forget_deleted();
-  if (is_released) {
-    leased_ = false;
-    lease_end_ = {};
-  } else {
-    note_contention();
-    unread_ = true;
-    cursor_ = 0;
-  }
+  const Shards kept = given & leases.own;
+  held_ |= kept;
+  unread_ &= ~given;
+  read_again(kept);
+  if (kept.any()) note_contention();
 }
 
 Task<> OutboxRelay::step_back() {
-  log::warning("the outbox relay cannot reach Kafka; leaving its events to the other instances", {{"shard", shard_}});
+  log::warning("the outbox relay cannot reach Kafka; leaving its events to the other instances");
+  is_stepping_back_ = false;
   reserve_until_ = steady_now() + kReserveTime;
   oldest_.reset();
-  // After an error, the lease may have been released all the same.
-  leased_ = false;
-  lease_end_ = {};
-  unread_ = true;
-  co_await store_.leave(shard_, acknowledged_, owner_);
+  // After an error, the leases may have been released all the same.
+  unread_ |= std::exchange(held_, {});
+  co_await store_.leave(store_.shards(), acknowledged_, owner_);
   forget_deleted();
 }
 
 Task<> OutboxRelay::watch_from_reserve() {
-  const std::vector<OutboxRow> first = co_await store_.rows(shard_, {}, 1);
+  const std::vector<OutboxRow> first = co_await store_.rows(unread_, {}, 1, floor_);
   const Moment now = steady_now();
-  lease_end_ = now + kLeaseRequestInterval;
-  delay_next_round(now, kLeaseRequestInterval);
-  unread_ = !first.empty();
-  if (!unread_) co_return;
+  for (ShardState& shard : shards_) shard.ask_at = shard.ask_after_commit_at = now + kLeaseRequestInterval;
+  if (first.empty()) {
+    unread_.reset();
+    co_return;
+  }
   if (std::exchange(oldest_, first.front().id) != first.front().id) oldest_since_ = now;
   if (now - oldest_since_ >= options_.lease) reserve_until_ = {};
 }
@@ -191,24 +242,27 @@ void OutboxRelay::note_send(Moment begun, bool is_acknowledged) {
   if (is_acknowledged) {
     acknowledged_at_ = now;
     is_stepping_back_ = false;
-  } else if (acknowledged_at_ <= begun && now - begun >= options_.lease && now < contended_until_) {
+  } else if (acknowledged_at_ <= begun && now - begun >= options_.lease && is_contended()) {
     is_stepping_back_ = true;
   }
 }
 
 // Reads the next rows and sends those whose lane is free.
 Task<> OutboxRelay::read_on(Scope& scope) {
+  const Shards read = is_contended() ? held_ : held_ & unread_;
   OutboxCursor cursor{.after = cursor_};
   if (!store_.commits_in_order()) {
+    cursor.sent = acknowledged_;
     for (auto& [name, lane] : lanes_) {
-      if (!lane.blocked()) continue;
+      if (!lane.blocked() || !read[lane.shard]) continue;
       lane.passed_over = true;
       cursor.blocked_lanes.push_back(lane.hash);
     }
   }
-  std::vector<OutboxRow> rows = co_await store_.rows(shard_, std::move(cursor), options_.max_batch);
-  unread_ = rows.size() == options_.max_batch;
-  if (!unread_) may_retry_ = true;
+  std::vector<OutboxRow> rows = co_await store_.rows(read, std::move(cursor), options_.max_batch, floor_);
+  const bool is_at_end = rows.size() < options_.max_batch;
+  unread_ = is_at_end ? unread_ & ~read : unread_ | read;
+  if (is_at_end) may_retry_ = true;
   std::map<std::string, std::deque<OutboxRow>> batch;
   for (OutboxRow& row : rows) {
     cursor_ = row.id.position;
@@ -221,13 +275,17 @@ Task<> OutboxRelay::read_on(Scope& scope) {
     std::string lane = row.lane;
     batch[std::move(lane)].push_back(std::move(row));
   }
-  if (!unread_) delay_next_round(steady_now(), gather_delay(batch.size()));
+  if (is_at_end) delay_next_round(steady_now(), gather_delay(batch.size()));
   for (auto& [lane, of_lane] : batch) start_lane(scope, lane, std::move(of_lane));
 }
 
 void OutboxRelay::start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows) {
   LaneState& state = lanes_[lane];
   state.hash = rows.front().lane_hash;
+  state.shard = rows.front().shard;
+  ++shards_[state.shard].busy_lanes;
+  // A slow lane keeps only its own shard for longer.
+  release_at_ = steady_now() + std::max(linger(), kRelayLinger);
   state.busy = true;
   state.passed_over = false;
   for (const OutboxRow& row : rows) in_flight_.insert(row.id);
@@ -245,7 +303,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   });
   for (OutboxRow& row : rows) {
     const Moment begun = steady_now();
-    if (begun >= lease_end_) {
+    if (!held_[row.shard] || begun >= shards_[row.shard].held_until) {
       // This process stalled long enough for another to have taken over.
       end.error = Error::aborted("the outbox lease has expired");
       break;
@@ -266,21 +324,18 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   co_await ends_.send(std::move(end));
 }
 
-// Deletes the rows that Kafka has acknowledged and renews the lease, if either is due.
+// Deletes the rows that Kafka has acknowledged, renews the leases and looks for requests, if any of that is due.
 Task<> OutboxRelay::settle() {
   const Moment now = steady_now();
-  // Where every read starts from the beginning, the acknowledged rows must leave it room for others.
   const bool must_delete =
       !acknowledged_.empty() && (now >= delete_at_ || 2 * acknowledged_.size() >= options_.max_batch);
-  if (!must_delete && lease_end_ - now > options_.lease / 2) co_return;
-  const OutboxLease lease = co_await store_.finish(shard_, acknowledged_, owner_, options_.lease);
-  forget_deleted();
-  leased_ = lease != OutboxLease::kLost;
-  lease_end_ = leased_ ? now + options_.lease : Moment();
-  if (!leased_) unread_ = true;
-  if (lease == OutboxLease::kHeld) co_return;
-  note_contention();
-  release_at_ = {};
+  if (must_delete || now >= renew_at()) {
+    note_leases(co_await store_.finish(held_, acknowledged_, owner_, options_.lease));
+    forget_deleted();
+    for (ShardState& shard : shards_) shard.held_until = now + options_.lease;
+  } else if (held_.any() && lingers_across_rounds() && now >= next_watch_) {
+    note_leases(co_await store_.leases(owner_));
+  }
 }
 
 void OutboxRelay::forget_deleted() {
@@ -288,8 +343,9 @@ void OutboxRelay::forget_deleted() {
   for (const OutboxRowId& id : std::exchange(acknowledged_, {})) in_flight_.erase(id);
 }
 
-OutboxRelay::Moment OutboxRelay::linger_from(Moment now) const {
-  return now < contended_until_ ? now : now + std::min(kRelayLinger, options_.lease / 4);
+std::chrono::milliseconds OutboxRelay::linger() const {
+  if (lingers_across_rounds()) return kRelayLingerInRounds;
+  return is_contended() ? std::chrono::milliseconds(0) : std::min(kRelayLinger, options_.lease / 4);
 }
 
 void OutboxRelay::end_lanes() {
@@ -298,35 +354,29 @@ void OutboxRelay::end_lanes() {
 }
 
 void OutboxRelay::end_lane(LaneEnd end) {
-  const Moment until = linger_from(steady_now());
-  if (acknowledged_.empty()) delete_at_ = until;
-  release_at_ = until;
+  const Moment until = steady_now() + linger();
+  const durable::Housekeeping& house = store_.housekeeping();
+  // In the middle of a round, so that the commit carries those who have joined it.
+  if (acknowledged_.empty()) delete_at_ = house.has_rounds() ? house.next_round() + durable::kRoundWindow / 2 : until;
   const auto unsent = end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged);
   acknowledged_.insert(acknowledged_.end(), end.ids.begin(), unsent);
   std::for_each(unsent, end.ids.end(), [this](const OutboxRowId& id) { in_flight_.erase(id); });
   const auto lane = lanes_.find(end.lane);
   LaneState& state = lane->second;
   state.busy = false;
+  --shards_[state.shard].busy_lanes;
+  if (!is_sending()) release_at_ = until;
   if (end.acknowledged > 0) may_retry_ = true;
   if (end.error) {
     ++state.failures;
     metrics_.outbox_failures.increment();
     const auto pause = backoff_delay({.first = options_.first_retry, .max = options_.max_retry}, state.failures);
     state.retry_at = steady_now() + pause;
-    log::warning("cannot send an outbox event; retrying until it is sent or removed with `skerry ctl outbox discard`",
-                 {{"id", end.ids.at(end.acknowledged).position},
-                  {"lane", end.lane},
-                  {"failures", state.failures},
-                  {"error", end.error->to_string()}});
+    failures_.note(end.lane, end.ids.at(end.acknowledged).position, state.failures, *end.error);
     return;
   }
-  const bool more = state.passed_over;
+  if (state.passed_over) read_again(Shards().set(state.shard), end.ids.back().position);
   lanes_.erase(lane);
-  if (!more) return;
-  // The cursor would only read the acknowledged rows again.
-  if (store_.commits_in_order()) delete_at_ = {};
-  unread_ = true;
-  cursor_ = 0;
 }
 
 // Rereads the lanes whose retry backoff has elapsed.
@@ -336,17 +386,18 @@ void OutboxRelay::wake_lanes(Moment now) {
     if (lane.busy || lane.retry_at == Moment() || lane.retry_at > now) continue;
     lane.retry_at = Moment();
     may_retry_ = false;
-    unread_ = true;
-    cursor_ = 0;
+    read_again(Shards().set(lane.shard));
   }
 }
 
 OutboxRelay::Moment OutboxRelay::next_wake() const {
-  Moment wake = next_sweep_;
-  if (leased_) wake = std::min(wake, lease_end_ - options_.lease / 2);
-  if (leased_ && !acknowledged_.empty()) wake = std::min(wake, delete_at_);
-  if (leased_ && is_idle()) wake = std::min(wake, release_at_);
-  if (!leased_ && unread_) wake = std::min(wake, std::max(lease_end_, steady_now()));
+  Moment wake = std::min(next_sweep_, renew_at());
+  if (!acknowledged_.empty()) wake = std::min(wake, delete_at_);
+  if (idle().any()) wake = std::min(wake, release_at_);
+  if (held_.any() && lingers_across_rounds()) wake = std::min(wake, next_watch_);
+  for (std::size_t i = 0; i < kServerShards; ++i) {
+    if (unread_[i] && !held_[i] && has_room()) wake = std::min(wake, shards_[i].ask_at);
+  }
   for (const auto& [name, lane] : lanes_) {
     if (may_retry_ && lane.retry_at != Moment()) wake = std::min(wake, lane.retry_at);
   }
@@ -357,8 +408,8 @@ Task<> OutboxRelay::wait() {
   std::optional<bool> woken;
   std::optional<LaneEnd> end;
   const auto left = next_wake() - steady_now();
-  const std::size_t chosen =
-      co_await select(ends_.on_receive(end), wake_.on_receive(woken), after(std::max(left, Moment::duration::zero())));
+  const std::size_t chosen = co_await select(ends_.on_receive(end), store_.commits().wake.on_receive(woken),
+                                             after(std::max(left, Moment::duration::zero())));
   if (chosen == 0) ended_.push_back(*std::move(end));
   if (chosen == 1) note_commit();
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxRelay sends a shard's rows to Kafka, sequentially within a lane (a topic and key) and concurrently across
-// lanes. One task owns the state. Each send runs in its own task and reports back through a channel.
+// OutboxRelay sends the rows of the shards that it holds to Kafka, sequentially within a lane (a topic and key) and
+// concurrently across lanes. One task owns the state. Each send runs in its own task and reports back through a
+// channel.
 //
 // A cursor reads the table in position order. It skips rows whose lane is busy or backing off, and restarts when that
 // lane is free, so blocked lanes never delay the others, however many rows they have. Where positions do not commit in
@@ -11,9 +12,10 @@
 // however few rows it carries. So a busy relay pauses between rounds: the more lanes a read found, the longer. The
 // pause dies away below one lane per kGatherDelayPerLane, and an idle relay sends at once.
 //
-// Taking the lease, deleting rows and releasing the lease are commits, behind which the service's own have to wait. So
-// the relay keeps its lease for kRelayLinger after its last send, and deletes the rows of that time together. While it
-// lingers, it does not notice the commits of other processes, so it stops doing so once another has wanted the lease.
+// Taking a lease, deleting rows and releasing a lease are commits, behind which the service's own have to wait. So the
+// relay lingers after its last send, and deletes the rows of that time together. Where housekeeping has rounds, it
+// takes all shards, lingers across rounds, and watches for requests. A lingering relay delays the events of other
+// processes, so it stops doing so once it has met another. It then reads for the others for as long as it stays busy.
 //
 // A relay that cannot reach Kafka must not keep the lease from one that can. It cannot give it up while the producer
 // may still deliver a record, so it stops reading, waits for its sends to fail, and then steps back. It stays in
@@ -21,6 +23,7 @@
 // better.
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -34,12 +37,13 @@
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/clock.h"
+#include "skerry/events/outbox/failure_log.h"
 #include "skerry/events/outbox/store.h"
 #include "skerry/events/telemetry/metrics.h"
 
 namespace skerry::events::internal {
 
-/// Maximum number of in-flight batches. Up to max_batch times this many rows are in memory.
+/// Maximum number of in-flight batches, of max_batch rows, for each shard that the outbox has.
 inline constexpr std::size_t kMaxRelayBatches = 4;
 /// The pause after a read: kGatherDelayPerLane for each lane beyond kLanesWithoutDelay, up to kMaxGatherDelay.
 inline constexpr std::size_t kLanesWithoutDelay = 2;
@@ -47,6 +51,8 @@ inline constexpr std::chrono::milliseconds kGatherDelayPerLane{1};
 inline constexpr std::chrono::milliseconds kMaxGatherDelay{30};
 
 inline constexpr std::chrono::milliseconds kRelayLinger{50};
+inline constexpr std::chrono::milliseconds kRelayLingerInRounds{2'000};
+inline constexpr std::chrono::milliseconds kLeaseWatchInterval{200};
 /// How long a relay does not linger after it has met another.
 inline constexpr std::chrono::minutes kContentionMemory{10};
 inline constexpr std::chrono::minutes kReserveTime{10};
@@ -56,9 +62,8 @@ std::chrono::milliseconds gather_delay(std::size_t lanes);
 
 class OutboxRelay {
  public:
-  /// The store and metrics must outlive the relay. `wake` is signalled after a commit that wrote to the outbox.
-  OutboxRelay(OutboxStore& store, std::size_t shard, const OutboxOptions& options, Outbox::Send send,
-              Channel<bool> wake, EventMetrics& metrics);
+  /// The store and metrics must outlive the relay.
+  OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, EventMetrics& metrics);
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
@@ -75,6 +80,7 @@ class OutboxRelay {
     std::optional<Error> error;
   };
   struct LaneState {
+    std::size_t shard = 0;
     std::int64_t hash = 0;
     bool busy = false;
     bool passed_over = false;  // rows of this lane were skipped in the meantime
@@ -83,12 +89,18 @@ class OutboxRelay {
 
     bool blocked() const { return busy || retry_at != Moment(); }
   };
+  struct ShardState {
+    Moment held_until;
+    /// While another relay holds it: when to ask again, and how soon after a commit of this process.
+    Moment ask_at, ask_after_commit_at;
+    std::size_t busy_lanes = 0;
+  };
 
   Task<> keep_working(Scope& scope);
   Task<> work(Scope& scope);
   Task<> gather();
-  Task<> take_lease();
-  Task<> give_back_lease();
+  Task<> take_leases();
+  Task<> give_back_leases();
   Task<> step_back();
   Task<> watch_from_reserve();
   Task<> read_on(Scope& scope);
@@ -97,36 +109,47 @@ class OutboxRelay {
   Task<> wait();
   Task<> send_lane(std::string lane, std::deque<OutboxRow> rows);
   Task<> sweep();
+  Task<> report_backlog();
   Task<> follow_retry_requests();
 
   void start_lane(Scope& scope, std::string lane, std::deque<OutboxRow> rows);
   void end_lanes();
   void end_lane(LaneEnd end);
   void forget_deleted();
-  void note_contention() { contended_until_ = steady_now() + kContentionMemory; }
-  Moment linger_from(Moment now) const;
+  void note_leases(const OutboxLeases& leases);
+  void note_contention();
+  bool is_contended() const { return steady_now() < contended_until_; }
+  bool lingers_across_rounds() const { return store_.housekeeping().has_rounds() && !is_contended(); }
+  std::chrono::milliseconds linger() const;
   bool is_sending() const { return in_flight_.size() > acknowledged_.size(); }
-  bool is_idle() const { return !unread_ && !is_sending(); }
+  Shards sending() const;
+  /// The shards to give back at `release_at_`.
+  Shards idle() const { return (unread_ & held_).any() ? Shards() : held_ & ~sending(); }
+  Moment renew_at() const;
+  void read_again(Shards shards, std::int64_t after = 0);
   void note_send(Moment begun, bool is_acknowledged);
   void wake_lanes(Moment now);
   void note_commit();
   void delay_next_round(Moment now, std::chrono::milliseconds delay);
-  bool can_read() const;
+  bool can_read() const { return (held_ & unread_).any() && has_room(); }
+  std::size_t max_in_flight() const { return options_.max_batch * kMaxRelayBatches * store_.shards().count(); }
+  bool has_room() const { return !is_stepping_back_ && in_flight_.size() + options_.max_batch <= max_in_flight(); }
   Moment next_wake() const;
 
   OutboxStore& store_;
-  const std::size_t shard_;
   const OutboxOptions options_;
   const std::string owner_;
   const Outbox::Send send_;
-  const Channel<bool> wake_;
   EventMetrics& metrics_;
 
   Channel<LaneEnd> ends_;
+  const Channel<bool> swept_{1};  // whether the sweep has found rows
   std::vector<LaneEnd> ended_;
-  bool leased_ = false;
-  Moment lease_end_ = {};  // when our lease expires, or when to retry if another process holds it
-  bool unread_ = false;    // there may be rows after the cursor
+  std::array<ShardState, kServerShards> shards_;
+  Shards held_;
+  Shards unread_;  // there may be rows after the cursor
+  OutboxFloor floor_;
+  SendFailureLog failures_;
   // Retries restart the cursor. So that they cannot starve later rows, the next ones wait until the cursor has reached
   // the end or Kafka has acknowledged a row.
   bool may_retry_ = true;
@@ -145,6 +168,7 @@ class OutboxRelay {
   std::optional<OutboxRowId> oldest_;
   Moment oldest_since_ = {};
   Moment next_sweep_ = {};
+  Moment next_watch_ = {};
   Moment next_round_ = {};
 };
 

@@ -13,7 +13,9 @@
 #include "skerry/async/race.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/testing/outbox_bench.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/testing/eventually.h"
 
 namespace skerry::events {
@@ -127,10 +129,8 @@ TEST_F(OutboxRelayTest, takes_over_when_the_holder_of_the_lease_is_gone) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     internal::OutboxStore dead(*user.database);
-    for (std::size_t shard = 0; shard < dead.shards(); ++shard) {
-      const auto left = co_await dead.acquire(shard, "dead", milliseconds(50));
-      EXPECT_EQ(left, std::nullopt);
-    }
+    const auto leases = co_await dead.acquire(dead.shards(), "dead", milliseconds(50));
+    EXPECT_EQ(leases.own, dead.shards());
     RecordingKafka kafka;
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&] { return until_empty(user); });
@@ -227,14 +227,14 @@ TEST_F(OutboxRelayTest, takes_over_from_a_holder_that_stops_without_reading_what
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
     internal::OutboxStore holder(*user.database);
-    for (std::size_t shard = 0; shard < holder.shards(); ++shard) co_await holder.acquire(shard, "holder", 1h);
+    co_await holder.acquire(holder.shards(), "holder", 1h);
     RecordingKafka kafka;
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&]() -> Task<> {
       co_await eventually([&]() -> Task<bool> {
         co_return (co_await user.database->one("select 1 from skerry_outbox_lease where wanted = 1")).has_value();
       });
-      for (std::size_t shard = 0; shard < holder.shards(); ++shard) co_await holder.leave(shard, {}, "holder");
+      co_await holder.leave(holder.shards(), {}, "holder");
       co_await until_empty(user);
     });
     EXPECT_EQ(kafka.texts("k"), (Texts{"x"}));
@@ -251,7 +251,6 @@ TEST(OutboxGatherDelay, is_zero_for_a_quiet_relay_and_grows_with_the_load_up_to_
 TEST_F(OutboxRelayTest, lets_rows_gather_after_a_read_with_many_keys) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
-    // Enough for the longest pause in each of PostgreSQL's shards.
     constexpr std::size_t kKeys = 480;
     co_await user.database->transaction([&](sql::Transaction& tx) -> Task<> {
       const PublishOptions options{.topic = "orders"};
@@ -417,6 +416,51 @@ TEST_F(OutboxRelayTest, holder_with_a_slow_key_relays_the_rows_of_other_processe
   });
 }
 
+TEST_F(OutboxRelayTest, in_the_edition_a_lone_relay_holds_all_shards_until_another_wants_them) {
+  const edition::Scoped edition;
+  run([this]() -> Task<> {
+    OutboxOptions options = quick_options();
+    options.lease = 1h;
+    OutboxUser holder = co_await join(options);
+    OutboxUser other = co_await join(options);
+    const auto free_leases = [&] {
+      return other.database->exactly_one<int>("select count(*) from skerry_outbox_lease where owner is null");
+    };
+    const int shards = co_await free_leases();
+    RecordingKafka kafka;
+    int published = 0;
+    co_await relaying(holder, kafka, [&]() -> Task<> {
+      co_await eventually([&]() -> Task<bool> {
+        co_await holder.publish(std::to_string(published++), "k");
+        co_await until_empty(other);
+        co_return co_await free_leases() == 0;
+      });
+      co_await relaying(other, kafka, [&]() -> Task<> {
+        for (int i = 0; i < 30; ++i) co_await (i % 2 == 0 ? other : holder).publish(std::to_string(published++), "k");
+        co_await until_empty(other);
+        co_await eventually([&]() -> Task<bool> { co_return co_await free_leases() == shards; });
+      });
+    });
+    EXPECT_EQ(kafka.texts("k"), numbers(published));
+  });
+}
+
+TEST_F(OutboxRelayTest, logs_one_line_for_a_topic_and_cause_and_advises_to_discard_only_what_was_refused) {
+  sql::CapturedLog logged;
+  run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(logged.telemetry());
+    internal::SendFailureLog failures;
+    for (const std::string& key : numbers(100)) failures.note("orders=" + key, 1, 1, Error::not_found("no topic"));
+    const std::string outage = logged.take();
+    EXPECT_TRUE(outage.contains("no topic"));
+    EXPECT_EQ(outage.find("no topic"), outage.rfind("no topic"));
+    EXPECT_FALSE(outage.contains("discard"));
+    failures.note("orders@7", 7, 1, Error::invalid_argument("needs a key"));
+    EXPECT_TRUE(logged.take().contains("outbox discard"));
+    co_return;
+  });
+}
+
 class OutboxOnPostgres : public OutboxRelayTest {
  protected:
   OutboxOnPostgres() {
@@ -450,6 +494,35 @@ TEST_F(OutboxOnPostgres, relays_a_row_that_commits_after_higher_positions) {
       co_await until_empty(user);
     });
     EXPECT_EQ(kafka.texts("k"), numbers(2));
+  });
+}
+
+TEST_F(OutboxOnPostgres, the_floor_waits_for_open_writers_and_ends_when_positions_are_handed_out_again) {
+  databases_.use(sql::Engine::kPostgres);
+  run([this]() -> Task<> {
+    OutboxUser user = co_await join();
+    sql::Database& db = *user.database;
+    internal::OutboxStore store(db);
+    internal::OutboxFloor floor;
+    const auto visible_rows = [&]() -> Task<std::size_t> {  // tidy: allow(capture) outlives its tasks
+      for (int i = 0; i < 3; ++i) co_await floor.raise(db);
+      const auto rows = co_await store.rows(store.shards(), {}, 10, floor);
+      co_return rows.size();
+    };
+    co_await floor.raise(db);
+    co_await publish_slowly(user, [&]() -> Task<> {
+      floor.note_seen(5'000);
+      EXPECT_EQ(co_await visible_rows(), 0U);
+    });
+    EXPECT_EQ(co_await visible_rows(), 1U);
+    co_await db.execute("delete from skerry_outbox");
+    EXPECT_EQ(co_await visible_rows(), 0U);
+    std::vector<sql::Value> arguments;
+    floor.condition(arguments);
+    EXPECT_EQ(arguments.at(1), sql::Value(std::int64_t{5'000}));
+    co_await db.execute("truncate skerry_outbox restart identity");
+    co_await user.publish("again", "k");
+    EXPECT_EQ(co_await visible_rows(), 1U);
   });
 }
 

@@ -3,6 +3,7 @@
 // Where a row of the outbox goes on a database server. Part of the stored format: all instances must agree on it.
 #pragma once
 
+#include <bitset>
 #include <cstdint>
 #include <string_view>
 
@@ -11,6 +12,9 @@
 namespace skerry::events::internal {
 
 inline constexpr std::uint32_t kServerShards = 8;
+using Shards = std::bitset<kServerShards>;
+/// Keys share locks, so that a transaction with many events does not overflow the server's lock table.
+inline constexpr std::uint32_t kKeyLocks = 1'024;
 
 /// `hash` is the CRC-32C of the key, or any number for a record without one.
 inline std::uint32_t outbox_shard(std::uint32_t hash) { return hash % kServerShards; }

@@ -5,20 +5,17 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
-#include "skerry/events/outbox/shards.h"
+#include "skerry/durable/internal/receipt.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::events::internal {
 namespace {
-
-// Keys share locks, so that a transaction with many events does not overflow the server's lock table. Part of the
-// stored format: all instances must map a key to the same lock.
-constexpr std::uint32_t kKeyLocks = 1'024;
 
 constexpr const char* kPostgresOutbox = R"(
 create table skerry_outbox (position bigint generated always as identity primary key, created_at bigint not null,
@@ -46,10 +43,11 @@ Task<> insert_numbers(sql::Transaction& tx, std::string table, std::string colum
 struct StoredRow {
   std::int64_t position = 0;
   std::int64_t created_at = 0;
+  std::uint32_t shard = 0;
   std::int64_t lane = 0;
   sql::Blob record;
 };
-BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, created_at, lane, record))
+BOOST_DESCRIBE_STRUCT(StoredRow, (), (position, created_at, shard, lane, record))
 
 struct BacklogRow {
   std::int64_t events = 0;
@@ -57,49 +55,38 @@ struct BacklogRow {
 };
 BOOST_DESCRIBE_STRUCT(BacklogRow, (), (events, oldest))
 
+struct FirstRow {
+  std::uint32_t shard = 0;
+  std::int64_t position = 0, created_at = 0;
+};
+BOOST_DESCRIBE_STRUCT(FirstRow, (), (shard, position, created_at))
+
+struct LeaseRow {
+  std::uint32_t shard = 0;
+  std::optional<std::string> owner;
+  std::int64_t expires_at = 0, wanted = 0;
+};
+BOOST_DESCRIBE_STRUCT(LeaseRow, (), (shard, owner, expires_at, wanted))
+
+// An OutboxRowId as one number, for lists.
+constexpr const char* kRowTag = "(created_at * 1048576 + position % 1048576)";
+std::vector<std::int64_t> tags_of(const std::vector<OutboxRowId>& rows) {
+  constexpr std::int64_t kFactor = 1'048'576;
+  std::vector<std::int64_t> tags;
+  for (const OutboxRowId& row : rows) tags.push_back(row.created_at * kFactor + row.position % kFactor);
+  return tags;
+}
+
+// On MySQL, each length of a list is another prepared statement, which would push the user's out of the cache.
+void pad_list(std::vector<std::int64_t>& list) {
+  list.resize(std::bit_ceil(std::max<std::size_t>(list.size(), 16)), -1);
+}
+
 std::string lane_of(std::int64_t position, const kafka::Record& record) {
   return record.key ? record.topic + "=" + *record.key : record.topic + "@" + std::to_string(position);
 }
 
 }  // namespace
-
-std::size_t OutboxStore::shards() const { return on_sqlite() ? 1 : kServerShards; }
-
-std::string OutboxStore::lease_of(std::size_t shard) const {
-  return on_sqlite() ? "true" : fmt::format("shard = {}", shard);
-}
-
-std::vector<sql::Statement> OutboxStore::removal_of(const std::vector<OutboxRowId>& rows) const {
-  std::vector<sql::Statement> statements;
-  if (rows.empty()) return statements;
-  if (on_mysql()) {
-    // For a list, MySQL may scan the table, and then waits for the rows of open transactions.
-    for (const OutboxRowId& row : rows)
-      statements.push_back({"delete from skerry_outbox where position = ? and created_at = ?",
-                            sql::values(row.position, row.created_at)});
-    return statements;
-  }
-  std::vector<std::int64_t> positions, times;
-  for (const OutboxRowId& row : rows) {
-    positions.push_back(row.position);
-    times.push_back(row.created_at);
-  }
-  if (on_sqlite()) {
-    return {{"delete from skerry_outbox where position in (select value from json_each(?))",
-             sql::values(fmt::format("[{}]", fmt::join(positions, ",")))}};
-  }
-  // `is true` prevents a join, whose plan would depend on the statistics of a table that is usually empty.
-  return {
-      {"delete from skerry_outbox where position = any(cast(?1 as bigint[])) and ((position, created_at) in "
-       "(select * from unnest(cast(?1 as bigint[]), cast(?2 as bigint[])))) is true",
-       sql::values(std::move(positions), std::move(times))}};
-}
-
-// On PostgreSQL, a batch reaches the server together with its commit, so a relay that freezes leaves no lease locked.
-Task<sql::StatementResult> OutboxStore::run_batch(std::vector<sql::Statement> statements) {
-  auto results = co_await database_.batch({.isolation = sql::Isolation::kReadCommitted}, std::move(statements));
-  co_return std::move(results.back());
-}
 
 Task<> OutboxStore::create_tables() {
   co_await database_.fill_once("skerry_outbox_1", [](sql::Transaction& tx) -> Task<> {
@@ -123,56 +110,74 @@ Task<> OutboxStore::create_tables() {
   });
 }
 
-Task<std::size_t> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
+Task<> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
   const kafka::Record record = to_record(std::move(event));
-  sql::Blob stored{store_record(record)};
   const std::int64_t now = co_await clock_.synchronize(tx);
-  if (on_sqlite()) {
-    co_await tx.execute("insert into skerry_outbox (created_at, record) values (?, ?)", now, std::move(stored));
-    co_return std::size_t{0};
+  sql::Statement insert{"insert into skerry_outbox (created_at, record) values (?, ?)",
+                        sql::values(now, sql::Blob{store_record(record)})};
+  std::uint32_t shard = 0;
+  if (!on_sqlite()) {
+    const std::uint32_t hash = record.key ? crc32c(*record.key) : static_cast<std::uint32_t>(random_u64());
+    shard = outbox_shard(hash);
+    std::ranges::move(sql::values(shard, outbox_lane(record.topic, hash)), std::back_inserter(insert.arguments));
+    // The position is drawn under the key's lock. A row without a key has no order, and a null locks nothing.
+    const auto lock = record.key ? std::optional(hash % kKeyLocks) : std::nullopt;
+    if (on_mysql()) {
+      if (lock) co_await tx.execute("select id from skerry_outbox_lock where id = ? for update", lock);
+      insert.sql = "insert into skerry_outbox (created_at, record, shard, lane) values (?, ?, ?, ?)";
+    } else {
+      insert.sql =
+          "insert into skerry_outbox (created_at, record, shard, lane) select ?, ?, ?, ? "
+          "from pg_advisory_xact_lock('skerry_outbox'::regclass::integer, ?)";
+      insert.arguments.push_back(sql::values(lock).front());
+    }
   }
-  const std::uint32_t hash = record.key ? crc32c(*record.key) : static_cast<std::uint32_t>(random_u64());
-  // The position is drawn under the key's lock. A row without a key has no order, and a null locks nothing.
-  const auto lock = record.key ? std::optional(hash % kKeyLocks) : std::nullopt;
-  if (on_mysql()) {
-    if (lock) co_await tx.execute("select id from skerry_outbox_lock where id = ? for update", lock);
-    co_await tx.execute("insert into skerry_outbox (created_at, record, shard, lane) values (?, ?, ?, ?)", now,
-                        std::move(stored), outbox_shard(hash), outbox_lane(record.topic, hash));
-    co_return std::size_t{outbox_shard(hash)};
-  }
-  co_await tx.execute(
-      "insert into skerry_outbox (created_at, record, shard, lane) select ?, ?, ?, ? "
-      "from pg_advisory_xact_lock('skerry_outbox'::regclass::integer, ?)",
-      now, std::move(stored), outbox_shard(hash), outbox_lane(record.topic, hash), lock);
-  co_return std::size_t{outbox_shard(hash)};
+  co_await durable::add_to_outbox(tx, durable::kEventOutbox, std::move(insert));
+  tx.on_commit([commits = commits_, shard] {
+    commits->shards |= 1U << shard;
+    commits->wake.try_send(true);
+  });
 }
 
-Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor cursor, std::size_t limit) {
-  std::vector<StoredRow> stored;
-  if (on_sqlite()) {
-    stored = co_await database_.query<StoredRow>(
-        "select position, created_at, 0 as lane, record from skerry_outbox where position > ? order by position limit "
-        "?",
-        cursor.after, static_cast<std::int64_t>(limit));
-  } else if (on_mysql()) {
-    stored = co_await database_.query<StoredRow>(
-        "select position, created_at, lane, record from skerry_outbox where shard = ? and lane not in (?) "
-        "order by position limit ?",
-        static_cast<std::int64_t>(shard), std::move(cursor.blocked_lanes), static_cast<std::int64_t>(limit));
-  } else {
-    sql::StatementResult found =
-        co_await run_batch({{"select position, created_at, lane, record from skerry_outbox where shard = ? "
-                             "and lane not in (select unnest(cast(? as bigint[]))) order by position limit ?",
-                             sql::values(static_cast<std::int64_t>(shard), std::move(cursor.blocked_lanes),
-                                         static_cast<std::int64_t>(limit))}});
-    stored = co_await sql::rows_as<StoredRow>(std::move(found.rows));
+Task<std::vector<OutboxRow>> OutboxStore::rows(Shards shards, OutboxCursor cursor, std::size_t limit,
+                                               OutboxFloor& floor) {
+  sql::Statement query{
+      "select position, created_at, 0 as shard, 0 as lane, record from skerry_outbox where position > ?",
+      sql::values(cursor.after)};
+  const std::string first = fmt::format(" order by position limit {}", limit);
+  if (!on_sqlite()) {
+    std::vector<std::int64_t> numbers;
+    for (std::uint32_t shard = 0; shard < kServerShards; ++shard) {
+      if (shards[shard]) numbers.push_back(shard);
+    }
+    std::vector<std::int64_t> sent = tags_of(cursor.sent);
+    for (std::vector<std::int64_t>* list : {&numbers, &cursor.blocked_lanes, &sent}) {
+      if (on_mysql()) pad_list(*list);
+    }
+    query.arguments = sql::values(std::move(numbers), std::move(cursor.blocked_lanes), std::move(sent));
+    // Shard by shard on PostgreSQL, whose one plan must also suit a backlog in the shards of another relay.
+    query.sql =
+        on_mysql()
+            ? fmt::format(
+                  "select position, created_at, shard, lane, record from skerry_outbox where shard in (?) and lane not "
+                  "in (?) and {} not in (?)",
+                  kRowTag)
+            : fmt::format(
+                  "select found.* from unnest(cast(? as bigint[])) as own, lateral (select position, created_at, "
+                  "shard, lane, record from skerry_outbox where shard = own and lane not in (select unnest(cast(? as "
+                  "bigint[]))) and {} not in (select unnest(cast(? as bigint[]))) and {}{}) as found",
+                  kRowTag, floor.condition(query.arguments), first);
   }
+  query.sql += first;
+  const auto stored = co_await database_.query<StoredRow>(query.sql, std::move(query.arguments));
   std::vector<OutboxRow> rows;
   rows.reserve(stored.size());
   for (const StoredRow& row : stored) {
+    floor.note_seen(row.position);
     Result<kafka::Record> record = load_record(row.record.bytes);
     std::string lane = record ? lane_of(row.position, *record) : "@" + std::to_string(row.position);
     rows.push_back({.id = {row.position, row.created_at},
+                    .shard = row.shard,
                     .lane = std::move(lane),
                     .lane_hash = row.lane,
                     .record = std::move(record)});
@@ -180,64 +185,112 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(std::size_t shard, OutboxCursor c
   co_return rows;
 }
 
-Task<OutboxLease> OutboxStore::finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
-                                      std::chrono::milliseconds lease) {
-  const std::int64_t now = co_await clock_.synchronize(database_);
-  const std::string own = "owner = ? and " + lease_of(shard);
-  std::vector<sql::Statement> statements = removal_of(sent);
-  statements.push_back(
-      {"update skerry_outbox_lease set expires_at = ? where " + own, sql::values(now + lease.count(), owner)});
-  statements.push_back({"select wanted from skerry_outbox_lease where " + own, sql::values(owner)});
-  const sql::StatementResult held = co_await run_batch(std::move(statements));
-  if (held.rows.empty()) co_return OutboxLease::kLost;
-  const bool is_wanted = co_await held.rows.front().as<bool>();
-  co_return is_wanted ? OutboxLease::kWanted : OutboxLease::kHeld;
-}
-
-Task<OutboxBacklog> OutboxStore::backlog() {
-  const auto row =
-      co_await database_.one<BacklogRow>("select count(*) as events, min(created_at) as oldest from skerry_outbox");
-  OutboxBacklog backlog{.events = row->events, .oldest_age = {}};
-  if (row->oldest) {
+Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(OutboxFloor& floor) {
+  sql::Statement query;
+  for (std::size_t shard = 0; shard < shards().count(); ++shard) {
+    query.sql += fmt::format(
+        "{0}select * from (select {1} as shard, position, created_at from skerry_outbox where {1} = {2} and {3} order "
+        "by position limit 1) as of_{2}",
+        shard == 0 ? "" : " union all ", shard_column(), shard, floor.condition(query.arguments));
+  }
+  const auto rows = co_await database_.query<FirstRow>(query.sql, std::move(query.arguments));
+  std::map<std::size_t, std::chrono::milliseconds> ages;
+  for (const FirstRow& row : rows) {
+    floor.note_seen(row.position);
     const std::int64_t now = co_await clock_.synchronize(database_);
-    backlog.oldest_age = std::max(std::chrono::milliseconds(now - *row->oldest), std::chrono::milliseconds(0));
+    ages.emplace(row.shard, now - row.created_at);
   }
-  co_return backlog;
+  co_return ages;
 }
 
-Task<std::optional<std::chrono::milliseconds>> OutboxStore::acquire(std::size_t shard, std::string owner,
-                                                                    std::chrono::milliseconds lease) {
+Task<OutboxBacklog> OutboxStore::backlog(OutboxFloor& floor) {
+  sql::Statement query{"select count(*) as events, min(created_at) as oldest from skerry_outbox where "};
+  query.sql += floor.condition(query.arguments);
+  const auto row = co_await database_.exactly_one<BacklogRow>(query.sql, std::move(query.arguments));
+  if (!row.oldest) co_return OutboxBacklog();
   const std::int64_t now = co_await clock_.synchronize(database_);
-  const std::string row = lease_of(shard);
-  // The first statement also locks the row, so the holder cannot release the lease between the statements.
-  const sql::StatementResult held =
-      co_await run_batch({{"update skerry_outbox_lease set wanted = 1 where " + row},
-                          {"update skerry_outbox_lease set owner = ?, expires_at = ?, wanted = 0 "
-                           "where (owner is null or owner = ? or expires_at <= ?) and " +
-                               row,
-                           sql::values(owner, now + lease.count(), owner, now)},
-                          {"select expires_at from skerry_outbox_lease where wanted = 1 and " + row}});
-  if (held.rows.empty()) co_return std::nullopt;
-  const std::int64_t expires = co_await held.rows.front().as<std::int64_t>();
-  co_return std::chrono::milliseconds(expires - now);
+  co_return OutboxBacklog{row.events, std::chrono::milliseconds(now - std::min(now, *row.oldest))};
 }
 
-Task<bool> OutboxStore::release(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner) {
-  const std::string own = "owner = ? and " + lease_of(shard);
-  std::vector<sql::Statement> statements = removal_of(sent);
-  statements.push_back({"update skerry_outbox_lease set owner = null where wanted = 0 and " + own, sql::values(owner)});
-  statements.push_back({"update skerry_outbox_lease set wanted = 0 where " + own, sql::values(owner)});
-  const sql::StatementResult kept = co_await run_batch(std::move(statements));
-  co_return kept.changes == 0;
+std::string OutboxStore::lease_query() const {
+  return fmt::format("select {} as shard, owner, expires_at, wanted from skerry_outbox_lease", shard_column());
 }
 
-Task<> OutboxStore::leave(std::size_t shard, std::vector<OutboxRowId> sent, std::optional<std::string> owner) {
-  std::vector<sql::Statement> statements = removal_of(sent);
-  if (owner) {
-    statements.push_back(
-        {"update skerry_outbox_lease set owner = null where owner = ? and " + lease_of(shard), sql::values(*owner)});
+Result<OutboxLeases> OutboxStore::leases_in(std::vector<sql::Row> rows, const std::string& owner) const {
+  Result<std::vector<LeaseRow>> stored = sql::rows_as<LeaseRow>(std::move(rows));
+  if (!stored) return fail(std::move(stored));
+  if (stored->size() != shards().count())
+    return fail(Error::data_loss("skerry_outbox_lease needs one row for each of its {} shards; restore them",
+                                 shards().count()));
+  const std::int64_t now = clock_.now_ms();
+  OutboxLeases leases;
+  for (const LeaseRow& row : *stored) {
+    const durable::Lease lease = durable::judge_lease(row.owner.value_or(""), row.expires_at, owner, now);
+    leases.own.set(row.shard, lease == durable::Lease::kOwn);
+    leases.wanted.set(row.shard, lease == durable::Lease::kOwn && row.wanted != 0);
+    if (lease == durable::Lease::kTaken) leases.left.at(row.shard) = std::chrono::milliseconds(row.expires_at - now);
   }
-  if (!statements.empty()) co_await run_batch(std::move(statements));
+  return leases;
+}
+
+Task<OutboxLeases> OutboxStore::leases(std::string owner) {
+  const std::string query = lease_query();
+  std::vector<sql::Row> rows = co_await database_.query(query);
+  co_return co_await leases_in(std::move(rows), owner);
+}
+
+// One statement locks the leases in the order of their shards, so that two relays cannot deadlock.
+Task<OutboxLeases> OutboxStore::change_leases(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
+                                              sql::Statement change, std::string condition) {
+  std::vector<std::int64_t> positions;
+  for (const OutboxRowId& row : sent) positions.push_back(row.position);
+  durable::Statements statements;
+  if (!on_sqlite()) {
+    statements =
+        durable::removal_of(database_.engine(), durable::kEventOutbox, {"position", kRowTag}, positions, tags_of(sent));
+  } else if (!sent.empty()) {
+    // One prepared statement for any number of rows. SQLite never uses a position again.
+    statements.push_back({"delete from skerry_outbox where position in (select value from json_each(?))",
+                          sql::values(fmt::format("[{}]", fmt::join(positions, ",")))});
+  }
+  condition = fmt::format("((1 << {}) & ?2) <> 0 and ({})", shard_column(), condition);
+  if (database_.engine() == sql::Engine::kPostgres)
+    condition = fmt::format(
+        "shard = any(array(select shard from skerry_outbox_lease where {} order by shard for update))", condition);
+  statements.push_back({fmt::format("update skerry_outbox_lease set {} where {}", change.sql, condition),
+                        sql::values(owner, static_cast<int>(shards.to_ulong()))});
+  std::ranges::move(change.arguments, std::back_inserter(statements.back().arguments));
+  statements.push_back({lease_query()});
+  durable::Results results = co_await housekeeping_->commit(std::move(statements));
+  co_return co_await leases_in(std::move(results.back().rows), owner);
+}
+
+// A request that stands already is not written again. MySQL assigns from left to right, which keeps kFree as it was.
+Task<OutboxLeases> OutboxStore::acquire(Shards shards, std::string owner, std::chrono::milliseconds lease) {
+  constexpr const char* kFree = "owner is null or owner = ?1 or expires_at <= ?3";
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  sql::Statement change{fmt::format("wanted = case when {0} then 0 else 1 end, owner = case when {0} then ?1 else "
+                                    "owner end, expires_at = case when {0} then ?4 else expires_at end",
+                                    kFree),
+                        sql::values(now, now + lease.count())};
+  co_return co_await change_leases(shards, {}, std::move(owner), std::move(change),
+                                   fmt::format("wanted = 0 or {}", kFree));
+}
+
+Task<OutboxLeases> OutboxStore::finish(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
+                                       std::chrono::milliseconds lease) {
+  const std::int64_t now = co_await clock_.synchronize(database_);
+  sql::Statement change{"expires_at = ?3", sql::values(now + lease.count())};
+  co_return co_await change_leases(shards, std::move(sent), std::move(owner), std::move(change));
+}
+
+Task<OutboxLeases> OutboxStore::release(Shards shards, std::vector<OutboxRowId> sent, std::string owner) {
+  return change_leases(shards, std::move(sent), std::move(owner),
+                       {"owner = case when wanted = 0 then null else owner end, wanted = 0"});
+}
+
+Task<OutboxLeases> OutboxStore::leave(Shards shards, std::vector<OutboxRowId> sent, std::string owner) {
+  return change_leases(shards, std::move(sent), std::move(owner), {"owner = null"});
 }
 
 }  // namespace skerry::events::internal

@@ -2,21 +2,27 @@
 //
 // OutboxStore accesses the outbox tables: the events, and for each shard the lease that selects its relay.
 //
-// A relay acquires the lease, renews it while it works, and releases it when idle. A process that fails to acquire it
+// A relay acquires leases, renews them while it works, and releases them when idle. A process that fails to acquire one
 // sets `wanted`, which forces the holder to check for rows again before releasing. The holder therefore relays
 // everything committed before the failed attempt, unless it stops, so the other process seldom needs to retry.
 #pragma once
 
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "skerry/async/channel.h"
+#include "skerry/durable/internal/housekeeping.h"
 #include "skerry/events/outbox.h"
+#include "skerry/events/outbox/floor.h"
+#include "skerry/events/outbox/shards.h"
 #include "skerry/sql/internal/database_clock.h"
 
 namespace skerry::events::internal {
@@ -31,6 +37,7 @@ struct OutboxRowId {
 
 struct OutboxRow {
   OutboxRowId id;
+  std::size_t shard = 0;
   /// Topic and key. Rows in a lane are sent sequentially. Each keyless row has its own lane.
   std::string lane;
   /// On a server: identifies the lane in queries. Lanes with the same hash wait for each other.
@@ -45,10 +52,25 @@ struct OutboxCursor {
   std::int64_t after = 0;
   /// Applies otherwise: the hashes of the lanes that are in flight or backing off.
   std::vector<std::int64_t> blocked_lanes = {};
+  /// Likewise: the rows that have been sent, and are not yet deleted.
+  std::vector<OutboxRowId> sent = {};
 };
 
-/// kWanted: the lease is still held, and another relay has requested it.
-enum class OutboxLease : std::uint8_t { kHeld, kWanted, kLost };
+/// The leases as one relay sees them.
+struct OutboxLeases {
+  Shards own;
+  /// Those of `own` that another relay has requested.
+  Shards wanted;
+  /// The time until each lease expires.
+  std::array<std::chrono::milliseconds, kServerShards> left{};
+};
+
+/// How the commits of this process reach its relay.
+struct OutboxCommits {
+  /// The bits of the shards that have new rows.
+  std::atomic<std::uint32_t> shards = 0;
+  const Channel<bool> wake{1};
+};
 
 /// Safe to use from any worker.
 class OutboxStore {
@@ -58,40 +80,48 @@ class OutboxStore {
   OutboxStore& operator=(const OutboxStore&) = delete;
 
   sql::Database& database() { return database_; }
-  std::size_t shards() const;
+  durable::Housekeeping& housekeeping() { return *housekeeping_; }
+  OutboxCommits& commits() { return *commits_; }
+  Shards shards() const { return on_sqlite() ? Shards(1) : Shards().set(); }
   /// False on a server, where a row may become visible after rows with higher positions and other keys.
   bool commits_in_order() const { return on_sqlite(); }
 
   Task<> create_tables();
-  /// Returns the row's shard.
-  Task<std::size_t> insert(sql::Transaction& tx, OutgoingEvent event);
+  Task<> insert(sql::Transaction& tx, OutgoingEvent event);
 
   /// Returns up to `limit` rows in order.
-  Task<std::vector<OutboxRow>> rows(std::size_t shard, OutboxCursor cursor, std::size_t limit);
-  /// Deletes the rows and renews the owner's lease.
-  Task<OutboxLease> finish(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner,
-                           std::chrono::milliseconds lease);
-  Task<OutboxBacklog> backlog();
+  Task<std::vector<OutboxRow>> rows(Shards shards, OutboxCursor cursor, std::size_t limit, OutboxFloor& floor);
+  /// The age of the first row of each shard that has one.
+  Task<std::map<std::size_t, std::chrono::milliseconds>> first_rows(OutboxFloor& floor);
+  /// Reads all rows.
+  Task<OutboxBacklog> backlog(OutboxFloor& floor);
 
-  /// Returns nullopt if `owner` now holds the lease, otherwise the current holder's remaining time.
-  Task<std::optional<std::chrono::milliseconds>> acquire(std::size_t shard, std::string owner,
-                                                         std::chrono::milliseconds lease);
-  /// Deletes the rows too. Returns false and keeps the lease if another relay has requested it in the meantime.
-  Task<bool> release(std::size_t shard, std::vector<OutboxRowId> sent, std::string owner);
-  /// Deletes the rows, and releases the lease of `owner`, if there is one, whether or not it has been requested.
-  Task<> leave(std::size_t shard, std::vector<OutboxRowId> sent, std::optional<std::string> owner);
+  Task<OutboxLeases> leases(std::string owner);
+  /// Takes the leases that are free, and requests the others.
+  Task<OutboxLeases> acquire(Shards shards, std::string owner, std::chrono::milliseconds lease);
+  /// Deletes the rows and renews the leases.
+  Task<OutboxLeases> finish(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
+                            std::chrono::milliseconds lease);
+  /// Deletes the rows and releases the leases, except for those that another relay has requested in the meantime.
+  Task<OutboxLeases> release(Shards shards, std::vector<OutboxRowId> sent, std::string owner);
+  /// The same, whether or not they have been requested.
+  Task<OutboxLeases> leave(Shards shards, std::vector<OutboxRowId> sent, std::string owner);
 
  private:
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
   bool on_mysql() const { return database_.engine() == sql::Engine::kMysql; }
-  /// The SQL condition for a shard's lease.
-  std::string lease_of(std::size_t shard) const;
-  std::vector<sql::Statement> removal_of(const std::vector<OutboxRowId>& rows) const;
-  /// Runs the statements as one transaction and returns the result of the last.
-  Task<sql::StatementResult> run_batch(std::vector<sql::Statement> statements);
+  const char* shard_column() const { return on_sqlite() ? "0" : "shard"; }
+  std::string lease_query() const;
+  Result<OutboxLeases> leases_in(std::vector<sql::Row> rows, const std::string& owner) const;
+  /// In `change` and `condition`, ?1 is the owner, and the arguments of `change` begin at ?3.
+  Task<OutboxLeases> change_leases(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
+                                   sql::Statement change, std::string condition = "owner = ?1");
 
   sql::Database& database_;
   sql::internal::DatabaseClock clock_;
+  const std::shared_ptr<durable::Housekeeping> housekeeping_ = durable::Housekeeping::of(database_);
+  /// Shared with transactions, which may commit after the outbox is gone.
+  const std::shared_ptr<OutboxCommits> commits_ = std::make_shared<OutboxCommits>();
 };
 
 }  // namespace skerry::events::internal

@@ -7,8 +7,6 @@
 #include <tuple>
 #include <utility>
 
-#include "skerry/async/select.h"
-#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/clock_shift.h"
 #include "skerry/events/storage/record_storage.h"
@@ -19,7 +17,8 @@
 namespace skerry::events::internal {
 namespace {
 
-constexpr std::chrono::milliseconds kScheduleRetryDelay{500};
+constexpr BackoffPolicy kScheduleBackoff{.first = std::chrono::milliseconds(500),
+                                         .max = std::chrono::milliseconds(500)};
 constexpr std::chrono::milliseconds kUnreadableEventDelay = std::chrono::hours(1);
 
 struct ScheduledRow {
@@ -112,9 +111,7 @@ Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {
                   "insert into skerry_scheduled (name, topic, due_at, record) values (?, ?, ?, ?) "
                   "on conflict (name, topic) do update set due_at = excluded.due_at, record = excluded.record"),
       std::move(name), std::move(topic), due, std::move(record));
-  tx.on_commit([this, due] {
-    if (due < next_look_ms_.load()) wake_.try_send(true);
-  });
+  tx.on_commit([this, due] { alarm_.wake_for(due); });
 }
 
 Task<bool> Schedule::cancel(sql::Transaction& tx, std::string name) {
@@ -123,41 +120,33 @@ Task<bool> Schedule::cancel(sql::Transaction& tx, std::string name) {
 }
 
 Task<> Schedule::run(Release release) {
-  auto next_count = steady_now();
-  for (;;) {
-    const Result<std::chrono::milliseconds> wait = co_await release_due(release).result();
-    if (!wait) log::warning("cannot release scheduled events; retrying", {{"error", wait.error().to_string()}});
-    if (wait && wait->count() > 0 && steady_now() >= next_count) {
-      next_count = steady_now() + kScheduleSweepInterval;
-      (void)co_await update_gauge().result();
-    }
-    std::optional<bool> woken;
-    (void)co_await select(wake_.on_receive(woken), after(wait.value_or(kScheduleRetryDelay)));
-  }
+  const auto warn = [](const Error& error) {
+    log::warning("cannot release scheduled events; retrying", {{"error", error.to_string()}});
+  };
+  co_await alarm_.run({kScheduleSweepInterval, warn, kScheduleBackoff}, [&] { return release_due(release); });
 }
 
-Task<std::chrono::milliseconds> Schedule::release_due(Release& release) {
-  next_look_ms_ = kNever;
+Task<durable::NextLook> Schedule::release_due(Release& release) {
   const auto first =
       co_await database_.one<std::int64_t>("select due_at from skerry_scheduled order by due_at limit 1");
-  if (!first) co_return kScheduleSweepInterval;
+  if (!first) {
+    waiting_.set(0);
+    co_return durable::NextLook();
+  }
   const std::int64_t now = co_await clock_.synchronize(database_);
   if (*first > now) {
+    if (steady_now() >= next_count_) {
+      next_count_ = steady_now() + kScheduleSweepInterval;
+      const auto count = co_await database_.exactly_one<std::int64_t>("select count(*) from skerry_scheduled");
+      waiting_.set(static_cast<double>(count));
+    }
     const auto interval = skerry::internal::clock_check_interval(kScheduleSweepInterval);
-    const std::int64_t wait = std::min<std::int64_t>(*first - now, interval.count());
-    next_look_ms_ = now + wait;
-    co_return std::chrono::milliseconds(wait);
+    co_return durable::NextLook{std::min<std::int64_t>(*first, now + interval.count()), clock_.now_ms()};
   }
   // The lock keeps the timers of several processes from reordering the events of a key.
   const sql::TransactionOptions alone{.lock = "skerry_scheduled"};
   co_await database_.transaction(alone, [&](sql::Transaction& tx) { return release_batch(tx, now, release); });
-  co_return std::chrono::milliseconds(0);
-}
-
-Task<> Schedule::update_gauge() {
-  std::optional<std::int64_t> count;
-  if (next_look_ms_ != kNever) count = co_await database_.one<std::int64_t>("select count(*) from skerry_scheduled");
-  waiting_.set(static_cast<double>(count.value_or(0)));
+  co_return durable::NextLook{now, now};
 }
 
 Task<> schedule_alone(sql::Database* database, Outbox* outbox, OutgoingEvent event) {

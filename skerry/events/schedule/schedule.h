@@ -5,13 +5,11 @@
 // cancellation deletes the same row, and thus either wins or reports that it came too late.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <string>
 
-#include "skerry/async/channel.h"
+#include "skerry/durable/internal/alarm.h"
 #include "skerry/events/outbox.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/telemetry/metrics.h"
@@ -38,19 +36,13 @@ class Schedule {
   Task<> run(Release release);
 
  private:
-  static constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
-
-  /// Returns how long to wait before the next call.
-  Task<std::chrono::milliseconds> release_due(Release& release);
-  Task<> update_gauge();
+  Task<durable::NextLook> release_due(Release& release);
 
   sql::Database& database_;
   telemetry::Gauge waiting_;
   sql::internal::DatabaseClock clock_;
-  const Channel<bool> wake_{1};
-  // When the timer will look next; kNever while it is looking or has nothing to wait for.
-  // An event that is due later need not wake it.
-  std::atomic<std::int64_t> next_look_ms_{kNever};
+  durable::Alarm alarm_;
+  durable::Moment next_count_;
 };
 
 /// Schedules an event in a transaction of its own. Fails with FAILED_PRECONDITION if `database` is null.

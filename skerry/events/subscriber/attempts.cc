@@ -103,33 +103,45 @@ Task<> Attempts::create_tables(sql::Database& database) {
   });
 }
 
-Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, RecordPosition position,
-                                                       bool alone) const {
-  using Answer = std::optional<Started>;
-  return database.transaction([this, position = std::move(position), alone](sql::Transaction& tx) -> Task<Answer> {
-    const std::uint32_t unended = co_await add_attempts(tx, running_, position, 1);
-    if (unended > 1 && !alone) {
-      (void)co_await add_attempts(tx, running_, position, -1);
-      co_return std::nullopt;
-    }
-    const std::uint32_t attempt = co_await add_attempts(tx, group_, position, 1);
-    co_return Started{.attempt = attempt, .interruptions = unended - 1};
+Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, durable::Housekeeping& house,
+                                                       RecordPosition position, bool alone) const {
+  const std::string first = sql::upsert(database,
+                                        "insert into skerry_attempts values (?, ?, ?, ?, 1, ?) on conflict (consumer, "
+                                        "topic, \"partition\", \"offset\") do nothing");
+  durable::Statements inserts;
+  for (const std::string& consumer : {running_, group_})
+    inserts.push_back({first, sql::values(consumer, position.topic, position.partition, position.offset, now_ms())});
+  const durable::Results added = co_await house.commit(std::move(inserts));
+  const bool was_interrupted = added[0].changes == 0;
+  if (was_interrupted && !alone) co_return std::nullopt;
+  Started started{.attempt = 1};
+  if (added[1].changes > 0) co_return started;
+  co_await database.transaction(durable::apart(), [&](sql::Transaction& tx) -> Task<> {
+    if (was_interrupted) started.interruptions = co_await add_attempts(tx, running_, position, 1) - 1;
+    started.attempt = co_await add_attempts(tx, group_, position, 1);
   });
+  co_return started;
 }
 
 Task<std::uint32_t> Attempts::end(sql::Database& database, RecordPosition position, std::int32_t change) const {
-  return database.transaction([this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
-    co_await tx.execute(
-        "delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
-        running_, at.topic, at.partition, at.offset);
-    co_return co_await add_attempts(tx, group_, at, change);
-  });
+  return database.transaction(
+      durable::apart(), [this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
+        co_await tx.execute(
+            "delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
+            running_, at.topic, at.partition, at.offset);
+        co_return co_await add_attempts(tx, group_, at, change);
+      });
 }
 
-Task<> Attempts::forget(sql::Transaction& tx, RecordPosition position) const {
-  co_await tx.execute(
-      "delete from skerry_attempts where consumer in (?, ?) and topic = ? and \"partition\" = ? and \"offset\" = ?",
-      group_, running_, std::move(position.topic), position.partition, position.offset);
+// Each row by its whole key, since MySQL may scan a small table for a list.
+durable::Statements Attempts::removal_of(const RecordPosition& position) const {
+  durable::Statements removals;
+  for (const std::string& consumer : {running_, group_}) {
+    removals.push_back(
+        {"delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
+         sql::values(consumer, position.topic, position.partition, position.offset)});
+  }
+  return removals;
 }
 
 Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "skerry/durable/internal/housekeeping.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/sql/database.h"
 
@@ -28,10 +29,11 @@ class Attempts {
     std::uint32_t interruptions = 0;
   };
   /// Counts an attempt before it runs. After an interruption, it refuses with nullopt unless the attempt runs `alone`.
-  Task<std::optional<Started>> start(sql::Database& database, RecordPosition position, bool alone) const;
+  Task<std::optional<Started>> start(sql::Database& database, durable::Housekeeping& house, RecordPosition position,
+                                     bool alone) const;
   /// Records the end of a failed attempt, adds `change` to the count and returns the new value.
   Task<std::uint32_t> end(sql::Database& database, RecordPosition position, std::int32_t change) const;
-  Task<> forget(sql::Transaction& tx, RecordPosition position) const;
+  durable::Statements removal_of(const RecordPosition& position) const;
   /// Deletes entries, across all groups, last attempted before `horizon`.
   static Task<std::int64_t> prune(sql::Database& database, Time horizon);
 

@@ -163,8 +163,7 @@ Task<> Checkpoints::write() {
     stored[partition] = next;
   }
   if (statements.empty()) co_return;
-  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-  const std::vector<sql::StatementResult> results = co_await database.batch(options, std::move(statements));
+  const durable::Results results = co_await parts_.store->housekeeping->join_round(std::move(statements));
   for (const auto& [partition, index] : updates) {
     if (results.at(index).changes > 0) {
       note(partition, stored[partition]);

@@ -67,6 +67,14 @@ bool is_withdrawn(const Delivery& delivery) { return delivery.tenure != nullptr 
 
 }  // namespace
 
+GroupHandler::GroupHandler(GroupParts parts) : parts_(std::move(parts)) {
+  for (const auto& [topic, subscription] : parts_.topics) {
+    for (const auto& [type, handler] : subscription.handlers) {
+      if (handler.handle_batch) batchers_.try_emplace({topic, type});
+    }
+  }
+}
+
 Task<Outcome> GroupHandler::handle(Delivery delivery) {
   Result<Step> step = co_await process(delivery).result();
   if (!step) step = obstacle(delivery, step.error());
@@ -269,11 +277,14 @@ Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery
   FlowGuard flow(handling.event());
   std::optional<PublishingGuard> silence;
   if (delivery.repeated && handling.options().on_replay == OnReplay::kHandleAgain) silence.emplace();
+  const Moment started = steady_now();
   auto run = co_await run_in_turn(delivery, handling, span).result();
+  delivery.was_slowed_by_conflicts = handling.was_slowed_by_conflicts(started);
   describe_process(span, handling.event(), handling.position(), handling.key(), handling.group(), handling.attempt());
   if (!run) span.fail(run.error());
   std::optional<Failure> failure = co_await std::move(run);
   if (!failure) {
+    co_await handling.forget_attempts();
     Fate fate = handling.fate();
     if (handling.is_late()) fate = co_await settle_late(delivery);
     span.set(kOutcomeAttribute, fate_name(fate));
@@ -335,7 +346,10 @@ Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& h
   const auto started = steady_now();
   std::optional<Failure> failure;
   try {
-    Result<> ended = co_await with_timeout(options.handler_limit, handling.run()).result();
+    Task<> running = handling.can_join_batch()
+                         ? batchers_.at({handling.position().topic, handling.event().type}).run(handling)
+                         : with_timeout(options.handler_limit, handling.run());
+    Result<> ended = co_await std::move(running).result();
     if (!ended) failure = Failure{.error = std::move(ended).error(), .of_handler = handling.in_handler()};
   } catch (...) {
     const auto caught = std::current_exception();

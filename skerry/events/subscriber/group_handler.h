@@ -2,7 +2,7 @@
 //
 // GroupHandler processes one delivery until it is done or needs a retry. It decodes the record, finds the handler for
 // its type, runs an attempt in a span, and passes a final failure on as a dead letter
-// (skerry/events/bus/dead_letter_writer.h). It keeps no state between deliveries and may run on any worker.
+// (skerry/events/bus/dead_letter_writer.h). It may run on any worker.
 #pragma once
 
 #include <chrono>
@@ -15,6 +15,7 @@
 
 #include "skerry/async/sync.h"
 #include "skerry/events/replay/replay_format.h"
+#include "skerry/events/subscriber/batcher.h"
 #include "skerry/events/subscriber/handling.h"
 #include "skerry/events/telemetry/metrics.h"
 #include "skerry/telemetry/span.h"
@@ -56,7 +57,7 @@ struct Outcome {
 
 class GroupHandler {
  public:
-  explicit GroupHandler(GroupParts parts) : parts_(std::move(parts)) {}
+  explicit GroupHandler(GroupParts parts);
   GroupHandler(const GroupHandler&) = delete;
   GroupHandler& operator=(const GroupHandler&) = delete;
 
@@ -103,6 +104,8 @@ class GroupHandler {
   Step done(const Delivery& delivery, Fate fate, std::optional<kafka::Record> released = std::nullopt);
 
   const GroupParts parts_;
+  /// By topic and type.
+  std::map<std::pair<std::string, std::string>, Batcher> batchers_;
 };
 
 }  // namespace skerry::events::internal

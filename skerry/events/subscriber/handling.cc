@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/subscriber/data_fit.h"
@@ -115,15 +116,33 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
     co_await store.ordering.set_position(tx, aggregate(), advanced(parts_.options.ordering, position, event_));
     co_await unpark(tx);
     if (parts_.options.ordering == Ordering::kBySequence) {
-      // MySQL would lock the gap where it finds nothing, so no event could be parked while any handler runs.
-      progress_.has_deferred_release = tx.engine() == sql::Engine::kMysql;
+      // A server would lock the gap where it finds nothing, and so hold up or abort whoever parks an event.
+      progress_.has_deferred_release = tx.engine() != sql::Engine::kSqlite;
       if (!progress_.has_deferred_release)
         progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
     }
   }
-  const Delivery& delivery = parts_.delivery;
-  if (delivery.suspect || delivery.attempts > 0 || delivery.obstacles > 0)
-    co_await store.attempts.forget(tx, position_);
+  if (has_attempt_count() && (tx.engine() == sql::Engine::kSqlite || progress_.fate == Fate::kDead)) {
+    const durable::Statements removals = store.attempts.removal_of(position_);
+    for (const sql::Statement& one : removals) co_await tx.execute(one.sql, one.arguments);
+  }
+}
+
+bool Handling::has_attempt_count() const {
+  return parts_.store != nullptr &&
+         (parts_.delivery.suspect || parts_.delivery.attempts > 0 || parts_.delivery.obstacles > 0);
+}
+
+Task<> Handling::forget_attempts() const {
+  if (!has_attempt_count() || parts_.store->database.engine() == sql::Engine::kSqlite ||
+      progress_.fate == Fate::kParked)
+    co_return;
+  co_await parts_.store->housekeeping->leave(parts_.store->attempts.removal_of(position_));
+}
+
+// Each run of a transaction's body claims the event.
+bool Handling::was_slowed_by_conflicts(Moment started) const {
+  return reports_conflicts_ && first_claim_ && 4 * (last_claim_ - *first_claim_) > steady_now() - started;
 }
 
 Task<std::optional<kafka::Record>> Handling::take_released() {
@@ -136,6 +155,8 @@ Task<std::optional<kafka::Record>> Handling::take_released() {
 Task<bool> Handling::claim(sql::Transaction& tx) const {
   if (parts_.store == nullptr)
     co_await Error::failed_precondition("EventContext::claim() requires BusOptions::database");
+  last_claim_ = steady_now();
+  if (!first_claim_) first_claim_ = last_claim_;
   if (co_await turn_away(tx)) co_return false;
   const bool first = co_await parts_.store->inbox.claim(tx, consumer(), event_.source, event_.id);
   if (first && !is_replay() && !parts_.delivery.replay.empty()) {
@@ -165,12 +186,13 @@ Task<bool> Handling::begin() {
   if (parts_.store == nullptr) co_return true;
   if (parts_.handler.transactional && !parts_.delivery.suspect) co_return true;
   if (!co_await is_clear()) {
-    const bool away = co_await parts_.store->database.transaction([this](sql::Transaction& tx) -> Task<bool> {
-      if (co_await turn_away(tx)) co_return true;
-      const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
-      if (handled && redrive_) co_await parts_.store->held_keys.release(tx, key_, redrive_->died);
-      co_return handled;
-    });
+    const bool away =
+        co_await parts_.store->database.transaction(durable::apart(), [this](sql::Transaction& tx) -> Task<bool> {
+          if (co_await turn_away(tx)) co_return true;
+          const bool handled = co_await Inbox::was_handled(tx, consumer(), event_.source, event_.id);
+          if (handled && redrive_) co_await parts_.store->held_keys.release(tx, key_, redrive_->died);
+          co_return handled;
+        });
     if (away) co_return false;
   }
   if (parts_.delivery.suspect) co_await count_attempt(false);
@@ -180,54 +202,79 @@ Task<bool> Handling::begin() {
 Task<> Handling::begin_alone() { return count_attempt(true); }
 
 Task<> Handling::count_attempt(bool alone) {
-  const auto started = co_await parts_.store->attempts.start(parts_.store->database, position_, alone);
+  const auto started =
+      co_await parts_.store->attempts.start(parts_.store->database, *parts_.store->housekeeping, position_, alone);
   must_run_alone_ = !started;
   if (!started) co_return;
   attempt_ = started->attempt;
   interruptions_ = started->interruptions;
 }
 
-Task<> Handling::call_handler(sql::Transaction* tx) {
-  in_handler_ = true;
-  if (const EventSchema* schema = parts_.handler.schema; schema != nullptr && event_.format == parts_.handler.format) {
-    co_await check_data_fits(*schema, event_, is_plain(parts_.delivery.record), parts_.allows_new_fields);
+Task<> Handling::call_handler(std::vector<Handling*> batch, sql::Transaction* tx) {
+  if (batch.empty()) co_return;
+  const ErasedHandler& handler = batch.front()->parts_.handler;
+  std::vector<EventContext> contexts;
+  for (Handling* one : batch) {
+    one->in_handler_ = true;
+    if (handler.schema != nullptr && one->event_.format == handler.format)
+      co_await check_data_fits(*handler.schema, one->event_, is_plain(one->parts_.delivery.record),
+                               one->parts_.allows_new_fields);
+    contexts.emplace_back(*one);
   }
-  co_await parts_.handler.handle(EventContext(*this), tx);
-  in_handler_ = false;
+  Task<> call =
+      batch.size() == 1 ? handler.handle(contexts.front(), tx) : handler.handle_batch(std::move(contexts), tx);
+  co_await std::move(call);
+  for (Handling* one : batch) one->in_handler_ = false;
 }
 
-Task<> Handling::run() {
-  progress_.fate = Fate::kHandled;
-  if (parts_.store == nullptr) {
-    co_await call_handler(nullptr);
-    co_return;
+// An event that has failed must not fail the next batch, and a replay may silence what its task publishes.
+bool Handling::can_join_batch() const {
+  return parts_.handler.handle_batch && !is_replay() && attempt() == 1 && parts_.delivery.obstacles == 0;
+}
+
+Task<> Handling::run() { return run_together({this}); }
+
+Task<> Handling::run_together(std::vector<Handling*> batch) {
+  const HandlingParts& parts = batch.front()->parts_;
+  for (Handling* one : batch) {
+    one->progress_.fate = Fate::kHandled;
+    one->first_claim_.reset();
+    one->reports_conflicts_ = one == batch.front();
   }
-  sql::Database& database = parts_.store->database;
-  if (parts_.handler.transactional) {
-    co_await database.transaction([this](sql::Transaction& tx) -> Task<> {
-      in_handler_ = false;
-      if (!co_await claim(tx)) co_return;
-      co_await call_handler(&tx);
-    });
-    co_return;
-  }
-  co_await call_handler(nullptr);
-  if (progress_.claimed) co_return;
-  // If the claim is lost, another consumer handled the event concurrently; it is done either way.
-  co_await database.transaction([this](sql::Transaction& tx) -> Task<> { (void)co_await claim(tx); });
+  const bool is_transactional = parts.store != nullptr && parts.handler.transactional;
+  // The handler of a batch that failed may have committed some of its events.
+  const auto is_claimed = [](const Handling* one) { return one->progress_.claimed; };
+  std::erase_if(batch, is_claimed);
+  if (!is_transactional) co_await call_handler(batch, nullptr);
+  std::erase_if(batch, is_claimed);
+  if (parts.store == nullptr || batch.empty()) co_return;
+  const auto options =
+      is_transactional ? sql::TransactionOptions{.isolation = parts.options.isolation} : durable::apart();
+  co_await parts.store->database.transaction(options, [&](sql::Transaction& tx) -> Task<> {
+    std::vector<Handling*> claimed;
+    for (Handling* one : batch) {
+      one->in_handler_ = false;
+      // If the claim is lost, another consumer handled the event concurrently; it is done either way.
+      if (co_await one->claim(tx)) claimed.push_back(one);
+    }
+    if (is_transactional) co_await call_handler(std::move(claimed), &tx);
+  });
 }
 
 Task<> Handling::record_death(bool hold_key, std::optional<kafka::Record> copy) {
   progress_.fate = Fate::kDead;
   if (parts_.store == nullptr) co_return;
-  co_await parts_.store->database.transaction([this, hold_key, &copy](sql::Transaction& tx) -> Task<> {
-    const HeldKeys& keys = parts_.store->held_keys;
-    co_await enter_order(tx);
-    co_await leave_order(tx);
-    if (redrive_ && !hold_key) co_await keys.release(tx, key_, redrive_->died);
-    if (redrive_ && hold_key) co_await keys.move(tx, key_, redrive_->died, position_);
-    if (hold_key) co_await keys.hold(tx, key_, position_, copy);
-  });
+  co_await parts_.store->database.transaction(durable::apart(),
+                                              [this, hold_key, &copy](sql::Transaction& tx) -> Task<> {
+                                                const HeldKeys& keys = parts_.store->held_keys;
+                                                co_await enter_order(tx);
+                                                co_await leave_order(tx);
+                                                if (redrive_ && !hold_key)
+                                                  co_await keys.release(tx, key_, redrive_->died);
+                                                if (redrive_ && hold_key)
+                                                  co_await keys.move(tx, key_, redrive_->died, position_);
+                                                if (hold_key) co_await keys.hold(tx, key_, position_, copy);
+                                              });
 }
 
 }  // namespace skerry::events::internal

@@ -4,8 +4,9 @@
 // transaction.
 //
 // For either kind of handler, the event counts as handled when a transaction commits that adds (source, id) to the
-// inbox, advances the aggregate's position, and deletes the parked copy and the attempt count. Without a database, none
-// of this is stored and the handler is called for every delivery.
+// inbox, advances the aggregate's position, and deletes the parked copy. Without a database, none of this is stored and
+// the handler is called for every delivery. On a server, housekeeping deletes the attempt count afterwards, since
+// handlers that read that small table would abort each other. A leftover is harmless: the inbox is asked first.
 #pragma once
 
 #include <chrono>
@@ -56,6 +57,7 @@ struct GroupStore {
   Task<> create_tables();
 
   sql::Database& database;
+  const std::shared_ptr<durable::Housekeeping> housekeeping = durable::Housekeeping::of(database);
   Inbox inbox;
   OrderingGuard ordering;
   /// Its positions are the last sequence of each aggregate that was skipped as missing.
@@ -101,6 +103,13 @@ class Handling final : public HandledEvent {
   Task<> begin_alone();
   /// Runs the handler. Precondition: begin() returned true.
   Task<> run();
+  /// The same for events of one type and different keys, in one call of the handler. Precondition: can_join_batch().
+  static Task<> run_together(std::vector<Handling*> batch);
+  bool can_join_batch() const;
+  /// Call it when the event is done.
+  Task<> forget_attempts() const;
+  /// Whether aborted transactions took a good part of the time since `started`.
+  bool was_slowed_by_conflicts(Moment started) const;
   /// Records in one transaction that the event was dead-lettered. The event must already have been due.
   /// `copy` is stored with the hold; see HeldKeys.
   Task<> record_death(bool hold_key, std::optional<kafka::Record> copy);
@@ -144,7 +153,8 @@ class Handling final : public HandledEvent {
   Task<> unpark(sql::Transaction& tx) const;
   Task<> unpark_shared(sql::Transaction& tx) const;
   Task<> leave_order(sql::Transaction& tx) const;
-  Task<> call_handler(sql::Transaction* tx);
+  static Task<> call_handler(std::vector<Handling*> batch, sql::Transaction* tx);
+  bool has_attempt_count() const;
   Task<bool> is_clear() const;
   Task<> count_attempt(bool alone);
 
@@ -157,8 +167,11 @@ class Handling final : public HandledEvent {
   std::uint32_t interruptions_ = 0;
   bool must_run_alone_ = false;
   bool in_handler_ = false;
+  bool reports_conflicts_ = false;  // one event speaks for its batch
   // Changed by claim(), which handlers call on a const context.
   mutable Progress progress_;
+  mutable std::optional<Moment> first_claim_;
+  mutable Moment last_claim_;
 };
 
 }  // namespace skerry::events::internal

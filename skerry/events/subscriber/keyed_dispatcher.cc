@@ -109,7 +109,10 @@ bool KeyedDispatcher::push(kafka::Record record, std::optional<RecordPosition> v
   const bool rewound = start_offset(partition, offset);
   ++partition.queued;
   partition.unfinished.emplace(offset, record.timestamp);
-  if (!partition.suspect_end) partition.suspect_end = offset + static_cast<std::int64_t>(limits_.max_queued);
+  if (!partition.suspect_end) {
+    partition.suspect_end = offset + static_cast<std::int64_t>(limits_.max_queued);
+    if (partition.log_end > offset) partition.suspect_end = std::min(*partition.suspect_end, partition.log_end);
+  }
   const std::uint64_t id = lane_of(record);
   Lane& lane = lanes_.at(id);
   Delivery delivery{.record = std::move(record),
@@ -158,7 +161,7 @@ void KeyedDispatcher::push_parked(Delivery delivery, bool last) {
 
 bool KeyedDispatcher::idle(const kafka::Record& of_key) const { return !lane_ids_.contains(lane_name(of_key)); }
 
-std::optional<Delivery> KeyedDispatcher::take(Moment now) {
+std::optional<Delivery> KeyedDispatcher::take(Moment now, std::size_t max_running) {
   while (!waiting_.empty() && waiting_.begin()->first <= now) {
     const auto [due, id] = *waiting_.begin();
     waiting_.erase(waiting_.begin());
@@ -166,7 +169,7 @@ std::optional<Delivery> KeyedDispatcher::take(Moment now) {
     if (lane == lanes_.end() || lane->second.state != LaneState::kWaiting || lane->second.retry_at != due) continue;
     make_ready(id, lane->second);
   }
-  if (running_ >= limits_.max_parallel) return std::nullopt;
+  if (running_ >= std::min(limits_.max_parallel, max_running)) return std::nullopt;
   while (!ready_.empty()) {
     const auto found = lanes_.find(ready_.front());
     ready_.pop_front();

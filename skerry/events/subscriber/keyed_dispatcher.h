@@ -79,6 +79,8 @@ struct Delivery {
   bool repeated = false;
   /// Set by the subscriber while the delivery runs.
   const Tenure* tenure = nullptr;
+  /// Of the last attempt; see ConflictLimit.
+  bool was_slowed_by_conflicts = false;
 
   /// The partition that the delivery was read from.
   kafka::TopicPartition origin() const {
@@ -109,6 +111,14 @@ class KeyedDispatcher {
   /// their offsets are no longer committed.
   /// `via` is the position of a record that came through the retry topic.
   bool push(kafka::Record record, std::optional<RecordPosition> via = std::nullopt);
+  /// Whether the next record is the partition's first. Then call note_log_end() before it is pushed.
+  bool awaits_first_record(const kafka::TopicPartition& partition) const {
+    return !partitions_.at(partition).suspect_end;
+  }
+  /// Records from `end` on were written after the assignment, so no crash can have interrupted them.
+  void note_log_end(const kafka::TopicPartition& partition, std::int64_t end) {
+    partitions_.at(partition).log_end = end;
+  }
   /// Like push() for an offset that has no delivery. It is done at once, or else never.
   bool pass(const RecordPosition& position, bool done);
   /// Queues an event from the database ahead of all others with its key: a parked one, unless it is marked as queued.
@@ -118,8 +128,8 @@ class KeyedDispatcher {
   /// True if the dispatcher holds no delivery with this key.
   bool idle(const kafka::Record& of_key) const;
 
-  /// Returns the next runnable delivery, if the limit allows, and marks it as running.
-  std::optional<Delivery> take(Moment now);
+  /// Returns the next runnable delivery, if both limits allow, and marks it as running.
+  std::optional<Delivery> take(Moment now, std::size_t max_running = SIZE_MAX);
   /// The delivery is done, or has become a dead letter.
   void finish(const Delivery& delivery);
   /// Schedules a retry at `when`, blocking the lane until then. Dropped if the partition was revoked.
@@ -168,6 +178,7 @@ class KeyedDispatcher {
     bool blocked = false;
     /// Records below this may have been running when a process died.
     std::optional<std::int64_t> suspect_end;
+    std::int64_t log_end = -1;
   };
   /// The last record that a revocation took out of a lane.
   struct Dropped {

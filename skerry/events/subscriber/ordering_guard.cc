@@ -5,6 +5,7 @@
 
 #include <utility>
 
+#include "skerry/durable/internal/rows.h"
 #include "skerry/events/storage/record_storage.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
@@ -70,29 +71,19 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
 Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,
                                     std::chrono::milliseconds duration) const {
   const std::int64_t now = co_await sql::internal::DatabaseClock::read(database);
-  if (database.engine() == sql::Engine::kMysql) {
-    const std::vector<sql::Value> lease =
-        sql::values(group_, holder.topic, key_hash(key), holder.partition, now + duration.count(), now);
-    std::vector<sql::Statement> statements{
-        {"insert into skerry_key_leases values (?1, ?2, ?3, ?4, ?6) on duplicate key update lane = lane", lease},
-        {"update skerry_key_leases set \"partition\" = ?4, leased_until = ?5 "
-         "where consumer = ?1 and topic = ?2 and lane = ?3 and (\"partition\" = ?4 or leased_until <= ?6)",
-         lease}};
-    const auto results = co_await database.batch(std::move(statements));
-    co_return results.back().changes == 1;
-  }
-  const std::int64_t taken = co_await database.execute(
-      "insert into skerry_key_leases as l values (?, ?, ?, ?, ?) on conflict (consumer, topic, lane) "
-      "do update set \"partition\" = excluded.partition, leased_until = excluded.leased_until "
-      "where l.partition = excluded.partition or l.leased_until <= ?",
-      group_, holder.topic, key_hash(key), holder.partition, now + duration.count(), now);
-  co_return taken == 1;
+  durable::RowClaim lease{.table = "skerry_key_leases",
+                          .key = {"consumer", "topic", "lane"},
+                          .columns = {"\"partition\"", "leased_until"},
+                          .values = sql::values(group_, holder.topic, key_hash(key), holder.partition,
+                                                now + duration.count(), holder.partition, now),
+                          .condition = "known.partition = ? or known.leased_until <= ?"};
+  co_return co_await durable::claim_row(database, std::move(lease));
 }
 
 Task<> OrderingGuard::end_lease(sql::Database& database, kafka::TopicPartition holder, std::string key) const {
-  co_await database.execute(
-      "delete from skerry_key_leases where consumer = ? and topic = ? and lane = ? and \"partition\" = ?", group_,
-      holder.topic, key_hash(key), holder.partition);
+  co_await durable::run_apart(
+      database, {"delete from skerry_key_leases where consumer = ? and topic = ? and lane = ? and \"partition\" = ?",
+                 sql::values(group_, holder.topic, key_hash(key), holder.partition)});
 }
 
 Task<AggregatePosition> OrderingGuard::position(sql::Executor& executor, AggregateKey aggregate) const {
@@ -188,18 +179,14 @@ Task<std::vector<Release>> OrderingGuard::releases(sql::Executor& executor, kafk
 }
 
 Task<std::int64_t> OrderingGuard::prune(sql::Database& database, Time horizon) {
-  if (database.engine() == sql::Engine::kMysql) {
-    return database.execute(
-        "delete from skerry_ordering where changed_at < ? and (consumer, topic, source, subject) not in "
-        "(select consumer, topic, source, subject from skerry_parked) order by changed_at limit ?",
-        to_ms(horizon), kMaxPrunedAggregates);
-  }
-  return database.execute(
-      "delete from skerry_ordering where changed_at < ? and (consumer, topic, source, subject) in "
-      "(select consumer, topic, source, subject from skerry_ordering o where changed_at < ? and not exists "
-      "(select 1 from skerry_parked p where p.consumer = o.consumer and p.topic = o.topic and p.source = o.source and "
-      "p.subject = o.subject) order by changed_at limit ?)",
-      to_ms(horizon), to_ms(horizon), kMaxPrunedAggregates);
+  constexpr durable::OldRows kSettled{
+      .table = "skerry_ordering",
+      .key = "consumer, topic, source, subject",
+      .time = "changed_at",
+      .condition =
+          "not exists (select 1 from skerry_parked p where p.consumer = skerry_ordering.consumer and p.topic = "
+          "skerry_ordering.topic and p.source = skerry_ordering.source and p.subject = skerry_ordering.subject)"};
+  return durable::delete_oldest(database, kSettled, to_ms(horizon), kMaxPrunedAggregates);
 }
 
 Task<std::int64_t> OrderingGuard::count(sql::Executor& executor, kafka::TopicPartition partition) const {

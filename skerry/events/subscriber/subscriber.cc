@@ -8,6 +8,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/subscriber/database_check.h"
 #include "skerry/events/subscriber/moved_keys.h"
@@ -51,6 +52,8 @@ Subscriber::Subscriber(std::unique_ptr<RecordSource> source, GroupHandler& handl
       options_(std::move(options)),
       on_one_worker_(handlers_hold_sqlite_writer(handler.parts())),
       dispatcher_(options_.limits),
+      eases_conflicts_(edition::has("events.ease_conflicts")),
+      conflict_limit_(options_.limits.max_parallel),
       gate_(handler, options_.max_in_place_delay),
       replays_(handler.parts()),
       incoming_(1),
@@ -129,9 +132,9 @@ Task<std::vector<kafka::PartitionOffset>> Subscriber::read_commits(std::vector<k
 Task<> Subscriber::work(Scope& scope) {
   next_tick_ = steady_now();
   while (!stopping_) {
+    start_sweep(scope);
     start_handlers(scope);
     apply_pauses();
-    start_sweep(scope);
     start_commit(scope);
     co_await wait_for_something(true);
     if (revoked_) cancel_overdue_handlers();
@@ -190,7 +193,7 @@ Moment Subscriber::next_wake() const {
   if (stopping_) return Moment::max();
   Moment wake = std::min(next_tick_, cancel_handlers_at_);
   if (const auto retry = dispatcher_.next_retry(); retry && !is_paused()) wake = std::min(wake, *retry);
-  if (!to_commit_.empty() && !committing_) wake = std::min(wake, next_commit_);
+  if (!to_commit_.empty() && !committing_) wake = std::min(wake, std::max(next_commit_, commit_round_));
   return wake;
 }
 
@@ -226,7 +229,7 @@ void Subscriber::start_handlers(Scope& scope) {
   if (is_paused()) return;
   const Moment now = steady_now();
   Runtime& runtime = Runtime::current();
-  while (std::optional<Delivery> delivery = dispatcher_.take(now)) {
+  while (std::optional<Delivery> delivery = dispatcher_.take(now, conflict_limit_.value())) {
     if (must_wait(*delivery)) {
       dispatcher_.retry(*std::move(delivery), now + kMovedKeyPause);
       continue;
@@ -300,7 +303,8 @@ Task<> Subscriber::run_handler(Delivery delivery, Tenure* tenure, bool paired) {
 void Subscriber::start_commit(Scope& scope) {
   gather_commits();
   const Moment now = steady_now();
-  if (committing_ || to_commit_.empty() || now < next_commit_) return;
+  if (committing_ || to_commit_.empty() || now < std::max(next_commit_, commit_round_)) return;
+  handled_since_commit_ = 0;
   committing_ = true;
   next_commit_ = now + options_.commit_interval;
   scope.go([this](std::vector<kafka::PartitionOffset> taken) { return run_commit(std::move(taken)); }, take_commits());
@@ -308,13 +312,22 @@ void Subscriber::start_commit(Scope& scope) {
 
 Task<> Subscriber::run_commit(std::vector<kafka::PartitionOffset> offsets) {
   Result<> result = co_await with_timeout(kCommitLimit, source_->commit(offsets)).result();
+  co_await flush_housekeeping();
   co_await signals_.send(Committed{.offsets = std::move(offsets), .result = std::move(result)});
+}
+
+// Usually the checkpoint's commit has carried everything. What fails here is pruned later.
+Task<> Subscriber::flush_housekeeping() {
+  if (GroupStore* store = handler_.parts().store)
+    (void)co_await with_timeout(kCommitRetryPause, store->housekeeping->commit()).result();
 }
 
 void Subscriber::start_sweep(Scope& scope) {
   const Moment now = steady_now();
   if (now < next_tick_) return;
   next_tick_ = now + options_.tick;
+  conflict_limit_.tick();
+  if (options_.on_tick) options_.on_tick();
   const std::vector<kafka::PartitionLag> lags = source_->lag();
   pass_markers(lags);
   set_gauges(lags);
@@ -332,20 +345,30 @@ void Subscriber::start_sweep(Scope& scope) {
            std::move(partitions));
 }
 
+Task<bool> Subscriber::has_waiting_events() {
+  return handler_.parts().store->database.exactly_one<bool>(
+      "select exists (select 1 from skerry_parked where consumer = ?1) or exists (select 1 from skerry_retries where "
+      "consumer = ?1)",
+      handler_.parts().group);
+}
+
 // After a failure, the next sweep tries again.
 Task<> Subscriber::run_sweep(std::vector<kafka::TopicPartition> partitions) {
   Swept swept;
+  co_await flush_housekeeping();
+  const bool may_have_any = (co_await has_waiting_events().result()).value_or(true);
   for (const kafka::TopicPartition& partition : partitions) {
     const SubscribeOptions& options = handler_.parts().topics.at(partition.topic).options;
-    if (options.ordering == Ordering::kBySequence) (void)co_await sweep_parked(partition, swept).result();
-    if (options.retry_queue) (void)co_await sweep_retries(partition, swept).result();
+    if (options.ordering == Ordering::kBySequence) (void)co_await sweep_parked(partition, may_have_any, swept).result();
+    if (options.retry_queue) (void)co_await sweep_retries(partition, may_have_any, swept).result();
   }
   co_await signals_.send(std::move(swept));
 }
 
-Task<> Subscriber::sweep_parked(kafka::TopicPartition partition, Swept& swept) {
+Task<> Subscriber::sweep_parked(kafka::TopicPartition partition, bool may_have_any, Swept& swept) {
   const GroupParts& parts = handler_.parts();
-  const std::int64_t count = co_await parts.store->ordering.count(parts.store->database, partition);
+  std::int64_t count = 0;
+  if (may_have_any) count = co_await parts.store->ordering.count(parts.store->database, partition);
   const std::string number = std::to_string(partition.partition);
   parts.metrics->parked.with({partition.topic, parts.group, number}).set(static_cast<double>(count));
   if (count == 0) co_return;
@@ -354,9 +377,10 @@ Task<> Subscriber::sweep_parked(kafka::TopicPartition partition, Swept& swept) {
   std::ranges::move(found, std::back_inserter(swept.releases));
 }
 
-Task<> Subscriber::sweep_retries(kafka::TopicPartition partition, Swept& swept) {
+Task<> Subscriber::sweep_retries(kafka::TopicPartition partition, bool may_have_any, Swept& swept) {
   const GroupParts& parts = handler_.parts();
-  const std::int64_t count = co_await parts.store->retries.count(partition);
+  std::int64_t count = 0;
+  if (may_have_any) count = co_await parts.store->retries.count(partition);
   const std::string number = std::to_string(partition.partition);
   parts.metrics->queued_retries.with({partition.topic, parts.group, number}).set(static_cast<double>(count));
   const std::size_t limit = parts.topics.at(partition.topic).options.max_queued_retries;
@@ -394,6 +418,11 @@ void Subscriber::take_record(kafka::Record record) {
     return take_instruction(original->second, std::move(record));
   }
   if (options_.on_record) options_.on_record(record);
+  if (dispatcher_.awaits_first_record(where)) {
+    for (const kafka::PartitionLag& lag : source_->lag()) {
+      if (lag.partition == where) dispatcher_.note_log_end(where, lag.end);
+    }
+  }
   replays_.mark(record);
   (void)dispatcher_.push(std::move(record));
 }
@@ -487,6 +516,7 @@ void Subscriber::start_replays() {
     const std::int64_t unread = dispatcher_.offsets(retries).oldest().value_or(order.position.offset);
     gather_commits();
     to_commit_[partition] = start;
+    commit_round_ = {};
     dispatcher_.remove(partition);
     dispatcher_.remove(retries);
     log::info(order.request.cancel ? "a replay was cancelled" : "a replay has started",
@@ -503,6 +533,7 @@ void Subscriber::start_replays() {
 }
 
 void Subscriber::end(Outcome outcome) {
+  if (eases_conflicts_) conflict_limit_.note_end(std::exchange(outcome.delivery.was_slowed_by_conflicts, false));
   if (outcome.pause) {
     return dispatcher_.retry(std::move(outcome.delivery), steady_now() + *outcome.pause);
   }
@@ -514,6 +545,11 @@ void Subscriber::end(Outcome outcome) {
   if (outcome.delivery.queued && ++retries_since_sweep_ >= kMaxDueRetries) next_tick_ = steady_now();
   if (outcome.released) dispatcher_.push_parked({.record = *std::move(outcome.released), .suspect = true});
   dispatcher_.finish(outcome.delivery);
+  const GroupStore* store = handler_.parts().store;
+  if (store == nullptr || !store->housekeeping->has_rounds()) return;
+  if (++handled_since_commit_ == 1) commit_round_ = store->housekeeping->next_round();
+  // A restart counts attempts only for the first max_queued records, so the commit must stay well within them.
+  if (handled_since_commit_ >= std::min(durable::kMaxRoundRows, options_.limits.max_queued / 4)) commit_round_ = {};
 }
 
 void Subscriber::apply_pauses() {
@@ -561,6 +597,7 @@ Task<> Subscriber::commit_now(std::chrono::milliseconds limit) {
   gather_commits();
   if (to_commit_.empty()) co_return;
   const Result<> result = co_await with_timeout(limit, source_->commit(take_commits())).result();
+  co_await flush_housekeeping();
   if (!result) {
     log::warning("offsets could not be committed",
                  {{"group", handler_.parts().group}, {"error", result.error().to_string()}});

@@ -25,6 +25,7 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/scope.h"
+#include "skerry/events/subscriber/conflict_limit.h"
 #include "skerry/events/subscriber/group_handler.h"
 #include "skerry/events/subscriber/keyed_dispatcher.h"
 #include "skerry/events/subscriber/record_source.h"
@@ -59,6 +60,8 @@ struct SubscriberOptions {
   std::function<Task<bool>(kafka::Record)> looks_moved = nullptr;
   /// If set, no handler starts while the group is paused. Must outlive the subscriber.
   PauseWatch* pause = nullptr;
+  /// Called at each tick. May be null.
+  std::function<void()> on_tick = nullptr;
 };
 
 class Subscriber {
@@ -115,8 +118,10 @@ class Subscriber {
   Task<Outcome> handle_leased(Delivery delivery);
   Task<> run_commit(std::vector<kafka::PartitionOffset> offsets);
   Task<> run_sweep(std::vector<kafka::TopicPartition> partitions);
-  Task<> sweep_parked(kafka::TopicPartition partition, Swept& swept);
-  Task<> sweep_retries(kafka::TopicPartition partition, Swept& swept);
+  Task<bool> has_waiting_events();
+  Task<> flush_housekeeping();
+  Task<> sweep_parked(kafka::TopicPartition partition, bool may_have_any, Swept& swept);
+  Task<> sweep_retries(kafka::TopicPartition partition, bool may_have_any, Swept& swept);
 
   void take_in(Received received);
   void take_record(kafka::Record record);
@@ -141,6 +146,8 @@ class Subscriber {
   const SubscriberOptions options_;
   const bool on_one_worker_;
   KeyedDispatcher dispatcher_;
+  const bool eases_conflicts_;
+  ConflictLimit conflict_limit_;
   RetryGate gate_;
   ReplayControl replays_;
   std::map<std::string, std::string> original_topics_;  // by retry topic
@@ -157,6 +164,9 @@ class Subscriber {
   std::map<kafka::TopicPartition, std::int64_t> to_commit_;
   bool committing_ = false;
   Moment next_commit_ = {};
+  // With an inbox, handled events wait for a round of housekeeping, since a redelivery does no harm.
+  Moment commit_round_ = {};
+  std::size_t handled_since_commit_ = 0;
   bool sweeping_ = false;
   Moment next_tick_ = {};
   std::int64_t retries_since_sweep_ = 0;
