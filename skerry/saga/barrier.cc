@@ -3,12 +3,12 @@
 
 #include <boost/describe/class.hpp>
 
-#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/utf8.h"
+#include "skerry/durable/internal/alarm.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
-#include "skerry/telemetry/log.h"
 
 namespace skerry::saga {
 namespace {
@@ -96,21 +96,14 @@ Task<> Barrier::remember(sql::Transaction& tx, Key key, Reply reply) {
 }
 
 Task<std::int64_t> Barrier::prune(std::chrono::system_clock::time_point horizon) {
-  if (database_.engine() == sql::Engine::kMysql)
-    return database_.execute("delete from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?",
-                             to_ms(horizon), kMaxPrunedKeys);
-  return database_.execute(
-      "delete from skerry_saga_barrier where changed_ms < ? and run in "
-      "(select run from skerry_saga_barrier where changed_ms < ? order by changed_ms limit ?)",
-      to_ms(horizon), to_ms(horizon), kMaxPrunedKeys);
+  return durable::delete_oldest(database_, {"skerry_saga_barrier", "run", "changed_ms"}, to_ms(horizon),
+                                kMaxPrunedKeys);
 }
 
 Task<> Barrier::keep_pruned(std::chrono::milliseconds retention) {
-  for (;;) {
-    const Result<std::int64_t> pruned = co_await prune(system_now() - retention).result();
-    if (!pruned) log::warning("cannot remove old saga steps", {{"error", pruned.error().to_string()}});
-    co_await sleep(pruned && *pruned == kMaxPrunedKeys ? std::chrono::seconds(1) : kBarrierPruneInterval);
-  }
+  co_await durable::keep_pruning(kBarrierPruneInterval, "cannot remove old saga steps", [&]() -> Task<bool> {
+    co_return co_await prune(system_now() - retention) == kMaxPrunedKeys;
+  });
 }
 
 }  // namespace skerry::saga

@@ -123,6 +123,13 @@ class Definition {
     return *this;
   }
 
+  /// Cancels a saga that is still running this long after its start, like Runner::cancel. A saga that has been stuck
+  /// is left to its operator.
+  Definition& deadline(std::chrono::milliseconds limit) {
+    deadline_ = limit;
+    return *this;
+  }
+
   /// Names a span attribute, such as "order.id", that holds the saga's id on all its spans, in addition to "saga.id".
   Definition& id_attribute(std::string name) {
     id_attribute_ = std::move(name);
@@ -131,7 +138,7 @@ class Definition {
 
   /// Used by Runner::add.
   internal::AnyDefinition erase() const {
-    internal::AnyDefinition any{{name_, version_, {}}, {}, on_end_, internal::type_of<T>(), id_attribute_};
+    internal::AnyDefinition any{{name_, version_, {}, deadline_}, {}, on_end_, internal::type_of<T>(), id_attribute_};
     for (const Step<T>& step : steps_) {
       StepPlan plan = step.plan_;
       plan.run = step.run_.mode();
@@ -155,6 +162,7 @@ class Definition {
   std::deque<Step<T>> steps_;  // a deque keeps the returned references valid
   internal::OnEnd on_end_;
   std::string id_attribute_;
+  std::optional<std::chrono::milliseconds> deadline_;
 };
 
 }  // namespace skerry::saga

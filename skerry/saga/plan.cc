@@ -48,6 +48,8 @@ Result<> Plan::validate() const {
   };
   if (!valid_id(name) || name.contains('/')) return refuse(Error::invalid_argument("the name is empty or malformed"));
   if (version < 1) return refuse(Error::invalid_argument("the version must be at least 1"));
+  if (deadline && (deadline->count() <= 0 || *deadline > std::chrono::years(100)))
+    return refuse(Error::invalid_argument("the deadline must be positive and at most 100 years"));
   if (steps.empty() || steps.size() > kMaxSteps) {
     return refuse(
         Error::invalid_argument("the saga has {} steps; it must have between 1 and {}", steps.size(), kMaxSteps));

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,8 @@ struct Plan {
   int version = 1;
   /// Sorted by stage. Stages are numbered from 0 without gaps.
   std::vector<StepPlan> steps;
+  /// See Definition::deadline.
+  std::optional<std::chrono::milliseconds> deadline = {};
 
   /// Fails with INVALID_ARGUMENT and a description of the problem if the plan is invalid.
   Result<> validate() const;

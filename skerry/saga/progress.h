@@ -70,12 +70,16 @@ struct StepProgress {
   std::int64_t changed_ms = 0;
   /// How often in a row the process died or froze during the call.
   int interruptions = 0;
+  /// Names the row of the outbox that took the current attempt's command.
+  std::optional<std::string> receipt = {};
+  /// When that row was last seen unsent, until the timeout starts again.
+  std::optional<std::int64_t> unsent_ms = {};
 
   friend bool operator==(const StepProgress&, const StepProgress&) = default;
 };
 BOOST_DESCRIBE_STRUCT(StepProgress, (),
                       (name, state, attempts, round, dispatched, uncertain, done_seen, due_ms, error, changed_ms,
-                       interruptions))
+                       interruptions, receipt, unsent_ms))
 
 struct Progress {
   State state = State::kRunning;
@@ -86,9 +90,11 @@ struct Progress {
   /// The final state most recently reported to on_end.
   std::optional<State> told;
   std::vector<StepProgress> steps;
+  /// When the saga is cancelled. Set only while it is running.
+  std::optional<std::int64_t> deadline_ms = {};
 
   friend bool operator==(const Progress&, const Progress&) = default;
 };
-BOOST_DESCRIBE_STRUCT(Progress, (), (state, cancelling, reason, told, steps))
+BOOST_DESCRIBE_STRUCT(Progress, (), (state, cancelling, reason, told, steps, deadline_ms))
 
 }  // namespace skerry::saga

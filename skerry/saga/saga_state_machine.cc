@@ -10,6 +10,8 @@
 namespace skerry::saga {
 namespace {
 
+constexpr std::chrono::milliseconds kMaxTransitCheckInterval{10'000};
+
 std::int64_t to_ms(Time time) { return time.time_since_epoch().count(); }
 
 // splitmix64: neighbouring inputs give unrelated outputs.
@@ -36,11 +38,13 @@ class Machine {
       : plan_(plan), progress_(progress), conditions_(conditions) {}
 
   Applied apply(const SagaEvent& event) {
-    const bool changed = handle(event);
+    bool changed = handle(event);
     const bool outcome =
         event.kind == EventKind::kDone || event.kind == EventKind::kRefused || event.kind == EventKind::kFailed;
     if (changed && outcome) at(event.step).interruptions = 0;
+    if (changed || !outcome) changed |= enforce_deadline();
     if (changed) advance();
+    if (progress_.state != State::kRunning) progress_.deadline_ms.reset();
     hand_out();
     return {.changed = changed || !effects_.empty(), .effects = std::move(effects_)};
   }
@@ -55,7 +59,9 @@ class Machine {
   bool compensation_refused(std::size_t step, int round, const std::string& reason);
   bool compensation_failed(std::size_t step, int round, const std::string& reason);
   // Events that affect the whole saga.
+  bool enforce_deadline();
   bool fire_timers();
+  bool extend_timeout(std::size_t step);
   bool lose_calls(bool interrupted);
   void count_interruption(std::size_t step);
   bool turn_round(const std::string& reason);
@@ -77,6 +83,8 @@ class Machine {
   void set(std::size_t step, StepState state, std::optional<std::int64_t> due_ms = std::nullopt) {
     at(step).state = state;
     at(step).due_ms = due_ms;
+    at(step).receipt.reset();
+    at(step).unsent_ms.reset();
     at(step).changed_ms = to_ms(conditions_.now);
   }
   std::int64_t next_attempt_ms(std::size_t step, int failures) const {
@@ -105,6 +113,7 @@ bool Machine::handle(const SagaEvent& event) {
   const bool run = event.round == 0;
   switch (event.kind) {
     case EventKind::kStart:
+      if (plan_.deadline) progress_.deadline_ms = to_ms(conditions_.now + *plan_.deadline);
       return true;
     case EventKind::kDone:
       return run ? done(event.step) : compensated(event.step, event.round);
@@ -202,10 +211,35 @@ bool Machine::compensation_failed(std::size_t step, int round, const std::string
   return true;
 }
 
+// A command that was unsent gets its whole timeout from when it is first seen to have left.
+bool Machine::extend_timeout(std::size_t step) {
+  StepProgress& s = at(step);
+  if (progress_.cancelling && s.state == StepState::kRunning) return false;
+  const bool is_unsent = s.receipt && std::ranges::count(conditions_.transit.unsent, *s.receipt) > 0;
+  if (is_unsent) s.unsent_ms = to_ms(conditions_.now);
+  if (is_unsent || conditions_.transit.broker_delays_replies) {
+    s.due_ms = to_ms(conditions_.now + std::min(plan_.steps[step].timeout, kMaxTransitCheckInterval));
+    return true;
+  }
+  if (!std::exchange(s.unsent_ms, std::nullopt)) return false;
+  s.due_ms = give_up_ms(step);
+  return true;
+}
+
+bool Machine::enforce_deadline() {
+  return progress_.deadline_ms && *progress_.deadline_ms <= to_ms(conditions_.now) &&
+         turn_round("the saga's deadline has passed");
+}
+
 bool Machine::fire_timers() {
-  bool changed = false;
+  bool changed = enforce_deadline();
   for (std::size_t step = 0; step < progress_.steps.size(); ++step) {
     if (!at(step).due_ms || *at(step).due_ms > to_ms(conditions_.now)) continue;
+    if (is_active(at(step).state) && *at(step).due_ms > to_ms(conditions_.transit.seen_at)) continue;
+    if (is_active(at(step).state) && extend_timeout(step)) {
+      changed = true;
+      continue;
+    }
     const std::string late = fmt::format("no answer within {} ms", plan_.steps[step].timeout.count());
     switch (at(step).state) {
       case StepState::kRunning:
@@ -379,6 +413,7 @@ Applied apply(const Plan& plan, Progress& progress, const SagaEvent& event, cons
 
 std::optional<Time> next_due(const Progress& progress) {
   std::optional<Time> due;
+  if (progress.deadline_ms) due = Time(std::chrono::milliseconds(*progress.deadline_ms));
   for (const StepProgress& step : progress.steps) {
     if (is_active(step.state) && !step.dispatched) return Time();
     if (!step.due_ms) continue;

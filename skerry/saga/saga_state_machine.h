@@ -15,6 +15,8 @@
 //  4. A command is emitted as an effect in the transaction that starts its attempt. A call is emitted in the next
 //     transaction whose owner may run calls. A claim re-emits the calls that the previous owner may have started.
 //  5. An event that no step is waiting for changes nothing.
+//  6. A command does not time out while it or its reply cannot travel (Transit), unless the saga's cancellation waits
+//     for it.
 #pragma once
 
 #include <cstddef>
@@ -62,6 +64,15 @@ struct Effect {
   friend bool operator==(const Effect&, const Effect&) = default;
 };
 
+/// What is known about the commands that are on their way.
+struct Transit {
+  /// The timeouts of commands that are due after this do not fire.
+  Time seen_at = Time::max();
+  bool broker_delays_replies = false;
+  /// The StepProgress::receipt of each command that is still in the outbox.
+  std::vector<std::string> unsent = {};
+};
+
 struct Conditions {
   Time now;
   /// The transaction's owner holds the lease and will run the calls among the effects.
@@ -70,6 +81,7 @@ struct Conditions {
   std::uint64_t jitter_seed = 0;
   /// See RunnerOptions::max_interruptions.
   int max_interruptions = 0;
+  Transit transit = {};
 };
 
 struct Applied {

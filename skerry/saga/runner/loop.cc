@@ -6,6 +6,8 @@
 #include "skerry/async/internal/other_workers.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/durable/internal/agenda.h"
+#include "skerry/durable/internal/receipt.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::saga::internal {
@@ -13,7 +15,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-/// Backoff after a failed poll or turn; doubles up to the maximum.
+/// Backoff after a failed turn; doubles up to the maximum.
 constexpr milliseconds kFirstPause{100};
 constexpr milliseconds kMaxPause{10'000};
 /// How often open sagas are counted and old ones are removed.
@@ -30,36 +32,29 @@ milliseconds pause_after(int failures) { return std::min(kMaxPause, kFirstPause 
 }  // namespace
 
 Task<> RunnerLoop::run() {
-  co_await with_scope([this](Scope& scope) -> Task<> {
+  milliseconds sweep = state_.options().sweep;
+  if (state_.database().engine() != sql::Engine::kSqlite) sweep = std::min(sweep, kServerSweepInterval);
+  const auto report = [](const Error& error) {
+    log::error("cannot read sagas; retrying", {{"error", error.to_string()}});
+  };
+  durable::Statements agenda;
+  for (const Plan* plan : state_.plans()) add_agenda_queries(agenda, plan->name, plan->version);
+  co_await with_scope([&](Scope& scope) -> Task<> {
     scope_ = &scope;
-    scope.go([this]() { return look_for_due(); });
+    scope.go([&] { return state_.alarm().run({sweep, report}, [this] { return begin_turns(); }); });
     scope.go_on(skerry::internal::worker_for_upkeep(), [this]() { return renew(); });
     scope.go([this]() { return keep_house(); });
     scope.go([this]() { return watch_leases(); });
-    co_return;
+    scope.go([&] { return durable::keep_on_agenda(state_.database(), agenda); });
+    co_await durable::keep_pruning(kHouseInterval, "cannot remove old sagas", [this]() -> Task<bool> {
+      co_await state_.synchronize_clock(state_.database());
+      const std::int64_t before_ms = state_.now_ms() - milliseconds(state_.options().keep_ended).count();
+      co_return co_await purge_ended(state_.database(), before_ms) == kMaxPurged;
+    });
   });
 }
 
-Task<> RunnerLoop::look_for_due() {
-  for (int failures = 0;;) {
-    state_.begin_look();
-    const Result<std::int64_t> next_ms = co_await begin_turns().result();
-    milliseconds pause = state_.options().sweep;
-    if (state_.database().engine() != sql::Engine::kSqlite) pause = std::min(pause, kServerSweepInterval);
-    if (next_ms) {
-      failures = 0;
-      state_.plan(*next_ms);
-      if (*next_ms != kNever)
-        pause = std::min(pause, milliseconds(std::max<std::int64_t>(0, *next_ms - state_.now_ms())));
-    } else {
-      pause = pause_after(++failures);
-      log::error("cannot read sagas; retrying", {{"error", next_ms.error().to_string()}});
-    }
-    (void)co_await with_timeout(pause, [](RunnerState& state) -> Task<> { co_await state.woken(); }(state_)).result();
-  }
-}
-
-Task<std::int64_t> RunnerLoop::begin_turns() {
+Task<durable::NextLook> RunnerLoop::begin_turns() {
   co_await state_.synchronize_clock(state_.database());
   passed_over_ = false;
   std::int64_t next_ms = kNever;
@@ -68,7 +63,7 @@ Task<std::int64_t> RunnerLoop::begin_turns() {
   for (const auto& [id, deferral] : deferred_) {
     if (deferral.until_ms > now_ms) next_ms = std::min(next_ms, deferral.until_ms);
   }
-  co_return next_ms;
+  co_return durable::NextLook{next_ms, state_.now_ms()};
 }
 
 Task<std::int64_t> RunnerLoop::begin_turns_of(const Plan* plan, std::int64_t now_ms) {
@@ -77,8 +72,11 @@ Task<std::int64_t> RunnerLoop::begin_turns_of(const Plan* plan, std::int64_t now
   DueQuery query{.definition = plan->name,
                  .version = plan->version,
                  .owner = state_.owner(),
-                 .now_ms = now_ms,
+                 .now_ms = -1,
                  .limit = static_cast<std::int64_t>(most)};
+  const auto first = co_await next_due_ms(state_.database(), query);
+  if (first.value_or(kNever) > now_ms) co_return first.value_or(kNever);
+  query.now_ms = now_ms;
   for (std::string& id : co_await due_ids(state_.database(), query)) {
     if (in_turn_.size() + calling_.size() >= state_.options().max_active) {
       passed_over_ = true;
@@ -107,12 +105,27 @@ Task<> RunnerLoop::take_turn(std::string id) {
     log::warning("cannot advance a saga; retrying",
                  {{"id", id}, {"error", calls.error().to_string()}, {"pause_ms", pause.count()}});
   }
-  if (passed_over_) state_.wake();
+  if (passed_over_) state_.alarm().wake();
+}
+
+// Outside the turn, in which a read of the outbox would conflict with every transaction that publishes.
+Task<Transit> RunnerLoop::read_transit(std::string id) {
+  if (!state_.outlasts_broker()) co_return Transit();
+  Transit transit{.seen_at = state_.now(), .broker_delays_replies = state_.broker_delays_replies()};
+  const std::optional<SagaRow> row = co_await find_row(state_.database(), std::move(id));
+  // The turn reports a damaged row.
+  const Progress progress = row ? parse_json<Progress>(row->progress).value_or(Progress()) : Progress();
+  for (const StepProgress& step : progress.steps) {
+    if (!step.receipt) continue;
+    if (co_await durable::is_unsent(state_.database(), *step.receipt)) transit.unsent.push_back(*step.receipt);
+  }
+  co_return transit;
 }
 
 Task<std::optional<std::vector<PendingCall>>> RunnerLoop::turn_transaction(std::string id) {
-  return state_.database().transaction(
-      [this, id = std::move(id)](sql::Transaction& tx) -> Task<std::optional<std::vector<PendingCall>>> {
+  const Transit transit = co_await read_transit(id);
+  co_return co_await state_.database().transaction(
+      [&](sql::Transaction& tx) -> Task<std::optional<std::vector<PendingCall>>> {
         // All instances find the same due sagas. Skipping the locked ones shares them out.
         const bool locked = co_await try_lock_row(tx, id);
         if (!locked) co_return std::nullopt;
@@ -120,6 +133,7 @@ Task<std::optional<std::vector<PendingCall>>> RunnerLoop::turn_transaction(std::
         if (!turn) co_return std::vector<PendingCall>();
         const bool claimed = co_await turn->claim();
         if (!claimed) co_return std::vector<PendingCall>();
+        turn->set_transit(transit);
         co_await turn->feed({EventKind::kTimer});
         co_await turn->save();
         co_return turn->take_calls();
@@ -130,7 +144,7 @@ milliseconds RunnerLoop::defer(const std::string& id) {
   Deferral& deferral = deferred_[id];
   const milliseconds pause = pause_after(++deferral.failures);
   deferral.until_ms = state_.now_ms() + pause.count();
-  state_.wake_for(deferral.until_ms);
+  state_.alarm().wake_for(deferral.until_ms);
   return pause;
 }
 
@@ -143,7 +157,7 @@ Task<> RunnerLoop::disown(std::string id) {
     log::warning("cannot release a saga's lease; retrying", {{"id", id}, {"error", released.error().to_string()}});
     co_await sleep(pause_after(++failures));
   }
-  state_.wake();
+  state_.alarm().wake();
 }
 
 void RunnerLoop::begin(std::vector<PendingCall> calls) {
@@ -166,7 +180,7 @@ Task<> RunnerLoop::make_call(PendingCall call) {
   const auto calling = calling_.find(call.input.key.saga);
   if (--calling->second == 0) calling_.erase(calling);
   is_calling_ = !calling_.empty();
-  if (passed_over_) state_.wake();
+  if (passed_over_) state_.alarm().wake();
 }
 
 Task<Change> RunnerLoop::attempt(PendingCall call) {
@@ -244,7 +258,7 @@ Task<> RunnerLoop::release_idle_leases() {
     if (calling_.contains(id) || !in_turn_.insert(id).second) continue;
     const Result<bool> released = co_await release_lease(state_.database(), state_.owner(), id).result();
     in_turn_.erase(id);
-    state_.wake();
+    state_.alarm().wake();
     if (!released) co_await released.error();
     if (*released) log::warning("the database has lost the outcome of a saga step; repeating it", {{"id", id}});
   }
@@ -254,9 +268,6 @@ Task<> RunnerLoop::keep_house() {
   for (;;) {
     const Result<> refreshed = co_await refresh_metrics().result();
     if (!refreshed) log::warning("cannot count sagas", {{"error", refreshed.error().to_string()}});
-    const std::int64_t kept_ms = milliseconds(state_.options().keep_ended).count();
-    const auto purged = co_await purge_ended(state_.database(), state_.now_ms() - kept_ms).result();
-    if (!purged) log::warning("cannot remove old sagas", {{"error", purged.error().to_string()}});
     // Drop entries for sagas that another instance has advanced.
     const std::int64_t old_ms = state_.now_ms() - 2 * kMaxPause.count();
     std::erase_if(deferred_, [&](const auto& deferred) { return deferred.second.until_ms < old_ms; });

@@ -34,15 +34,15 @@ class RunnerLoop {
   };
 
   // The loop's children.
-  Task<> look_for_due();
   Task<> renew();
   Task<> keep_house();
   Task<> watch_leases();
 
   /// Starts the turns that are due and returns the next due time.
-  Task<std::int64_t> begin_turns();
+  Task<durable::NextLook> begin_turns();
   Task<std::int64_t> begin_turns_of(const Plan* plan, std::int64_t now_ms);
   Task<> take_turn(std::string id);
+  Task<Transit> read_transit(std::string id);
   /// Returns nullopt if another transaction is working on the saga.
   Task<std::optional<std::vector<PendingCall>>> turn_transaction(std::string id);
   std::chrono::milliseconds defer(const std::string& id);

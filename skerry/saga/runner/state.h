@@ -3,8 +3,6 @@
 // RunnerState is the shared state of a Runner: definitions, clock, metrics and the loop's wake-up signal.
 #pragma once
 
-#include <atomic>
-#include <limits>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -13,7 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "skerry/async/sync.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/durable/internal/alarm.h"
+#include "skerry/durable/internal/housekeeping.h"
 #include "skerry/saga/action.h"
 #include "skerry/saga/runner.h"
 #include "skerry/saga/runner/metrics.h"
@@ -22,8 +22,7 @@
 
 namespace skerry::saga::internal {
 
-/// The due time used when nothing is scheduled.
-inline constexpr std::int64_t kNever = std::numeric_limits<std::int64_t>::max();
+using durable::kNever;
 
 class RunnerState {
  public:
@@ -47,18 +46,10 @@ class RunnerState {
   const AnyDefinition* find_latest(const std::string& name) const;
   std::vector<const Plan*> plans() const;
 
-  /// Signals that newly committed work is due at `due_ms`. Safe to call from any worker.
-  void wake_for(std::optional<std::int64_t> due_ms) {
-    if (due_ms && *due_ms < planned_ms_.load()) wake_.set();
-  }
-  void wake() { wake_.set(); }
-  // For the loop: any commit after begin_look() wakes it, unless due later than the time passed to plan().
-  void begin_look() {
-    planned_ms_.store(kNever);
-    wake_.reset();
-  }
-  void plan(std::int64_t next_ms) { planned_ms_.store(next_ms); }
-  skerry::Event::EventWait woken() { return wake_.wait(); }
+  durable::Alarm& alarm() { return alarm_; }
+  /// Whether the timeout of a command waits while the command or its reply cannot travel.
+  bool outlasts_broker() const { return outlasts_broker_; }
+  bool broker_delays_replies() const { return housekeeping_->broker_delays_replies(); }
 
  private:
   sql::Database& database_;
@@ -68,8 +59,9 @@ class RunnerState {
   sql::internal::DatabaseClock clock_;
   std::once_flag metrics_once_;
   std::optional<SagaMetrics> metrics_;
-  skerry::Event wake_;
-  std::atomic<std::int64_t> planned_ms_{kNever};
+  durable::Alarm alarm_;
+  const std::shared_ptr<durable::Housekeeping> housekeeping_ = durable::Housekeeping::of(database_);
+  const bool outlasts_broker_ = edition::has("sagas.outlast_broker");
 };
 
 }  // namespace skerry::saga::internal

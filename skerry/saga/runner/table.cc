@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/durable/internal/rows.h"
 #include "skerry/saga/key.h"
 #include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
@@ -60,17 +61,10 @@ constexpr const char* kLockOrInsertPlaceholder =
 constexpr const char* kReleaseLeases =
     "update skerry_saga set owner = null, lease_until_ms = null, due_ms = 0 where owner = ?";
 
-// For statements on many rows, which would keep conflicting with turns if they were serializable.
-Task<std::int64_t> execute_read_committed(sql::Database& database, sql::Statement statement) {
-  const auto results = co_await database.batch({.isolation = sql::Isolation::kReadCommitted}, {std::move(statement)});
-  co_return results.front().changes;
-}
-
 // When many sagas are open, MySQL would choose a plan that reads the ended ones too.
 std::string select_by_index(const sql::Executor& executor, std::string_view columns, std::string_view index,
                             std::string_view rest) {
-  const std::string hint = executor.engine() == sql::Engine::kMysql ? fmt::format(" force index ({})", index) : "";
-  return fmt::format("select {} from skerry_saga{} {}", columns, hint, rest);
+  return fmt::format("select {} from {} {}", columns, durable::by_index(executor.engine(), "skerry_saga", index), rest);
 }
 
 }  // namespace
@@ -172,38 +166,31 @@ Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query) 
 }
 
 Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery query) {
-  using Ms = std::optional<std::int64_t>;
-  const auto timer = co_await executor.one<Ms>(
+  const std::string timer =
       select_by_index(executor, "due_ms", "skerry_saga_due",
-                      "where definition = ? and version = ? and due_ms > ? and (owner is null or owner = ?) "
-                      "order by due_ms limit 1"),
-      query.definition, query.version, query.now_ms, query.owner);
-  const auto lease = co_await executor.one<Ms>(
-      "select min(lease_until_ms) from skerry_saga where definition = ? and version = ? and owner is not null "
-      "and lease_until_ms > ? and owner <> ?",
-      query.definition, query.version, query.now_ms, query.owner);
-  if (!timer || !*timer) co_return lease.value_or(std::nullopt);
-  if (!lease || !*lease) co_return *timer;
-  co_return std::min(**timer, **lease);
+                      "where definition = ?1 and version = ?2 and due_ms > ?3 and (owner is null or owner = ?4) "
+                      "order by due_ms limit 1");
+  const std::string either = fmt::format(
+      "select min(ms) from (select ({}) as ms union all select min(lease_until_ms) from skerry_saga "
+      "where definition = ?1 and version = ?2 and owner is not null and lease_until_ms > ?3 and owner <> ?4) as times",
+      timer);
+  co_return co_await executor.exactly_one<std::optional<std::int64_t>>(either, query.definition, query.version,
+                                                                       query.now_ms, query.owner);
+}
+
+void add_agenda_queries(std::vector<sql::Statement>& queries, const std::string& definition, int version) {
+  for (const char* query :
+       {"select min(due_ms) from skerry_saga where definition = ? and version = ? and due_ms is not null",
+        "select 0 from skerry_saga where definition = ? and version = ? and owner is not null limit 1"})
+    queries.push_back({query, sql::values(definition, version)});
 }
 
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms) {
-  // One row that a frozen instance has locked must not cost the leases of all the others.
-  if (database.engine() == sql::Engine::kMysql) {
-    const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-    co_return co_await database.transaction(options, [&](sql::Transaction& tx) -> Task<> {
-      const auto ids =
-          co_await tx.query<std::string>("select id from skerry_saga where owner = ? for update skip locked", owner);
-      std::vector<std::vector<sql::Value>> leases;
-      for (const std::string& id : ids) leases.push_back(sql::values(until_ms, id));
-      co_await tx.execute_each("update skerry_saga set lease_until_ms = ? where id = ?", std::move(leases));
-    });
-  }
-  const char* const renew = database.engine() == sql::Engine::kSqlite
-                                ? "update skerry_saga set lease_until_ms = ? where owner = ?"
-                                : "update skerry_saga set lease_until_ms = ? "
-                                  "where id in (select id from skerry_saga where owner = ? for update skip locked)";
-  co_await execute_read_committed(database, {renew, sql::values(until_ms, owner)});
+  durable::RowsUpdate renewal{.table = "skerry_saga",
+                              .key = "id",
+                              .change = {"lease_until_ms = ?", sql::values(until_ms)},
+                              .choice = {"owner = ?", sql::values(owner)}};
+  co_await durable::update_unlocked(database, std::move(renewal));
 }
 
 Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string owner) {
@@ -211,12 +198,11 @@ Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string o
 }
 
 Task<> release_leases(sql::Database& database, std::string owner) {
-  co_await execute_read_committed(database, {kReleaseLeases, sql::values(owner)});
+  co_await durable::run_apart(database, {kReleaseLeases, sql::values(owner)});
 }
 
 Task<bool> release_lease(sql::Database& database, std::string owner, std::string id) {
-  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-  co_return co_await database.transaction(options, [&](sql::Transaction& tx) -> Task<bool> {
+  co_return co_await database.transaction(durable::apart(), [&](sql::Transaction& tx) -> Task<bool> {
     co_await lock_row(tx, id);
     const std::int64_t released = co_await tx.execute(std::string(kReleaseLeases) + " and id = ?", owner, id);
     co_return released == 1;
@@ -224,17 +210,13 @@ Task<bool> release_lease(sql::Database& database, std::string owner, std::string
 }
 
 Task<std::int64_t> purge_ended(sql::Database& database, std::int64_t before_ms) {
-  if (database.engine() == sql::Engine::kMysql) {
-    return execute_read_committed(database, {"delete /*+ index(skerry_saga skerry_saga_by_state) */ "
-                                             "from skerry_saga where state in ('completed', 'cancelled') "
-                                             "and changed_ms < ? order by state, changed_ms limit ?",
-                                             sql::values(before_ms, kMaxPurged)});
-  }
-  // The outer condition keeps a saga that is cancelled while this statement runs.
-  return execute_read_committed(
-      database, {"delete from skerry_saga where changed_ms < ? and id in (select id from skerry_saga "
-                 "where state in ('completed', 'cancelled') and changed_ms < ? order by changed_ms limit ?)",
-                 sql::values(before_ms, before_ms, kMaxPurged)});
+  constexpr durable::OldRows kEnded{.table = "skerry_saga",
+                                    .key = "id",
+                                    .time = "changed_ms",
+                                    .condition = "state in ('completed', 'cancelled')",
+                                    .mysql_index = "skerry_saga_by_state",
+                                    .mysql_order = "state, changed_ms"};
+  return durable::delete_oldest(database, kEnded, before_ms, kMaxPurged);
 }
 
 Task<std::vector<OpenCount>> count_open(sql::Executor& executor) {

@@ -87,6 +87,8 @@ Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& q
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query);
 /// Returns the next future time at which a row will match due_ids().
 Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery query);
+/// See skerry/durable/internal/agenda.h.
+void add_agenda_queries(std::vector<sql::Statement>& queries, const std::string& definition, int version);
 Task<> renew_leases(sql::Database& database, std::string owner, std::int64_t until_ms);
 Task<std::vector<std::string>> leased_ids(sql::Executor& executor, std::string owner);
 /// Releases all the owner's rows so that they can be claimed immediately.

@@ -7,6 +7,7 @@
 #include "skerry/async/panic.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
+#include "skerry/durable/internal/receipt.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/outcome.h"
 
@@ -67,6 +68,7 @@ Turn::Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& defini
   // The trigger of this turn causes the next steps, so propagate its baggage, including any event IDs.
   const telemetry::Baggage& baggage = telemetry::current_baggage();
   if (!baggage.empty()) row_.baggage = baggage.header();
+  if (state.outlasts_broker()) transit_.seen_at = Time();
 }
 
 Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, std::string id) {
@@ -109,12 +111,14 @@ std::optional<std::size_t> Turn::find_step(const std::string& name) const {
 }
 
 Task<bool> Turn::claim() {
-  if (owned()) co_return keep_lease(row_.fence);
+  using durable::Lease;
   const std::int64_t now = state_->now_ms();
-  if (row_.owner && row_.lease_until_ms.value_or(0) > now) co_return false;
+  const Lease lease =
+      durable::judge_lease(row_.owner.value_or(""), row_.lease_until_ms.value_or(0), state_->owner(), now);
+  if (lease == Lease::kOwn) co_return keep_lease(row_.fence);
   // Another instance may have done the work since this one found it due.
-  if (!row_.owner && row_.due_ms.value_or(kNever) > now) co_return false;
-  const EventKind kind = row_.owner ? EventKind::kTakeOver : EventKind::kClaim;
+  if (lease == Lease::kTaken || (lease == Lease::kFree && row_.due_ms.value_or(kNever) > now)) co_return false;
+  const EventKind kind = lease == Lease::kExpired ? EventKind::kTakeOver : EventKind::kClaim;
   row_.owner = state_->owner();
   // A failover that loses commits would make a counter repeat. Older versions add 1, so this leaves room.
   row_.fence = static_cast<std::int64_t>(random_u64() >> 2);
@@ -140,7 +144,8 @@ Task<bool> Turn::feed(SagaEvent event, Change change) {
   const Conditions conditions{.now = state_->now(),
                               .may_call = may_call_,
                               .jitter_seed = std::hash<std::string>()(row_.id),
-                              .max_interruptions = state_->options().max_interruptions};
+                              .max_interruptions = state_->options().max_interruptions,
+                              .transit = transit_};
   event.reason = fit_for_row(event.reason);
   const Applied applied = apply(definition_->plan, progress_, event, conditions);
   if (!applied.changed) co_return false;
@@ -182,9 +187,12 @@ Task<> Turn::carry_out(Effect effect) {
       telemetry::Span::start(attempt_span_name(row_.definition, input.key), attempt_span_options(trace_));
   identify_saga(span, *definition_, row_.id);
   span.set("saga.attempt", input.attempt);
+  std::optional<durable::ReceiptWatch> watch;
+  if (state_->outlasts_broker()) watch.emplace(*tx_);
   Result<Change> published = co_await panic_as_error(action.command(*tx_, std::move(input))).result();
   if (!published) span.fail(published.error());
   const Change change = co_await std::move(published);
+  if (watch) progress_.steps[effect.step].receipt = watch->receipt();
   co_await change_data(change);
 }
 
@@ -214,7 +222,7 @@ Task<> Turn::save() {
   co_await save_row(*tx_, row_);
   tx_->on_commit([state = state_, saga = row_.definition, before = before_, after = progress_, due_ms = row_.due_ms] {
     state->metrics().count_changes(saga, before, after);
-    state->wake_for(due_ms);
+    state->alarm().wake_for(due_ms.value_or(kNever));
   });
   report();
 }

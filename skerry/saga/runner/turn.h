@@ -71,6 +71,8 @@ class Turn {
   Task<bool> claim();
   /// Lets the turn dispatch calls under the lease with this fencing token. Returns false if that lease is lost.
   bool keep_lease(std::int64_t fence);
+  /// In the edition, no command times out in a turn that lacks this.
+  void set_transit(Transit transit) { transit_ = std::move(transit); }
   /// Errors: INVALID_ARGUMENT if the change produces data that cannot be stored.
   Result<> check(const Change& change) const;
   /// Applies the event and executes its effects. `change` produces the new data if a success is applied. Returns false
@@ -102,6 +104,7 @@ class Turn {
   Progress before_;
   telemetry::SpanContext trace_;
   std::vector<PendingCall> calls_;
+  Transit transit_;
   // Set only in turns of the runner's loop, which makes the calls after the commit.
   bool may_call_ = false;
 };

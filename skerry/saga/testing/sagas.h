@@ -70,7 +70,8 @@ class Driven {
 
   Effects feed(const SagaEvent& event) {
     const Progress before = progress_;
-    const Applied applied = apply(plan_, progress_, event, {.now = now_, .may_call = may_call, .max_interruptions = 4});
+    const Applied applied =
+        apply(plan_, progress_, event, {.now = now_, .may_call = may_call, .max_interruptions = 4, .transit = transit});
     EXPECT_EQ(applied.changed, progress_ != before || !applied.effects.empty());
     Effects texts;
     for (const Effect& effect : applied.effects) texts.push_back(text(effect));
@@ -83,6 +84,7 @@ class Driven {
   Time now() const { return now_; }
 
   bool may_call = true;
+  Transit transit;
 
  private:
   std::size_t index(std::string_view name) const {
