@@ -67,7 +67,7 @@ const ScaleDecision& Autoscaler::decide(TimePoint now, const ServiceLoad& load, 
   const TimePoint from = std::exchange(decided_at_, now);
   if (active_at_) samples_.push_back({from, now, load.concurrency});
   while (!samples_.empty() && samples_.front().to <= now - policy_.window) samples_.pop_front();
-  if (load.is_active || load.has_jobs || load.lag.records > 0) active_at_ = now;
+  if (load.is_active || load.has_jobs || load.has_due_work || load.lag.records > 0) active_at_ = now;
   if (!active_at_) return decision_;
   if (now - *active_at_ >= policy_.idle_timeout) {
     rest();
@@ -79,6 +79,7 @@ const ScaleDecision& Autoscaler::decide(TimePoint now, const ServiceLoad& load, 
     wanted = std::move(for_lag);
   }
   if (wanted.instances == 0 && load.has_jobs) wanted = {1, "it has recurring jobs, so one instance stays awake"};
+  if (wanted.instances == 0 && load.has_due_work) wanted = {1, "work in its database may be due"};
   if (wanted.instances == 0) {
     wanted.instances = 1;
     wanted.reason = *active_at_ == now

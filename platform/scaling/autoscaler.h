@@ -34,6 +34,8 @@ struct ServiceLoad {
   ConsumerLag lag = {};
   /// Recurring jobs need an instance at all times.
   bool has_jobs = false;
+  /// Sagas, scheduled events, retries or unsent rows need an instance now or soon.
+  bool has_due_work = false;
 };
 
 struct ScaleDecision {

@@ -13,6 +13,8 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/json.h"
+#include "skerry/process/internal/due_work.h"
 
 namespace skerry::platform {
 namespace {
@@ -22,6 +24,10 @@ constexpr std::size_t kMaxRecentExits = 1'000;
 constexpr std::chrono::minutes kRecentExitsWindow{10};
 // Requests for a sleeping service wait meanwhile.
 constexpr std::chrono::seconds kJobsQuestionTimeout{5};
+constexpr std::chrono::seconds kDueWorkTimeout{2};
+// A service stays awake for work that is due within this time and within its idle timeout.
+constexpr std::chrono::milliseconds kMinSleepTime = std::chrono::minutes(1);
+constexpr std::chrono::minutes kUnknownWorkDelay{1};
 constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
 void run_instance(Scope& scope, const std::shared_ptr<MonitoredInstance>& instance) {
@@ -274,17 +280,36 @@ void SupervisedService::direct_requests() {
 }
 
 Task<> SupervisedService::look_for_jobs() {
+  work_due_at_.reset();
   if (policy_.min > 0 || !entry_.command.empty()) co_return;
   const ProcessOptions program = with_version(plan_, version()).instance.program;
   const Result<ProgramMarks> marks =
       co_await blocking([&program] { return read_program_marks(program.program); }).result();
   if (!marks) co_return context_.terminal->note(entry_.name, marks.error().message(), Tone::kWarning);
   has_jobs_ = marks->has_jobs;
+  if (marks->describes_itself && edition::has("platform.wake_when_due")) work_due_at_ = steady_now();
   if (!has_jobs_ || !marks->describes_itself || !supervision_.starts_first || !edition::has("platform.describe"))
     co_return;
   // If this fails, the service starts and shows why.
   const auto described = co_await context_.side_runs.describe(program, kJobsQuestionTimeout).result();
   has_jobs_ = !described || !described->complete || !described->jobs.empty();
+}
+
+// The instances share their database, so one answers for all. Without an answer, work may be due at any time.
+Task<> SupervisedService::ask_for_due_work() {
+  using skerry::internal::DueWork;
+  const Instances running = active();
+  if (running.empty()) co_return;
+  work_due_at_ = steady_now() + policy_.idle_timeout + kUnknownWorkDelay;
+  const auto serving = std::ranges::find_if(running, &MonitoredInstance::is_serving);
+  if (serving == running.end()) co_return;
+  const auto answer =
+      co_await context_.prober.read((*serving)->admin_address(), skerry::internal::kDueWorkPath, kDueWorkTimeout)
+          .result();
+  const Result<DueWork> work = parse_json<DueWork>(answer.value_or(""));
+  if (!work) co_return;
+  work_due_at_ = work->due_in_ms ? skerry::internal::deadline_after(std::chrono::milliseconds(*work->due_in_ms))
+                                 : std::chrono::steady_clock::time_point::max();
 }
 
 Task<> SupervisedService::keep_scaling() {
@@ -294,12 +319,15 @@ Task<> SupervisedService::keep_scaling() {
     // adjust() may remove the autoscaler whenever this task waits.
     if (!autoscaler_) continue;
     if (autoscaler_->decision().instances == 0 && !pinned_) {
-      if (!has_jobs_) co_await gate_->wanted().wait();
+      const auto wake_at = work_due_at_.value_or(std::chrono::steady_clock::time_point::max());
+      if (!has_jobs_) (void)co_await with_deadline(wake_at, gate_->wanted().wait()).result();
     } else {
       co_await sleep(autoscaler_->interval());
     }
     const auto now = steady_now();
     ServiceLoad load = co_await measure_load(now - std::exchange(measured_at, now));
+    if (work_due_at_ && !load.is_active) co_await ask_for_due_work();
+    load.has_due_work = work_due_at_ && *work_due_at_ <= steady_now() + std::min(policy_.idle_timeout, kMinSleepTime);
     if (!autoscaler_) continue;
     const std::uint32_t before = autoscaler_->decision().instances;
     if (load.is_active || load.has_jobs || load.lag.records > 0) replace_hanging();

@@ -121,6 +121,7 @@ class SupervisedService {
   Task<> watch_lag(skerry::kafka::ConnectionOptions broker);
   Task<> keep_scaling();
   Task<> look_for_jobs();
+  Task<> ask_for_due_work();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);
   void describe(ProjectService& status) const;
@@ -167,6 +168,8 @@ class SupervisedService {
   /// Whether look_for_jobs() has seen the current program, and what it has found.
   bool knows_program_ = false;
   bool has_jobs_ = false;
+  /// When the program next has work in its database. Absent unless it may sleep and can tell.
+  std::optional<std::chrono::steady_clock::time_point> work_due_at_;
 
   std::uint64_t restarts_ = 0;
   /// Both newest first.

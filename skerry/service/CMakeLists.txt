@@ -7,7 +7,7 @@ skerry_library(service
        lifecycle/admin_port.cc lifecycle/late_start.cc lifecycle/leader.cc lifecycle/own_slot.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule skerry::compute
-  PRIVATE_DEPS skerry::auth_crypto
+  PRIVATE_DEPS skerry::auth_crypto skerry::durable
   TESTS service_options_test.cc service_test.cc migration_flags_test.cc overload_test.cc boundaries_test.cc
   TEST_DEPS skerry::auth skerry::disk skerry_grpc_testing skerry::testing)
 if(SKERRY_BUILD_TESTS)

@@ -21,6 +21,7 @@ class Risk(on_events.WithShop):
 
     def test_a_payment_wakes_it_and_it_stops_the_order_and_sleeps_again(self) -> None:
         on_events.wait_for_copies(self.shop)
+        self.shop.process.wait_for("risk +scaling from 1 to 0")
         wait_until("risk sleeps", self.is_asleep)
         stock = self.stock(SKU)
         small = self.accept("u1", [(SKU, 1)])

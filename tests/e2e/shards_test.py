@@ -217,6 +217,7 @@ class Slots(Project):
         wait_until("it sleeps", lambda: self.service("shard")["state"] == "sleeping")
         self.save_shard(scale=scale, env={"SHARD_KEYS": "false", "SHARD_JOB": "true"})
         self.dev.process.wait_for("job ends")
+        self.wait_for("shard", desired_reason="it has recurring jobs, so one instance stays awake")
 
     def test_check_compares_the_description_with_the_file(self):
         shown = subprocess.run([binary("e2e-shard"), "--describe", "--job"], cwd=self.folder, env=environment(),

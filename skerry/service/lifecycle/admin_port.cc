@@ -7,10 +7,13 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/internal/crypto.h"
+#include "skerry/base/json.h"
+#include "skerry/durable/internal/agenda.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/hand_over.h"
 #include "skerry/http/uri.h"
 #include "skerry/process/admin_routes.h"
+#include "skerry/process/internal/due_work.h"
 #include "skerry/process/internal/service_token.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
 
@@ -58,6 +61,11 @@ Worker* free_worker(Runtime& runtime) {
   return &runtime.least_loaded();
 }
 
+Task<http::Response> tell_due_work(http::Request) {
+  const auto time = co_await durable::time_until_work(kMaxSleepWithDurableWork);
+  co_return http::json(to_json(time ? DueWork{time->count()} : DueWork()));
+}
+
 struct WatchedWorker {
   std::uint64_t step = 0;
   int looks = 0;
@@ -90,6 +98,7 @@ void AdminPort::open_routes(telemetry::Telemetry& telemetry) {
   own_routes_ = routes_.names().size();
   add_health_routes(routes_, telemetry, readiness_);
   add_debug_routes(routes_);
+  (void)routes_.add("GET", kDueWorkPath, tell_due_work);  // unless the service has this route itself
   has_open_routes_ = true;
 }
 

@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A service that scales to zero wakes for the work in its database."""
+
+import contextlib
+import sqlite3
+
+import running
+from projects import Project
+from running import wait_until
+from standalone import binary
+
+
+class DueWork(Project):
+    def setUp(self):
+        super().setUp()
+        scale = {"idle_timeout": "1s", "window": "1s", "lag": {"topic": "ledger", "interval": "200ms"}}
+        self.save({"name": "ledger", "program": binary("e2e-ledger"), "scale": scale}, edition=2027,
+                  gateway={"routes": [{"path_prefix": "/api", "service": "ledger"}]})
+        self.start("run", data=self.folder / "data")
+
+    def sql(self, statement):
+        path = self.folder / "data/services/ledger/ledger.db"
+        with contextlib.closing(sqlite3.connect(path, timeout=running.LIMIT_SECONDS, isolation_level=None)) as database:
+            return database.execute(statement).fetchall()
+
+    def schedule(self, text, delay_ms):
+        self.assertEqual(self.dev.request("POST", f"/api/entries/key/{text}?delay={delay_ms}").status, 200)
+        self.wait_for("ledger", state="sleeping", instances=[])
+
+    def wait_until_booked(self, text):
+        wait_until("the event is handled", lambda: self.sql("select text from booked") == [(text,)])
+        self.wait_for("ledger", state="sleeping", instances=[])
+
+    def test_it_sleeps_until_a_scheduled_event_is_due(self):
+        self.schedule("soon", 8_000)
+        self.wait_until_booked("soon")
+
+    def test_it_finds_what_fell_due_while_the_platform_was_stopped(self):
+        self.schedule("tomorrow", 86_400_000)
+        self.dev.process.stop()
+        self.sql("update skerry_scheduled set due_at = 0")
+        self.start("run", data=self.folder / "data")
+        self.wait_until_booked("tomorrow")
+
+
+if __name__ == "__main__":
+    running.main()
