@@ -17,7 +17,7 @@ import urllib.parse
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 if "SEARCH_MODEL" not in os.environ:
-    print("skipped: the model is missing; ./dev conformance search fetches it")
+    print("skipped: the model is missing; ./dev conformance conformance.search fetches it")
     sys.exit(77)
 sys.path[:0] = [str(ROOT / "tests/e2e"), str(ROOT / "build/peers/search")]
 
