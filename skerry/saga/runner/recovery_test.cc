@@ -227,15 +227,19 @@ TEST_F(RunnerRecovery, two_runners_share_the_work_and_make_no_call_twice) {
 TEST_F(RunnerRecovery, retries_failed_publish_without_blocking_other_sagas) {
   Shop shop;
   shop.answer("o1/publish", {fail(Error::unavailable("no outbox")), fail(Error::unavailable("no outbox"))});
+  std::atomic<bool> is_o2_sent = false;
   Definition<Order> definition("order", 1);
   definition.step("call").run([&](Call<Order>& call) -> Task<> { co_await shop.call(call.key); });
   definition.step("publish").run([&](sql::Transaction& tx, Call<Order>& call) -> Task<> {
+    if (call.saga == "o1" && shop.count(call.key) == 2 && !is_o2_sent) co_await Error::unavailable("still no outbox");
     co_await tx.execute("insert into sent (\"key\") values (?)", call.key);
     co_await shop.call(call.key);
   });
   run_with(definition, [&](sql::Database& db, Runner& runner) -> Task<> {
     co_await start(db, runner, "o1");
     co_await start(db, runner, "o2");
+    co_await sent(db, 1);
+    is_o2_sent = true;
     const Strings keys = co_await sent(db, 2);
     EXPECT_EQ(keys, (Strings{"o2/publish", "o1/publish"}));
     EXPECT_EQ(shop.count("o1/call"), 1);
