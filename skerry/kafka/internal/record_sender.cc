@@ -4,8 +4,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "skerry/base/clock.h"
+#include "skerry/kafka/producer/core.h"
+
 namespace skerry::kafka::internal {
 namespace {
+
+// A failure ends the gapless producer and all its runs. Single records show what fails, and why.
+constexpr std::chrono::minutes kPauseAfterFailedRun{1};
 
 // Each refusal would leave a gap in the sequence numbers of an idempotent producer, which stalls it.
 ProducerOptions without_batches(ProducerOptions options) {
@@ -26,22 +32,57 @@ bool is_too_large(const Error& error) {
 }
 
 RecordSender::RecordSender(std::shared_ptr<Producer> producer, ProducerOptions options)
-    : producer_(std::move(producer)), unbatched_options_(without_batches(std::move(options))) {}
+    : producer_(std::move(producer)), options_(std::move(options)) {}
+
+RecordSender::~RecordSender() {
+  if (gapless_) gapless_->begin_close();
+}
 
 Task<> RecordSender::send(Record record, std::int64_t* offset) {
+  const Delivery delivery = co_await deliver(std::move(record));
+  if (offset != nullptr) *offset = delivery.offset;
+}
+
+// A run follows a single record into its partition, because two producers may learn of added partitions at different
+// times. The next record carries that partition to the next call.
+Task<std::size_t> RecordSender::send_some(std::span<Record> records) {
+  std::optional<std::int32_t> partition = std::exchange(records.front().partition, std::nullopt);
+  std::size_t sent = 1;
+  if (partition && records.size() >= kMinRunRecords && current_model() == nullptr &&
+      steady_now() >= runs_paused_until_.load()) {
+    sent = co_await send_run({records.front().topic, *partition}, records);
+  } else {
+    partition = (co_await deliver(std::move(records.front()))).partition.partition;
+  }
+  if (sent > 0 && sent < records.size()) records[sent].partition = partition;
+  co_return sent;
+}
+
+Task<std::size_t> RecordSender::send_run(TopicPartition to, std::span<const Record> records) {
+  co_await gapless_created_.run([this]() -> Task<> {
+    auto core = std::make_shared<ProducerCore>(options_, true);
+    co_await ProducerCore::start(core);
+    gapless_ = std::move(core);
+  });
+  co_await ProducerCore::prepare(gapless_, to.topic);
+  const RunEnd end = co_await ProducerCore::send_run(gapless_, std::move(to), records);
+  if (end.has_failed) runs_paused_until_ = steady_now() + kPauseAfterFailedRun;
+  co_return end.acknowledged;
+}
+
+Task<Delivery> RecordSender::deliver(Record record) {
   if (!is_likely_too_large(record)) {
     co_await producer_->prepare(record.topic);
-    const Result<Delivery> sent = co_await producer_->send(record).result();
-    if (sent && offset != nullptr) *offset = sent->offset;
-    if (sent) co_return;
+    Result<Delivery> sent = co_await producer_->send(record).result();
+    if (sent) co_return *std::move(sent);
     if (!is_too_large(sent.error()) && sent.error().code() != Code::kInvalidArgument) co_await sent.error();
   }
-  const Delivery alone = co_await send_alone(std::move(record));
-  if (offset != nullptr) *offset = alone.offset;
+  co_return co_await send_alone(std::move(record));
 }
 
 Task<Delivery> RecordSender::send_alone(Record record) {
-  co_await unbatched_created_.run([this]() -> Task<> { unbatched_ = co_await Producer::create(unbatched_options_); });
+  co_await unbatched_created_.run(
+      [this]() -> Task<> { unbatched_ = co_await Producer::create(without_batches(options_)); });
   const std::string topic = record.topic;
   const std::size_t bytes = record.size_bytes();
   co_await unbatched_->prepare(topic);
@@ -64,6 +105,7 @@ bool RecordSender::is_likely_too_large(const Record& record) {
 Task<> RecordSender::close() {
   co_await producer_->close();
   if (unbatched_created_.is_done()) co_await unbatched_->close();
+  if (gapless_created_.is_done()) co_await ProducerCore::close(gapless_);
 }
 
 }  // namespace skerry::kafka::internal

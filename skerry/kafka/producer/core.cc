@@ -12,6 +12,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/defer.h"
 #include "skerry/kafka/librdkafka/credential_watch.h"
 #include "skerry/kafka/librdkafka/errors.h"
 #include "skerry/kafka/producer/wire.h"
@@ -24,18 +25,8 @@ constexpr std::chrono::hours kProducerCloseShield{1};
 constexpr std::chrono::milliseconds kLookUpLimit{1'000};
 // An instance whose credentials the brokers refuse never finishes its records.
 constexpr std::chrono::seconds kRenewalDrainTimeout{5};
-
-/// Sets the event on every exit path.
-class SetAtEnd {
- public:
-  explicit SetAtEnd(std::shared_ptr<Event> event) : event_(std::move(event)) {}
-  ~SetAtEnd() { event_->set(); }
-  SetAtEnd(const SetAtEnd&) = delete;
-  SetAtEnd& operator=(const SetAtEnd&) = delete;
-
- private:
-  const std::shared_ptr<Event> event_;
-};
+// A broker forgets a producer when retention has removed its records.
+constexpr std::chrono::seconds kKnownProducerTime{5};
 
 // `change` takes a lock that topic lookups hold, so it runs on the blocking pool, or inline if the pool rejects it.
 template <class F>
@@ -69,6 +60,12 @@ Task<> ProducerCore::Room::take(std::size_t bytes) {
   }
 }
 
+bool ProducerCore::Room::try_take(std::size_t bytes) {
+  if (core_.records_.try_acquire()) records_ = 1;
+  if (core_.bytes_.try_acquire(bytes)) bytes_ = bytes;
+  return records_ > 0 && bytes_ > 0;
+}
+
 std::size_t ProducerCore::Room::keep() {
   records_ = 0;
   return std::exchange(bytes_, 0);
@@ -79,8 +76,12 @@ void ProducerCore::Room::take_back(std::size_t bytes) {
   bytes_ = bytes;
 }
 
-ProducerCore::ProducerCore(ProducerOptions options)
-    : options_(std::move(options)), records_(options_.max_queued_records), bytes_(options_.max_queued_bytes) {}
+ProducerCore::ProducerCore(ProducerOptions options, bool is_gapless)
+    : options_(std::move(options)),
+      is_gapless_(is_gapless),
+      run_timeout_(delivery_timeout_of(options_)),
+      records_(options_.max_queued_records),
+      bytes_(options_.max_queued_bytes) {}
 
 Task<> ProducerCore::start(std::shared_ptr<ProducerCore> self) {
   co_await check_options(self->options_);
@@ -102,8 +103,8 @@ Task<> ProducerCore::renew(std::shared_ptr<ProducerCore> self) {
 
 Task<std::shared_ptr<Instance>> ProducerCore::open(std::shared_ptr<ProducerCore> self) {
   co_return co_await blocking([self] {
-    return Instance::make(Instance::Kind::kProducer, settings_of(self->options_), RD_KAFKA_EVENT_DR, self->doorbell_,
-                          self->watch_);
+    const Settings settings = self->is_gapless_ ? gapless_settings_of(self->options_) : settings_of(self->options_);
+    return Instance::make(Instance::Kind::kProducer, settings, RD_KAFKA_EVENT_DR, self->doorbell_, self->watch_);
   });
 }
 
@@ -130,11 +131,56 @@ Task<Delivery> ProducerCore::send(std::shared_ptr<ProducerCore> self, Record rec
   co_await room.take(std::max<std::size_t>(record.size_bytes(), 1));
   auto pending = std::make_shared<Pending<Delivery>>();
   for (;;) {
-    const HandOver handed_over = co_await self->hand_over(record, room, pending);
+    const HandOver handed_over = co_await [&] {
+      const std::shared_lock instance_lock(self->instance_mutex_);
+      return self->hand_over(record, room, pending);
+    }();
     if (handed_over == HandOver::kAccepted) break;
     co_await self->usable_.wait();
   }
   co_return co_await Pending<Delivery>::answer(std::move(pending));
+}
+
+// The broker refuses a batch whose sequence numbers follow a gap, but only if it knows the producer. So the first
+// record for a partition goes alone. A run never spans two instances, which have different producer ids.
+std::vector<std::shared_ptr<Pending<Delivery>>> ProducerCore::hand_over_run(const TopicPartition& to,
+                                                                            std::span<const Record> records) {
+  const std::shared_lock instance_lock(instance_mutex_);
+  {
+    const std::lock_guard lock(mutex_);
+    if (steady_now() >= known_until_[to]) records = records.first(1);
+  }
+  std::vector<std::shared_ptr<Pending<Delivery>>> run;
+  for (Record record : records) {
+    record.partition = to.partition;
+    Room room(*this);
+    auto pending = std::make_shared<Pending<Delivery>>();
+    if (!check(record) || !room.try_take(record.size_bytes() + 1)) break;
+    if (hand_over(record, room, pending) != HandOver::kAccepted) break;
+    run.push_back(std::move(pending));
+  }
+  return run;
+}
+
+Task<RunEnd> ProducerCore::send_run(std::shared_ptr<ProducerCore> self, TopicPartition to,
+                                    std::span<const Record> records) {
+  const auto run = self->hand_over_run(to, records);
+  std::size_t acknowledged = 0;
+  // The records have no timeout of their own, since one that expired would leave a gap.
+  const Defer abandon([&] {
+    if (acknowledged < run.size()) self->abandon_instance();
+  });
+  const auto deadline = steady_now() + self->run_timeout_;
+  for (; acknowledged < run.size(); ++acknowledged) {
+    if (!co_await with_deadline(deadline, Pending<Delivery>::answer(run[acknowledged])).result()) break;
+  }
+  co_return RunEnd{acknowledged, acknowledged < run.size()};
+}
+
+void ProducerCore::abandon_instance() {
+  const std::lock_guard lock(mutex_);
+  if (!in_flight_.empty()) retire_at_ = steady_now();
+  doorbell_->ring();
 }
 
 Task<> ProducerCore::prepare(std::shared_ptr<ProducerCore> self, std::string topic) {
@@ -151,7 +197,7 @@ Task<> ProducerCore::prepare(std::shared_ptr<ProducerCore> self, std::string top
     co_await prepared->wait();
     co_return;
   }
-  const SetAtEnd at_end(std::move(prepared));
+  const Defer at_end([&] { prepared->set(); });
   bool requested = false;
   {
     const std::shared_lock instance_lock(self->instance_mutex_);
@@ -178,7 +224,6 @@ Result<> ProducerCore::request_instance() {
 
 Result<ProducerCore::HandOver> ProducerCore::hand_over(Record& record, Room& room,
                                                        const std::shared_ptr<Pending<Delivery>>& pending) {
-  std::shared_lock instance_lock(instance_mutex_);
   std::list<InFlight>::iterator entry;
   {
     std::lock_guard lock(mutex_);
@@ -221,6 +266,7 @@ void ProducerCore::finish(std::list<InFlight>::iterator in_flight, Result<Delive
     pending = std::move(in_flight->pending);
     bytes = in_flight->bytes;
     if (result) reopen_backoff_.reset();
+    if (result && is_gapless_) known_until_[result->partition] = steady_now() + kKnownProducerTime;
     if (keep != nullptr) {
       keep->splice(keep->end(), in_flight_, in_flight);
     } else {
@@ -361,6 +407,10 @@ Task<> ProducerCore::retire_instance(std::shared_ptr<ProducerCore> self, Error r
     const auto values = std::make_shared<std::list<InFlight>>();
     retired->keep_alive(values);
     co_await drop(std::move(retired)).result();
+    {
+      const std::lock_guard lock(self->mutex_);
+      self->known_until_.clear();
+    }
     self->fail_in_flight(std::move(reason).with_detail("stored", "unknown"), *values);
   }
   self->usable_.set();

@@ -19,7 +19,9 @@
 #include <mutex>
 #include <optional>
 #include <shared_mutex>
+#include <span>
 #include <string>
+#include <vector>
 
 #include "skerry/async/sync.h"
 #include "skerry/kafka/internal/model.h"
@@ -30,13 +32,22 @@
 
 namespace skerry::kafka::internal {
 
+struct RunEnd {
+  std::size_t acknowledged = 0;
+  /// The broker may then have stored further records, but none without all those before it.
+  bool has_failed = false;
+};
+
 class ProducerCore : public WithModel<ModelProducer> {
  public:
-  explicit ProducerCore(ProducerOptions options);
+  /// A gapless producer stops at the first record that fails, and is only for send_run().
+  explicit ProducerCore(ProducerOptions options, bool is_gapless = false);
 
   /// Opens the first instance and starts the serving task on this worker.
   static Task<> start(std::shared_ptr<ProducerCore> self);
   static Task<Delivery> send(std::shared_ptr<ProducerCore> self, Record record);
+  /// Sends the first records to the partition, as many as it can without a wait or the risk of a gap.
+  static Task<RunEnd> send_run(std::shared_ptr<ProducerCore> self, TopicPartition to, std::span<const Record> records);
   static Task<> prepare(std::shared_ptr<ProducerCore> self, std::string topic);
   static Task<> flush(std::shared_ptr<ProducerCore> self);
   static Task<> close(std::shared_ptr<ProducerCore> self);
@@ -71,6 +82,7 @@ class ProducerCore : public WithModel<ModelProducer> {
     Room(const Room&) = delete;
     Room& operator=(const Room&) = delete;
     Task<> take(std::size_t bytes);
+    bool try_take(std::size_t bytes);
     /// Makes finish() responsible for releasing the space. take_back() reverses this on failure.
     std::size_t keep();
     void take_back(std::size_t bytes);
@@ -100,7 +112,12 @@ class ProducerCore : public WithModel<ModelProducer> {
   std::chrono::nanoseconds time_to_open() const;
   static Task<std::shared_ptr<Instance>> open(std::shared_ptr<ProducerCore> self);
   Result<> check(const Record& record) const;
+  /// Needs instance_mutex_.
   Result<HandOver> hand_over(Record& record, Room& room, const std::shared_ptr<Pending<Delivery>>& pending);
+  std::vector<std::shared_ptr<Pending<Delivery>>> hand_over_run(const TopicPartition& to,
+                                                                std::span<const Record> records);
+  /// Has the instance retired now, which fails its records.
+  void abandon_instance();
   /// Takes up to a batch of events from the library. True if there may be more.
   bool take_events(Instance& instance);
   void take_reports(const Instance& instance, rd_kafka_op_s* event);
@@ -112,6 +129,8 @@ class ProducerCore : public WithModel<ModelProducer> {
   std::optional<std::chrono::nanoseconds> time_left() const;
 
   const ProducerOptions options_;
+  const bool is_gapless_;
+  const std::chrono::milliseconds run_timeout_;
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
 
@@ -130,6 +149,8 @@ class ProducerCore : public WithModel<ModelProducer> {
   std::list<Flush> flushes_;
   // Set when the topic was looked up.
   std::map<std::string, std::shared_ptr<Event>> prepared_;
+  // Gapless: until when the partition's broker is sure to know this instance's sequence numbers.
+  std::map<TopicPartition, std::chrono::steady_clock::time_point> known_until_;
   bool instance_requested_ = false;
   std::optional<Error> failure_;  // of the last instance
   Backoff reopen_backoff_{kReopenBackoff};

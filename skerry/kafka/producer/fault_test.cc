@@ -3,6 +3,7 @@
 // Tests a producer whose brokers are down, are slow or reject requests.
 #include "skerry/async/go.h"
 #include "skerry/async/timeout.h"
+#include "skerry/kafka/internal/record_sender.h"
 #include "skerry/kafka/producer/core.h"
 #include "skerry/kafka/testing/helpers.h"
 #include "skerry/testing/eventually.h"
@@ -205,6 +206,68 @@ TEST_F(ProducerFault, opens_on_first_use_and_keeps_property_values_out_of_errors
     EXPECT_TRUE(!sent && sent.error().message().contains("sasl.pasword"));
     EXPECT_TRUE(!sent && !sent.error().message().contains("s3cret"));
     co_await producer->close();
+  });
+}
+
+class ProducerRuns : public ProducerFault {
+ protected:
+  static constexpr int kRecords = 200;
+
+  /// Sends the numbers under one key, and calls `before` ahead of each round trip. Returns the number of those.
+  Task<int> send_in_runs(ProducerOptions options, std::function<void(int)> before) {
+    internal::RecordSender sender(co_await Producer::create(options), options);
+    std::vector<Record> records;
+    for (const std::string& text : numbers(0, kRecords))
+      records.push_back({.topic = topic_, .key = "k", .value = text});
+    int trips = 0;
+    for (std::span<Record> rest = records; !rest.empty(); ++trips) {
+      before(trips);
+      rest = rest.subspan(co_await sender.send_some(rest));
+    }
+    co_await sender.close();
+    co_return trips;
+  }
+
+  Task<std::vector<std::string>> stored() {
+    auto admin = co_await Admin::create({.connection = cluster_.connection()});
+    std::vector<std::string> values;
+    for (const Record& record : co_await admin->read_range({topic_, 0}, 0, 1'000)) values.push_back(*record.value);
+    co_return values;
+  }
+};
+
+TEST_F(ProducerRuns, the_records_of_a_key_share_a_round_trip) {
+  run([&]() -> Task<> {
+    EXPECT_LT(co_await send_in_runs({.connection = cluster_.connection()}, [](int) {}), 10);
+    EXPECT_EQ(co_await stored(), numbers(0, kRecords));
+  });
+}
+
+TEST_F(ProducerRuns, no_record_overtakes_a_refused_batch) {
+  run([&]() -> Task<> {
+    ProducerOptions options{.connection = cluster_.connection(), .linger = 0ms};
+    options.connection.properties["batch.num.messages"] = "10";
+    const int trips = co_await send_in_runs(options, [&](int trip) {
+      if (trip == 2) cluster_.fail_next(Api::kProduce, {Fault::kInvalidRecord});
+    });
+    EXPECT_GE(trips, kRecords);
+    EXPECT_EQ(co_await stored(), numbers(0, kRecords));
+  });
+}
+
+TEST_F(ProducerRuns, a_run_that_times_out_is_not_delivered_later) {
+  run([&]() -> Task<> {
+    auto core = std::make_shared<internal::ProducerCore>(
+        ProducerOptions{.connection = cluster_.connection(), .delivery_timeout = 300ms}, true);
+    co_await internal::ProducerCore::start(core);
+    cluster_.take_down();
+    const std::vector<Record> records(20, {.topic = topic_, .value = "v"});
+    const internal::RunEnd end = co_await internal::ProducerCore::send_run(core, {topic_, 0}, records);
+    EXPECT_TRUE(end.has_failed && end.acknowledged == 0);
+    co_await eventually([&] { return core->stats().failed == 1 && core->stats().queued_records == 0; });
+    cluster_.bring_up();
+    co_await internal::ProducerCore::close(core);
+    EXPECT_EQ(co_await stored(), numbers(0, 0));
   });
 }
 

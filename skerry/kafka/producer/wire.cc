@@ -8,6 +8,7 @@
 #include <limits>
 #include <utility>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/kafka/librdkafka/errors.h"
 
 namespace skerry::kafka::internal {
@@ -45,6 +46,21 @@ Settings settings_of(const ProducerOptions& options) {
   settings.fix("message.max.bytes", static_cast<std::int64_t>(options.max_record_bytes + 4'096));
   settings.set("partitioner", "murmur2_random");
   return settings;
+}
+
+Settings gapless_settings_of(ProducerOptions options) {
+  for (const char* name : {"message.timeout.ms", "delivery.timeout.ms", "enable.gapless.guarantee"})
+    options.connection.properties.erase(name);
+  Settings settings = settings_of(options);
+  settings.fix("enable.gapless.guarantee", "true");
+  settings.fix("message.timeout.ms", "0");
+  return settings;
+}
+
+std::chrono::milliseconds delivery_timeout_of(const ProducerOptions& options) {
+  const auto settings = settings_of(options).merged();
+  const auto ms = settings ? parse_number<std::int32_t>(settings->at("message.timeout.ms")) : std::nullopt;
+  return ms > 0 ? std::chrono::milliseconds(*ms) : options.delivery_timeout;
 }
 
 Result<> check_options(const ProducerOptions& options) {

@@ -17,6 +17,10 @@ namespace skerry::kafka::internal {
 /// Returns INVALID_ARGUMENT for invalid options.
 Result<> check_options(const ProducerOptions& options);
 Settings settings_of(const ProducerOptions& options);
+/// For an idempotent producer that fails as a whole when a record fails, and whose records never expire.
+Settings gapless_settings_of(ProducerOptions options);
+/// The option, unless a property overrides it.
+std::chrono::milliseconds delivery_timeout_of(const ProducerOptions& options);
 
 /// Makes librdkafka fetch the topic's metadata now. Blocks until the response or the timeout.
 void look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit);
