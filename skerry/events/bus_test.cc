@@ -7,10 +7,12 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/bus/dead_letter_writer.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/state.h"
@@ -57,12 +59,12 @@ class Kept {
 
 class BusTest : public ::testing::Test {
  protected:
-  /// Runs the body, a Task, on two workers.
+  /// Runs the body, a Task.
   template <class F>
-  void run(F body) {
+  void run(F body, RuntimeOptions options = {.workers = 2}) {
     telemetry::Telemetry telemetry({.service = "order", .log = {.target = telemetry::LogTarget::kNone}});
     telemetry.spans().open();
-    Runtime runtime({.workers = 2});
+    Runtime runtime(std::move(options));
     const Result<> ended = runtime.run([&]() -> Task<> {
       telemetry::AttachTelemetry attached(telemetry);
       database_ = co_await databases_.open("service.db");
@@ -309,6 +311,43 @@ TEST_F(BusTest, accepts_events_while_the_broker_is_down_and_sends_them_when_it_i
       co_await eventually([&] { return handled == 5; });
     });
   });
+}
+
+Task<> until_table_is_empty(sql::Database& database, std::string table) {
+  const std::string query = "select count(*) = 0 from " + table;
+  co_await eventually([&] { return database.exactly_one<bool>(query); });
+}
+
+TEST_F(BusTest, relays_the_run_of_a_key_while_a_handler_holds_the_only_worker) {
+  const edition::Scoped edition;
+  const auto watch_outbox = [this] {
+    Runtime other({.workers = 1});
+    EXPECT_TRUE(other.run([this]() -> Task<> {
+      const auto database = co_await databases_.open("service.db");
+      co_await until_table_is_empty(*database, "skerry_outbox");
+    }));
+  };
+  run(
+      [&]() -> Task<> {
+        const std::string topic = cluster_.new_topic("orders", 1);
+        auto bus = co_await make_bus("order");
+        // The first pruning ends with this table, and must not be in a transaction when the worker stands still.
+        co_await database_->execute("insert into skerry_ordering values ('', '', '', '', 0, null, 0)");
+        Texts texts, stored;
+        for (int i = 0; i < 100; ++i) texts.push_back(std::to_string(i));
+        co_await running(*bus, [&]() -> Task<> {
+          co_await until_table_is_empty(*database_, "skerry_ordering");
+          co_await database_->transaction([&](sql::Transaction& tx) -> Task<> {
+            for (const std::string& one : texts) co_await bus->outbox().publish(tx, text(one), "k", {.topic = topic});
+          });
+          std::thread(watch_outbox).join();
+        });
+        auto admin = co_await kafka::Admin::create({.connection = cluster_.connection()});
+        for (const kafka::Record& record : co_await admin->read_range({topic, 0}, 0, 1'000))
+          stored.push_back(record.value->substr(2));  // after the field's tag and length
+        EXPECT_EQ(stored, texts);
+      },
+      {.workers = 1, .control_worker = true});
 }
 
 TEST_F(BusTest, a_rebalance_waits_longer_than_the_slowest_handler_may_take) {

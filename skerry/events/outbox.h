@@ -19,8 +19,7 @@
 // Invariants:
 //  1. Within a key, `position` order is commit order: SQLite has one writer, and on PostgreSQL publish() locks the key
 //     until the transaction ends.
-//  2. For each topic and key, only the row with the lowest position is in flight. The next row is sent after that one
-//     is acknowledged.
+//  2. For each topic and key, Kafka stores no row without all those of lower positions.
 //  3. Only the relay that has sent a row deletes it, and only after Kafka has acknowledged it.
 #pragma once
 
@@ -30,6 +29,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -65,9 +65,12 @@ struct OutboxBacklog {
 };
 
 namespace internal {
+class BusState;
 class OutboxStore;
 class Schedule;
 struct EventMetrics;
+/// Sends some of the next records of one topic and key, and returns how many Kafka has acknowledged.
+using SendSome = std::function<Task<std::size_t>(std::span<kafka::Record>)>;
 }  // namespace internal
 
 /// Thread-safe. The database must outlive the outbox.
@@ -104,7 +107,10 @@ class Outbox {
   Task<OutboxBacklog> backlog();
 
  private:
+  friend class internal::BusState;
+
   Outbox(sql::Database& database, OutboxOptions options);
+  Task<> relay_runs(internal::SendSome send);
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
   Task<> enqueue(sql::Transaction& tx, OutgoingEvent outgoing);
 

@@ -84,6 +84,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "events.housekeeping",
      "The outbox keeps its lease while events flow. Sent rows and the offsets of groups with an inbox are committed "
      "together, once a second. So a crash sends up to a second of events again, with the same IDs."},
+    {k2027, kService, "events.send_runs",
+     "The outbox sends a key's waiting events together instead of one by one, on a further connection to Kafka."},
     {k2027, kService, "events.ease_conflicts",
      "A group runs fewer handlers at once while their transactions keep aborting each other."},
     {k2027, kService, "sagas.outlast_broker",

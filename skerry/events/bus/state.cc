@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "skerry/async/blocking.h"
+#include "skerry/async/internal/other_workers.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
@@ -121,7 +122,9 @@ Task<> BusState::connect() {
                                          .linger = std::chrono::milliseconds(0),
                                          .max_record_bytes = kMaxDeadLetterBytes,
                                          .open_on_first_use = true};
-  producer_ = co_await kafka::Producer::create(producing);
+  // The relay needs the producer's reports, whatever the handlers do to the other workers.
+  co_await skerry::internal::run_on(&skerry::internal::worker_for_upkeep(),
+                                    [&]() -> Task<> { producer_ = co_await kafka::Producer::create(producing); });
   sender_ = std::make_unique<kafka::internal::RecordSender>(producer_, producing);
   admin_ = co_await kafka::Admin::create({.connection = connection_});
   dead_letters_ = std::make_unique<DeadLetters>(*producer_, *admin_);
@@ -214,7 +217,7 @@ Task<> BusState::run() {
 
 Task<> BusState::work(Scope& scope, Channel<bool> stop) {
   scope.go([this] { return schema_check_->run(); });
-  if (outbox_) scope.go([this] { return relay(); });
+  if (outbox_) scope.go_on(skerry::internal::worker_for_upkeep(), [this] { return relay(); });
   if (outbox_) scope.go([this] { return keep_pruned(&options_); });
   if (outbox_) scope.go([this] { return resend_dead_letters(); });
   for (const auto& [group, topics] : subscriptions_.groups()) {
@@ -334,6 +337,8 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
 }
 
 Task<> BusState::relay() {
+  if (edition::has("events.send_runs"))
+    return outbox_->relay_runs(std::bind_front(&kafka::internal::RecordSender::send_some, sender_.get()));
   return outbox_->relay([this](kafka::Record record) { return sender_->send(std::move(record)); });
 }
 

@@ -32,7 +32,7 @@ std::chrono::milliseconds gather_delay(std::size_t lanes) {
   return std::min(kMaxGatherDelay, counted * kGatherDelayPerLane);
 }
 
-OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, EventMetrics& metrics)
+OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, SendSome send, EventMetrics& metrics)
     : store_(store),
       options_(options),
       // Includes the PID: after a fork, both processes generate the same random IDs.
@@ -301,24 +301,25 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
   const Defer keep_progress([&] {
     if (is_cancelled) std::copy_n(end.ids.begin(), end.acknowledged, std::back_inserter(acknowledged_));
   });
+  const std::size_t shard = rows.front().shard;
+  std::vector<kafka::Record> records;
   for (OutboxRow& row : rows) {
+    if (row.record)
+      records.push_back(*std::move(row.record));
+    else
+      end.error = row.record.error();  // a damaged row has a lane of its own
+  }
+  while (!end.error && end.acknowledged < records.size()) {
     const Moment begun = steady_now();
-    if (!held_[row.shard] || begun >= shards_[row.shard].held_until) {
+    if (!held_[shard] || begun >= shards_[shard].held_until) {
       // This process stalled long enough for another to have taken over.
       end.error = Error::aborted("the outbox lease has expired");
       break;
     }
-    if (!row.record) {
-      end.error = row.record.error();
-      break;
-    }
-    Result<> sent = co_await send_(*std::move(row.record)).result();
-    note_send(begun, sent.has_value());
-    if (!sent) {
-      end.error = std::move(sent).error();
-      break;
-    }
-    ++end.acknowledged;
+    Result<std::size_t> sent = co_await send_(std::span(records).subspan(end.acknowledged)).result();
+    note_send(begun, sent.value_or(0) > 0);
+    end.acknowledged += sent.value_or(0);
+    if (!sent) end.error = std::move(sent).error();
   }
   is_cancelled = false;
   co_await ends_.send(std::move(end));

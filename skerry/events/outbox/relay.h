@@ -63,7 +63,7 @@ std::chrono::milliseconds gather_delay(std::size_t lanes);
 class OutboxRelay {
  public:
   /// The store and metrics must outlive the relay.
-  OutboxRelay(OutboxStore& store, const OutboxOptions& options, Outbox::Send send, EventMetrics& metrics);
+  OutboxRelay(OutboxStore& store, const OutboxOptions& options, SendSome send, EventMetrics& metrics);
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
@@ -139,7 +139,7 @@ class OutboxRelay {
   OutboxStore& store_;
   const OutboxOptions options_;
   const std::string owner_;
-  const Outbox::Send send_;
+  const SendSome send_;
   EventMetrics& metrics_;
 
   Channel<LaneEnd> ends_;
