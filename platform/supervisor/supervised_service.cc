@@ -2,10 +2,12 @@
 #include "platform/supervisor/supervised_service.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <limits>
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
+#include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
@@ -28,6 +30,7 @@ constexpr std::chrono::seconds kDueWorkTimeout{2};
 // A service stays awake for work that is due within this time and within its idle timeout.
 constexpr std::chrono::milliseconds kMinSleepTime = std::chrono::minutes(1);
 constexpr std::chrono::minutes kUnknownWorkDelay{1};
+constexpr std::chrono::milliseconds kStoppingPollInterval{200};
 constexpr std::size_t kUnlimitedCapacity = std::numeric_limits<std::size_t>::max();
 
 void run_instance(Scope& scope, const std::shared_ptr<MonitoredInstance>& instance) {
@@ -312,6 +315,21 @@ Task<> SupervisedService::ask_for_due_work() {
                                  : std::chrono::steady_clock::time_point::max();
 }
 
+// An instance that has gained work while it stopped says so in a file.
+Task<std::chrono::steady_clock::time_point> SupervisedService::next_look_for_work() {
+  if (!work_due_at_) co_return std::chrono::steady_clock::time_point::max();
+  if (!instances_.empty()) co_return std::min(*work_due_at_, steady_now() + kStoppingPollInterval);
+  const ProcessOptions& program = plan_.instance.program;
+  const auto file = std::filesystem::path(program.working_directory) / variable_in(program.environment, "SKERRY_DATA") /
+                    skerry::internal::kUntoldWorkFile;
+  const Result<bool> was_left = co_await blocking([&file] {
+                                  std::error_code absent;
+                                  return std::filesystem::remove(file, absent);
+                                }).result();
+  if (was_left.value_or(true)) work_due_at_ = steady_now();
+  co_return *work_due_at_;
+}
+
 Task<> SupervisedService::keep_scaling() {
   for (auto measured_at = steady_now();;) {
     co_await has_autoscaler_.wait();
@@ -319,7 +337,7 @@ Task<> SupervisedService::keep_scaling() {
     // adjust() may remove the autoscaler whenever this task waits.
     if (!autoscaler_) continue;
     if (autoscaler_->decision().instances == 0 && !pinned_) {
-      const auto wake_at = work_due_at_.value_or(std::chrono::steady_clock::time_point::max());
+      const auto wake_at = co_await next_look_for_work();
       if (!has_jobs_) (void)co_await with_deadline(wake_at, gate_->wanted().wait()).result();
     } else {
       co_await sleep(autoscaler_->interval());

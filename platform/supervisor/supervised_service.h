@@ -122,6 +122,7 @@ class SupervisedService {
   Task<> keep_scaling();
   Task<> look_for_jobs();
   Task<> ask_for_due_work();
+  Task<std::chrono::steady_clock::time_point> next_look_for_work();
   Task<ServiceLoad> measure_load(std::chrono::nanoseconds elapsed);
   void record_exit(ExitStatus exit);
   void describe(ProjectService& status) const;

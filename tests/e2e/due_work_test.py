@@ -11,10 +11,9 @@ from standalone import binary
 
 
 class DueWork(Project):
-    def setUp(self):
-        super().setUp()
+    def run_ledger(self, **variables):
         scale = {"idle_timeout": "1s", "window": "1s", "lag": {"topic": "ledger", "interval": "200ms"}}
-        self.save({"name": "ledger", "program": binary("e2e-ledger"), "scale": scale}, edition=2027,
+        self.save({"name": "ledger", "program": binary("e2e-ledger"), "scale": scale, "env": variables}, edition=2027,
                   gateway={"routes": [{"path_prefix": "/api", "service": "ledger"}]})
         self.start("run", data=self.folder / "data")
 
@@ -32,10 +31,17 @@ class DueWork(Project):
         self.wait_for("ledger", state="sleeping", instances=[])
 
     def test_it_sleeps_until_a_scheduled_event_is_due(self):
+        self.run_ledger()
         self.schedule("soon", 8_000)
         self.wait_until_booked("soon")
 
+    def test_it_wakes_for_what_was_added_while_it_fell_asleep(self):
+        self.run_ledger(LEDGER_PARTING="late")
+        self.schedule("tomorrow", 86_400_000)
+        self.wait_until_booked("late")
+
     def test_it_finds_what_fell_due_while_the_platform_was_stopped(self):
+        self.run_ledger()
         self.schedule("tomorrow", 86_400_000)
         self.dev.process.stop()
         self.sql("update skerry_scheduled set due_at = 0")

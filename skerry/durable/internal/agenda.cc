@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <list>
+#include <map>
 #include <memory>
 #include <mutex>
 
 #include "skerry/async/channel.h"
+#include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/durable/internal/decisions.h"
 #include "skerry/sql/internal/database_clock.h"
@@ -23,6 +25,9 @@ constexpr std::chrono::seconds kDueAnswerTimeout{5};
 struct Agenda {
   std::mutex mutex;
   std::list<Channel<DueAnswer>> entries;
+  // The last answer, and the queries of the work that has stopped since.
+  std::optional<Moment> told;
+  std::map<const sql::Database*, Statements> stopped;
 };
 
 // Shared, because the tasks of a static Service end after this static.
@@ -60,6 +65,7 @@ Task<> keep_on_agenda(sql::Database& database, Statements queries) {
   const Defer remove([&] {
     const std::lock_guard lock(agenda->mutex);
     agenda->entries.erase(entry);
+    if (agenda->told) std::ranges::copy(queries, std::back_inserter(agenda->stopped[&database]));
   });
   for (;;) {
     const std::optional<DueAnswer> answer = co_await questions.receive();
@@ -69,7 +75,8 @@ Task<> keep_on_agenda(sql::Database& database, Statements queries) {
 }
 
 Task<std::optional<milliseconds>> time_until_work(milliseconds most) {
-  const auto entries = [agenda = agenda_of_process()] {
+  const auto agenda = agenda_of_process();
+  const auto entries = [&] {
     const std::lock_guard lock(agenda->mutex);
     return agenda->entries;
   }();
@@ -78,7 +85,21 @@ Task<std::optional<milliseconds>> time_until_work(milliseconds most) {
     const milliseconds time = co_await with_timeout(kDueAnswerTimeout, ask_for_due_time(entry));
     most = std::min(most, time);
   }
+  const std::lock_guard lock(agenda->mutex);
+  agenda->told = steady_now() + most;
   co_return most;
+}
+
+Task<bool> has_untold_work(sql::Database& database) {
+  const auto agenda = agenda_of_process();
+  auto [told, queries] = [&] {
+    const std::lock_guard lock(agenda->mutex);
+    return std::pair(agenda->told, std::exchange(agenda->stopped[&database], {}));
+  }();
+  if (queries.empty()) co_return false;
+  const milliseconds time = co_await with_timeout(kDueAnswerTimeout, read_due_time(database, std::move(queries)));
+  // Two readings of one due time differ by the latency of the database.
+  co_return time < std::chrono::floor<milliseconds>(*told - steady_now() - std::chrono::seconds(1));
 }
 
 }  // namespace skerry::durable

@@ -16,4 +16,8 @@ Task<> keep_on_agenda(sql::Database& database, Statements queries);
 /// Asks the databases. Returns zero if work is due, `most` if none is before that, and nullopt for an empty agenda.
 Task<std::optional<std::chrono::milliseconds>> time_until_work(std::chrono::milliseconds most);
 
+/// Whether the work on this database is due sooner than time_until_work() last said. Call it once that work has
+/// stopped, since the last handlers may have added some.
+Task<bool> has_untold_work(sql::Database& database);
+
 }  // namespace skerry::durable

@@ -136,5 +136,17 @@ TEST_F(Durable, the_agenda_tells_the_earliest_due_time) {
   });
 }
 
+TEST_F(Durable, work_that_is_added_after_the_last_answer_is_noticed_at_the_stop) {
+  run([](sql::Database& db) -> Task<> {
+    const Statements queries{{"select min(due) from chores"}};
+    for (const bool is_added : {false, true}) {
+      co_await race(keep_on_agenda(db, queries),
+                    eventually([]() -> Task<bool> { co_return co_await time_until_work(9h) == 9h; }));
+      if (is_added) co_await db.execute("insert into chores values (1, '', 0)");
+      EXPECT_EQ(co_await has_untold_work(db), is_added);
+    }
+  });
+}
+
 }  // namespace
 }  // namespace skerry::durable

@@ -12,7 +12,9 @@
 namespace skerry::internal {
 
 inline constexpr const char* kDueWorkPath = "/debug/due";
-/// Rows may also come from another process, or from a handler that ends while the instance stops.
+/// An instance leaves this file in its data directory if work was added after its last answer.
+inline constexpr const char* kUntoldWorkFile = ".wake";
+/// Rows may also come from another process.
 inline constexpr std::chrono::hours kMaxSleepWithDurableWork{1};
 
 struct DueWork {

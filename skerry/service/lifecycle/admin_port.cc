@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/internal/other_workers.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/json.h"
+#include "skerry/disk/internal/replace_file.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/http/internal/client_error.h"
 #include "skerry/http/internal/hand_over.h"
@@ -74,6 +76,15 @@ struct WatchedWorker {
 };
 
 }  // namespace
+
+Task<> report_untold_work(sql::Database& database, std::filesystem::path data) {
+  const Result<bool> has_work = co_await durable::has_untold_work(database).result();
+  if (!has_work.value_or(true)) co_return;
+  const Result<> left =
+      co_await blocking([&] { return disk::internal::replace_file(data / kUntoldWorkFile, ""); }).result();
+  if (!left)
+    log::warning("cannot ask to be woken, so new work may wait for an hour", {{"error", left.error().to_string()}});
+}
 
 AdminPort::AdminPort(const std::string& token, Readiness& readiness)
     : readiness_(readiness),

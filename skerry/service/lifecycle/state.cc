@@ -750,6 +750,7 @@ Task<> ServiceState::serve_observed() {
     if (!done) log::error("on_stop hook failed", {{"error", done.error().to_string()}});
   }
   co_await admin_.stop();
+  if (database_ != nullptr) co_await report_untold_work(*database_, options_.data);
   if (failure_) co_await std::move(*failure_);
   // A graceful shutdown cancels the scope, which is not a failure.
   if (!in_order) co_await std::move(ended);

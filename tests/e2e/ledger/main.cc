@@ -54,6 +54,14 @@ int main(int argc, char** argv) {
        .retry_queue = true,
        .on_replay = again ? events::OnReplay::kHandleAgain : events::OnReplay::kSkipHandled});
 
+  const std::string parting = app.flag("--parting", "", "An entry to schedule while stopping", "LEDGER_PARTING");
+  app.on_stop([&]() -> Task<> {
+    if (parting.empty() || co_await db.one("select 1 from booked")) co_return;
+    co_await db.transaction([&](sql::Transaction& tx) {
+      return app.publish(tx, topic, Entry{parting}, "key", {.delay = std::chrono::milliseconds(1)});
+    });
+  });
+
   app.put("/api/health", [&](http::Request request) -> Task<http::Response> {
     const std::string health = co_await request.body.read_all(100);
     ill = health == "ill";
