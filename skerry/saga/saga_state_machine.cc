@@ -31,6 +31,17 @@ std::int64_t delay_ms(const Retry& retry, int attempts, std::uint64_t seed) {
 }
 
 bool is_active(StepState state) { return state == StepState::kRunning || state == StepState::kCompensating; }
+bool is_undoing(StepState state) {
+  return state == StepState::kCompensating || state == StepState::kCompensationRetrying;
+}
+
+Mode mode_of(const StepPlan& plan, const StepProgress& step) {
+  return step.state == StepState::kRunning ? plan.run : plan.compensate;
+}
+
+bool is_call_under_way(const StepPlan& plan, const StepProgress& step) {
+  return is_active(step.state) && step.dispatched && mode_of(plan, step) == Mode::kCall;
+}
 
 class Machine {
  public:
@@ -76,10 +87,7 @@ class Machine {
   void end(State state);
 
   StepProgress& at(std::size_t step) { return progress_.steps[step]; }
-  Mode mode(std::size_t step) const {
-    const bool forwards = progress_.steps[step].state == StepState::kRunning;
-    return forwards ? plan_.steps[step].run : plan_.steps[step].compensate;
-  }
+  Mode mode(std::size_t step) const { return mode_of(plan_.steps[step], progress_.steps[step]); }
   void set(std::size_t step, StepState state, std::optional<std::int64_t> due_ms = std::nullopt) {
     at(step).state = state;
     at(step).due_ms = due_ms;
@@ -127,7 +135,7 @@ bool Machine::handle(const SagaEvent& event) {
     case EventKind::kTakeOver:
       return lose_calls(event.kind == EventKind::kTakeOver);
     case EventKind::kCancel:
-      return !progress_.cancelling && turn_round(event.reason);
+      return turn_round(event.reason);
     case EventKind::kRetry:
       return retry();
   }
@@ -175,7 +183,7 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
   at(step).uncertain = true;
   at(step).error = reason;
   const StepPlan& plan = plan_.steps[step];
-  if (!progress_.cancelling && to_policy(plan.retry).has_attempts_left(at(step).attempts)) {
+  if (!progress_.cancelling && at(step).attempts < plan.retry.max_attempts) {
     set(step, StepState::kRetrying, next_attempt_ms(step, at(step).attempts));
     return true;
   }
@@ -187,18 +195,13 @@ bool Machine::failed(std::size_t step, const std::string& reason) {
 bool Machine::compensated(std::size_t step, int round) {
   const StepState state = at(step).state;
   if (at(step).round != round) return false;
-  if (state != StepState::kCompensating && state != StepState::kCompensationRetrying &&
-      state != StepState::kCompensationFailed) {
-    return false;
-  }
+  if (!is_undoing(state) && state != StepState::kCompensationFailed) return false;
   set(step, StepState::kCompensated);
   return true;
 }
 
 bool Machine::compensation_refused(std::size_t step, int round, const std::string& reason) {
-  const StepState state = at(step).state;
-  if (at(step).round != round) return false;
-  if (state != StepState::kCompensating && state != StepState::kCompensationRetrying) return false;
+  if (at(step).round != round || !is_undoing(at(step).state)) return false;
   at(step).error = reason;
   set(step, StepState::kCompensationFailed);
   return true;
@@ -264,7 +267,7 @@ bool Machine::lose_calls(bool interrupted) {
   bool changed = false;
   for (std::size_t step = 0; step < progress_.steps.size(); ++step) {
     StepProgress& s = at(step);
-    if (!is_active(s.state) || !s.dispatched || mode(step) != Mode::kCall) continue;
+    if (!is_call_under_way(plan_.steps[step], s)) continue;
     s.dispatched = false;
     s.uncertain = s.uncertain || s.state == StepState::kRunning;
     if (interrupted) count_interruption(step);
@@ -345,11 +348,7 @@ void Machine::advance_backwards() {
     for (std::size_t step = begin; step < end; ++step) {
       if (may_have_taken_effect(step) && plan_.steps[step].compensate != Mode::kNone) begin_compensation(step);
     }
-    if (in_stage([](const StepProgress& s) {
-          return s.state == StepState::kCompensating || s.state == StepState::kCompensationRetrying;
-        })) {
-      return;
-    }
+    if (in_stage([](const StepProgress& s) { return is_undoing(s.state); })) return;
     if (in_stage([](const StepProgress& s) { return s.state == StepState::kCompensationFailed; })) {
       progress_.state = State::kStuck;
       return;
@@ -425,10 +424,7 @@ std::optional<Time> next_due(const Progress& progress) {
 
 bool has_calls_under_way(const Plan& plan, const Progress& progress) {
   for (std::size_t i = 0; i < progress.steps.size(); ++i) {
-    const StepProgress& step = progress.steps[i];
-    if (!step.dispatched || !is_active(step.state)) continue;
-    const Mode mode = step.state == StepState::kRunning ? plan.steps[i].run : plan.steps[i].compensate;
-    if (mode == Mode::kCall) return true;
+    if (is_call_under_way(plan.steps[i], progress.steps[i])) return true;
   }
   return false;
 }
