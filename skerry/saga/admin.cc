@@ -4,8 +4,8 @@
 #include <boost/json/object.hpp>
 
 #include <algorithm>
-#include <charconv>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/table.h"
@@ -57,13 +57,8 @@ Result<std::int64_t> number(const http::Request& request, std::string_view name,
   auto text = request.query_param(name);
   if (!text) return fail(std::move(text));
   if (!*text) return otherwise;
-  std::int64_t value = 0;
-  const char* end = (*text)->data() + (*text)->size();
-  const auto [stop, error] = std::from_chars((*text)->data(), end, value);
-  if (error != std::errc() || stop != end || value < 0) {
-    return fail(Error::invalid_argument("{}: expected a non-negative integer, got \"{}\"", name, **text));
-  }
-  return value;
+  if (const auto value = parse_number(**text); value && *value >= 0) return *value;
+  return fail(Error::invalid_argument("{}: expected a non-negative integer, got \"{}\"", name, **text));
 }
 
 Result<std::optional<State>> state_parameter(const http::Request& request) {
@@ -106,8 +101,8 @@ Task<http::Response> list(Runner& runner, http::Request request) {
   co_return http::json(fmt::format(R"({{"sagas":{}}})", to_json(sagas)));
 }
 
-Task<http::Response> show(Runner& runner, std::string id) {
-  const SagaDetails details = co_await show_saga(runner, std::move(id));
+Task<http::Response> show(Runner& runner, http::Request request) {
+  const SagaDetails details = co_await show_saga(runner, request.param("id"));
   co_return http::json(to_json(details));
 }
 
@@ -115,7 +110,8 @@ http::Response changed(const std::string& id, State state) {
   return http::json(json_text(boost::json::object{{"id", id}, {"state", state_name(state)}}));
 }
 
-Task<http::Response> retry(Runner& runner, std::string id) {
+Task<http::Response> retry(Runner& runner, http::Request request) {
+  const std::string id = request.param("id");
   const State state = co_await retry_saga(runner, id);
   co_return changed(id, state);
 }
@@ -138,13 +134,12 @@ Task<http::Response> refuse_web_pages(http::Request request, http::Next next) {
 }  // namespace
 
 Task<std::vector<SagaSummary>> list_sagas(Runner& runner, ListOptions options) {
-  internal::ListQuery query{.state = std::nullopt,
-                            .definition = options.saga,
-                            .limit = std::clamp<std::int64_t>(options.limit, 0, kMaxListedSagas),
-                            .offset = std::max<std::int64_t>(options.offset, 0)};
-  if (options.state) query.state = state_name(*options.state);
+  std::optional<std::string> state;
+  if (options.state) state = state_name(*options.state);
+  const auto rows = co_await internal::list_rows(runner.shared().database(), state, options.saga,
+                                                 std::clamp<std::int64_t>(options.limit, 0, kMaxListedSagas),
+                                                 std::max<std::int64_t>(options.offset, 0));
   std::vector<SagaSummary> sagas;
-  const auto rows = co_await internal::list_rows(runner.shared().database(), query);
   for (const internal::SagaRow& row : rows) sagas.push_back(summary_of(runner, row, progress_of(row)));
   co_return sagas;
 }
@@ -176,19 +171,14 @@ Task<State> compensate_saga(Runner& runner, std::string id, std::string reason) 
 }
 
 Result<> add_admin_routes(http::Routes& routes, Runner& runner) {
-  Result<> added =
-      routes.add("GET", "/debug/sagas", [&runner](http::Request request) { return list(runner, std::move(request)); });
-  if (!added) return added;
-  added = routes.add("GET", "/debug/sagas/{id}",
-                     [&runner](http::Request request) { return show(runner, request.param("id")); });
-  if (!added) return added;
-  added =
-      routes.add("POST", "/debug/sagas/{id}/retry",
-                 [&runner](http::Request request) { return retry(runner, request.param("id")); }, {refuse_web_pages});
-  if (!added) return added;
-  return routes.add("POST", "/debug/sagas/{id}/compensate",
-                    [&runner](http::Request request) { return compensate(runner, std::move(request)); },
-                    {refuse_web_pages});
+  const auto with_runner = [&runner](auto handle) {
+    return [&runner, handle](http::Request request) { return handle(runner, std::move(request)); };
+  };
+  Result<> added = routes.add("GET", "/debug/sagas", with_runner(list));
+  if (added) added = routes.add("GET", "/debug/sagas/{id}", with_runner(show));
+  if (added) added = routes.add("POST", "/debug/sagas/{id}/retry", with_runner(retry), {refuse_web_pages});
+  if (added) added = routes.add("POST", "/debug/sagas/{id}/compensate", with_runner(compensate), {refuse_web_pages});
+  return added;
 }
 
 }  // namespace skerry::saga

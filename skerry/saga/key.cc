@@ -2,8 +2,8 @@
 #include "skerry/saga/key.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "skerry/base/internal/number.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::saga {
@@ -26,10 +26,8 @@ std::string_view take_last(std::string_view& text) {
 
 /// Accepts only the format that text() writes: no sign, no leading zero, at least 2.
 int parse_round(std::string_view text) {
-  int round = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), round);
-  const bool whole = error == std::errc() && end == text.data() + text.size() && text.front() != '0';
-  return whole && round >= 2 && round <= kMaxRounds ? round : 0;
+  const int round = parse_number<int>(text).value_or(0);
+  return round >= 2 && round <= kMaxRounds && text.front() != '0' ? round : 0;
 }
 
 }  // namespace

@@ -221,7 +221,7 @@ Task<std::vector<PendingCall>> RunnerLoop::conclude_transaction(PendingCall call
        change = std::move(change)](sql::Transaction& tx) -> Task<std::vector<PendingCall>> {
         std::optional<Turn> turn = co_await Turn::load(state_, tx, call.input.key.saga);
         if (!turn || !turn->keep_lease(call.fence)) co_return std::vector<PendingCall>();
-        const Result<> fits = turn->check(change);
+        const Result<std::string> fits = change ? turn->data_after(change) : std::string();
         SagaEvent told = event;
         if (!fits) told = {EventKind::kFailed, event.step, event.round, fits.error().message()};
         co_await turn->feed(std::move(told), fits ? change : nullptr);

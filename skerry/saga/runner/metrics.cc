@@ -2,6 +2,7 @@
 #include "skerry/saga/runner/metrics.h"
 
 #include <algorithm>
+#include <map>
 
 namespace skerry::saga::internal {
 

@@ -14,7 +14,6 @@
 // The first three cover all instances that share the database.
 #pragma once
 
-#include <map>
 #include <string>
 #include <vector>
 

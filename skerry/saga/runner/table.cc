@@ -144,11 +144,12 @@ Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id) {
   return executor.one<SagaRow>("select * from skerry_saga where id = ?", std::move(id));
 }
 
-Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query) {
+Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, std::optional<std::string> state,
+                                     std::optional<std::string> definition, std::int64_t limit, std::int64_t offset) {
   return executor.query<SagaRow>(
       "select * from skerry_saga where state = coalesce(?, state) and definition = coalesce(?, definition) "
       "order by created_ms desc limit ? offset ?",
-      query.state, query.definition, query.limit, query.offset);
+      std::move(state), std::move(definition), limit, offset);
 }
 
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query) {

@@ -62,14 +62,6 @@ struct OpenCount {
 };
 BOOST_DESCRIBE_STRUCT(OpenCount, (), (definition, version, state, count, oldest_ms))
 
-/// Selects the rows for list(): newest first, optionally filtered by state.
-struct ListQuery {
-  std::optional<std::string> state;
-  std::optional<std::string> definition;
-  std::int64_t limit = 0;
-  std::int64_t offset = 0;
-};
-
 Task<> create_tables(sql::Database& database);
 /// Returns false if the saga exists. Otherwise call save_row() or free_id() before `tx` commits.
 Task<bool> reserve_id(sql::Transaction& tx, std::string id);
@@ -81,7 +73,9 @@ Task<bool> try_lock_row(sql::Transaction& tx, std::string id);
 /// Inserts or replaces the row.
 Task<> save_row(sql::Transaction& tx, SagaRow row);
 Task<std::optional<SagaRow>> find_row(sql::Executor& executor, std::string id);
-Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, const ListQuery& query);
+/// Newest first. A filter that is nullopt matches all rows.
+Task<std::vector<SagaRow>> list_rows(sql::Executor& executor, std::optional<std::string> state,
+                                     std::optional<std::string> definition, std::int64_t limit, std::int64_t offset);
 
 /// Returns the IDs of due rows that are unleased or leased to the owner, and of rows whose foreign lease has expired.
 Task<std::vector<std::string>> due_ids(sql::Executor& executor, DueQuery query);

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "skerry/async/panic.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/utf8.h"
 #include "skerry/durable/internal/receipt.h"
@@ -13,12 +12,6 @@
 
 namespace skerry::saga::internal {
 namespace {
-
-Error unknown_definition(const SagaRow& row) {
-  return Error::unavailable(
-      "saga \"{}\" uses version {} of \"{}\", which is not registered in this process; another instance may have it",
-      row.id, row.version, row.definition);
-}
 
 /// Reasons are external input; sanitise them so that the row stays readable.
 std::string fit_for_row(std::string_view reason) {
@@ -76,7 +69,11 @@ Task<std::optional<Turn>> Turn::load(RunnerState& state, sql::Transaction& tx, s
   if (!row) co_return std::nullopt;
   co_await state.synchronize_clock(tx);
   const AnyDefinition* definition = state.find(row->definition, row->version);
-  if (definition == nullptr) co_return unknown_definition(*row);
+  if (definition == nullptr) {
+    co_return Error::unavailable(
+        "saga \"{}\" uses version {} of \"{}\", which is not registered in this process; another instance may have it",
+        row->id, row->version, row->definition);
+  }
   Result<Progress> progress = parse_json<Progress>(row->progress);
   if (!progress) co_return Error::internal("saga \"{}\": {}", row->id, progress.error().message());
   if (!fits(definition->plan, *progress)) {
@@ -128,16 +125,16 @@ Task<bool> Turn::claim() {
 }
 
 bool Turn::keep_lease(std::int64_t fence) {
-  may_call_ = owned() && row_.fence == fence;
+  may_call_ = row_.owner == state_->owner() && row_.fence == fence;
   return may_call_;
 }
 
-std::size_t Turn::max_data_bytes() const { return std::max(state_->options().max_data_bytes, row_.data.size()); }
-
-Result<> Turn::check(const Change& change) const {
-  if (!change) return {};
-  const Result<std::string> changed = change(row_.data);
-  return changed ? check_data(*changed, max_data_bytes()) : fail(Error(changed.error()));
+Result<std::string> Turn::data_after(const Change& change) const {
+  Result<std::string> changed = change(row_.data);
+  if (!changed) return changed;
+  const std::size_t max_bytes = std::max(state_->options().max_data_bytes, row_.data.size());
+  if (Result<> checked = check_data(*changed, max_bytes); !checked) return fail(std::move(checked));
+  return changed;
 }
 
 Task<bool> Turn::feed(SagaEvent event, Change change) {
@@ -149,25 +146,9 @@ Task<bool> Turn::feed(SagaEvent event, Change change) {
   event.reason = fit_for_row(event.reason);
   const Applied applied = apply(definition_->plan, progress_, event, conditions);
   if (!applied.changed) co_return false;
-  if (event.kind == EventKind::kDone) co_await change_data(change);
+  if (event.kind == EventKind::kDone && change) row_.data = co_await data_after(change);
   for (const Effect& effect : applied.effects) co_await carry_out(effect);
   co_return true;
-}
-
-Result<> Turn::change_data(const Change& change) {
-  if (!change) return {};
-  Result<std::string> changed = change(row_.data);
-  if (!changed) return fail(std::move(changed));
-  if (Result<> checked = check_data(*changed, max_data_bytes()); !checked) return checked;
-  row_.data = *std::move(changed);
-  return {};
-}
-
-CallInput Turn::input_of(std::size_t step, int round) const {
-  return {.data = row_.data,
-          .key = {row_.id, definition_->plan.steps[step].name, round},
-          .attempt = progress_.steps[step].attempts,
-          .reason = progress_.reason};
 }
 
 Task<> Turn::carry_out(Effect effect) {
@@ -177,7 +158,10 @@ Task<> Turn::carry_out(Effect effect) {
   }
   const StepActions& actions = definition_->steps[effect.step];
   const Action& action = effect.round == 0 ? actions.run : actions.compensate;
-  CallInput input = input_of(effect.step, effect.round);
+  CallInput input{.data = row_.data,
+                  .key = {row_.id, definition_->plan.steps[effect.step].name, effect.round},
+                  .attempt = progress_.steps[effect.step].attempts,
+                  .reason = progress_.reason};
   if (action.call) {
     calls_.push_back({definition_, effect.step, row_.fence, std::move(input), trace_, row_.baggage});
     co_return;
@@ -193,7 +177,7 @@ Task<> Turn::carry_out(Effect effect) {
   if (!published) span.fail(published.error());
   const Change change = co_await std::move(published);
   if (watch) progress_.steps[effect.step].receipt = watch->receipt();
-  co_await change_data(change);
+  if (change) row_.data = co_await data_after(change);
 }
 
 Task<> Turn::tell_end() {

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "skerry/async/panic.h"
+#include "skerry/async/recover.h"
 #include "skerry/saga/runner/state.h"
 #include "skerry/saga/runner/table.h"
 #include "skerry/saga/saga_state_machine.h"
@@ -50,7 +50,11 @@ void identify_saga(telemetry::Span& span, const AnyDefinition& definition, std::
 
 /// Returns the task's result, converting a panic to an INTERNAL error.
 template <class T>
-Task<T> panic_as_error(Task<T> task);
+Task<T> panic_as_error(Task<T> task) {
+  std::expected<T, CaughtPanic> ended = co_await recovered(std::move(task));
+  if (!ended) co_await ended.error().error();
+  if constexpr (!std::is_void_v<T>) co_return *std::move(ended);
+}
 
 class Turn {
  public:
@@ -61,8 +65,6 @@ class Turn {
   static Turn create(RunnerState& state, sql::Transaction& tx, const AnyDefinition& definition, std::string id,
                      std::string data);
 
-  const SagaRow& row() const { return row_; }
-  const Progress& progress() const { return progress_; }
   /// nullopt for a step that the saga does not have.
   std::optional<std::size_t> find_step(const std::string& name) const;
 
@@ -73,8 +75,8 @@ class Turn {
   bool keep_lease(std::int64_t fence);
   /// In the edition, no command times out in a turn that lacks this.
   void set_transit(Transit transit) { transit_ = std::move(transit); }
-  /// Errors: INVALID_ARGUMENT if the change produces data that cannot be stored.
-  Result<> check(const Change& change) const;
+  /// Returns the data after the change, which must not be null. Errors: INVALID_ARGUMENT if it cannot be stored.
+  Result<std::string> data_after(const Change& change) const;
   /// Applies the event and executes its effects. `change` produces the new data if a success is applied. Returns false
   /// if the event was ignored.
   Task<bool> feed(SagaEvent event, Change change = nullptr);
@@ -86,13 +88,9 @@ class Turn {
 
  private:
   Turn(RunnerState& state, sql::Transaction& tx, const AnyDefinition& definition, SagaRow row, Progress progress);
-  bool owned() const { return row_.owner == state_->owner(); }
-  Result<> change_data(const Change& change);
-  std::size_t max_data_bytes() const;
   void set_lease();
   Task<> carry_out(Effect effect);
   Task<> tell_end();
-  CallInput input_of(std::size_t step, int round) const;
   void report() const;
 
   // Pointers, so that a turn can be moved out of load().
@@ -108,22 +106,5 @@ class Turn {
   // Set only in turns of the runner's loop, which makes the calls after the commit.
   bool may_call_ = false;
 };
-
-template <class T>
-Task<T> panic_as_error(Task<T> task) {
-  std::optional<Result<T>> result;
-  std::string panic;
-  try {
-    result.emplace(co_await task.result());
-  } catch (...) {
-    panic = panic_message(std::current_exception());
-  }
-  if (!result) co_await Error::internal("panic: {}", panic);
-  if constexpr (std::is_void_v<T>) {
-    co_await std::move(*result);
-  } else {
-    co_return co_await std::move(*result);
-  }
-}
 
 }  // namespace skerry::saga::internal
