@@ -26,9 +26,12 @@ constexpr std::chrono::milliseconds kMinRevokeTimeout = std::chrono::minutes(1);
 constexpr std::chrono::nanoseconds kRetentionCheckTimeout = std::chrono::seconds(10);
 constexpr std::chrono::minutes kRetentionRetryDelay{1};
 
+Task<std::shared_ptr<kafka::Admin>> topic_admin(kafka::ConnectionOptions connection) {
+  return kafka::Admin::create({.connection = std::move(connection), .timeout = kTopicRequestTimeout});
+}
+
 Task<> check_retention(kafka::ConnectionOptions connection, std::string topic) {
-  const kafka::AdminOptions options{.connection = std::move(connection), .timeout = kTopicRequestTimeout};
-  const auto admin = co_await kafka::Admin::create(options);
+  const auto admin = co_await topic_admin(std::move(connection));
   co_await KafkaLanes::take_over_retention(*admin, std::move(topic));
 }
 
@@ -126,11 +129,9 @@ Envelope unpack_record(kafka::Record record) {
   return task;
 }
 
-const kafka::ConnectionOptions& KafkaStorage::connection() const { return broker_.connection; }
-
 Task<> KafkaStorage::ensure_topics() {
   return topics_.run([this]() -> Task<> {
-    const auto admin = co_await kafka::Admin::create({.connection = connection(), .timeout = kTopicRequestTimeout});
+    const auto admin = co_await topic_admin(broker_.connection);
     for (Backoff backoff(kBrokerBackoff);;) {
       const Result<> created = co_await lanes_.create_missing(*admin).result();
       if (created) co_return;
@@ -152,7 +153,7 @@ Task<> KafkaStorage::put(Lane lane, Envelope task) {
   if (lane == kDeadLane) record.partition = 0;
   Result<std::int64_t> sent = co_await send(std::move(record)).result();
   if (!sent && sent.error().code() == Code::kDeadlineExceeded) {
-    co_await Error::unavailable("Kafka at {} did not confirm the task: {}", connection().brokers,
+    co_await Error::unavailable("Kafka at {} did not confirm the task: {}", broker_.connection.brokers,
                                 sent.error().message());
   }
   const std::int64_t offset = co_await std::move(sent);
@@ -169,7 +170,7 @@ Task<> KafkaStorage::keep_from_expiring(Lane lane, bool may_be_new) {
   }
   // The task is stored, so the check must not make its push fail.
   const auto timeout = std::min(kRetentionCheckTimeout, time_left().value_or(2 * kRetentionCheckTimeout) / 2);
-  const Result<> checked = co_await with_timeout(timeout, check_retention(connection(), name_of(lane))).result();
+  const Result<> checked = co_await with_timeout(timeout, check_retention(broker_.connection, name_of(lane))).result();
   // A pusher that may only write leaves the topic to the workers.
   if (checked || checked.error().code() == Code::kPermissionDenied) {
     const std::lock_guard lock(mutex_);
@@ -188,7 +189,7 @@ std::unique_ptr<Subscription> KafkaStorage::subscribe(const WorkOptions& options
 
 Task<std::unique_ptr<GroupMember>> KafkaStorage::join(std::chrono::milliseconds drain_timeout) {
   co_await ensure_topics();
-  kafka::ConsumerOptions options{.connection = connection(),
+  kafka::ConsumerOptions options{.connection = broker_.connection,
                                  .group = worker_group(queue()),
                                  .revoke_limit = std::max(drain_timeout, kMinRevokeTimeout) + 3 * kHandBackTimeout,
                                  .close_limit = kHandBackTimeout};
@@ -198,9 +199,7 @@ Task<std::unique_ptr<GroupMember>> KafkaStorage::join(std::chrono::milliseconds 
   std::ranges::sort(options.topics);
   // A simulated broker deletes nothing, so there is nothing to watch.
   std::shared_ptr<kafka::Admin> admin;
-  if (kafka::internal::current_model() == nullptr) {
-    admin = co_await kafka::Admin::create({.connection = connection(), .timeout = kTopicRequestTimeout});
-  }
+  if (kafka::internal::current_model() == nullptr) admin = co_await topic_admin(broker_.connection);
   std::shared_ptr<kafka::Consumer> consumer = co_await kafka::Consumer::create(std::move(options));
   std::unique_ptr<GroupMember> member = std::make_unique<ConsumerMember>(std::move(consumer));
   if (admin == nullptr) co_return member;
@@ -209,7 +208,7 @@ Task<std::unique_ptr<GroupMember>> KafkaStorage::join(std::chrono::milliseconds 
 
 Task<> KafkaStorage::sweep_dead(std::size_t limit, Visitor visit) {
   co_await with_timeout(broker_.timeout, ensure_topics());
-  const auto admin = co_await kafka::Admin::create({.connection = connection()});
+  const auto admin = co_await kafka::Admin::create({.connection = broker_.connection});
   const kafka::TopicPartition dead{name_of(kDeadLane), 0};
   const kafka::Watermarks range = co_await admin->watermarks(dead);
   std::set<std::string> present;

@@ -33,7 +33,6 @@ class KafkaStorage final : public Storage {
  private:
   /// Creates the missing topics, once.
   Task<> ensure_topics();
-  const kafka::ConnectionOptions& connection() const;
   Task<std::unique_ptr<GroupMember>> join(std::chrono::milliseconds drain_timeout);
   /// Returns the record's offset.
   Task<std::int64_t> send(kafka::Record record);

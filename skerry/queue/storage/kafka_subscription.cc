@@ -27,7 +27,6 @@ class KafkaSubscription::RecordLease final : public Lease {
     co_await commit();
   }
   Task<> record_start() override { return commit(); }
-  Task<> record_finish() override { co_return; }
 
  private:
   void leave_slot() {
@@ -78,17 +77,13 @@ Task<> KafkaSubscription::receive_until_revoked() {
     if (auto* record = std::get_if<kafka::Record>(&*incoming)) {
       offer(std::move(*record));
     } else if (auto* assigned = std::get_if<kafka::Assigned>(&*incoming)) {
-      co_await restore_progress(std::move(assigned->partitions));
+      const auto commits = co_await consumer_->committed(std::move(assigned->partitions));
+      for (const kafka::PartitionOffset& commit : commits) leases_.restore(commit);
     } else {
       revoked_ = std::get<kafka::Revoked>(std::move(*incoming));
     }
   }
   if (revoked_->lost) leases_.expire_grants();
-}
-
-Task<> KafkaSubscription::restore_progress(std::vector<kafka::TopicPartition> partitions) {
-  const std::vector<kafka::PartitionOffset> commits = co_await consumer_->committed(std::move(partitions));
-  for (const kafka::PartitionOffset& commit : commits) leases_.restore(commit);
 }
 
 void KafkaSubscription::offer(kafka::Record record) {

@@ -28,7 +28,6 @@ class KafkaSubscription final : public Subscription {
   class RecordLease;
 
   Task<> receive_until_revoked();
-  Task<> restore_progress(std::vector<kafka::TopicPartition> partitions);
   void offer(kafka::Record record);
   void lend(kafka::Record record);
   void free_slot(const std::string& topic);

@@ -44,8 +44,6 @@ class MemoryLease final : public Lease {
     finished_ = true;
     co_return;
   }
-  Task<> record_start() override { co_return; }
-  Task<> record_finish() override { co_return; }
 
  private:
   MemoryLanes& lanes_;

@@ -62,7 +62,6 @@ class RabbitLease final : public Lease {
     delivery_.ack();
     co_return;
   }
-  Task<> record_start() override { co_return; }
   Task<> record_finish() override { return consumer_.flush(); }
 
  private:

@@ -27,9 +27,9 @@ class Lease {
   /// Removes the task from its lane.
   virtual Task<> finish() = 0;
   /// Waits until a crash of this process would leave the task marked as interrupted.
-  virtual Task<> record_start() = 0;
+  virtual Task<> record_start() { co_return; }
   /// Waits until a crash of this process would not undo finish().
-  virtual Task<> record_finish() = 0;
+  virtual Task<> record_finish() { co_return; }
 
   Lane lane;
   Envelope task;
