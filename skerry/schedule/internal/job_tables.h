@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Creates the tables of this module without a scheduler, for a tool that fills them.
+// Defines the tables of this module, for the scheduler and for a tool that fills them.
 #pragma once
 
 #include "skerry/sql/database.h"
 
 namespace skerry::schedule::internal {
 
-/// Creates skerry_job and skerry_job_history, as a service does.
+/// Creates skerry_job and skerry_job_history unless they exist.
 Task<> create_job_tables(sql::Database& database);
 
 }  // namespace skerry::schedule::internal

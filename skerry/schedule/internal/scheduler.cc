@@ -6,6 +6,7 @@
 #include "skerry/async/finally.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
+#include "skerry/schedule/internal/job_tables.h"
 #include "skerry/schedule/runner/job_runner.h"
 
 namespace skerry::schedule::internal {
@@ -35,7 +36,7 @@ Result<> Scheduler::add(skerry::internal::JobDefinition job) {
 
 Task<> Scheduler::open() {
   opened_ = true;
-  co_await JobStore::create_tables(database_);
+  co_await create_job_tables(database_);
   for (const auto& [name, job] : jobs_) {
     co_await job->change([](Decisions& decisions) {
       decisions.check_leases();

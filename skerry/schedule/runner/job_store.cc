@@ -5,7 +5,6 @@
 #include "skerry/base/json.h"
 #include "skerry/durable/internal/rows.h"
 #include "skerry/sql/internal/database_clock.h"
-#include "skerry/sql/internal/portable_script.h"
 
 namespace skerry::schedule::internal {
 namespace {
@@ -19,17 +18,6 @@ struct JobRow {
 BOOST_DESCRIBE_STRUCT(JobRow, (), (revision, state))
 
 }  // namespace
-
-Task<> JobStore::create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_job_1", [](sql::Transaction& tx) {
-    return sql::internal::portable_script(
-        tx,
-        "create table skerry_job (service {name} not null, name {name} not null, revision text not null, "
-        "state {text} not null, primary key (service, name)) {strict};"
-        "create table skerry_job_history (service {name} not null, name {name} not null, position {int64} not null, "
-        "entry {text} not null, primary key (service, name, position)) {strict};");
-  });
-}
 
 // The statements for the history take effect only if the row has the new revision.
 std::vector<sql::Statement> JobStore::writes(const std::string& old_revision, const Decisions& decisions) const {

@@ -4,7 +4,6 @@
 // freezes holds no lock.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <string>
 #include <utility>
@@ -22,8 +21,6 @@ class JobStore {
  public:
   JobStore(sql::Database& database, std::string service, const LocalJob& job)
       : database_(database), service_(std::move(service)), job_(job) {}
-
-  static Task<> create_tables(sql::Database& database);
 
   /// Applies `decide` to the stored state, and stores what it has changed. Starts again if another instance was faster.
   Task<Decisions> update(Decide decide) const;
