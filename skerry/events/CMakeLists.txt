@@ -23,7 +23,7 @@ skerry_library(events
        internal/waiting_events.cc schema/schema_topic.cc subscriber/data_fit.cc
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
-       storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc bus/unsent_table.cc
+       storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc
        internal/event_tables.cc internal/moved_events.cc outbox/floor.cc outbox/failure_log.cc subscriber/batcher.cc
   DEPS skerry::async skerry::durable skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage

@@ -4,20 +4,18 @@
 #include <utility>
 
 #include "skerry/durable/internal/rows.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/events/storage/wall_clock.h"
-#include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
 
 namespace skerry::events {
 
 Task<> Inbox::create_tables() {
-  co_await database_.fill_once("skerry_inbox_1", [](sql::Transaction& tx) -> Task<> {
-    co_await sql::internal::portable_script(
-        tx,
-        "create table skerry_inbox (consumer {short_key} not null, source {key} not null, id {key} not null, "
-        "handled_at {int64} not null, primary key (consumer, source, id)) {clustered};"
-        "create index skerry_inbox_by_age on skerry_inbox (handled_at);");
-  });
+  co_await internal::change_schema_once(
+      database_, "skerry_inbox_1",
+      "create table skerry_inbox (consumer {short_key} not null, source {key} not null, id {key} not null, "
+      "handled_at {int64} not null, primary key (consumer, source, id)) {clustered};"
+      "create index skerry_inbox_by_age on skerry_inbox (handled_at);");
 }
 
 Task<bool> Inbox::claim(sql::Transaction& tx, std::string group, std::string source, std::string id) {

@@ -7,12 +7,12 @@
 #include <optional>
 
 #include "skerry/async/timeout.h"
-#include "skerry/events/bus/unsent_table.h"
 #include "skerry/events/dead_letter.h"
 #include "skerry/events/dead_letters.h"
 #include "skerry/events/dead_letters/letter_format.h"
 #include "skerry/events/dead_letters/retry_topic.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/kafka/internal/record_sender.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/telemetry/log.h"
@@ -55,6 +55,14 @@ Task<std::optional<UnsentRow>> lease_oldest_letter(sql::Transaction& tx, std::st
 }
 
 }  // namespace
+
+Task<> create_unsent_table(sql::Database& database) {
+  co_await change_schema_once(
+      database, "skerry_unsent_dead_letters_1",
+      "create table skerry_unsent_dead_letters (id {serial}, topic {name} not null, "
+      "leased_until {int64} not null default 0, record {blob} not null) {strict};"
+      "create index skerry_unsent_dead_letters_by_topic on skerry_unsent_dead_letters (topic, id);");
+}
 
 Task<> DeadLetterWriter::create_tables() { return create_unsent_table(*database_); }
 

@@ -24,6 +24,9 @@ namespace skerry::events::internal {
 /// Refused letters of one topic that the database keeps. Beyond this, events wait in their partition.
 inline constexpr std::int64_t kMaxUnsentDeadLetters = 100'000;
 
+/// Creates the table for those letters.
+Task<> create_unsent_table(sql::Database& database);
+
 class DeadLetterWriter {
  public:
   /// The clients and the database outlive the writer. Without a database only write() may be called. `spec` describes

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/internal/event_tables.h"
 
-#include "skerry/events/bus/unsent_table.h"
+#include "skerry/events/bus/dead_letter_writer.h"
 #include "skerry/events/inbox.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/outbox/store.h"

@@ -10,7 +10,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/clock_shift.h"
 #include "skerry/events/storage/record_storage.h"
-#include "skerry/sql/internal/portable_script.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/sql/upsert.h"
 #include "skerry/telemetry/log.h"
 
@@ -92,13 +92,11 @@ Task<> release_batch(sql::Transaction& tx, std::int64_t now, Schedule::Release& 
 }  // namespace
 
 Task<> Schedule::create_tables() {
-  co_await database_.fill_once("skerry_scheduled_1", [](sql::Transaction& tx) {
-    return sql::internal::portable_script(
-        tx,
-        "create table skerry_scheduled (position {serial}, name {key} not null, topic {name} not null, "
-        "due_at {int64} not null, record {blob} not null, unique (name, topic)) {strict};"
-        "create index skerry_scheduled_by_time on skerry_scheduled (due_at, position);");
-  });
+  co_await change_schema_once(
+      database_, "skerry_scheduled_1",
+      "create table skerry_scheduled (position {serial}, name {key} not null, topic {name} not null, "
+      "due_at {int64} not null, record {blob} not null, unique (name, topic)) {strict};"
+      "create index skerry_scheduled_by_time on skerry_scheduled (due_at, position);");
 }
 
 Task<> Schedule::add(sql::Transaction& tx, OutgoingEvent event) {

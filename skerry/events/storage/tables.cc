@@ -3,7 +3,14 @@
 
 #include <utility>
 
+#include "skerry/sql/internal/portable_script.h"
+
 namespace skerry::events::internal {
+
+Task<> change_schema_once(sql::Database& database, std::string name, std::string script) {
+  co_await database.fill_once(std::move(name),
+                              [&script](sql::Transaction& tx) { return sql::internal::portable_script(tx, script); });
+}
 
 Task<bool> has_table(sql::Database& database, std::string name) {
   const char* query = "select 1 from sqlite_master where name = ?";

@@ -9,8 +9,8 @@
 
 #include "skerry/events/publish.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/events/storage/wall_clock.h"
-#include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
 
 namespace skerry::events::internal {
@@ -81,26 +81,14 @@ create table skerry_held_keys (id {serial}, consumer {short_key} not null, topic
   unique (digest, consumer, topic, "partition", "offset"), index (consumer, topic, "key"(255))) {strict};
 )";
 
-Task<> create_held_events(sql::Transaction& tx) {
-  return sql::internal::portable_script(
-      tx,
-      "create table skerry_held_events (consumer {short_key} not null, topic {short_key} not null, "
-      "lane {int64} not null, \"partition\" {int64} not null, \"offset\" {int64} not null, turn {int64} not null, "
-      "\"key\" {blob} not null, record {blob}, "
-      "primary key (consumer, topic, lane, \"partition\", \"offset\")) {strict};"
-      "create index skerry_held_events_by_turn on skerry_held_events (consumer, topic, lane, turn);");
-}
-
 }  // namespace
 
 Task<> Attempts::create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_attempts_1", [](sql::Transaction& tx) -> Task<> {
-    co_await sql::internal::portable_script(
-        tx,
-        "create table skerry_attempts (consumer {short_key} not null, topic {short_key} not null, "
-        "\"partition\" {int64} not null, \"offset\" {int64} not null, attempts {int64} not null, "
-        "last_at {int64} not null, primary key (consumer, topic, \"partition\", \"offset\")) {clustered};");
-  });
+  co_await change_schema_once(
+      database, "skerry_attempts_1",
+      "create table skerry_attempts (consumer {short_key} not null, topic {short_key} not null, "
+      "\"partition\" {int64} not null, \"offset\" {int64} not null, attempts {int64} not null, "
+      "last_at {int64} not null, primary key (consumer, topic, \"partition\", \"offset\")) {clustered};");
 }
 
 Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, durable::Housekeeping& house,
@@ -149,42 +137,44 @@ Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {
 }
 
 Task<> HeldKeys::create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_held_events_1", [](sql::Transaction& tx) { return create_held_events(tx); });
+  co_await change_schema_once(
+      database, "skerry_held_events_1",
+      "create table skerry_held_events (consumer {short_key} not null, topic {short_key} not null, "
+      "lane {int64} not null, \"partition\" {int64} not null, \"offset\" {int64} not null, turn {int64} not null, "
+      "\"key\" {blob} not null, record {blob}, "
+      "primary key (consumer, topic, lane, \"partition\", \"offset\")) {strict};"
+      "create index skerry_held_events_by_turn on skerry_held_events (consumer, topic, lane, turn);");
   if (database.engine() == sql::Engine::kMysql) {
-    co_await database.fill_once(
-        "skerry_held_keys_2", [](sql::Transaction& tx) { return sql::internal::portable_script(tx, kMysqlHeldKeys); });
+    co_await change_schema_once(database, "skerry_held_keys_2", kMysqlHeldKeys);
     co_return;
   }
   if (database.engine() == sql::Engine::kPostgres) {
     // A record's key may be too long for a B-tree entry.
-    co_await database.fill_once("skerry_held_keys_2", [](sql::Transaction& tx) {
-      return tx.script(
-          "create table skerry_held_keys (consumer text not null, topic text not null, key bytea not null, "
-          "partition bigint not null, \"offset\" bigint not null, "
-          "digest bytea generated always as (sha256(key)) stored, "
-          "primary key (consumer, topic, digest, partition, \"offset\"));"
-          "create index skerry_held_keys_by_key on skerry_held_keys using hash (key);");
-    });
+    co_await change_schema_once(
+        database, "skerry_held_keys_2",
+        "create table skerry_held_keys (consumer text not null, topic text not null, key bytea not null, "
+        "partition bigint not null, \"offset\" bigint not null, "
+        "digest bytea generated always as (sha256(key)) stored, "
+        "primary key (consumer, topic, digest, partition, \"offset\"));"
+        "create index skerry_held_keys_by_key on skerry_held_keys using hash (key);");
     co_return;
   }
-  co_await database.fill_once("skerry_held_keys_1", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
-        "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
-        "partition integer not null, offset integer not null, "
-        "primary key (consumer, topic, partition, offset)) strict, without rowid;"
-        "create index skerry_held_keys_by_key on skerry_held_keys (consumer, topic, key);");
-  });
+  co_await change_schema_once(
+      database, "skerry_held_keys_1",
+      "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
+      "partition integer not null, offset integer not null, "
+      "primary key (consumer, topic, partition, offset)) strict, without rowid;"
+      "create index skerry_held_keys_by_key on skerry_held_keys (consumer, topic, key);");
   // The key is part of the primary key because a re-created topic uses the same offsets again.
-  co_await database.fill_once("skerry_held_keys_2", [](sql::Transaction& tx) -> Task<> {
-    co_await tx.script(
-        "create table skerry_held_keys_copy as select * from skerry_held_keys;"
-        "drop table skerry_held_keys;"
-        "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
-        "partition integer not null, offset integer not null, "
-        "primary key (consumer, topic, key, partition, offset)) strict, without rowid;"
-        "insert into skerry_held_keys select * from skerry_held_keys_copy;"
-        "drop table skerry_held_keys_copy;");
-  });
+  co_await change_schema_once(
+      database, "skerry_held_keys_2",
+      "create table skerry_held_keys_copy as select * from skerry_held_keys;"
+      "drop table skerry_held_keys;"
+      "create table skerry_held_keys (consumer text not null, topic text not null, key blob not null, "
+      "partition integer not null, offset integer not null, "
+      "primary key (consumer, topic, key, partition, offset)) strict, without rowid;"
+      "insert into skerry_held_keys select * from skerry_held_keys_copy;"
+      "drop table skerry_held_keys_copy;");
 }
 
 Task<bool> HeldKeys::is_held(sql::Executor& executor, std::string topic, std::string key) const {

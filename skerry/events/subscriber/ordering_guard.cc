@@ -7,6 +7,7 @@
 
 #include "skerry/durable/internal/rows.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
 #include "skerry/sql/internal/portable_script.h"
@@ -39,18 +40,16 @@ AggregatePosition position_in(const std::optional<PositionRow>& row) {
 }  // namespace
 
 Task<> OrderingGuard::create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_ordering_1", [](sql::Transaction& tx) -> Task<> {
-    co_await sql::internal::portable_script(
-        tx,
-        "create table skerry_ordering (consumer {short_key} not null, topic {short_key} not null, "
-        "source {key} not null, subject {key} not null, sequence {int64} not null, time {int64}, "
-        "primary key (consumer, topic, source, subject)) {clustered};"
-        "create table skerry_parked (consumer {short_key} not null, topic {short_key} not null, "
-        "source {key} not null, subject {key} not null, sequence {int64} not null, \"partition\" {int64} not null, "
-        "parked_at {int64} not null, record {blob} not null, "
-        "primary key (consumer, topic, source, subject, sequence)) {strict};"
-        "create index skerry_parked_by_partition on skerry_parked (consumer, topic, \"partition\");");
-  });
+  co_await change_schema_once(
+      database, "skerry_ordering_1",
+      "create table skerry_ordering (consumer {short_key} not null, topic {short_key} not null, "
+      "source {key} not null, subject {key} not null, sequence {int64} not null, time {int64}, "
+      "primary key (consumer, topic, source, subject)) {clustered};"
+      "create table skerry_parked (consumer {short_key} not null, topic {short_key} not null, "
+      "source {key} not null, subject {key} not null, sequence {int64} not null, \"partition\" {int64} not null, "
+      "parked_at {int64} not null, record {blob} not null, "
+      "primary key (consumer, topic, source, subject, sequence)) {strict};"
+      "create index skerry_parked_by_partition on skerry_parked (consumer, topic, \"partition\");");
   co_await database.fill_once("skerry_ordering_2", [](sql::Transaction& tx) -> Task<> {
     co_await sql::internal::portable_script(
         tx,
@@ -59,13 +58,11 @@ Task<> OrderingGuard::create_tables(sql::Database& database) {
     // The age of existing rows is unknown.
     co_await tx.execute("update skerry_ordering set changed_at = ?", now_ms());
   });
-  co_await database.fill_once("skerry_key_leases_1", [](sql::Transaction& tx) {
-    return sql::internal::portable_script(
-        tx,
-        "create table skerry_key_leases (consumer {short_key} not null, topic {short_key} not null, "
-        "lane {int64} not null, \"partition\" {int64} not null, leased_until {int64} not null, "
-        "primary key (consumer, topic, lane)) {strict};");
-  });
+  co_await change_schema_once(
+      database, "skerry_key_leases_1",
+      "create table skerry_key_leases (consumer {short_key} not null, topic {short_key} not null, "
+      "lane {int64} not null, \"partition\" {int64} not null, leased_until {int64} not null, "
+      "primary key (consumer, topic, lane)) {strict};");
 }
 
 Task<bool> OrderingGuard::lease_key(sql::Database& database, kafka::TopicPartition holder, std::string key,

@@ -10,9 +10,9 @@
 #include "skerry/base/clock.h"
 #include "skerry/events/replay/replay_format.h"
 #include "skerry/events/storage/record_storage.h"
+#include "skerry/events/storage/tables.h"
 #include "skerry/events/storage/wall_clock.h"
 #include "skerry/sql/internal/database_clock.h"
-#include "skerry/sql/internal/portable_script.h"
 #include "skerry/sql/upsert.h"
 
 namespace skerry::events::internal {
@@ -59,23 +59,19 @@ sql::TransactionOptions retry_lane_lock(std::int64_t lane) { return {.lock = fmt
 
 // The timestamp tells the records of a re-created topic apart.
 Task<> RetryQueue::create_tables(sql::Database& database) {
-  co_await database.fill_once("skerry_retries_1", [](sql::Transaction& tx) {
-    return sql::internal::portable_script(
-        tx,
-        "create table skerry_retries (consumer {short_key} not null, topic {short_key} not null, "
-        "\"partition\" {int64} not null, lane {int64} not null, record_offset {int64} not null, "
-        "record_time {int64} not null, due_at {int64}, attempts {int64} not null default 0, "
-        "waits {int64} not null default 0, unavailable_since {int64}, gap_given_up {int64} not null, "
-        "record {blob} not null, primary key (consumer, topic, \"partition\", lane, record_offset, "
-        "record_time)) {strict};"
-        "create index skerry_retries_by_time on skerry_retries (consumer, topic, \"partition\", due_at);");
-  });
-  co_await database.fill_once("skerry_retries_2", [](sql::Transaction& tx) {
-    return sql::internal::portable_script(tx,
-                                          "alter table skerry_retries add column era {int64} not null default 0;"
-                                          "create index skerry_retries_in_order on skerry_retries (consumer, topic, "
-                                          "lane, era, record_offset, record_time, \"partition\");");
-  });
+  co_await change_schema_once(
+      database, "skerry_retries_1",
+      "create table skerry_retries (consumer {short_key} not null, topic {short_key} not null, "
+      "\"partition\" {int64} not null, lane {int64} not null, record_offset {int64} not null, "
+      "record_time {int64} not null, due_at {int64}, attempts {int64} not null default 0, "
+      "waits {int64} not null default 0, unavailable_since {int64}, gap_given_up {int64} not null, "
+      "record {blob} not null, primary key (consumer, topic, \"partition\", lane, record_offset, "
+      "record_time)) {strict};"
+      "create index skerry_retries_by_time on skerry_retries (consumer, topic, \"partition\", due_at);");
+  co_await change_schema_once(database, "skerry_retries_2",
+                              "alter table skerry_retries add column era {int64} not null default 0;"
+                              "create index skerry_retries_in_order on skerry_retries (consumer, topic, "
+                              "lane, era, record_offset, record_time, \"partition\");");
 }
 
 sql::TransactionOptions RetryQueue::lane_lock(const kafka::Record& record) const {
