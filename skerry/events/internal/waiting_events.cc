@@ -7,6 +7,7 @@
 #include "skerry/base/encoding.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/json.h"
+#include "skerry/durable/internal/rows.h"
 #include "skerry/events/cloud_event.h"
 #include "skerry/events/outbox/retry_requests.h"
 #include "skerry/events/storage/record_storage.h"
@@ -252,16 +253,14 @@ Task<> discard_waiting_task(sql::Transaction& tx, WaitingRow row) {
 
 // For the retry queue and for tasks. Returns the number of rows.
 Task<std::int64_t> end_retry_delays(sql::Database& database, WaitingPlace place, RowCondition rows) {
-  std::vector<sql::Statement> update;
-  update.push_back(
-      {place == WaitingPlace::kTasks
-           ? fmt::format("update skerry_task_outbox set hidden_until = 0{} and hidden_until > 0", rows.text)
-           : fmt::format("update skerry_retries set due_at = 0{} and due_at is not null", rows.text),
-       std::move(rows.arguments)});
-  // At a higher level, it would keep conflicting with the retries that are running.
-  const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-  const std::vector<sql::StatementResult> results = co_await database.batch(options, std::move(update));
-  co_return results.front().changes;
+  sql::Statement update{
+      place == WaitingPlace::kTasks
+          ? fmt::format("update skerry_task_outbox set hidden_until = 0{} and hidden_until > 0", rows.text)
+          : fmt::format("update skerry_retries set due_at = 0{} and due_at is not null", rows.text),
+      std::move(rows.arguments)};
+  // Above read committed, it would keep conflicting with the retries that are running.
+  const sql::StatementResult result = co_await durable::run_apart(database, std::move(update));
+  co_return result.changes;
 }
 
 // With a time in the future, the event would make the next ones stale for subscribers that order by time.
@@ -343,8 +342,8 @@ Task<WaitingEvent> WaitingEvents::discard(std::string id) const {
     co_await database_.transaction(retry_lane_lock(row.lane),
                                    [&row](sql::Transaction& tx) { return discard_retry(tx, row); });
   } else if (place_ == WaitingPlace::kTasks) {
-    const sql::TransactionOptions options{.isolation = sql::Isolation::kReadCommitted};
-    co_await database_.transaction(options, [&row](sql::Transaction& tx) { return discard_waiting_task(tx, row); });
+    co_await database_.transaction(durable::apart(),
+                                   [&row](sql::Transaction& tx) { return discard_waiting_task(tx, row); });
   } else {
     co_await change_row(database_, "delete from " + table_of(place_).name(), row_condition(place_, row));
   }

@@ -3,8 +3,6 @@
 
 #include <boost/describe/class.hpp>
 
-#include <algorithm>
-#include <iterator>
 #include <limits>
 
 #include "skerry/base/clock.h"
@@ -32,20 +30,13 @@ struct RetryRow {
 };
 BOOST_DESCRIBE_STRUCT(RetryRow, (), (era, due_at, attempts, waits, unavailable_since, gap_given_up, record))
 
-RetryPlace place_in(std::int64_t era, const kafka::Record& record) {
+RetryPlace place_in(const kafka::Record& record, std::int64_t era = 0) {
   return {era, record.offset, to_ms(record.timestamp), record.partition.value_or(0)};
 }
 
 // Such a delivery is not at the head of its partition's log, so a lower offset says nothing about the topic.
 bool goes_back_in_log(const Delivery& delivery) {
   return delivery.parked || mark_of(delivery.record) || delivery.record.header("dlq_redrive") != nullptr;
-}
-
-Task<sql::StatementResult> run_statement(sql::Transaction& tx, sql::Statement statement) {
-  std::vector<sql::Statement> statements;
-  statements.push_back(std::move(statement));
-  auto results = co_await tx.batch(std::move(statements));
-  co_return std::move(results.front());
 }
 
 }  // namespace
@@ -78,15 +69,15 @@ sql::TransactionOptions RetryQueue::lane_lock(const kafka::Record& record) const
   return retry_lane_lock(retry_lane(record));
 }
 
-sql::Statement RetryQueue::for_row(std::string_view sql, std::vector<sql::Value> arguments,
-                                   const kafka::Record& record) const {
-  std::ranges::move(sql::values(group_, record.topic, record.partition.value_or(0), retry_lane(record), record.offset,
-                                to_ms(record.timestamp)),
-                    std::back_inserter(arguments));
-  return {fmt::format("{} where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
-                      "and record_time = ?",
-                      sql),
-          std::move(arguments)};
+template <class... Values>
+sql::Query RetryQueue::for_row(const kafka::Record& record, RetryPlace place, std::string_view sql,
+                               Values... values) const {
+  const std::string text = fmt::format(
+      "{} where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? and record_time = "
+      "?",
+      sql);
+  return sql::Query(text, std::move(values)..., group_, record.topic, place.partition, retry_lane(record),
+                    place.record_offset, place.record_time);
 }
 
 // Records without a key share a lane only by chance, with those of the same offset in other partitions.
@@ -113,12 +104,12 @@ Task<bool> RetryQueue::has_lane(kafka::Record& record) const {
 // Offsets decide within a partition's log. Between logs, only timestamps can tell.
 Task<RetryPlace> RetryQueue::place_of(sql::Transaction& tx, Delivery& delivery) const {
   kafka::Record& record = delivery.record;
-  RetryPlace place = place_in(0, record);
+  RetryPlace place = place_in(record);
   const std::optional<RetryPlace> last = co_await end_of_lane(tx, record, End::kLast);
   if (!last) co_return place;
-  const sql::StatementResult stored = co_await run_statement(tx, for_row("select era from skerry_retries", {}, record));
-  if (!stored.rows.empty()) {
-    place.era = co_await stored.rows.front().as<std::int64_t>();
+  const auto era = co_await tx.one<std::int64_t>(for_row(record, place, "select era from skerry_retries"));
+  if (era) {
+    place.era = *era;
     co_return place;
   }
   std::optional<RetryPlace> neighbour = last;
@@ -152,11 +143,7 @@ Task<bool> RetryQueue::goes_first(Delivery& delivery) const {
 Task<> RetryQueue::wake_partition(sql::Transaction& tx, kafka::Record& record) const {
   const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirstInPartition);
   if (!first) co_return;
-  co_await tx.execute(
-      "update skerry_retries set due_at = 0 "
-      "where due_at is null and consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
-      "and record_time = ?",
-      group_, record.topic, first->partition, retry_lane(record), first->record_offset, first->record_time);
+  co_await tx.execute(for_row(record, *first, "update skerry_retries set due_at = 0").append("and due_at is null"));
 }
 
 Task<> RetryQueue::insert(sql::Transaction& tx, Delivery& delivery, std::int64_t era) const {
@@ -183,9 +170,9 @@ Task<> RetryQueue::postpone(Delivery& delivery, std::chrono::nanoseconds delay) 
       co_await insert(tx, delivery, place.era);
     }
     const std::int64_t due_at = now + std::chrono::ceil<milliseconds>(delay).count();
-    (void)co_await run_statement(
-        tx, for_row("update skerry_retries set due_at = ?, attempts = ?, waits = ?, unavailable_since = ?",
-                    sql::values(due_at, delivery.attempts, delivery.waits, since), delivery.record));
+    co_await tx.execute(for_row(delivery.record, place_in(delivery.record),
+                                "update skerry_retries set due_at = ?, attempts = ?, waits = ?, unavailable_since = ?",
+                                due_at, delivery.attempts, delivery.waits, since));
   });
 }
 
@@ -205,42 +192,38 @@ Task<bool> RetryQueue::join(Delivery& delivery) const {
 Task<> RetryQueue::pass_on_mark(sql::Transaction& tx, kafka::Record& record) const {
   const std::optional<ReplayMark> mark = mark_of(record);
   if (!mark || mark->past == ReplayMark::Past::kHandled) co_return;
-  const sql::StatementResult found =
-      co_await run_statement(tx, for_row("select record from skerry_retries", {}, record));
-  const sql::Blob stored = co_await found.rows.front().as<sql::Blob>();
+  const RetryPlace place = place_in(record);
+  const auto stored = co_await tx.exactly_one<sql::Blob>(for_row(record, place, "select record from skerry_retries"));
   kafka::Record queued = co_await load_record(stored.bytes);
   set_mark(queued, mark);
-  std::vector<sql::Value> marked = sql::values(sql::Blob{store_record(queued)});
-  (void)co_await run_statement(tx, for_row("update skerry_retries set record = ?", std::move(marked), record));
+  co_await tx.execute(for_row(record, place, "update skerry_retries set record = ?", sql::Blob{store_record(queued)}));
 }
 
 Task<bool> RetryQueue::resume(Delivery& delivery) const {
   return database_.transaction(lane_lock(delivery.record), [this, &delivery](sql::Transaction& tx) -> Task<bool> {
-    const sql::StatementResult found = co_await run_statement(
-        tx, for_row("select era, due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up, record "
-                    "from skerry_retries",
-                    {}, delivery.record));
-    if (found.rows.empty()) co_return false;
-    const RetryRow row = co_await found.rows.front().as<RetryRow>();
+    const auto row = co_await tx.one<RetryRow>(
+        for_row(delivery.record, place_in(delivery.record),
+                "select era, due_at, attempts, waits, unavailable_since, gap_given_up = 1 as gap_given_up, record "
+                "from skerry_retries"));
+    if (!row) co_return false;
     const std::int64_t now = co_await sql::internal::DatabaseClock::read(tx);
-    if (!row.due_at || *row.due_at > now) co_return false;
-    const RetryPlace place = place_in(row.era, delivery.record);
+    if (!row->due_at || *row->due_at > now) co_return false;
+    const RetryPlace place = place_in(delivery.record, row->era);
     const std::optional<RetryPlace> first = co_await end_of_lane(tx, delivery.record, End::kFirst);
     if (first != place) {
       // A redrive or a replay has put an earlier event ahead of this one, or the key has moved here.
       const std::optional<RetryPlace> first_here = co_await end_of_lane(tx, delivery.record, End::kFirstInPartition);
       const auto due_at = first_here == place ? std::optional(now + kOtherPartitionPollMs) : std::nullopt;
-      (void)co_await run_statement(
-          tx, for_row("update skerry_retries set due_at = ?", sql::values(due_at), delivery.record));
+      co_await tx.execute(for_row(delivery.record, place, "update skerry_retries set due_at = ?", due_at));
       co_await wake_partition(tx, delivery.record);
       co_return false;
     }
-    delivery.record = co_await load_record(row.record.bytes);
-    delivery.attempts = row.attempts;
-    delivery.waits = row.waits;
-    delivery.gap_given_up = row.gap_given_up;
-    if (row.unavailable_since) {
-      delivery.unavailable_since = steady_now() - std::chrono::milliseconds(now - *row.unavailable_since);
+    delivery.record = co_await load_record(row->record.bytes);
+    delivery.attempts = row->attempts;
+    delivery.waits = row->waits;
+    delivery.gap_given_up = row->gap_given_up;
+    if (row->unavailable_since) {
+      delivery.unavailable_since = steady_now() - std::chrono::milliseconds(now - *row->unavailable_since);
     }
     co_return true;
   });
@@ -249,24 +232,21 @@ Task<bool> RetryQueue::resume(Delivery& delivery) const {
 Task<std::optional<kafka::Record>> RetryQueue::remove(kafka::Record& record) const {
   using Next = std::optional<kafka::Record>;
   return database_.transaction(lane_lock(record), [this, &record](sql::Transaction& tx) -> Task<Next> {
-    (void)co_await run_statement(tx, for_row("delete from skerry_retries", {}, record));
+    co_await tx.execute(for_row(record, place_in(record), "delete from skerry_retries"));
     const std::optional<RetryPlace> first = co_await end_of_lane(tx, record, End::kFirst);
     if (!first) co_return std::nullopt;
     if (first->partition != record.partition.value_or(0)) co_await wake_partition(tx, record);
     // An event that has failed keeps its delay.
-    const std::string where =
-        " where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
-        "and record_time = ?";
-    const std::vector<sql::Value> row = sql::values(group_, record.topic, first->partition, retry_lane(record),
-                                                    first->record_offset, first->record_time);
-    const std::string wake =
-        "update skerry_retries set due_at = case when attempts + waits = 0 then 0 else coalesce(due_at, 0) end" + where;
-    std::string query = wake + " returning record";
+    sql::Query query = for_row(
+        record, *first,
+        "update skerry_retries set due_at = case when attempts + waits = 0 then 0 else coalesce(due_at, 0) end");
     if (tx.engine() == sql::Engine::kMysql) {
-      co_await tx.execute(wake, row);
-      query = "select record from skerry_retries" + where;
+      co_await tx.execute(std::move(query));
+      query = for_row(record, *first, "select record from skerry_retries");
+    } else {
+      query.append("returning record");
     }
-    const auto stored = co_await tx.one<sql::Blob>(query, row);
+    const auto stored = co_await tx.one<sql::Blob>(std::move(query));
     if (!stored) co_return std::nullopt;
     co_return load_or_report(stored->bytes, "skerry_retries");
   });
@@ -316,9 +296,8 @@ Task<> RetryQueue::fold_partitions(std::string topic, std::int32_t partitions) c
       kafka::Record moved = record;
       moved.partition = record.partition.value_or(0) % partitions;
       co_await database_.transaction(lane_lock(record), [&](sql::Transaction& tx) -> Task<> {
-        std::vector<sql::Value> values = sql::values(*moved.partition, sql::Blob{store_record(moved)});
-        (void)co_await run_statement(
-            tx, for_row("update skerry_retries set \"partition\" = ?, record = ?", std::move(values), record));
+        co_await tx.execute(for_row(record, place_in(record), "update skerry_retries set \"partition\" = ?, record = ?",
+                                    *moved.partition, sql::Blob{store_record(moved)}));
       });
     }
   }

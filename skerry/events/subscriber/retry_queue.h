@@ -80,8 +80,9 @@ class RetryQueue {
   Task<> wake_partition(sql::Transaction& tx, kafka::Record& record) const;
   Task<> pass_on_mark(sql::Transaction& tx, kafka::Record& record) const;
   sql::TransactionOptions lane_lock(const kafka::Record& record) const;
-  /// A statement for the record's row: `sql` with a condition appended, and `arguments` followed by the condition's.
-  sql::Statement for_row(std::string_view sql, std::vector<sql::Value> arguments, const kafka::Record& record) const;
+  /// A statement for the row at this place in the record's lane: `sql` with a condition appended. The era is ignored.
+  template <class... Values>
+  sql::Query for_row(const kafka::Record& record, RetryPlace place, std::string_view sql, Values... values) const;
 
   sql::Database& database_;
   const std::string group_;
