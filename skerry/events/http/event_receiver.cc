@@ -28,11 +28,6 @@ Error with_delivery_status(const Error& error, const RetryPolicy& retry) {
   return error.has_private_message() ? std::move(told).with_private_message() : told;
 }
 
-// Counts as handled, so that its aggregate's order advances.
-ErasedHandler ignoring_handler(std::string type) {
-  return {.type = std::move(type), .handle = [](EventContext, sql::Transaction*) -> Task<> { co_return; }};
-}
-
 }  // namespace
 
 EventReceiver::EventReceiver(Subscriptions subscriptions, sql::Database* database)
@@ -62,7 +57,7 @@ Task<> EventReceiver::handle(std::string group, const TopicSubscription* topic, 
   if (found == topic->handlers.end() && topic->options.unknown_type != UnknownType::kIgnore) {
     co_await http::http_error(kNotRetried, "the group \"{}\" has no handler for {}", group, event.type);
   }
-  const ErasedHandler handler = found != topic->handlers.end() ? found->second : ignoring_handler(event.type);
+  const ErasedHandler handler = found != topic->handlers.end() ? found->second : ignoring_handler(event.type, false);
   metrics_.consumed.with({record.topic, group}).increment();
   const Mutex::Guard guard =
       co_await key_locks_[std::hash<std::string>()(record.key.value_or(event.id)) % kKeyLocks].lock();
@@ -96,7 +91,7 @@ Task<> EventReceiver::attempt(Handling& handling, GroupStore* store) {
   const CloudEvent& event = handling.event();
   const std::string& topic = handling.position().topic;
   const skerry::internal::RequestLabel label("event", &topic);
-  telemetry::Span span = telemetry::Span::start(process_span_name(handling.position()), process_span_options(event));
+  telemetry::Span span = start_process_span(handling);
   const FlowGuard flow(event);
   const auto started = steady_now();
   const Result<bool> is_due = co_await handling.begin().result();
@@ -106,7 +101,7 @@ Task<> EventReceiver::attempt(Handling& handling, GroupStore* store) {
   metrics_.process_duration.with({topic, handling.group(), ended ? "" : code_name(ended.error().code())})
       .observe(steady_now() - started);
   if (!ended) span.fail(ended.error());
-  describe_process(span, event, handling.position(), handling.key(), handling.group(), handling.attempt());
+  describe_process(span, handling);
   span.set("messaging.system", "knative");
   co_await std::move(ended);
   span.set(kOutcomeAttribute, fate_name(handling.fate()));

@@ -31,13 +31,18 @@ constexpr std::chrono::milliseconds kFirstObstaclePause{100};
 constexpr std::chrono::milliseconds kMaxObstaclePause{5'000};
 constexpr std::string_view kReasonDetail = "dead_reason";
 
-// Fallbacks for events without a handler. An ignored type counts as handled, so that its aggregate's order advances.
-ErasedHandler ignoring(std::string type, bool transactional) {
-  return {.type = std::move(type),
-          .transactional = transactional,
-          .handle = [](EventContext, sql::Transaction*) -> Task<> { co_return; }};
+// Returns nullopt for a record that a RecordHandler passes over.
+Result<std::optional<CloudEvent>> event_in(const kafka::Record& record, const TopicSubscription& topic,
+                                           const std::optional<Redrive>& redrive) {
+  if (topic.records.handle) return topic.records.describe(record);
+  const bool plain = topic.options.accept_plain_records.value_or(false) && is_plain(record);
+  Result<CloudEvent> event =
+      plain ? event_of_plain_record(record, topic, redrive) : decode_event(record.headers, record.value.value_or(""));
+  if (!event) return fail(std::move(event));
+  return *std::move(event);
 }
 
+// Stands in for the handler of an event that must become a dead letter.
 ErasedHandler refusing(std::string type, bool transactional, DeadReason reason, Error error) {
   error = std::move(error).with_detail(std::string(kReasonDetail), std::string(dead_reason_name(reason)));
   const auto refuse = [](Error refusal) -> Task<> { co_await std::move(refusal); };
@@ -77,13 +82,21 @@ GroupHandler::GroupHandler(GroupParts parts) : parts_(std::move(parts)) {
 
 Task<Outcome> GroupHandler::handle(Delivery delivery) {
   Result<Step> step = co_await process(delivery).result();
-  if (!step) step = obstacle(delivery, step.error());
+  if (!step) co_return postpone(std::move(delivery), step.error());
   co_return Outcome{.delivery = std::move(delivery), .pause = step->pause, .released = std::move(step->released)};
 }
 
 Outcome GroupHandler::postpone(Delivery delivery, const Error& error) {
-  const Step step = obstacle(delivery, error);
-  return {.delivery = std::move(delivery), .pause = step.pause, .released = {}};
+  ++delivery.obstacles;
+  delivery.suspect = false;  // the attempt is already counted, and waiting does not add one
+  if (!is_withdrawn(delivery)) {
+    log::warning("an event is waiting for the database or for Kafka",
+                 {{"position", position_of(delivery.record).to_string()},
+                  {"group", parts_.group},
+                  {"error", error.to_string()}});
+  }
+  const auto pause = backoff_delay({.first = kFirstObstaclePause, .max = kMaxObstaclePause}, delivery.obstacles);
+  return {.delivery = std::move(delivery), .pause = pause, .released = {}};
 }
 
 const SubscribeOptions& GroupHandler::options_for(const Delivery& delivery) const {
@@ -112,20 +125,18 @@ Task<GroupHandler::Step> GroupHandler::process(Delivery& delivery) {
   // A trigger also delivers events that have no data.
   const bool needs_data = !topic.records.handle || is_plain(delivery.record);
   if (redrive && !*redrive && needs_data && is_tombstone(delivery.record)) co_return done(delivery, Fate::kPassedOver);
-  if (redrive && topic.records.handle) co_return co_await process_record(delivery, *std::move(redrive));
-  const bool plain = redrive && topic.options.accept_plain_records.value_or(false) && is_plain(delivery.record);
-  auto event = plain ? event_of_plain_record(delivery.record, topic, *redrive)
-                     : decode_event(delivery.record.headers, delivery.record.value.value_or(""));
-  if (redrive && event && mark && !delivery.condemned) {
-    const std::optional<Fate> skipped = co_await screen_replay(delivery, *event, *mark, redrive->has_value());
+  Result<std::optional<CloudEvent>> event =
+      redrive ? event_in(delivery.record, topic, *redrive) : fail(redrive.error());
+  if (event && !*event) co_return done(delivery, Fate::kPassedOver);
+  if (event && mark && !delivery.condemned) {
+    const std::optional<Fate> skipped = co_await screen_replay(delivery, **event, *mark, redrive->has_value());
     if (skipped) co_return done(delivery, *skipped);
   }
-  if (redrive && event) co_return co_await process_event(delivery, *std::move(event), *std::move(redrive));
+  if (event) co_return co_await process_event(delivery, **std::move(event), *std::move(redrive));
   if (seen_before && !delivery.via) co_return done(delivery, Fate::kPassedOver);
 
   // No ordering applies to this record, so it becomes a dead letter immediately.
-  const std::string error = redrive ? event.error().message() : redrive.error().message();
-  delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = error};
+  delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = event.error().message()};
   co_await write_dead_letter(delivery, nullptr);
   co_return done(delivery, Fate::kDead);
 }
@@ -154,21 +165,6 @@ Task<std::optional<Fate>> GroupHandler::screen_replay(Delivery& delivery, CloudE
   if (!has_handler && topic.options.unknown_type == UnknownType::kDeadLetter) co_return Fate::kPassedOver;
   const bool held = co_await is_held_back(delivery, std::nullopt);
   co_return held ? std::optional(Fate::kPassedOver) : std::nullopt;
-}
-
-Task<GroupHandler::Step> GroupHandler::process_record(Delivery& delivery, std::optional<Redrive> redrive) {
-  Result<std::optional<CloudEvent>> event = parts_.topics.at(delivery.record.topic).records.describe(delivery.record);
-  if (event && !*event) co_return done(delivery, Fate::kPassedOver);
-  const std::optional<ReplayMark> mark = mark_of(delivery.record);
-  if (event && mark && !delivery.condemned) {
-    const std::optional<Fate> skipped = co_await screen_replay(delivery, **event, *mark, redrive.has_value());
-    if (skipped) co_return done(delivery, *skipped);
-  }
-  if (event) co_return co_await process_event(delivery, **std::move(event), std::move(redrive));
-  if (mark && mark->past != ReplayMark::Past::kUnknown && !delivery.via) co_return done(delivery, Fate::kPassedOver);
-  delivery.condemned = Condemned{.reason = DeadReason::kNotAnEvent, .error = event.error().message()};
-  co_await write_dead_letter(delivery, nullptr);
-  co_return done(delivery, Fate::kDead);
 }
 
 Task<GroupHandler::Step> GroupHandler::process_discard(Delivery& delivery, Redrive redrive) {
@@ -211,7 +207,11 @@ Task<GroupHandler::Step> GroupHandler::process_event(Delivery& delivery, CloudEv
     const bool ran = handling.fate() == Fate::kHandled || handling.fate() == Fate::kReplayed;
     if (redriven ? is_held_copy(delivery.record) : ran && !delivery.replay.empty()) co_await resolve_letter(delivery);
   }
-  if (redriven && holds_keys(delivery) && redrives_rest(delivery.record)) step->released = co_await next_held(delivery);
+  if (redriven && holds_keys(delivery) && redrives_rest(delivery.record)) {
+    // A busy key gets new letters while its redrive is under way. They run ahead of the key's new events, so it ends.
+    GroupStore& store = *parts_.store;
+    step->released = co_await store.held_keys.first_copy(store.database, delivery.record.topic, *delivery.record.key);
+  }
   co_return *std::move(step);
 }
 
@@ -242,12 +242,6 @@ Task<> GroupHandler::resolve_letter(Delivery& delivery) {
                 {"error", resolved.error().to_string()}});
 }
 
-// A busy key gets new letters while its redrive is under way. They run ahead of the key's new events, so it ends.
-Task<std::optional<kafka::Record>> GroupHandler::next_held(Delivery& delivery) {
-  GroupStore& store = *parts_.store;
-  co_return co_await store.held_keys.first_copy(store.database, delivery.record.topic, *delivery.record.key);
-}
-
 Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string type, std::optional<Redrive> redrive) {
   const TopicSubscription& topic = parts_.topics.at(delivery.record.topic);
   const bool stored = parts_.store != nullptr;
@@ -264,7 +258,7 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
                             }};
   }
   if (const auto found = topic.handlers.find(type); found != topic.handlers.end()) co_return found->second;
-  if (topic.options.unknown_type == UnknownType::kIgnore) co_return ignoring(type, stored);
+  if (topic.options.unknown_type == UnknownType::kIgnore) co_return ignoring_handler(type, stored);
   co_return refusing(type, stored, DeadReason::kUnknownType,
                      Error::unimplemented("the group \"{}\" has no handler for {}", parts_.group, type));
 }
@@ -272,15 +266,14 @@ Task<ErasedHandler> GroupHandler::handler_for(Delivery& delivery, std::string ty
 // Runs one attempt in its own span. Returns the next step, or nullopt if the delivery must become a dead letter.
 Task<std::optional<GroupHandler::Step>> GroupHandler::attempt(Delivery& delivery, Handling& handling) {
   const skerry::internal::RequestLabel label("event", &handling.position().topic);
-  telemetry::Span span =
-      telemetry::Span::start(process_span_name(handling.position()), process_span_options(handling.event()));
+  telemetry::Span span = start_process_span(handling);
   FlowGuard flow(handling.event());
   std::optional<PublishingGuard> silence;
   if (delivery.repeated && handling.options().on_replay == OnReplay::kHandleAgain) silence.emplace();
   const Moment started = steady_now();
   auto run = co_await run_in_turn(delivery, handling, span).result();
   delivery.was_slowed_by_conflicts = handling.was_slowed_by_conflicts(started);
-  describe_process(span, handling.event(), handling.position(), handling.key(), handling.group(), handling.attempt());
+  describe_process(span, handling);
   if (!run) span.fail(run.error());
   std::optional<Failure> failure = co_await std::move(run);
   if (!failure) {
@@ -456,19 +449,6 @@ Task<> GroupHandler::write_dead_letter(Delivery& delivery, Handling* handling) {
                 {"reason", dead_reason_name(death.reason)},
                 {"error", death.error}});
   parts_.metrics->dead_letters.with({delivery.record.topic, parts_.group, dead_reason_name(death.reason)}).increment();
-}
-
-GroupHandler::Step GroupHandler::obstacle(Delivery& delivery, const Error& error) {
-  ++delivery.obstacles;
-  delivery.suspect = false;  // the attempt is already counted, and waiting does not add one
-  const std::string position = position_of(delivery.record).to_string();
-  const std::string text = error.to_string();
-  if (!is_withdrawn(delivery)) {
-    log::warning("an event is waiting for the database or for Kafka",
-                 {{"position", position}, {"group", parts_.group}, {"error", text}});
-  }
-  return {.pause = backoff_delay({.first = kFirstObstaclePause, .max = kMaxObstaclePause}, delivery.obstacles),
-          .released = {}};
 }
 
 GroupHandler::Step GroupHandler::done(const Delivery& delivery, Fate fate, std::optional<kafka::Record> released) {

@@ -84,12 +84,10 @@ class GroupHandler {
   Task<Step> process(Delivery& delivery);
   Task<Step> process_event(Delivery& delivery, CloudEvent event, std::optional<Redrive> redrive);
   Task<std::optional<Fate>> screen_replay(Delivery& delivery, CloudEvent& event, ReplayMark mark, bool redriven);
-  Task<Step> process_record(Delivery& delivery, std::optional<Redrive> redrive);
   Task<Step> process_discard(Delivery& delivery, Redrive redrive);
   Task<ErasedHandler> handler_for(Delivery& delivery, std::string type, std::optional<Redrive> redrive);
   Task<bool> is_held_back(Delivery& delivery, std::optional<Redrive> redrive);
   Task<> resolve_letter(Delivery& delivery);
-  Task<std::optional<kafka::Record>> next_held(Delivery& delivery);
   Task<std::optional<Step>> attempt(Delivery& delivery, Handling& handling);
   Task<std::optional<Failure>> run_in_turn(Delivery& delivery, Handling& handling, telemetry::Span& span);
   Task<std::optional<Failure>> run_handler(Handling& handling, telemetry::Span& span);
@@ -100,7 +98,6 @@ class GroupHandler {
   bool holds_keys(const Delivery& delivery) const;
   Task<Fate> settle_late(Delivery delivery);
   Task<> write_dead_letter(Delivery& delivery, Handling* handling);
-  Step obstacle(Delivery& delivery, const Error& error);
   Step done(const Delivery& delivery, Fate fate, std::optional<kafka::Record> released = std::nullopt);
 
   const GroupParts parts_;

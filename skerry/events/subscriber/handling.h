@@ -44,6 +44,13 @@ struct TopicSubscription {
   std::set<std::string> types_allowing_new_fields = {};
 };
 
+/// Stands in for the handler of an ignored type. The event counts as handled, so that its aggregate's order advances.
+inline ErasedHandler ignoring_handler(std::string type, bool transactional) {
+  return {.type = std::move(type),
+          .transactional = transactional,
+          .handle = [](EventContext, sql::Transaction*) -> Task<> { co_return; }};
+}
+
 /// A group's state in the service's database.
 struct GroupStore {
   GroupStore(sql::Database& of, const std::string& group)

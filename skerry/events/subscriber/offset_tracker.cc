@@ -11,7 +11,6 @@ bool OffsetTracker::start(std::int64_t offset) {
   if (offset <= last_) return false;
   last_ = offset;
   entries_.push_back({.offset = offset, .done = false});
-  ++unfinished_;
   return true;
 }
 
@@ -20,7 +19,6 @@ void OffsetTracker::finish(std::int64_t offset) {
   SKERRY_CHECK(entry != entries_.end() && entry->offset == offset && !entry->done,
                "the record was never started or is already done");
   entry->done = true;
-  --unfinished_;
   while (!entries_.empty() && entries_.front().done) {
     next_ = entries_.front().offset + 1;
     entries_.pop_front();

@@ -4,6 +4,7 @@
 // unfinished record. Does no I/O.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -27,7 +28,7 @@ class OffsetTracker {
   std::optional<std::int64_t> oldest() const;
   /// Returns the offset after the last record that was started, or -1.
   std::int64_t end() const { return last_ < 0 ? -1 : last_ + 1; }
-  std::size_t unfinished() const { return unfinished_; }
+  std::size_t unfinished() const { return static_cast<std::size_t>(std::ranges::count(entries_, false, &Entry::done)); }
   /// Returns the number of records from the lowest unfinished one onwards.
   std::size_t span() const { return entries_.size(); }
 
@@ -37,7 +38,6 @@ class OffsetTracker {
     bool done;
   };
   std::deque<Entry> entries_;
-  std::size_t unfinished_ = 0;
   std::int64_t last_ = -1;
   std::int64_t next_ = -1;       // one past the last record of the done prefix
   std::int64_t committed_ = -1;  // the last value that take_commit returned

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/telemetry/span.h"
 
+#include <utility>
+
 namespace skerry::events::internal {
 namespace {
 
@@ -30,9 +32,8 @@ void describe_publish(telemetry::Span& span, const OutgoingEvent& outgoing) {
   if (!outgoing.key.empty()) span.set("messaging.kafka.message.key", outgoing.key);
 }
 
-telemetry::SpanName process_span_name(const RecordPosition& position) { return "process " + position.topic; }
-
-telemetry::SpanOptions process_span_options(const CloudEvent& event) {
+telemetry::Span start_process_span(const HandledEvent& handled) {
+  const CloudEvent& event = handled.event();
   telemetry::SpanOptions options{.kind = telemetry::SpanKind::kConsumer};
   if (event.trace.valid()) {
     options.parent = event.trace;
@@ -40,20 +41,20 @@ telemetry::SpanOptions process_span_options(const CloudEvent& event) {
   } else {
     options.new_trace = true;
   }
-  return options;
+  return telemetry::Span::start("process " + handled.position().topic, std::move(options));
 }
 
-void describe_process(telemetry::Span& span, const CloudEvent& event, const RecordPosition& position,
-                      const std::string& key, const std::string& group, std::uint32_t attempt) {
-  describe_event(span, event);
+void describe_process(telemetry::Span& span, const HandledEvent& handled) {
+  const RecordPosition& position = handled.position();
+  describe_event(span, handled.event());
   span.set("messaging.operation.name", "process");
   span.set("messaging.operation.type", "process");
   span.set("messaging.destination.name", position.topic);
   span.set("messaging.destination.partition.id", std::to_string(position.partition));
   span.set("messaging.kafka.offset", position.offset);
-  if (!key.empty()) span.set("messaging.kafka.message.key", key);
-  span.set("messaging.consumer.group.name", group);
-  span.set(kAttemptAttribute, attempt);
+  if (!handled.key().empty()) span.set("messaging.kafka.message.key", handled.key());
+  span.set("messaging.consumer.group.name", handled.group());
+  span.set(kAttemptAttribute, handled.attempt());
 }
 
 }  // namespace skerry::events::internal

@@ -5,10 +5,10 @@
 // span and linked to it, so one trace shows the whole flow and tools that follow links also find it.
 #pragma once
 
-#include <string>
+#include <string_view>
 
-#include "skerry/events/dead_letter.h"
 #include "skerry/events/publish.h"
+#include "skerry/events/subscribe.h"
 #include "skerry/telemetry/span.h"
 
 namespace skerry::events::internal {
@@ -26,9 +26,7 @@ telemetry::SpanName publish_span_name(const OutgoingEvent& outgoing);
 telemetry::SpanOptions publish_span_options();
 void describe_publish(telemetry::Span& span, const OutgoingEvent& outgoing);
 
-telemetry::SpanName process_span_name(const RecordPosition& position);
-telemetry::SpanOptions process_span_options(const CloudEvent& event);
-void describe_process(telemetry::Span& span, const CloudEvent& event, const RecordPosition& position,
-                      const std::string& key, const std::string& group, std::uint32_t attempt);
+telemetry::Span start_process_span(const HandledEvent& handled);
+void describe_process(telemetry::Span& span, const HandledEvent& handled);
 
 }  // namespace skerry::events::internal
