@@ -3,10 +3,10 @@
 
 #include <fmt/core.h>
 
-#include <charconv>
 #include <utility>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
@@ -37,11 +37,6 @@ Result<> check_attribute(std::string_view name, std::string_view value) {
     return fail(Error::invalid_argument("{} must be valid UTF-8 without control characters", name));
   }
   return {};
-}
-
-Result<> check_required(std::string_view name, std::string_view value) {
-  if (value.empty()) return fail(Error::invalid_argument("{} is empty", name));
-  return check_attribute(name, value);
 }
 
 /// The values of the headers that make up an event, each at most once.
@@ -80,12 +75,6 @@ Result<Found> find_attributes(const std::vector<kafka::Header>& headers) {
   return found;
 }
 
-Result<> check_fixed(std::string_view name, std::optional<std::string_view> value, std::string_view expected) {
-  if (!value) return fail(Error::invalid_argument("not a binary-mode CloudEvent: the header {} is missing", name));
-  if (*value == expected) return {};
-  return fail(Error::invalid_argument("{} must be \"{}\"", name, expected));
-}
-
 // The content type is optional in CloudEvents, and media types are case-insensitive (RFC 2045).
 Result<DataFormat> parse_format(std::optional<std::string_view> content_type) {
   if (!content_type) return DataFormat::kJson;
@@ -98,14 +87,6 @@ Result<DataFormat> parse_format(std::optional<std::string_view> content_type) {
   return fail(Error::invalid_argument(R"(content-type must be "{}" or "{}")", kProtobufContentType, kJsonContentType));
 }
 
-// Any text is a valid sequence, but only a positive integer can be a version.
-std::optional<std::int64_t> parse_sequence(std::string_view text) {
-  std::int64_t number = 0;
-  const auto [stop, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || stop != text.data() + text.size() || number < 1) return std::nullopt;
-  return number;
-}
-
 // The whole years that 64-bit nanoseconds since the epoch can represent.
 constexpr int kFirstYear = 1970;
 constexpr int kLastYear = 2261;
@@ -116,7 +97,8 @@ Result<> check(const CloudEvent& event) {
   for (const auto& [name, value] : {std::pair<std::string_view, std::string_view>("ce_id", event.id),
                                     {"ce_source", event.source},
                                     {"ce_type", event.type}}) {
-    if (Result<> checked = check_required(name, value); !checked) return checked;
+    if (value.empty()) return fail(Error::invalid_argument("{} is empty", name));
+    if (Result<> checked = check_attribute(name, value); !checked) return checked;
   }
   for (const auto& [name, value] : {std::pair<std::string_view, std::string_view>("ce_subject", event.subject),
                                     {"ce_correlationid", event.correlation_id},
@@ -157,9 +139,11 @@ std::vector<kafka::Header> encode_headers(const CloudEvent& event) {
 Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::string data) {
   auto found = find_attributes(headers);
   if (!found) return fail(std::move(found));
-  if (Result<> fixed = check_fixed("ce_specversion", found->spec_version, kSpecVersion); !fixed) {
-    return fail(std::move(fixed));
+  if (!found->spec_version) {
+    return fail(Error::invalid_argument("not a binary-mode CloudEvent: the header ce_specversion is missing"));
   }
+  if (found->spec_version != kSpecVersion)
+    return fail(Error::invalid_argument("ce_specversion must be \"{}\"", kSpecVersion));
   Result<DataFormat> format = parse_format(found->content_type);
   if (!format) return fail(std::move(format));
   CloudEvent event;
@@ -174,7 +158,8 @@ Result<CloudEvent> decode_event(const std::vector<kafka::Header>& headers, std::
     if (!event.time)
       return fail(Error::invalid_argument("ce_time must be an RFC 3339 timestamp between 1970 and 2262"));
   }
-  if (found->sequence) event.sequence = parse_sequence(*found->sequence);
+  // Any text is a valid sequence, but only a positive integer can be a version.
+  if (const auto sequence = parse_number(found->sequence.value_or("")); sequence > 0) event.sequence = sequence;
   if (found->traceparent) {
     auto context = telemetry::parse_trace_headers(*found->traceparent, found->tracestate.value_or(""));
     if (context) event.trace = *std::move(context);

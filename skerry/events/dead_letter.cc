@@ -4,7 +4,6 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "skerry/base/internal/number.h"
@@ -18,13 +17,8 @@ constexpr std::string_view kDeathHeaders[] = {
     "dlq_reason",    "dlq_error", "dlq_attempts", "dlq_topic",    "dlq_partition", "dlq_offset",
     "dlq_timestamp", "dlq_group", "dlq_died_at",  "dlq_key_held", "dlq_redrive",   "dlq_truncated",
 };
-constexpr std::array<std::pair<DeadReason, std::string_view>, 5> kReasons = {{
-    {DeadReason::kNotAnEvent, "not-an-event"},
-    {DeadReason::kUnknownType, "unknown-type"},
-    {DeadReason::kFailed, "failed"},
-    {DeadReason::kPermanent, "permanent"},
-    {DeadReason::kHeld, "held"},
-}};
+// In the order of DeadReason.
+constexpr std::string_view kReasons[] = {"not-an-event", "unknown-type", "failed", "permanent", "held"};
 constexpr std::string_view kRedriveActions[] = {"handle", "discard"};
 
 template <class N>
@@ -43,28 +37,16 @@ class DeathHeaders {
     if (value == nullptr) broken_ = name;
     return value == nullptr ? std::string() : *value;
   }
-  template <class N>
-  N number(std::string_view name) {
-    const std::string* value = record_.header(name);
-    const auto number = value == nullptr ? std::nullopt : parse_non_negative<N>(*value);
-    if (!number) broken_ = name;
-    return number.value_or(0);
-  }
-  Time time(std::string_view name) {
-    const std::string* value = record_.header(name);
-    const auto time = value == nullptr ? std::nullopt : parse_time(*value);
-    if (!time) broken_ = name;
-    return time.value_or(Time());
-  }
-  kafka::Timestamp timestamp(std::string_view name) {
-    const auto timestamp = internal::parse_record_time(text(name));
-    if (!timestamp) broken_ = name;
-    return timestamp.value_or(kafka::Timestamp());
+  template <class T>
+  T parsed(std::string_view name, std::optional<T> (*parse)(std::string_view)) {
+    const std::optional<T> value = parse(text(name));
+    if (!value) broken_ = name;
+    return value.value_or(T());
   }
   RecordPosition position() {
     return {.topic = text("dlq_topic"),
-            .partition = number<std::int32_t>("dlq_partition"),
-            .offset = number<std::int64_t>("dlq_offset")};
+            .partition = parsed("dlq_partition", &parse_non_negative<std::int32_t>),
+            .offset = parsed("dlq_offset", &parse_non_negative<std::int64_t>)};
   }
   Result<> check() const {
     if (broken_.empty()) return {};
@@ -124,14 +106,12 @@ RecordPosition position_of(const kafka::Record& record) {
   return {.topic = record.topic, .partition = record.partition.value_or(0), .offset = record.offset};
 }
 
-std::string_view dead_reason_name(DeadReason reason) {
-  return std::ranges::find(kReasons, reason, &std::pair<DeadReason, std::string_view>::first)->second;
-}
+std::string_view dead_reason_name(DeadReason reason) { return kReasons[static_cast<std::size_t>(reason)]; }
 
 std::optional<DeadReason> parse_dead_reason(std::string_view name) {
-  const auto found = std::ranges::find(kReasons, name, &std::pair<DeadReason, std::string_view>::second);
-  if (found == kReasons.end()) return std::nullopt;
-  return found->first;
+  const auto found = std::ranges::find(kReasons, name);
+  if (found == std::end(kReasons)) return std::nullopt;
+  return static_cast<DeadReason>(found - std::begin(kReasons));
 }
 
 std::string dead_letter_topic(std::string_view topic, std::string_view group) {
@@ -167,11 +147,11 @@ Result<DeadLetter> exhume(kafka::Record record) {
   DeadLetter letter{.partition = record.partition.value_or(0), .offset = record.offset, .death = {}, .record = {}};
   letter.death.reason = parse_dead_reason(reason).value_or(DeadReason::kFailed);
   letter.death.error = telemetry::bounded_text(headers.text("dlq_error"), kMaxDeathErrorBytes);
-  letter.death.attempts = headers.number<std::uint32_t>("dlq_attempts");
+  letter.death.attempts = headers.parsed("dlq_attempts", &parse_non_negative<std::uint32_t>);
   letter.death.position = headers.position();
-  letter.death.timestamp = headers.timestamp("dlq_timestamp");
+  letter.death.timestamp = headers.parsed("dlq_timestamp", &internal::parse_record_time);
   letter.death.group = headers.text("dlq_group");
-  letter.death.died_at = headers.time("dlq_died_at");
+  letter.death.died_at = headers.parsed("dlq_died_at", &parse_time);
   letter.death.key_held = record.header("dlq_key_held") != nullptr;
   letter.truncated = record.header("dlq_truncated") != nullptr;
   if (Result<> checked = headers.check(); !checked) return fail(std::move(checked));

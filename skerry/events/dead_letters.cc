@@ -22,61 +22,39 @@ namespace {
 constexpr std::string_view kSuffix = ".dlq";
 constexpr std::size_t kMaxSettledAtOnce = 128;
 
-/// Reads one partition of a dead letter topic from the start and collects the unresolved letters, at most one for
-/// each event.
-class PartitionReader {
- public:
-  PartitionReader(kafka::Admin& admin, kafka::TopicPartition partition)
-      : admin_(admin), partition_(std::move(partition)) {}
+// An event that is delivered again after a crash is held by its own letter, which has the real cause.
+void inherit_cause(DeathCertificate& death, const DeathCertificate& earlier) {
+  const bool key_held = death.key_held || earlier.key_held;
+  if (death.reason == DeadReason::kHeld) death = earlier;
+  death.key_held = key_held;
+}
 
-  /// Sorted by offset.
-  Task<std::vector<DeadLetter>> unresolved() {
-    std::map<std::int64_t, DeadLetter> letters;
-    const kafka::Watermarks marks = co_await admin_.watermarks(partition_);
-    for (std::int64_t next = marks.first; next < marks.end;) {
-      auto records = co_await admin_.read_range(partition_, next, marks.end);
-      if (records.empty()) break;
-      next = records.back().offset + 1;
-      for (kafka::Record& record : records) take(std::move(record), letters);
-    }
-    std::vector<DeadLetter> left;
-    for (auto& [offset, letter] : letters) left.push_back(std::move(letter));
-    co_return left;
-  }
+/// The unresolved letters of one partition of a dead letter topic, at most one for each event.
+struct UnresolvedLetters {
+  std::map<std::int64_t, DeadLetter> letters;   // by offset
+  std::map<std::string, std::int64_t> offsets;  // by event name
 
- private:
-  void take(kafka::Record record, std::map<std::int64_t, DeadLetter>& letters) {
+  void take(kafka::Record record) {
     if (const std::string* event = internal::resolved_event(record)) {
-      if (const auto known = offsets_.extract(*event)) letters.erase(known.mapped());
+      if (const auto known = offsets.extract(*event)) letters.erase(known.mapped());
       return;
     }
     if (const auto resolved = resolved_offset(record)) {
-      if (const auto known = letters.extract(*resolved)) offsets_.erase(internal::event_name(known.mapped().record));
+      if (const auto known = letters.extract(*resolved)) offsets.erase(internal::event_name(known.mapped().record));
       return;
     }
     const std::int64_t offset = record.offset;
     auto letter = exhume(std::move(record));
     if (letter) {
-      std::int64_t& latest = offsets_.try_emplace(internal::event_name(letter->record), offset).first->second;
+      std::int64_t& latest = offsets.try_emplace(internal::event_name(letter->record), offset).first->second;
       if (const auto earlier = letters.extract(std::exchange(latest, offset))) {
-        inherit(letter->death, earlier.mapped().death);
+        inherit_cause(letter->death, earlier.mapped().death);
       }
       letters.emplace(offset, *std::move(letter));
     } else {
       log::warning("skipping an invalid record in a dead letter topic", {{"error", letter.error().to_string()}});
     }
   }
-
-  // An event that is delivered again after a crash is held by its own letter, which has the real cause.
-  static void inherit(DeathCertificate& death, const DeathCertificate& earlier) {
-    const bool key_held = death.key_held || earlier.key_held;
-    if (death.reason == DeadReason::kHeld) death = earlier;
-    death.key_held = key_held;
-  }
-
-  kafka::Admin& admin_;
-  const kafka::TopicPartition partition_;
-  std::map<std::string, std::int64_t> offsets_;  // of the unresolved letters, by event name
 };
 
 Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string queue) {
@@ -85,9 +63,16 @@ Task<std::vector<DeadLetter>> all_unresolved(kafka::Admin& admin, std::string qu
   const kafka::TopicDescription topic = co_await std::move(description);
   std::vector<DeadLetter> letters;
   for (const kafka::PartitionDescription& partition : topic.partitions) {
-    PartitionReader reader(admin, {.topic = queue, .partition = partition.partition});
-    auto found = co_await reader.unresolved();
-    std::ranges::move(found, std::back_inserter(letters));
+    const kafka::TopicPartition where{queue, partition.partition};
+    const kafka::Watermarks marks = co_await admin.watermarks(where);
+    UnresolvedLetters found;
+    for (std::int64_t next = marks.first; next < marks.end;) {
+      auto records = co_await admin.read_range(where, next, marks.end);
+      if (records.empty()) break;
+      next = records.back().offset + 1;
+      for (kafka::Record& record : records) found.take(std::move(record));
+    }
+    for (auto& [offset, letter] : found.letters) letters.push_back(std::move(letter));
   }
   co_return letters;
 }

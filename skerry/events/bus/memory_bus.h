@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 
 #include "skerry/async/channel.h"
 #include "skerry/async/sync.h"

@@ -3,7 +3,6 @@
 // The parts of the dead letter format that only this module uses; see skerry/events/dead_letter.h. Does no I/O.
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/internal/event_publisher.h"
 
-#include <charconv>
 #include <utility>
 
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/events/http/json_format.h"
 #include "skerry/events/http/summary.h"
@@ -33,9 +33,8 @@ Result<std::size_t> max_http_event_bytes(const kafka::Properties& properties) {
   if (found == properties.end()) return kMaxEventBytes;
   const std::string& text = found->second;
   const std::size_t most = IngressOptions().max_body_bytes;
-  std::size_t bytes = 0;
-  const char* const end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, bytes).ptr == end && bytes > 0 && bytes <= most) return bytes;
+  const std::size_t bytes = parse_number<std::size_t>(text).value_or(0);
+  if (bytes > 0 && bytes <= most) return bytes;
   return fail(Error::invalid_argument("{}: expected 1 to {}, got \"{}\"", found->first, most, text).as_server_fault());
 }
 
