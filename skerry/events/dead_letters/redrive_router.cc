@@ -36,8 +36,12 @@ RedriveRouter::RedriveRouter(kafka::Admin& admin, std::string topic, std::string
 
 Task<kafka::Record> RedriveRouter::route(kafka::Record record) {
   if (!record.key) co_return record;
-  if (!partitions_) co_await describe_topic();
-  const std::int32_t partitions = partitions_.value_or(0);
+  if (!partitions_) {
+    const Result<kafka::TopicDescription> found = co_await admin_.topic(topic_).result();
+    if (!found && found.error().code() != Code::kNotFound) co_return found.error();
+    partitions_ = found ? static_cast<std::int32_t>(found->partitions.size()) : 0;
+  }
+  const std::int32_t partitions = *partitions_;
   const std::int32_t died = record.partition.value_or(0);
   if (partitions == 0) co_return record;
   const auto may_have_moved = [&](Partitioner rule) {
@@ -72,12 +76,6 @@ Task<kafka::Record> RedriveRouter::route_redrive(kafka::Record record) {
         topic_, partition, group_);
   }
   co_return routed;
-}
-
-Task<> RedriveRouter::describe_topic() {
-  const Result<kafka::TopicDescription> found = co_await admin_.topic(topic_).result();
-  if (!found && found.error().code() != Code::kNotFound) co_await found.error();
-  partitions_ = found ? static_cast<std::int32_t>(found->partitions.size()) : 0;
 }
 
 Task<> RedriveRouter::sample_last_partition() {

@@ -28,7 +28,6 @@ class RedriveRouter {
   Task<kafka::Record> route_redrive(kafka::Record record);
 
  private:
-  Task<> describe_topic();
   Task<> sample_last_partition();
   Task<> find_unfinished(std::int32_t partition);
 

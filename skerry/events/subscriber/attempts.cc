@@ -51,6 +51,11 @@ Task<std::uint32_t> add_attempts(sql::Transaction& tx, std::string consumer, Rec
   co_return static_cast<std::uint32_t>(std::max(attempts.value_or(0), 0));
 }
 
+sql::Statement removal_for(const std::string& consumer, const RecordPosition& position) {
+  return {"delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
+          sql::values(consumer, position.topic, position.partition, position.offset)};
+}
+
 // Compares the key of the hold `h` in a way that its primary key serves.
 std::string hold_key_is(sql::Engine engine, std::string_view key) {
   return engine != sql::Engine::kPostgres ? fmt::format("h.key = {}", key) : fmt::format("h.digest = sha256({})", key);
@@ -112,24 +117,17 @@ Task<std::optional<Attempts::Started>> Attempts::start(sql::Database& database, 
 }
 
 Task<std::uint32_t> Attempts::end(sql::Database& database, RecordPosition position, std::int32_t change) const {
-  return database.transaction(
-      durable::apart(), [this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
-        co_await tx.execute(
-            "delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
-            running_, at.topic, at.partition, at.offset);
-        co_return co_await add_attempts(tx, group_, at, change);
-      });
+  return database.transaction(durable::apart(),
+                              [this, at = std::move(position), change](sql::Transaction& tx) -> Task<std::uint32_t> {
+                                const sql::Statement removal = removal_for(running_, at);
+                                co_await tx.execute(removal.sql, removal.arguments);
+                                co_return co_await add_attempts(tx, group_, at, change);
+                              });
 }
 
 // Each row by its whole key, since MySQL may scan a small table for a list.
 durable::Statements Attempts::removal_of(const RecordPosition& position) const {
-  durable::Statements removals;
-  for (const std::string& consumer : {running_, group_}) {
-    removals.push_back(
-        {"delete from skerry_attempts where consumer = ? and topic = ? and \"partition\" = ? and \"offset\" = ?",
-         sql::values(consumer, position.topic, position.partition, position.offset)});
-  }
-  return removals;
+  return {removal_for(running_, position), removal_for(group_, position)};
 }
 
 Task<std::int64_t> Attempts::prune(sql::Database& database, Time horizon) {

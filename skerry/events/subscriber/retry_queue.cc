@@ -73,8 +73,8 @@ template <class... Values>
 sql::Query RetryQueue::for_row(const kafka::Record& record, RetryPlace place, std::string_view sql,
                                Values... values) const {
   const std::string text = fmt::format(
-      "{} where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? and record_time = "
-      "?",
+      "{} where consumer = ? and topic = ? and \"partition\" = ? and lane = ? and record_offset = ? "
+      "and record_time = ?",
       sql);
   return sql::Query(text, std::move(values)..., group_, record.topic, place.partition, retry_lane(record),
                     place.record_offset, place.record_time);
