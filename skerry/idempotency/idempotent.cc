@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "skerry/async/context.h"
+#include "skerry/async/recover.h"
 #include "skerry/async/timeout.h"
 #include "skerry/auth/caller.h"
 #include "skerry/auth/internal/crypto.h"
@@ -269,18 +270,12 @@ class IdempotentRequests {
     if (!*claimed) co_return key_in_use();
 
     internal::RefusedCalls refused_calls;
-    Result<Response> handled;
-    std::exception_ptr panicked;
-    try {
-      handled = co_await shielded(options_.timeout, call_next(next, std::move(request))).result();
-    } catch (...) {
-      panicked = std::current_exception();
-    }
-    if (panicked) {
+    auto handled = co_await recovered(shielded(options_.timeout, call_next(next, std::move(request)))).result();
+    if (handled && !*handled) {
       co_await record_outcome(finish(attempt, 0, std::nullopt), lease_end);
-      std::rethrow_exception(panicked);
+      std::rethrow_exception(handled->error().exception);
     }
-    Response response = handled ? *std::move(handled) : internal::propagated_error_response(handled.error());
+    Response response = handled ? **std::move(handled) : internal::propagated_error_response(handled.error());
     co_await record_outcome(store(attempt, response, refused_calls.any()), lease_end);
     co_return std::move(response);
   }
