@@ -24,7 +24,7 @@ skerry_library(events
        subscriber/moved_keys.cc dead_letters/redrive_router.cc bus/partition_watch.cc dead_letters/redrive_forwarder.cc
        internal/key_placement.cc internal/group_pause.cc subscriber/pause_watch.cc outbox/retry_requests.cc
        storage/tables.cc internal/event_gaps.cc replay/checkpoint.cc subscriber/checkpoints.cc
-       internal/event_tables.cc internal/moved_events.cc outbox/floor.cc outbox/failure_log.cc subscriber/batcher.cc
+       internal/event_tables.cc internal/moved_events.cc outbox/failure_log.cc subscriber/batcher.cc
   DEPS skerry::async skerry::durable skerry::resilience skerry::kafka skerry::sql skerry::telemetry
   PRIVATE_DEPS skerry_events_storage
   TESTS bus_test.cc cloud_event_test.cc dead_letter_test.cc guide_test.cc inbox_test.cc outbox_test.cc publish_test.cc

@@ -78,7 +78,7 @@ Task<> Outbox::relay_runs(internal::SendSome send) {
 }
 
 Task<OutboxBacklog> Outbox::backlog() {
-  internal::OutboxFloor none;
+  durable::OutboxFloor none;
   co_return co_await store_->backlog(none);
 }
 

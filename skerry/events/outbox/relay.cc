@@ -36,7 +36,7 @@ OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, SendS
     : store_(store),
       options_(options),
       // Includes the PID: after a fork, both processes generate the same random IDs.
-      owner_(fmt::format("{}-{}", ::getpid(), random_id())),
+      leases_(store.database(), fmt::format("{}-{}", ::getpid(), random_id()), options.lease),
       send_(std::move(send)),
       metrics_(metrics),
       // Large enough for all in-flight lanes.
@@ -62,7 +62,7 @@ Task<> OutboxRelay::leave() {
   end_lanes();
   if ((held_ | unread_).none() && acknowledged_.empty()) co_return;
   // The producer may still deliver a record whose send was cancelled, which another relay must not overtake.
-  if (co_await store_.leave(store_.shards() & ~sending(), acknowledged_, owner_).result()) forget_deleted();
+  if (co_await leases_.leave(store_.shards() & ~sending(), removal()).result()) forget_deleted();
 }
 
 // One iteration. Fails only on a database error, without losing data.
@@ -131,7 +131,7 @@ Task<> OutboxRelay::sweep() {
   const auto ages = co_await store_.first_rows(floor_);
   swept_.try_send(!ages.empty());
   // A young row may be one that another relay has sent, and deletes in its next round.
-  const bool is_patient = store_.housekeeping().has_rounds() && next_sweep_ != Moment();
+  const bool is_patient = leases_.housekeeping().has_rounds() && next_sweep_ != Moment();
   const auto patience = std::min(options_.sweep_interval, durable::kRoundInterval * 3 / 2);
   Shards found;
   for (const auto& [shard, age] : ages) found[shard] = held_[shard] || !is_patient || std::chrono::abs(age) >= patience;
@@ -169,7 +169,7 @@ Task<> OutboxRelay::take_leases() {
   if (asked.none()) co_return;
   if (now < reserve_until_) co_return co_await watch_from_reserve();
   asked = (lingers_across_rounds() ? store_.shards() : unread_) & ~held_;
-  const OutboxLeases leases = co_await store_.acquire(asked, owner_, options_.lease);
+  const durable::LeaseView leases = co_await leases_.acquire(asked);
   for (std::size_t i = 0; i < kServerShards; ++i) {
     if (asked[i] && leases.own[i]) {
       shards_[i].held_until = now + options_.lease;
@@ -191,7 +191,7 @@ void OutboxRelay::note_contention() {
   contended_until_ = steady_now() + kContentionMemory;
 }
 
-void OutboxRelay::note_leases(const OutboxLeases& leases) {
+void OutboxRelay::note_leases(const durable::LeaseView& leases) {
   const Shards lost = held_ & ~leases.own;
   held_ &= leases.own;
   unread_ |= lost | leases.wanted;
@@ -204,7 +204,7 @@ Task<> OutboxRelay::give_back_leases() {
   // After an error, the leases may or may not have been released, so they are taken again.
   held_ &= ~given;
   unread_ |= given;
-  const OutboxLeases leases = co_await store_.release(given, acknowledged_, owner_);
+  const durable::LeaseView leases = co_await leases_.release(given, removal());
   forget_deleted();
   const Shards kept = given & leases.own;
   held_ |= kept;
@@ -220,7 +220,7 @@ Task<> OutboxRelay::step_back() {
   oldest_.reset();
   // After an error, the leases may have been released all the same.
   unread_ |= std::exchange(held_, {});
-  co_await store_.leave(store_.shards(), acknowledged_, owner_);
+  co_await leases_.leave(store_.shards(), removal());
   forget_deleted();
 }
 
@@ -331,11 +331,11 @@ Task<> OutboxRelay::settle() {
   const bool must_delete =
       !acknowledged_.empty() && (now >= delete_at_ || 2 * acknowledged_.size() >= options_.max_batch);
   if (must_delete || now >= renew_at()) {
-    note_leases(co_await store_.finish(held_, acknowledged_, owner_, options_.lease));
+    note_leases(co_await leases_.renew(held_, removal()));
     forget_deleted();
     for (ShardState& shard : shards_) shard.held_until = now + options_.lease;
   } else if (held_.any() && lingers_across_rounds() && now >= next_watch_) {
-    note_leases(co_await store_.leases(owner_));
+    note_leases(co_await leases_.read());
   }
 }
 
@@ -356,7 +356,7 @@ void OutboxRelay::end_lanes() {
 
 void OutboxRelay::end_lane(LaneEnd end) {
   const Moment until = steady_now() + linger();
-  const durable::Housekeeping& house = store_.housekeeping();
+  const durable::Housekeeping& house = leases_.housekeeping();
   // In the middle of a round, so that the commit carries those who have joined it.
   if (acknowledged_.empty()) delete_at_ = house.has_rounds() ? house.next_round() + durable::kRoundWindow / 2 : until;
   const auto unsent = end.ids.begin() + static_cast<std::ptrdiff_t>(end.acknowledged);

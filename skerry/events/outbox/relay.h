@@ -116,13 +116,14 @@ class OutboxRelay {
   void end_lanes();
   void end_lane(LaneEnd end);
   void forget_deleted();
-  void note_leases(const OutboxLeases& leases);
+  void note_leases(const durable::LeaseView& leases);
   void note_contention();
   bool is_contended() const { return steady_now() < contended_until_; }
-  bool lingers_across_rounds() const { return store_.housekeeping().has_rounds() && !is_contended(); }
+  bool lingers_across_rounds() const { return leases_.housekeeping().has_rounds() && !is_contended(); }
   std::chrono::milliseconds linger() const;
   bool is_sending() const { return in_flight_.size() > acknowledged_.size(); }
   Shards sending() const;
+  durable::Statements removal() const { return store_.removal_of(acknowledged_); }
   /// The shards to give back at `release_at_`.
   Shards idle() const { return (unread_ & held_).any() ? Shards() : held_ & ~sending(); }
   Moment renew_at() const;
@@ -138,7 +139,7 @@ class OutboxRelay {
 
   OutboxStore& store_;
   const OutboxOptions options_;
-  const std::string owner_;
+  durable::ShardLeases leases_;
   const SendSome send_;
   EventMetrics& metrics_;
 
@@ -148,7 +149,7 @@ class OutboxRelay {
   std::array<ShardState, kServerShards> shards_;
   Shards held_;
   Shards unread_;  // there may be rows after the cursor
-  OutboxFloor floor_;
+  durable::OutboxFloor floor_;
   SendFailureLog failures_;
   // Retries restart the cursor. So that they cannot starve later rows, the next ones wait until the cursor has reached
   // the end or Kafka has acknowledged a row.

@@ -128,9 +128,10 @@ TEST_F(OutboxRelayTest, lease_holder_immediately_relays_commits_of_another_proce
 TEST_F(OutboxRelayTest, takes_over_when_the_holder_of_the_lease_is_gone) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
-    internal::OutboxStore dead(*user.database);
-    const auto leases = co_await dead.acquire(dead.shards(), "dead", milliseconds(50));
-    EXPECT_EQ(leases.own, dead.shards());
+    durable::ShardLeases dead(*user.database, "dead", milliseconds(50));
+    const durable::Shards all = durable::all_shards(user.database->engine());
+    const auto leases = co_await dead.acquire(all);
+    EXPECT_EQ(leases.own, all);
     RecordingKafka kafka;
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&] { return until_empty(user); });
@@ -226,15 +227,16 @@ TEST_F(OutboxRelayTest, deletes_the_first_rows_of_a_key_when_it_stops_among_them
 TEST_F(OutboxRelayTest, takes_over_from_a_holder_that_stops_without_reading_what_was_requested) {
   run([this]() -> Task<> {
     OutboxUser user = co_await join();
-    internal::OutboxStore holder(*user.database);
-    co_await holder.acquire(holder.shards(), "holder", 1h);
+    durable::ShardLeases holder(*user.database, "holder", 1h);
+    const durable::Shards all = durable::all_shards(user.database->engine());
+    co_await holder.acquire(all);
     RecordingKafka kafka;
     co_await user.publish("x", "k");
     co_await relaying(user, kafka, [&]() -> Task<> {
       co_await eventually([&]() -> Task<bool> {
         co_return (co_await user.database->one("select 1 from skerry_outbox_lease where wanted = 1")).has_value();
       });
-      co_await holder.leave(holder.shards(), {}, "holder");
+      co_await holder.leave(all, {});
       co_await until_empty(user);
     });
     EXPECT_EQ(kafka.texts("k"), (Texts{"x"}));
@@ -503,7 +505,7 @@ TEST_F(OutboxOnPostgres, the_floor_waits_for_open_writers_and_ends_when_position
     OutboxUser user = co_await join();
     sql::Database& db = *user.database;
     internal::OutboxStore store(db);
-    internal::OutboxFloor floor;
+    durable::OutboxFloor floor;
     const auto visible_rows = [&]() -> Task<std::size_t> {  // tidy: allow(capture) outlives its tasks
       for (int i = 0; i < 3; ++i) co_await floor.raise(db);
       const auto rows = co_await store.rows(store.shards(), {}, 10, floor);

@@ -3,16 +3,16 @@
 // Where a row of the outbox goes on a database server. Part of the stored format: all instances must agree on it.
 #pragma once
 
-#include <bitset>
 #include <cstdint>
 #include <string_view>
 
 #include "skerry/base/encoding.h"
+#include "skerry/durable/internal/shard_leases.h"
 
 namespace skerry::events::internal {
 
-inline constexpr std::uint32_t kServerShards = 8;
-using Shards = std::bitset<kServerShards>;
+using durable::kServerShards;
+using durable::Shards;
 /// Keys share locks, so that a transaction with many events does not overflow the server's lock table.
 inline constexpr std::uint32_t kKeyLocks = 1'024;
 

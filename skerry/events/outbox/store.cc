@@ -61,13 +61,6 @@ struct FirstRow {
 };
 BOOST_DESCRIBE_STRUCT(FirstRow, (), (shard, position, created_at))
 
-struct LeaseRow {
-  std::uint32_t shard = 0;
-  std::optional<std::string> owner;
-  std::int64_t expires_at = 0, wanted = 0;
-};
-BOOST_DESCRIBE_STRUCT(LeaseRow, (), (shard, owner, expires_at, wanted))
-
 // An OutboxRowId as one number, for lists.
 constexpr const char* kRowTag = "(created_at * 1048576 + position % 1048576)";
 std::vector<std::int64_t> tags_of(const std::vector<OutboxRowId>& rows) {
@@ -140,7 +133,7 @@ Task<> OutboxStore::insert(sql::Transaction& tx, OutgoingEvent event) {
 }
 
 Task<std::vector<OutboxRow>> OutboxStore::rows(Shards shards, OutboxCursor cursor, std::size_t limit,
-                                               OutboxFloor& floor) {
+                                               durable::OutboxFloor& floor) {
   sql::Statement query{
       "select position, created_at, 0 as shard, 0 as lane, record from skerry_outbox where position > ?",
       sql::values(cursor.after)};
@@ -185,13 +178,14 @@ Task<std::vector<OutboxRow>> OutboxStore::rows(Shards shards, OutboxCursor curso
   co_return rows;
 }
 
-Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(OutboxFloor& floor) {
+Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(durable::OutboxFloor& floor) {
   sql::Statement query;
   for (std::size_t shard = 0; shard < shards().count(); ++shard) {
     query.sql += fmt::format(
         "{0}select * from (select {1} as shard, position, created_at from skerry_outbox where {1} = {2} and {3} order "
         "by position limit 1) as of_{2}",
-        shard == 0 ? "" : " union all ", shard_column(), shard, floor.condition(query.arguments));
+        shard == 0 ? "" : " union all ", durable::shard_column(database_.engine()), shard,
+        floor.condition(query.arguments));
   }
   const auto rows = co_await database_.query<FirstRow>(query.sql, std::move(query.arguments));
   std::map<std::size_t, std::chrono::milliseconds> ages;
@@ -203,7 +197,7 @@ Task<std::map<std::size_t, std::chrono::milliseconds>> OutboxStore::first_rows(O
   co_return ages;
 }
 
-Task<OutboxBacklog> OutboxStore::backlog(OutboxFloor& floor) {
+Task<OutboxBacklog> OutboxStore::backlog(durable::OutboxFloor& floor) {
   sql::Statement query{"select count(*) as events, min(created_at) as oldest from skerry_outbox where "};
   query.sql += floor.condition(query.arguments);
   const auto row = co_await database_.exactly_one<BacklogRow>(query.sql, std::move(query.arguments));
@@ -212,85 +206,15 @@ Task<OutboxBacklog> OutboxStore::backlog(OutboxFloor& floor) {
   co_return OutboxBacklog{row.events, std::chrono::milliseconds(now - std::min(now, *row.oldest))};
 }
 
-std::string OutboxStore::lease_query() const {
-  return fmt::format("select {} as shard, owner, expires_at, wanted from skerry_outbox_lease", shard_column());
-}
-
-Result<OutboxLeases> OutboxStore::leases_in(std::vector<sql::Row> rows, const std::string& owner) const {
-  Result<std::vector<LeaseRow>> stored = sql::rows_as<LeaseRow>(std::move(rows));
-  if (!stored) return fail(std::move(stored));
-  if (stored->size() != shards().count())
-    return fail(Error::data_loss("skerry_outbox_lease needs one row for each of its {} shards; restore them",
-                                 shards().count()));
-  const std::int64_t now = clock_.now_ms();
-  OutboxLeases leases;
-  for (const LeaseRow& row : *stored) {
-    const durable::Lease lease = durable::judge_lease(row.owner.value_or(""), row.expires_at, owner, now);
-    leases.own.set(row.shard, lease == durable::Lease::kOwn);
-    leases.wanted.set(row.shard, lease == durable::Lease::kOwn && row.wanted != 0);
-    if (lease == durable::Lease::kTaken) leases.left.at(row.shard) = std::chrono::milliseconds(row.expires_at - now);
-  }
-  return leases;
-}
-
-Task<OutboxLeases> OutboxStore::leases(std::string owner) {
-  const std::string query = lease_query();
-  std::vector<sql::Row> rows = co_await database_.query(query);
-  co_return co_await leases_in(std::move(rows), owner);
-}
-
-// One statement locks the leases in the order of their shards, so that two relays cannot deadlock.
-Task<OutboxLeases> OutboxStore::change_leases(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
-                                              sql::Statement change, std::string condition) {
+durable::Statements OutboxStore::removal_of(const std::vector<OutboxRowId>& sent) const {
   std::vector<std::int64_t> positions;
   for (const OutboxRowId& row : sent) positions.push_back(row.position);
-  durable::Statements statements;
-  if (!on_sqlite()) {
-    statements =
-        durable::removal_of(database_.engine(), durable::kEventOutbox, {"position", kRowTag}, positions, tags_of(sent));
-  } else if (!sent.empty()) {
-    // One prepared statement for any number of rows. SQLite never uses a position again.
-    statements.push_back({"delete from skerry_outbox where position in (select value from json_each(?))",
-                          sql::values(fmt::format("[{}]", fmt::join(positions, ",")))});
-  }
-  condition = fmt::format("((1 << {}) & ?2) <> 0 and ({})", shard_column(), condition);
-  if (database_.engine() == sql::Engine::kPostgres)
-    condition = fmt::format(
-        "shard = any(array(select shard from skerry_outbox_lease where {} order by shard for update))", condition);
-  statements.push_back({fmt::format("update skerry_outbox_lease set {} where {}", change.sql, condition),
-                        sql::values(owner, static_cast<int>(shards.to_ulong()))});
-  std::ranges::move(change.arguments, std::back_inserter(statements.back().arguments));
-  statements.push_back({lease_query()});
-  durable::Results results = co_await housekeeping_->commit(std::move(statements));
-  co_return co_await leases_in(std::move(results.back().rows), owner);
-}
-
-// A request that stands already is not written again. MySQL assigns from left to right, which keeps kFree as it was.
-Task<OutboxLeases> OutboxStore::acquire(Shards shards, std::string owner, std::chrono::milliseconds lease) {
-  constexpr const char* kFree = "owner is null or owner = ?1 or expires_at <= ?3";
-  const std::int64_t now = co_await clock_.synchronize(database_);
-  sql::Statement change{fmt::format("wanted = case when {0} then 0 else 1 end, owner = case when {0} then ?1 else "
-                                    "owner end, expires_at = case when {0} then ?4 else expires_at end",
-                                    kFree),
-                        sql::values(now, now + lease.count())};
-  co_return co_await change_leases(shards, {}, std::move(owner), std::move(change),
-                                   fmt::format("wanted = 0 or {}", kFree));
-}
-
-Task<OutboxLeases> OutboxStore::finish(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
-                                       std::chrono::milliseconds lease) {
-  const std::int64_t now = co_await clock_.synchronize(database_);
-  sql::Statement change{"expires_at = ?3", sql::values(now + lease.count())};
-  co_return co_await change_leases(shards, std::move(sent), std::move(owner), std::move(change));
-}
-
-Task<OutboxLeases> OutboxStore::release(Shards shards, std::vector<OutboxRowId> sent, std::string owner) {
-  return change_leases(shards, std::move(sent), std::move(owner),
-                       {"owner = case when wanted = 0 then null else owner end, wanted = 0"});
-}
-
-Task<OutboxLeases> OutboxStore::leave(Shards shards, std::vector<OutboxRowId> sent, std::string owner) {
-  return change_leases(shards, std::move(sent), std::move(owner), {"owner = null"});
+  if (!on_sqlite() || sent.empty())
+    return durable::removal_of(database_.engine(), durable::kEventOutbox, {"position", kRowTag}, positions,
+                               tags_of(sent));
+  // One prepared statement for any number of rows. SQLite never uses a position again.
+  return {{"delete from skerry_outbox where position in (select value from json_each(?))",
+           sql::values(fmt::format("[{}]", fmt::join(positions, ",")))}};
 }
 
 }  // namespace skerry::events::internal

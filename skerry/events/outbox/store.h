@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// OutboxStore accesses the outbox tables: the events, and for each shard the lease that selects its relay.
-//
-// A relay acquires leases, renews them while it works, and releases them when idle. A process that fails to acquire one
-// sets `wanted`, which forces the holder to check for rows again before releasing. The holder therefore relays
-// everything committed before the failed attempt, unless it stops, so the other process seldom needs to retry.
+// OutboxStore creates the outbox tables, and writes and reads the events in them.
 #pragma once
 
-#include <array>
 #include <atomic>
 #include <chrono>
 #include <compare>
@@ -19,9 +14,8 @@
 #include <vector>
 
 #include "skerry/async/channel.h"
-#include "skerry/durable/internal/housekeeping.h"
+#include "skerry/durable/internal/floor.h"
 #include "skerry/events/outbox.h"
-#include "skerry/events/outbox/floor.h"
 #include "skerry/events/outbox/shards.h"
 #include "skerry/sql/internal/database_clock.h"
 
@@ -56,15 +50,6 @@ struct OutboxCursor {
   std::vector<OutboxRowId> sent = {};
 };
 
-/// The leases as one relay sees them.
-struct OutboxLeases {
-  Shards own;
-  /// Those of `own` that another relay has requested.
-  Shards wanted;
-  /// The time until each lease expires.
-  std::array<std::chrono::milliseconds, kServerShards> left{};
-};
-
 /// How the commits of this process reach its relay.
 struct OutboxCommits {
   /// The bits of the shards that have new rows.
@@ -80,9 +65,8 @@ class OutboxStore {
   OutboxStore& operator=(const OutboxStore&) = delete;
 
   sql::Database& database() { return database_; }
-  durable::Housekeeping& housekeeping() { return *housekeeping_; }
   OutboxCommits& commits() { return *commits_; }
-  Shards shards() const { return on_sqlite() ? Shards(1) : Shards().set(); }
+  Shards shards() const { return durable::all_shards(database_.engine()); }
   /// False on a server, where a row may become visible after rows with higher positions and other keys.
   bool commits_in_order() const { return on_sqlite(); }
 
@@ -90,36 +74,19 @@ class OutboxStore {
   Task<> insert(sql::Transaction& tx, OutgoingEvent event);
 
   /// Returns up to `limit` rows in order.
-  Task<std::vector<OutboxRow>> rows(Shards shards, OutboxCursor cursor, std::size_t limit, OutboxFloor& floor);
+  Task<std::vector<OutboxRow>> rows(Shards shards, OutboxCursor cursor, std::size_t limit, durable::OutboxFloor& floor);
   /// The age of the first row of each shard that has one.
-  Task<std::map<std::size_t, std::chrono::milliseconds>> first_rows(OutboxFloor& floor);
+  Task<std::map<std::size_t, std::chrono::milliseconds>> first_rows(durable::OutboxFloor& floor);
   /// Reads all rows.
-  Task<OutboxBacklog> backlog(OutboxFloor& floor);
-
-  Task<OutboxLeases> leases(std::string owner);
-  /// Takes the leases that are free, and requests the others.
-  Task<OutboxLeases> acquire(Shards shards, std::string owner, std::chrono::milliseconds lease);
-  /// Deletes the rows and renews the leases.
-  Task<OutboxLeases> finish(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
-                            std::chrono::milliseconds lease);
-  /// Deletes the rows and releases the leases, except for those that another relay has requested in the meantime.
-  Task<OutboxLeases> release(Shards shards, std::vector<OutboxRowId> sent, std::string owner);
-  /// The same, whether or not they have been requested.
-  Task<OutboxLeases> leave(Shards shards, std::vector<OutboxRowId> sent, std::string owner);
+  Task<OutboxBacklog> backlog(durable::OutboxFloor& floor);
+  durable::Statements removal_of(const std::vector<OutboxRowId>& sent) const;
 
  private:
   bool on_sqlite() const { return database_.engine() == sql::Engine::kSqlite; }
   bool on_mysql() const { return database_.engine() == sql::Engine::kMysql; }
-  const char* shard_column() const { return on_sqlite() ? "0" : "shard"; }
-  std::string lease_query() const;
-  Result<OutboxLeases> leases_in(std::vector<sql::Row> rows, const std::string& owner) const;
-  /// In `change` and `condition`, ?1 is the owner, and the arguments of `change` begin at ?3.
-  Task<OutboxLeases> change_leases(Shards shards, std::vector<OutboxRowId> sent, std::string owner,
-                                   sql::Statement change, std::string condition = "owner = ?1");
 
   sql::Database& database_;
   sql::internal::DatabaseClock clock_;
-  const std::shared_ptr<durable::Housekeeping> housekeeping_ = durable::Housekeeping::of(database_);
   /// Shared with transactions, which may commit after the outbox is gone.
   const std::shared_ptr<OutboxCommits> commits_ = std::make_shared<OutboxCommits>();
 };

@@ -16,7 +16,7 @@
 #include "skerry/durable/internal/decisions.h"
 #include "skerry/durable/internal/rows.h"
 
-namespace skerry::events::internal {
+namespace skerry::durable {
 
 /// For the tasks of one worker.
 class OutboxFloor {
@@ -36,10 +36,10 @@ class OutboxFloor {
   /// The positions below this are final once `writers_` have ended.
   std::int64_t candidate_ = 0;
   std::set<std::string> writers_;
-  durable::Moment next_full_scan_;
+  Moment next_full_scan_;
   /// The oldest snapshot at the last full scan, and `seen_` when it was first noticed or last reported.
   std::string snapshot_;
   std::int64_t seen_at_snapshot_ = 0;
 };
 
-}  // namespace skerry::events::internal
+}  // namespace skerry::durable

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/events/outbox/floor.h"
+#include "skerry/durable/internal/floor.h"
 
 #include <utility>
 
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
 
-namespace skerry::events::internal {
+namespace skerry::durable {
 namespace {
 
 constexpr std::int64_t kFloorStep = 1'000;
@@ -30,17 +30,17 @@ Task<> OutboxFloor::raise(sql::Database& database) {
   if (database.engine() != sql::Engine::kPostgres || (!is_full_scan && (era_.empty() || seen_ - floor_ < kFloorStep)))
     co_return;
   if (is_full_scan) next_full_scan_ = steady_now() + kFullScanInterval;
-  durable::Statements queries{{fmt::format("select {}", kOutboxEra)},
-                              {"select virtualtransaction from pg_locks where relation = 'skerry_outbox'::regclass and "
-                               "mode = 'RowExclusiveLock'"},
-                              {"select position from skerry_outbox where position >= ? order by position limit 1",
-                               sql::values(is_full_scan ? 0 : floor_)}};
+  Statements queries{{fmt::format("select {}", kOutboxEra)},
+                     {"select virtualtransaction from pg_locks where relation = 'skerry_outbox'::regclass and "
+                      "mode = 'RowExclusiveLock'"},
+                     {"select position from skerry_outbox where position >= ? order by position limit 1",
+                      sql::values(is_full_scan ? 0 : floor_)}};
   if (is_full_scan) {
     queries.push_back(
         {"select concat('pid ', pid, ', xmin ', backend_xmin) from pg_stat_activity where backend_xmin is not null and "
          "datname = current_database() order by age(backend_xmin) desc, pid limit 1"});
   }
-  durable::Results found = co_await database.batch(durable::apart(), std::move(queries));
+  Results found = co_await database.batch(apart(), std::move(queries));
   const auto era = co_await found[0].rows.at(0).as<std::string>();
   const auto writers = co_await sql::rows_as<std::string>(std::move(found[1].rows));
   const auto first = co_await sql::rows_as<std::int64_t>(std::move(found[2].rows));
@@ -63,4 +63,4 @@ void OutboxFloor::watch_snapshot(std::string oldest) {
       {{"session", snapshot_}});
 }
 
-}  // namespace skerry::events::internal
+}  // namespace skerry::durable
