@@ -29,7 +29,7 @@ WARM_UP_REQUESTS = 10
 COMPLETIONS = 20
 WARM_UP_SECONDS = 3
 MOST_ON_THEIR_WAY = 200
-# A subscriber spends a further commit on the first 1,000 events of each of a topic's four partitions.
+# They are measured apart, because tables and caches are still small.
 FIRST_ORDERS = 4_400
 # What a caller waits less by events, in percent.
 TARGETS = {"p50": 95, "p99": 90}

@@ -58,7 +58,7 @@ class Shop:
     def __init__(self, stack: contextlib.ExitStack, database: CountingPostgres, instances: int) -> None:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         project = folder / "skerry.yaml"
-        project.write_text(f"edition: 2027\nplatform: {json.dumps({'database': database.url})}\n"
+        project.write_text(f"platform: {json.dumps({'database': database.url})}\n"
                            + project_text("events", NO_TIMES_MS, dict.fromkeys([*NO_TIMES_MS, "order"], instances)))
         self.session = stack.enter_context(Session(str(project), str(folder / "data")))
         self._database = database
