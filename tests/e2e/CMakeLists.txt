@@ -96,7 +96,7 @@ foreach(test IN LISTS tests)
   set_tests_properties(e2e.${name} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   skerry_long_tests(e2e.${name})
 endforeach()
-set_tests_properties(e2e.events_crash_test PROPERTIES LABELS long)
+set_tests_properties(e2e.events_crash_test e2e.events_faults_test PROPERTIES LABELS long TIMEOUT 1200)
 set_tests_properties(e2e.postgres_test PROPERTIES
   ENVIRONMENT "SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN};SKERRY_CRASH_ORDERS=40;SKERRY_CRASH_ROUNDS=1")
 set_tests_properties(e2e.identity_test e2e.jobs_test e2e.migrate_test PROPERTIES

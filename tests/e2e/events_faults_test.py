@@ -23,6 +23,8 @@ TAKEOVER_SECONDS = 10
 TAKEOVER_LIMIT = 10 * TAKEOVER_SECONDS
 # Orders that are spread over all partitions.
 ORDERS = 20
+# Without the edition, a saga's attempts last for about a minute.
+OUTAGE_SECONDS = 600 if "SKERRY_LONG_TESTS" in os.environ else 0
 
 
 class BrokerAway(on_events.WithShop):
@@ -47,6 +49,8 @@ class BrokerAway(on_events.WithShop):
         waiting = [self.accept(items=[(SKU, 1)]) for _ in range(5)]
         for location in waiting:
             self.assertEqual(self.shop.request("GET", location).json["status"], "accepted")
+        time.sleep(OUTAGE_SECONDS)  # tidy: allow(sleep) outlasts the attempts
+        self.assertEqual(self.shop.unsent_events("order"), 2 * len(waiting), "an event and one command for each order")
         self.broker.start()
         for location in waiting:
             self.end_of(location, "completed", TAKEOVER_LIMIT)
