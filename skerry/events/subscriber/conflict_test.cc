@@ -57,6 +57,22 @@ TEST_F(ConflictsOnPostgres, independent_events_have_none_after_a_start) {
   });
 }
 
+TEST_F(ConflictsOnPostgres, parked_events_have_none_when_they_are_released) {
+  run([](Bench& bench) -> Task<> {
+    bench.options.ordering = Ordering::kBySequence;
+    bench.on<StringValue>(testing::see);
+    for (int key = 0; key < 100; ++key) bench.publish("x", std::to_string(key), {.sequence = 2});
+    co_await bench.with_member([&]() -> Task<> {
+      co_await bench.until_all_committed();
+      co_await bench.database.execute("analyze skerry_parked");
+      for (int key = 0; key < 100; ++key) bench.publish("x", std::to_string(key), {.sequence = 1});
+      co_await testing::eventually([&] { return bench.count("handled") == 200; });
+    });
+    EXPECT_EQ(bench.database.stats().retries, 0U);
+    EXPECT_EQ(co_await bench.database.one<int>("select count(*) from skerry_parked"), 0);
+  });
+}
+
 TEST_F(ConflictsOnPostgres, a_hot_row_has_none_at_read_committed) {
   run([](Bench& bench) -> Task<> {
     co_await bench.database.execute("create table hits as select 0 as n");

@@ -114,13 +114,12 @@ Task<> Handling::leave_order(sql::Transaction& tx) const {
       if (progress_.gave_up_gap) co_await store.skipped.set_position(tx, aggregate(), skipped);
     }
     co_await store.ordering.set_position(tx, aggregate(), advanced(parts_.options.ordering, position, event_));
-    co_await unpark(tx);
-    if (parts_.options.ordering == Ordering::kBySequence) {
-      // A server would lock the gap where it finds nothing, and so hold up or abort whoever parks an event.
-      progress_.has_deferred_release = tx.engine() != sql::Engine::kSqlite;
-      if (!progress_.has_deferred_release)
-        progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
-    }
+    // On a server, reading the small table of parked events would hold up or abort whoever else uses it.
+    const bool may_release = parts_.options.ordering == Ordering::kBySequence;
+    progress_.has_deferred_release = may_release && tx.engine() != sql::Engine::kSqlite;
+    if (!progress_.has_deferred_release || progress_.fate == Fate::kDead) co_await unpark(tx);
+    if (may_release && !progress_.has_deferred_release)
+      progress_.released = co_await store.ordering.parked(tx, aggregate(), *event_.sequence + 1);
   }
   if (has_attempt_count() && (tx.engine() == sql::Engine::kSqlite || progress_.fate == Fate::kDead)) {
     const durable::Statements removals = store.attempts.removal_of(position_);
@@ -147,9 +146,12 @@ bool Handling::was_slowed_by_conflicts(Moment started) const {
 
 Task<std::optional<kafka::Record>> Handling::take_released() {
   if (!std::exchange(progress_.has_deferred_release, false)) co_return std::exchange(progress_.released, std::nullopt);
-  auto next =
-      co_await parts_.store->ordering.parked(parts_.store->database, aggregate(), *event_.sequence + 1).result();
-  co_return std::move(next).value_or(std::nullopt);  // after a failure, the next sweep finds it
+  // After a failure, the next sweep finds either event.
+  sql::Database& database = parts_.store->database;
+  if (parts_.delivery.parked && progress_.fate != Fate::kDead)
+    (void)co_await database.transaction(durable::apart(), [this](sql::Transaction& tx) { return unpark(tx); }).result();
+  auto next = co_await parts_.store->ordering.parked(database, aggregate(), *event_.sequence + 1).result();
+  co_return std::move(next).value_or(std::nullopt);
 }
 
 Task<bool> Handling::claim(sql::Transaction& tx) const {

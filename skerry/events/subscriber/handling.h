@@ -5,8 +5,8 @@
 //
 // For either kind of handler, the event counts as handled when a transaction commits that adds (source, id) to the
 // inbox, advances the aggregate's position, and deletes the parked copy. Without a database, none of this is stored and
-// the handler is called for every delivery. On a server, housekeeping deletes the attempt count afterwards, since
-// handlers that read that small table would abort each other. A leftover is harmless: the inbox is asked first.
+// the handler is called for every delivery. On a server, the attempt count and the parked copy are deleted afterwards,
+// since handlers that read those small tables would abort each other. A leftover is harmless: the inbox is asked first.
 #pragma once
 
 #include <chrono>
