@@ -11,7 +11,6 @@ namespace {
 
 constexpr std::int64_t kFloorStep = 1'000;
 constexpr std::int64_t kKeptRowsToReport = 10'000;
-constexpr std::chrono::minutes kFullScanInterval{1};
 constexpr const char* kOutboxEra =
     "concat(extract(epoch from pg_postmaster_start_time()), ' ', pg_relation_filenode('skerry_outbox'))";
 
@@ -29,7 +28,7 @@ Task<> OutboxFloor::raise(sql::Database& database) {
   const bool is_full_scan = steady_now() >= next_full_scan_;
   if (database.engine() != sql::Engine::kPostgres || (!is_full_scan && (era_.empty() || seen_ - floor_ < kFloorStep)))
     co_return;
-  if (is_full_scan) next_full_scan_ = steady_now() + kFullScanInterval;
+  if (is_full_scan) next_full_scan_ = steady_now() + full_scan_interval_;
   Statements queries{{fmt::format("select {}", kOutboxEra)},
                      {"select virtualtransaction from pg_locks where relation = 'skerry_outbox'::regclass and "
                       "mode = 'RowExclusiveLock'"},

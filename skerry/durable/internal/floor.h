@@ -9,6 +9,7 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,6 +22,9 @@ namespace skerry::durable {
 /// For the tasks of one worker.
 class OutboxFloor {
  public:
+  explicit OutboxFloor(std::chrono::seconds full_scan_interval = std::chrono::minutes(1))
+      : full_scan_interval_(full_scan_interval) {}
+
   void note_seen(std::int64_t position) { seen_ = std::max(seen_, position); }
   /// Call it before the first read, and then now and then. It asks the database only after many rows have passed.
   Task<> raise(sql::Database& database);
@@ -30,6 +34,7 @@ class OutboxFloor {
  private:
   void watch_snapshot(std::string oldest);
 
+  const std::chrono::seconds full_scan_interval_;
   std::string era_;
   std::int64_t seen_ = 0;
   std::int64_t floor_ = 0;

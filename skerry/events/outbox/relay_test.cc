@@ -528,6 +528,25 @@ TEST_F(OutboxOnPostgres, the_floor_waits_for_open_writers_and_ends_when_position
   });
 }
 
+TEST_F(OutboxOnPostgres, a_snapshot_that_outlasts_many_events_is_reported) {
+  databases_.use(sql::Engine::kPostgres);
+  sql::CapturedLog logged;
+  run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(logged.telemetry());
+    OutboxUser user = co_await join();
+    durable::OutboxFloor floor(0s);
+    co_await user.database->transaction([&](sql::Transaction& report) -> Task<> {
+      const int pid = co_await report.exactly_one<int>("select pg_backend_pid()");
+      co_await user.publish("x", "k");
+      co_await floor.raise(*user.database);
+      EXPECT_EQ(logged.take(), "");
+      floor.note_seen(20'000);
+      co_await floor.raise(*user.database);
+      EXPECT_TRUE(logged.take().contains(fmt::format("pid {},", pid)));
+    });
+  });
+}
+
 TEST_F(OutboxOnPostgres, publisher_waits_for_an_uncommitted_event_with_its_key) {
   run([this]() -> Task<> {
     OutboxUser first = co_await join();
