@@ -57,14 +57,14 @@ Task<> Outbox::enqueue(sql::Transaction& tx, OutgoingEvent outgoing) {
 }
 
 Task<> Outbox::relay(Send send) {
-  return relay_runs([send = std::move(send)](std::span<kafka::Record> records) -> Task<std::size_t> {
+  return relay_through({[send = std::move(send)](std::span<kafka::Record> records) -> Task<std::size_t> {
     co_await send(std::move(records.front()));
     co_return 1;
-  });
+  }});
 }
 
-Task<> Outbox::relay_runs(internal::SendSome send) {
-  internal::OutboxRelay relay(*store_, options_, std::move(send), *metrics_);
+Task<> Outbox::relay_through(internal::RelaySender sender) {
+  internal::OutboxRelay relay(*store_, options_, std::move(sender), *metrics_);
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([this] {
       return schedule_->run([this](sql::Transaction& tx, OutgoingEvent due) { return enqueue(tx, std::move(due)); });

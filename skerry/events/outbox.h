@@ -29,7 +29,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <vector>
 
@@ -69,8 +68,7 @@ class BusState;
 class OutboxStore;
 class Schedule;
 struct EventMetrics;
-/// Sends some of the next records of one topic and key, and returns how many Kafka has acknowledged.
-using SendSome = std::function<Task<std::size_t>(std::span<kafka::Record>)>;
+struct RelaySender;
 }  // namespace internal
 
 /// Thread-safe. The database must outlive the outbox.
@@ -110,7 +108,7 @@ class Outbox {
   friend class internal::BusState;
 
   Outbox(sql::Database& database, OutboxOptions options);
-  Task<> relay_runs(internal::SendSome send);
+  Task<> relay_through(internal::RelaySender sender);
   Task<> store(sql::Transaction& tx, Result<OutgoingEvent> event);
   Task<> enqueue(sql::Transaction& tx, OutgoingEvent outgoing);
 

@@ -99,7 +99,8 @@ struct ProducerStats {
 
 namespace internal {
 class ProducerCore;
-}
+class RecordSender;
+}  // namespace internal
 
 /// Thread-safe. Must outlive the tasks that use it, so they should hold the shared pointer.
 class Producer {
@@ -132,6 +133,8 @@ class Producer {
   ProducerStats stats() const;
 
  private:
+  friend class internal::RecordSender;
+
   explicit Producer(std::shared_ptr<internal::ProducerCore> core);
   std::shared_ptr<internal::ProducerCore> core_;
 };

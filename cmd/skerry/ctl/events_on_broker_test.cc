@@ -22,6 +22,7 @@
 #include "skerry/async/runtime.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/durable/internal/housekeeping.h"
 #include "skerry/events/bus.h"
 #include "skerry/events/internal/group_pause.h"
 #include "skerry/events/internal/resolutions.h"
@@ -927,6 +928,75 @@ TEST_F(EventsOnBroker, a_pause_reaches_every_member) {
       });
     });
   });
+}
+
+TEST_F(EventsOnBroker, sagas_learn_that_a_pause_delays_their_replies) {
+  properties_ = {{"topic.metadata.refresh.interval.ms", "200"}};
+  run([this]() -> Task<> {
+    const auto database = co_await databases_.open("order");
+    const auto house = durable::Housekeeping::of(*database);
+    const auto member = co_await bus("order", database.get());
+    member->subscribe<Paid>("orders", "order", [](Paid) -> Task<> { co_return; });
+    co_await beside([&] { return member->run(); },
+                    [&]() -> Task<> {
+                      co_await until_members(1);
+                      EXPECT_FALSE(house->broker_delays_replies());
+                      GroupArguments arguments;
+                      arguments.kafka = broker_;
+                      arguments.group = "order";
+                      arguments.pause = true;
+                      std::string output;
+                      co_await run_group_command(arguments, output);
+                      co_await until([&] { return house->broker_delays_replies(); });
+                    });
+  });
+}
+
+Task<> publish_notes(Bus& publisher, sql::Database& database, std::string key, Texts notes) {
+  co_await database.transaction([&](sql::Transaction& tx) -> Task<> {
+    for (const std::string& note : notes)
+      co_await publisher.outbox().publish(tx, Noted{note}, key, {.topic = "orders"});
+  });
+}
+
+TEST_F(EventsOnBroker, a_relay_that_takes_over_knows_of_added_partitions) {
+  properties_ = {{"topic.metadata.refresh.interval.ms", "3600000"}, {"skerry.order.moved.keys", "true"}};
+  run([this]() -> Task<> {
+    const auto database = co_await databases_.open("payment");
+    const auto publisher = co_await bus("payment", database.get());
+    co_await beside(
+        [&] { return publisher->run(); },
+        [&]() -> Task<> {
+          for (const std::int32_t partition : {0, 1}) {
+            if (partition == 1) co_await admin_->add_partitions("orders", 2);
+            co_await publish_notes(*publisher, *database, key_of_partition(1), Texts(1, "x"));
+            co_await until([&] {
+              return database->exactly_one<bool>(
+                  "select not exists (select 1 from skerry_outbox) and count(owner) = 0 from skerry_outbox_lease");
+            });
+            EXPECT_EQ((co_await admin_->watermarks({"orders", partition})).end, 1);
+          }
+        });
+  });
+}
+
+TEST_F(EventsOnBroker, no_event_overtakes_one_that_is_refused_in_the_middle_of_a_run) {
+  const edition::Scoped edition;
+  properties_ = {{"batch.num.messages", "5"}};
+  run(
+      [this]() -> Task<> {
+        const auto database = co_await databases_.open("payment");
+        const auto publisher = co_await bus("payment", database.get());
+        Texts notes(90, "x");
+        notes[42] = std::string(30'000, 'x');
+        co_await publish_notes(*publisher, *database, "k", notes);
+        co_await beside([&] { return publisher->run(); },
+                        [this] { return until([this] { return log_->count("outbox discard") > 0; }); });
+        EXPECT_EQ(log_->count("cannot send a key's records together"), 1);
+        EXPECT_EQ(log_->count("experimental"), 0);
+        EXPECT_EQ((co_await keys_in("orders")).size(), 42U);
+      },
+      "20000");
 }
 
 TEST_F(EventsOnBroker, a_stray_record_does_not_end_a_pause) {

@@ -18,6 +18,7 @@
 #include "skerry/events/bus/pruning.h"
 #include "skerry/events/dead_letters/redrive_forwarder.h"
 #include "skerry/events/dead_letters/retry_topic.h"
+#include "skerry/events/outbox/relay.h"
 #include "skerry/events/replay/publishing_guard.h"
 #include "skerry/events/schedule/schedule.h"
 #include "skerry/events/subscriber/checkpoints.h"
@@ -306,9 +307,11 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
     forwarder.note_assignment();
     partitions.note_assignment();
   };
-  const auto watch_broker = [&store, consumer] {
+  const auto watch_broker = [&store, &pause, consumer] {
+    // A pause keeps the replies to a saga away, as an outage does.
     const kafka::ConnectionState state = consumer->connection();
-    if (store && !state.connected && state.last_error) store->housekeeping->report_broker_outage();
+    if (store && (pause.is_paused() || (!state.connected && state.last_error)))
+      store->housekeeping->report_broker_outage();
   };
   Checkpoints checkpoints(handler.parts());
   std::unique_ptr<RecordSource> source = source_of(std::move(consumer), std::move(admission), on_assignment);
@@ -337,9 +340,14 @@ Task<> BusState::serve_group(std::string group, Topics topics, Channel<bool> sto
 }
 
 Task<> BusState::relay() {
-  if (edition::has("events.send_runs"))
-    return outbox_->relay_runs(std::bind_front(&kafka::internal::RecordSender::send_some, sender_.get()));
-  return outbox_->relay([this](kafka::Record record) { return sender_->send(std::move(record)); });
+  const std::size_t most = edition::has("events.send_runs") ? options_.outbox.max_batch : 1;
+  RelaySender sender{[this, most](std::span<kafka::Record> records) {
+    return sender_->send_some(records.first(std::min(most, records.size())));
+  }};
+  // The other relay may know of added partitions, and a key must not return to its former one.
+  if (orders_moved_keys(connection_.properties).value_or(false))
+    sender.note_takeover = [this] { sender_->refresh_partitions(); };
+  return outbox_->relay_through(std::move(sender));
 }
 
 }  // namespace skerry::events::internal

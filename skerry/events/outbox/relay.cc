@@ -32,12 +32,12 @@ std::chrono::milliseconds gather_delay(std::size_t lanes) {
   return std::min(kMaxGatherDelay, counted * kGatherDelayPerLane);
 }
 
-OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, SendSome send, EventMetrics& metrics)
+OutboxRelay::OutboxRelay(OutboxStore& store, const OutboxOptions& options, RelaySender sender, EventMetrics& metrics)
     : store_(store),
       options_(options),
       // Includes the PID: after a fork, both processes generate the same random IDs.
       leases_(store.database(), fmt::format("{}-{}", ::getpid(), random_id()), options.lease),
-      send_(std::move(send)),
+      sender_(std::move(sender)),
       metrics_(metrics),
       // Large enough for all in-flight lanes.
       ends_(max_in_flight()) {}
@@ -181,6 +181,7 @@ Task<> OutboxRelay::take_leases() {
       note_contention();
     }
   }
+  if ((asked & leases.own).any()) sender_.note_takeover();
   held_ |= asked & leases.own;
   read_again(asked & leases.own);
   note_leases(leases);
@@ -316,7 +317,7 @@ Task<> OutboxRelay::send_lane(std::string lane, std::deque<OutboxRow> rows) {
       end.error = Error::aborted("the outbox lease has expired");
       break;
     }
-    Result<std::size_t> sent = co_await send_(std::span(records).subspan(end.acknowledged)).result();
+    Result<std::size_t> sent = co_await sender_.send_some(std::span(records).subspan(end.acknowledged)).result();
     note_send(begun, sent.value_or(0) > 0);
     end.acknowledged += sent.value_or(0);
     if (!sent) end.error = std::move(sent).error();

@@ -27,9 +27,11 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -60,10 +62,17 @@ inline constexpr std::chrono::minutes kReserveTime{10};
 /// Returns how long the relay lets rows gather after a read that started this many lanes.
 std::chrono::milliseconds gather_delay(std::size_t lanes);
 
+struct RelaySender {
+  /// Sends some of the next records of one topic and key, and returns how many Kafka has acknowledged.
+  std::function<Task<std::size_t>(std::span<kafka::Record>)> send_some;
+  /// Called when the relay has got shards that another may have served.
+  std::function<void()> note_takeover = [] {};
+};
+
 class OutboxRelay {
  public:
   /// The store and metrics must outlive the relay.
-  OutboxRelay(OutboxStore& store, const OutboxOptions& options, SendSome send, EventMetrics& metrics);
+  OutboxRelay(OutboxStore& store, const OutboxOptions& options, RelaySender sender, EventMetrics& metrics);
   OutboxRelay(const OutboxRelay&) = delete;
   OutboxRelay& operator=(const OutboxRelay&) = delete;
 
@@ -140,7 +149,7 @@ class OutboxRelay {
   OutboxStore& store_;
   const OutboxOptions options_;
   durable::ShardLeases leases_;
-  const SendSome send_;
+  const RelaySender sender_;
   EventMetrics& metrics_;
 
   Channel<LaneEnd> ends_;

@@ -48,8 +48,7 @@ Task<> RecordSender::send(Record record, std::int64_t* offset) {
 Task<std::size_t> RecordSender::send_some(std::span<Record> records) {
   std::optional<std::int32_t> partition = std::exchange(records.front().partition, std::nullopt);
   std::size_t sent = 1;
-  if (partition && records.size() >= kMinRunRecords && current_model() == nullptr &&
-      steady_now() >= runs_paused_until_.load()) {
+  if (partition && records.size() >= kMinRunRecords && may_send_run(records.front().topic)) {
     sent = co_await send_run({records.front().topic, *partition}, records);
   } else {
     partition = (co_await deliver(std::move(records.front()))).partition.partition;
@@ -58,6 +57,14 @@ Task<std::size_t> RecordSender::send_some(std::span<Record> records) {
   co_return sent;
 }
 
+bool RecordSender::may_send_run(const std::string& topic) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(runs_paused_until_, [](const auto& one) { return one.second <= steady_now(); });
+  return current_model() == nullptr && !runs_paused_until_.contains(topic);
+}
+
+void RecordSender::refresh_partitions() { producer_->core_->forget_topics(); }
+
 Task<std::size_t> RecordSender::send_run(TopicPartition to, std::span<const Record> records) {
   co_await gapless_created_.run([this]() -> Task<> {
     auto core = std::make_shared<ProducerCore>(options_, true);
@@ -65,8 +72,9 @@ Task<std::size_t> RecordSender::send_run(TopicPartition to, std::span<const Reco
     gapless_ = std::move(core);
   });
   co_await ProducerCore::prepare(gapless_, to.topic);
-  const RunEnd end = co_await ProducerCore::send_run(gapless_, std::move(to), records);
-  if (end.has_failed) runs_paused_until_ = steady_now() + kPauseAfterFailedRun;
+  const RunEnd end = co_await ProducerCore::send_run(gapless_, to, records);
+  const std::lock_guard lock(mutex_);
+  if (end.has_failed) runs_paused_until_[to.topic] = steady_now() + kPauseAfterFailedRun;
   co_return end.acknowledged;
 }
 
@@ -85,8 +93,11 @@ Task<Delivery> RecordSender::send_alone(Record record) {
       [this]() -> Task<> { unbatched_ = co_await Producer::create(without_batches(options_)); });
   const std::string topic = record.topic;
   const std::size_t bytes = record.size_bytes();
+  // Neither producer may know fewer partitions than the other did.
+  unbatched_->core_->forget_topics();
   co_await unbatched_->prepare(topic);
   Result<Delivery> sent = co_await unbatched_->send(std::move(record)).result();
+  refresh_partitions();
   if (sent || is_too_large(sent.error())) {
     const std::lock_guard lock(mutex_);
     const auto refused = refused_bytes_.try_emplace(topic, bytes).first;

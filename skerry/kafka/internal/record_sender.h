@@ -6,7 +6,6 @@
 // rest.
 #pragma once
 
-#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <map>
@@ -39,6 +38,8 @@ class RecordSender {
   /// Sends the first of the records, which have one topic and key and no partition, in one round trip. Returns how many
   /// were acknowledged, perhaps none; pass the others to the next call. None is stored without all those before it.
   Task<std::size_t> send_some(std::span<Record> records);
+  /// The next record of each topic waits until its partitions have been read again.
+  void refresh_partitions();
   /// Closes the producers.
   Task<> close();
 
@@ -46,6 +47,7 @@ class RecordSender {
   Task<Delivery> deliver(Record record);
   Task<Delivery> send_alone(Record record);
   Task<std::size_t> send_run(TopicPartition to, std::span<const Record> records);
+  bool may_send_run(const std::string& topic);
   bool is_likely_too_large(const Record& record);
 
   const std::shared_ptr<Producer> producer_;
@@ -54,8 +56,8 @@ class RecordSender {
   std::shared_ptr<Producer> unbatched_;
   Once gapless_created_;
   std::shared_ptr<ProducerCore> gapless_;
-  std::atomic<std::chrono::steady_clock::time_point> runs_paused_until_;
   std::mutex mutex_;
+  std::map<std::string, std::chrono::steady_clock::time_point> runs_paused_until_;
   // The smallest record that each topic has refused for its size. Such records stay out of the batches of others.
   std::map<std::string, std::size_t> refused_bytes_;
 };

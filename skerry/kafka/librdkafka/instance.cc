@@ -100,6 +100,10 @@ void write_log(const rd_kafka_t* client, rd_kafka_event_t* event, ConnectionWatc
   const char* text = nullptr;
   int syslog_level = 0;
   if (rd_kafka_event_log(event, &facility, &text, &syslog_level) != 0 || is_repeated_warning(facility, text)) return;
+  // The gapless producer is this library's own, and reports its failures itself.
+  if (std::string_view(text).contains("enable.gapless.guarantee is") ||
+      std::string_view(text).contains("gap-less guarantee"))
+    return;
   // A connection that fails before it is up, such as plaintext to a TLS port, may be reported only here, as "info".
   if (std::string_view(facility) == "FAIL" && !std::string_view(text).contains("in state UP")) {
     constexpr int kSyslogWarning = 4;

@@ -211,6 +211,11 @@ Task<> ProducerCore::prepare(std::shared_ptr<ProducerCore> self, std::string top
   });
 }
 
+void ProducerCore::forget_topics() {
+  const std::lock_guard lock(mutex_);
+  prepared_.clear();
+}
+
 Result<> ProducerCore::request_instance() {
   // A new producer id cures ABORTED, so sends wait for it.
   if (failure_ && failure_->code() != Code::kAborted && steady_now() < reopen_at_) {
@@ -370,7 +375,14 @@ std::chrono::nanoseconds ProducerCore::time_to_retire() const {
 }
 
 void ProducerCore::back_off(const Error& reason) {
-  log::error("a Kafka producer failed; a later send opens a new one", {{"error", reason.to_string()}});
+  if (is_gapless_) {
+    log::warning(
+        "cannot send a key's records together, so they go one by one; if the batch was too large, raise the topic's "
+        "max.message.bytes",
+        {{"error", reason.to_string()}});
+  } else {
+    log::error("a Kafka producer failed; a later send opens a new one", {{"error", reason.to_string()}});
+  }
   std::lock_guard lock(mutex_);
   failure_ = reason;
   instance_requested_ = false;

@@ -49,6 +49,8 @@ class ProducerCore : public WithModel<ModelProducer> {
   /// Sends the first records to the partition, as many as it can without a wait or the risk of a gap.
   static Task<RunEnd> send_run(std::shared_ptr<ProducerCore> self, TopicPartition to, std::span<const Record> records);
   static Task<> prepare(std::shared_ptr<ProducerCore> self, std::string topic);
+  /// Makes the next prepare() of each topic ask the broker again.
+  void forget_topics();
   static Task<> flush(std::shared_ptr<ProducerCore> self);
   static Task<> close(std::shared_ptr<ProducerCore> self);
   /// Non-blocking close(). Thread-safe.
