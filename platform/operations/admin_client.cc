@@ -93,7 +93,13 @@ Error AdminClient::none_found(const std::string& service, bool asked_somebody) c
   std::set<std::string> names;
   for (const discovery::Instance& instance : instances_) names.insert(instance.service);
   if (names.empty()) return Error::not_found("no service is registered");
-  if (service.empty()) return Error::not_found("none of the services has {}: {}", subject_, fmt::join(names, ", "));
+  if (service.empty()) {
+    const auto sleeper = std::ranges::find_if(names, [this](const std::string& name) { return is_asleep(name); });
+    if (sleeper == names.end())
+      return Error::not_found("none of the services has {}: {}", subject_, fmt::join(names, ", "));
+    return Error::not_found("no service that is awake has {0}; {1} is asleep, and `skerry ctl start {1}` wakes it",
+                            subject_, *sleeper);
+  }
   if (is_asleep(service)) return Error::unavailable("{0} is asleep; wake it with `skerry ctl start {0}`", service);
   if (asked_somebody) return Error::not_found("the service {} has no {}", service, subject_);
   return Error::not_found("service {} is not registered; registered services: {}", service, fmt::join(names, ", "));

@@ -7,7 +7,7 @@ skerry_library(platform_supervisor
   DEPS skerry::platform_dashboard_api skerry::platform_gateway skerry::platform_hosting skerry::platform_identity
        skerry::platform_project skerry::platform_scaling skerry::platform_terminal skerry::config skerry::discovery
        skerry::disk skerry::events skerry::kafka skerry::kafka_properties skerry::otlp skerry::process
-       skerry::resilience skerry::schedule
+       skerry::queue skerry::resilience skerry::schedule
   TESTS direct_calls_test.cc process_test.cc service_problems_test.cc supervised_instance_test.cc
         reconciliation_test.cc reconciliation_simulation_test.cc program_marks_test.cc control_groups_test.cc
         service_change_test.cc dev_settings_test.cc last_lines_test.cc launch_view_test.cc port_credentials_test.cc

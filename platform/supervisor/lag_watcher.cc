@@ -6,7 +6,9 @@
 
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/events/dead_letter.h"
+#include "skerry/queue/internal/layout.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform {
@@ -14,6 +16,18 @@ namespace {
 
 // Without lag, most polls read only the end offsets. The others notice new partitions and offsets that were reset.
 constexpr std::uint64_t kPollsPerRefresh = 20;
+
+// The topics whose records are for the consumers of `topic`, each with whether they only wait there.
+std::map<std::string, bool> topics_behind(const std::string& topic, const std::string& group) {
+  using queue::internal::LaneRole;
+  // Redrives and replay requests wake the service too.
+  std::map<std::string, bool> topics{{topic, false}, {events::retry_topic(topic, group), false}};
+  if (group != queue::internal::worker_group(topic) || !edition::has("platform.wake_when_due")) return topics;
+  for (const queue::internal::NamedLane& lane : queue::internal::lanes_of(topic)) {
+    if (lane.role != LaneRole::kDead) topics.emplace(lane.name, lane.role == LaneRole::kDelayed);
+  }
+  return topics;
+}
 
 }  // namespace
 
@@ -47,13 +61,13 @@ Task<> LagWatcher::list_partitions() {
   for (const std::string& name : entry_.topics) {
     has_all_topics_ =
         has_all_topics_ && std::ranges::find(topics, name, &skerry::kafka::TopicDescription::name) != topics.end();
-    // Redrives and replay requests wake the service too.
-    const std::string retries = events::retry_topic(name, entry_.group);
+    const std::map<std::string, bool> watched = topics_behind(name, entry_.group);
     for (const skerry::kafka::TopicDescription& topic : topics) {
-      if (topic.name != name && topic.name != retries) continue;
+      if (!watched.contains(topic.name)) continue;
       for (const skerry::kafka::PartitionDescription& partition : topic.partitions) {
         const skerry::kafka::TopicPartition key{topic.name, partition.partition};
         listed[key] = partitions_[key];
+        listed[key].is_delayed = watched.at(topic.name);
       }
     }
   }
@@ -76,7 +90,9 @@ Task<> LagWatcher::poll(bool refresh) {
   ConsumerLag lag;
   for (const auto& entry : partitions_) {
     if (std::ranges::find(entry_.topics, entry.first.topic) != entry_.topics.end()) ++lag.partitions;
-    lag.records += co_await lag_of(entry.first, committed[entry.first], !has_grown || !has_polled_);
+    const std::int64_t records = co_await lag_of(entry.first, committed[entry.first], !has_grown || !has_polled_);
+    // One worker is enough to hold delayed tasks until they are due.
+    lag.records += entry.second.is_delayed ? std::min<std::int64_t>(records, 1) : records;
   }
   lag_ = lag;
   // A consumer that keeps up has no lag, but is not idle.

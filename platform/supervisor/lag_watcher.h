@@ -39,6 +39,7 @@ class LagWatcher {
     std::int64_t marker_end = -1;
     /// The end offset at which that was last checked.
     std::int64_t checked_end = -1;
+    bool is_delayed = false;
   };
 
   Task<> keep_polling();

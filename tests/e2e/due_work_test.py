@@ -49,5 +49,29 @@ class DueWork(Project):
         self.wait_until_booked("tomorrow")
 
 
+class Clinic(Project):
+    def setUp(self):
+        super().setUp()
+        scale = {"idle_timeout": "1s", "window": "1s",
+                 "lag": {"topic": "visits", "group": "visits.workers", "interval": "200ms"}}
+        self.save({"name": "clinic", "program": binary("e2e-clinic"), "scale": scale,
+                   "env": {"CLINIC_QUEUE": "visits"}}, edition=2027,
+                  gateway={"routes": [{"path_prefix": "/api", "service": "clinic"}]})
+        self.start("run", data=self.folder / "data")
+
+    def test_it_stays_awake_for_a_delayed_task(self):
+        self.assertEqual(self.dev.request("POST", "/api/tasks/Ada?delay=6").status, 202)
+        # The clinic is ill, so the task fails for good.
+        self.dev.process.wait_for("task set aside")
+        self.wait_for("clinic", state="sleeping", instances=[])
+
+    def test_it_stays_awake_for_a_stuck_saga(self):
+        self.assertEqual(self.dev.request("POST", "/api/sagas/Ada").status, 202)
+        self.dev.process.wait_for("saga is stuck")
+        (instance,) = (one for one in self.dev.instances("clinic").values() if one["id"].startswith("clinic-1"))
+        self.assertEqual(running.request("http://" + instance["admin_address"], "GET", "/debug/due").json,
+                         {"due_in_ms": 0})
+
+
 if __name__ == "__main__":
     running.main()

@@ -2,6 +2,7 @@
 #include "skerry/durable/internal/agenda.h"
 
 #include <algorithm>
+#include <atomic>
 #include <list>
 #include <map>
 #include <memory>
@@ -30,6 +31,8 @@ struct Agenda {
   std::map<const sql::Database*, Statements> stopped;
 };
 
+constinit std::atomic<std::size_t> work_in_hand = 0;
+
 // Shared, because the tasks of a static Service end after this static.
 std::shared_ptr<Agenda> agenda_of_process() {
   static const auto kAgenda = std::make_shared<Agenda>();
@@ -55,6 +58,9 @@ Task<milliseconds> ask_for_due_time(Channel<DueAnswer> entry) {
 
 }  // namespace
 
+WorkInHand::WorkInHand() { ++work_in_hand; }
+WorkInHand::~WorkInHand() { --work_in_hand; }
+
 Task<> keep_on_agenda(sql::Database& database, Statements queries) {
   const Channel<DueAnswer> questions(1);
   const auto agenda = agenda_of_process();
@@ -75,6 +81,7 @@ Task<> keep_on_agenda(sql::Database& database, Statements queries) {
 }
 
 Task<std::optional<milliseconds>> time_until_work(milliseconds most) {
+  if (work_in_hand > 0) co_return milliseconds(0);
   const auto agenda = agenda_of_process();
   const auto entries = [&] {
     const std::lock_guard lock(agenda->mutex);

@@ -7,6 +7,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/durable/internal/agenda.h"
 #include "skerry/queue/outbox/task_outbox.h"
 #include "skerry/queue/worker/decisions.h"
 #include "skerry/queue/worker/span.h"
@@ -91,6 +92,7 @@ Task<> QueueWorker::work_and_drain() {
 
 Task<> QueueWorker::handle(std::unique_ptr<Lease> lease) {
   const Defer done([this] { leases_.done(); });
+  const durable::WorkInHand keeps_awake;
   Envelope& task = lease->task;
   if (task.id.empty()) task.id = time_ordered_id();
   // A copy can arrive before its original is removed. If it crashed the process then, the original would come back

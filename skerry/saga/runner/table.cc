@@ -182,7 +182,10 @@ Task<std::optional<std::int64_t>> next_due_ms(sql::Executor& executor, DueQuery 
 void add_agenda_queries(std::vector<sql::Statement>& queries, const std::string& definition, int version) {
   for (const char* query :
        {"select min(due_ms) from skerry_saga where definition = ? and version = ? and due_ms is not null",
-        "select 0 from skerry_saga where definition = ? and version = ? and owner is not null limit 1"})
+        "select 0 from skerry_saga where definition = ? and version = ? and owner is not null limit 1",
+        // Only a running service shows these to an operator. The list repeats the condition of the index.
+        "select 0 from skerry_saga where state in ('running', 'compensating', 'stuck') and definition = ? and version "
+        "= ? and state = 'stuck' limit 1"})
     queries.push_back({query, sql::values(definition, version)});
 }
 
