@@ -127,6 +127,8 @@ Task<> list_waiting(WaitingEvents waiting, WaitingArguments arguments, std::stri
   const bool is_unsent = arguments.place == WaitingPlace::kOutbox || arguments.place == WaitingPlace::kTasks;
   if (page.events.empty())
     output += fmt::format("no {}{}\n", is_unsent ? "unsent " : "", waiting_plural(arguments.place));
+  if (page.events.empty() && arguments.place == WaitingPlace::kOutbox)
+    output += "for the tasks of queues, add --tasks\n";
   output += waiting_table(arguments.place, page.events);
   if (page.more) output += fmt::format("showing the first {}; raise --limit for more\n", arguments.filter.limit);
 }

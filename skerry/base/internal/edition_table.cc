@@ -90,7 +90,7 @@ constexpr Change kChanges[] = {
      "A group runs fewer handlers at once while their transactions keep aborting each other."},
     {k2027, kService, "sagas.outlast_broker",
      "A command neither times out nor is sent again while it is in the outbox or the broker is away. "
-     "`Definition::deadline` limits the wait."},
+     "`Definition::deadline` still cancels it."},
     {k2027, kService, "events.keep_late",
      "With `Ordering::kBySequence`, an event that arrives after its gap was skipped becomes a dead letter instead of "
      "being dropped."},

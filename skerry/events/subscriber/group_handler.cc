@@ -343,6 +343,9 @@ Task<std::optional<GroupHandler::Failure>> GroupHandler::run_handler(Handling& h
                          ? batchers_.at({handling.position().topic, handling.event().type}).run(handling)
                          : with_timeout(options.handler_limit, handling.run());
     Result<> ended = co_await std::move(running).result();
+    if (!ended && ended.error().code() == Code::kDeadlineExceeded && steady_now() - started >= options.handler_limit)
+      ended = fail(Error(ended.error())
+                       .annotate(fmt::format("the handler_limit of {} ms has passed", options.handler_limit.count())));
     if (!ended) failure = Failure{.error = std::move(ended).error(), .of_handler = handling.in_handler()};
   } catch (...) {
     const auto caught = std::current_exception();
