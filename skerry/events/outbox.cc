@@ -14,6 +14,14 @@
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::events {
+namespace {
+
+Task<std::size_t> send_first(Outbox::Send& send, std::span<kafka::Record> records) {
+  co_await send(std::move(records.front()));
+  co_return 1;
+}
+
+}  // namespace
 
 Outbox::Outbox(sql::Database& database, OutboxOptions options)
     : options_(std::move(options)),
@@ -56,12 +64,7 @@ Task<> Outbox::enqueue(sql::Transaction& tx, OutgoingEvent outgoing) {
   tx.on_commit([sent = metrics_->sent.with({topic})] { sent.increment(); });
 }
 
-Task<> Outbox::relay(Send send) {
-  return relay_through({[send = std::move(send)](std::span<kafka::Record> records) -> Task<std::size_t> {
-    co_await send(std::move(records.front()));
-    co_return 1;
-  }});
-}
+Task<> Outbox::relay(Send send) { return relay_through({std::bind_front(send_first, std::move(send))}); }
 
 Task<> Outbox::relay_through(internal::RelaySender sender) {
   internal::OutboxRelay relay(*store_, options_, std::move(sender), *metrics_);
