@@ -68,9 +68,9 @@ class Clinic(Project):
     def test_it_stays_awake_for_a_stuck_saga(self):
         self.assertEqual(self.dev.request("POST", "/api/sagas/Ada").status, 202)
         self.dev.process.wait_for("saga is stuck")
-        (instance,) = (one for one in self.dev.instances("clinic").values() if one["id"].startswith("clinic-1"))
-        self.assertEqual(running.request("http://" + instance["admin_address"], "GET", "/debug/due").json,
-                         {"due_in_ms": 0})
+        admin = wait_until("it is registered", lambda: self.service("clinic")["instances"][0]["registration"])
+        answer = running.request("http://" + admin["admin_address"], "GET", "/debug/due")
+        self.assertEqual(answer.json, {"due_in_ms": 0})
 
 
 if __name__ == "__main__":

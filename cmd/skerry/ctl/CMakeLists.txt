@@ -11,6 +11,7 @@ skerry_library(cmd_ctl
        skerry::discovery skerry::etcd skerry::events skerry::http skerry::kafka skerry::saga CLI11::CLI11
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::config_store skerry::sql_mysql
   TESTS arguments_test.cc dead_letter_command_test.cc dead_letter_text_test.cc events_on_broker_test.cc
+        outbox_on_broker_test.cc
         saga_command_test.cc saga_text_test.cc targets_test.cc text_table_test.cc waiting_command_test.cc
   ON_POSTGRES EventsOnBroker.an_operator_discards*:WaitingTasks.*
   TEST_DEPS skerry::platform_kafka skerry::disk skerry_sql_testing)
