@@ -51,6 +51,7 @@ Task<std::size_t> RecordSender::send_some(std::span<Record> records) {
   if (partition && records.size() >= kMinRunRecords && may_send_run(records.front().topic)) {
     sent = co_await send_run({records.front().topic, *partition}, records);
   } else {
+    co_await wait_for_partitions(records.front().topic);
     partition = (co_await deliver(std::move(records.front()))).partition.partition;
   }
   if (sent > 0 && sent < records.size()) records[sent].partition = partition;
@@ -63,7 +64,22 @@ bool RecordSender::may_send_run(const std::string& topic) {
   return current_model() == nullptr && !runs_paused_until_.contains(topic);
 }
 
-void RecordSender::refresh_partitions() { producer_->core_->forget_topics(); }
+void RecordSender::refresh_partitions() {
+  const std::lock_guard lock(mutex_);
+  lookups_.emplace();
+}
+
+Task<> RecordSender::wait_for_partitions(std::string topic) {
+  std::shared_ptr<Once> lookup;
+  {
+    const std::lock_guard lock(mutex_);
+    if (lookups_) lookup = lookups_->try_emplace(topic, std::make_shared<Once>()).first->second;
+  }
+  if (!lookup || lookup->is_done() || current_model() != nullptr) co_return;
+  const std::shared_ptr<ProducerCore> core = producer_->core_;
+  co_await core->within_delivery_timeout(topic,
+                                         lookup->run([&] { return ProducerCore::learn_partitions(core, topic); }));
+}
 
 Task<std::size_t> RecordSender::send_run(TopicPartition to, std::span<const Record> records) {
   co_await gapless_created_.run([this]() -> Task<> {
@@ -93,11 +109,16 @@ Task<Delivery> RecordSender::send_alone(Record record) {
       [this]() -> Task<> { unbatched_ = co_await Producer::create(without_batches(options_)); });
   const std::string topic = record.topic;
   const std::size_t bytes = record.size_bytes();
-  // Neither producer may know fewer partitions than the other did.
-  unbatched_->core_->forget_topics();
   co_await unbatched_->prepare(topic);
+  // Neither producer may know fewer partitions than the other did.
+  const bool follows_partitions = [this] {
+    const std::lock_guard lock(mutex_);
+    return lookups_.has_value() && current_model() == nullptr;
+  }();
+  const std::shared_ptr<ProducerCore> core = unbatched_->core_;
+  if (follows_partitions) co_await core->within_delivery_timeout(topic, ProducerCore::learn_partitions(core, topic));
   Result<Delivery> sent = co_await unbatched_->send(std::move(record)).result();
-  refresh_partitions();
+  if (follows_partitions) refresh_partitions();
   if (sent || is_too_large(sent.error())) {
     const std::lock_guard lock(mutex_);
     const auto refused = refused_bytes_.try_emplace(topic, bytes).first;

@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -38,7 +39,7 @@ class RecordSender {
   /// Sends the first of the records, which have one topic and key and no partition, in one round trip. Returns how many
   /// were acknowledged, perhaps none; pass the others to the next call. None is stored without all those before it.
   Task<std::size_t> send_some(std::span<Record> records);
-  /// The next record of each topic waits until its partitions have been read again.
+  /// The next send_some() of each topic waits until its partitions have been read again, or fails.
   void refresh_partitions();
   /// Closes the producers.
   Task<> close();
@@ -46,6 +47,7 @@ class RecordSender {
  private:
   Task<Delivery> deliver(Record record);
   Task<Delivery> send_alone(Record record);
+  Task<> wait_for_partitions(std::string topic);
   Task<std::size_t> send_run(TopicPartition to, std::span<const Record> records);
   bool may_send_run(const std::string& topic);
   bool is_likely_too_large(const Record& record);
@@ -57,6 +59,8 @@ class RecordSender {
   Once gapless_created_;
   std::shared_ptr<ProducerCore> gapless_;
   std::mutex mutex_;
+  // By topic, since the last refresh_partitions(). Absent before the first.
+  std::optional<std::map<std::string, std::shared_ptr<Once>>> lookups_;
   std::map<std::string, std::chrono::steady_clock::time_point> runs_paused_until_;
   // The smallest record that each topic has refused for its size. Such records stay out of the batches of others.
   std::map<std::string, std::size_t> refused_bytes_;

@@ -23,6 +23,8 @@ namespace {
 
 constexpr std::chrono::hours kProducerCloseShield{1};
 constexpr std::chrono::milliseconds kLookUpLimit{1'000};
+constexpr std::chrono::milliseconds kMaxLookUpLimit{3'000};
+constexpr std::chrono::milliseconds kLookUpPause{100};
 // An instance whose credentials the brokers refuse never finishes its records.
 constexpr std::chrono::seconds kRenewalDrainTimeout{5};
 // A broker forgets a producer when retention has removed its records.
@@ -79,7 +81,7 @@ void ProducerCore::Room::take_back(std::size_t bytes) {
 ProducerCore::ProducerCore(ProducerOptions options, bool is_gapless)
     : options_(std::move(options)),
       is_gapless_(is_gapless),
-      run_timeout_(delivery_timeout_of(options_)),
+      delivery_timeout_(delivery_timeout_of(options_)),
       records_(options_.max_queued_records),
       bytes_(options_.max_queued_bytes) {}
 
@@ -170,7 +172,7 @@ Task<RunEnd> ProducerCore::send_run(std::shared_ptr<ProducerCore> self, TopicPar
   const Defer abandon([&] {
     if (acknowledged < run.size()) self->abandon_instance();
   });
-  const auto deadline = steady_now() + self->run_timeout_;
+  const auto deadline = steady_now() + self->delivery_timeout_;
   for (; acknowledged < run.size(); ++acknowledged) {
     if (!co_await with_deadline(deadline, Pending<Delivery>::answer(run[acknowledged])).result()) break;
   }
@@ -211,9 +213,24 @@ Task<> ProducerCore::prepare(std::shared_ptr<ProducerCore> self, std::string top
   });
 }
 
-void ProducerCore::forget_topics() {
-  const std::lock_guard lock(mutex_);
-  prepared_.clear();
+// Without an instance there is nothing to learn, since the next one starts afresh.
+Task<> ProducerCore::learn_partitions(std::shared_ptr<ProducerCore> self, std::string topic) {
+  const auto turn = co_await self->learning_.lock();
+  for (auto limit = kLookUpLimit;; limit = std::min(2 * limit, kMaxLookUpLimit)) {
+    const bool is_answered = co_await blocking([&] {
+      const std::shared_lock lock(self->instance_mutex_);
+      return self->instance_ == nullptr || look_up(self->instance_->get(), topic, limit);
+    });
+    if (is_answered) co_return;
+    co_await sleep(kLookUpPause);
+  }
+}
+
+Task<> ProducerCore::within_delivery_timeout(std::string topic, Task<> wait) const {
+  const Result<> ended = co_await with_timeout(delivery_timeout_, std::move(wait)).result();
+  if (ended || ended.error().code() != Code::kDeadlineExceeded) co_return co_await ended;
+  const Error late = to_error(RD_KAFKA_RESP_ERR__MSG_TIMED_OUT, fmt::format("record to {}", topic));
+  co_await watch_->explain(late).with_detail("stored", "no");
 }
 
 Result<> ProducerCore::request_instance() {

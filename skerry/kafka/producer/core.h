@@ -49,8 +49,10 @@ class ProducerCore : public WithModel<ModelProducer> {
   /// Sends the first records to the partition, as many as it can without a wait or the risk of a gap.
   static Task<RunEnd> send_run(std::shared_ptr<ProducerCore> self, TopicPartition to, std::span<const Record> records);
   static Task<> prepare(std::shared_ptr<ProducerCore> self, std::string topic);
-  /// Makes the next prepare() of each topic ask the broker again.
-  void forget_topics();
+  /// Asks for the topic's partitions until the broker answers. Has no time limit.
+  static Task<> learn_partitions(std::shared_ptr<ProducerCore> self, std::string topic);
+  /// Runs `wait` for at most the delivery timeout, and then fails as a record would.
+  Task<> within_delivery_timeout(std::string topic, Task<> wait) const;
   static Task<> flush(std::shared_ptr<ProducerCore> self);
   static Task<> close(std::shared_ptr<ProducerCore> self);
   /// Non-blocking close(). Thread-safe.
@@ -132,12 +134,14 @@ class ProducerCore : public WithModel<ModelProducer> {
 
   const ProducerOptions options_;
   const bool is_gapless_;
-  const std::chrono::milliseconds run_timeout_;
+  const std::chrono::milliseconds delivery_timeout_;
   const std::shared_ptr<Doorbell> doorbell_ = std::make_shared<Doorbell>();
   const std::shared_ptr<ConnectionWatch> watch_ = std::make_shared<ConnectionWatch>();
 
   Semaphore records_;
   Semaphore bytes_;
+  // So that an outage costs one thread of the blocking pool, however many topics there are.
+  Mutex learning_;
 
   // Held shared to submit a record or look up a topic, and exclusively to replace the instance.
   std::shared_mutex instance_mutex_;

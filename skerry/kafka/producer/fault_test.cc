@@ -255,6 +255,20 @@ TEST_F(ProducerRuns, no_record_overtakes_a_refused_batch) {
   });
 }
 
+TEST_F(ProducerRuns, nothing_is_sent_while_a_refresh_of_the_partitions_is_unanswered) {
+  run([&]() -> Task<> {
+    const ProducerOptions options{.connection = cluster_.connection(), .delivery_timeout = 300ms};
+    const auto producer = co_await Producer::create(options);
+    internal::RecordSender sender(producer, options);
+    co_await producer->prepare(topic_);
+    cluster_.take_down();
+    sender.refresh_partitions();
+    std::vector<Record> records(1, {.topic = topic_, .key = "k", .value = "v"});
+    EXPECT_EQ(co_await code_of(sender.send_some(records)), Code::kDeadlineExceeded);
+    EXPECT_EQ(producer->stats().failed + producer->stats().queued_records, 0U);
+  });
+}
+
 TEST_F(ProducerRuns, a_run_that_times_out_is_not_delivered_later) {
   run([&]() -> Task<> {
     auto core = std::make_shared<internal::ProducerCore>(

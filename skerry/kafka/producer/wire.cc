@@ -83,15 +83,16 @@ Result<> check_options(const ProducerOptions& options) {
   return {};
 }
 
-void look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit) {
+bool look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit) {
   rd_kafka_topic_t* handle = rd_kafka_topic_new(client, topic.c_str(), nullptr);
   // Invalid topic name; sending the record will report the error.
-  if (handle == nullptr) return;
+  if (handle == nullptr) return true;
   const struct rd_kafka_metadata* metadata = nullptr;
   constexpr int kOfThisTopicAlone = 0;
   const auto error = rd_kafka_metadata(client, kOfThisTopicAlone, handle, &metadata, static_cast<int>(limit.count()));
   if (error == RD_KAFKA_RESP_ERR_NO_ERROR) rd_kafka_metadata_destroy(metadata);
   rd_kafka_topic_destroy(handle);
+  return error == RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 ErrorPtr produce(rd_kafka_s* client, const Record& record, std::optional<std::string>& value, void* opaque) {

@@ -22,8 +22,9 @@ Settings gapless_settings_of(ProducerOptions options);
 /// The option, unless a property overrides it.
 std::chrono::milliseconds delivery_timeout_of(const ProducerOptions& options);
 
-/// Makes librdkafka fetch the topic's metadata now. Blocks until the response or the timeout.
-void look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit);
+/// Makes librdkafka fetch the topic's metadata now. Blocks until the response or the timeout, and returns
+/// false for the latter.
+bool look_up(rd_kafka_s* client, const std::string& topic, std::chrono::milliseconds limit);
 
 /// Submits the record to librdkafka, which copies everything except `value` (record.value is ignored). `value` must
 /// stay valid until the delivery report, which carries `opaque`. Returns null on success.
