@@ -295,7 +295,8 @@ Task<> SupervisedService::look_for_jobs() {
     co_return;
   // If this fails, the service starts and shows why.
   const auto described = co_await context_.side_runs.describe(program, kJobsQuestionTimeout).result();
-  has_jobs_ = !described || !described->complete || !described->jobs.empty();
+  // A job that a start hook adds shows in the answer about due work.
+  has_jobs_ = !described || (!described->complete && !work_due_at_) || !described->jobs.empty();
 }
 
 // The instances share their database, so one answers for all. Without an answer, work may be due at any time.

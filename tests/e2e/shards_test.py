@@ -212,7 +212,7 @@ class Slots(Project):
 
     def test_a_program_with_the_code_for_jobs_sleeps_unless_it_has_one(self):
         scale = {"idle_timeout": "1s", "window": "1s"}
-        self.launch(scale=scale, env={"SHARD_KEYS": "false"})
+        self.launch(scale=scale, env={"SHARD_KEYS": "false", "SHARD_START_HOOK": "true"})
         self.dev.request("GET", "/shard/wake")
         wait_until("it sleeps", lambda: self.service("shard")["state"] == "sleeping")
         self.save_shard(scale=scale, env={"SHARD_KEYS": "false", "SHARD_JOB": "true"})

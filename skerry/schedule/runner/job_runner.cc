@@ -12,6 +12,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
+#include "skerry/durable/internal/agenda.h"
 #include "skerry/telemetry/log.h"
 #include "skerry/telemetry/span.h"
 
@@ -35,7 +36,8 @@ void JobRunner::Attempt::cancel(AttemptEnd why) {
 
 Task<> JobRunner::run() {
   handler_worker_ = Worker::current();
-  return skerry::internal::run_on(&skerry::internal::worker_for_upkeep(), [this] {
+  const durable::WorkInHand keeps_awake;
+  co_await skerry::internal::run_on(&skerry::internal::worker_for_upkeep(), [this] {
     return race(with_scope([this](Scope& scope) { return take_turns(scope); }), limit_drain());
   });
 }
