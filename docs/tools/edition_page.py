@@ -26,7 +26,8 @@ Projects from `skerry new` use edition 2027.
 | CMake | `EDITION 2027` in `skerry_add_service` | the service and its tests, wherever they run; compile errors too |
 | the environment | `SKERRY_EDITION=2027` | `skerry` and any service, if neither of the above is given |
 
-An explicit setting wins over the edition. Services of different editions work together.
+An explicit setting wins over the edition. Services of different editions work together. A service whose
+instances share work, such as sagas or an outbox, has an edition's guarantees once the last of them has the edition.
 
 ## Moving a project to an edition
 

@@ -27,6 +27,8 @@ using events::internal::WaitingEvent;
 using events::internal::WaitingEvents;
 using events::internal::WaitingPlace;
 
+constexpr const char* kTasksHint = "for the tasks of queues, add --tasks\n";
+
 // Opening creates a missing file or schema, which a misspelt name must not do.
 Task<std::unique_ptr<sql::Database>> open_service_database(WaitingArguments arguments) {
   sql::DatabaseOptions options{.path = {}, .url = arguments.database};
@@ -110,8 +112,9 @@ std::string waiting_details(WaitingPlace place, const WaitingEvent& event) {
 }
 
 std::string waiting_result(WaitingPlace place, std::string_view action, std::int64_t count) {
-  return fmt::format("{} {}\n", action == "send" ? "ended the delay of" : "discarded",
-                     platform::counted(count, waiting_noun(place)));
+  return fmt::format("{} {}\n{}", action == "send" ? "ended the delay of" : "discarded",
+                     platform::counted(count, waiting_noun(place)),
+                     count == 0 && place == WaitingPlace::kOutbox ? kTasksHint : "");
 }
 
 const char* waiting_plural(WaitingPlace place) { return place == WaitingPlace::kTasks ? "tasks" : "events"; }
@@ -127,8 +130,7 @@ Task<> list_waiting(WaitingEvents waiting, WaitingArguments arguments, std::stri
   const bool is_unsent = arguments.place == WaitingPlace::kOutbox || arguments.place == WaitingPlace::kTasks;
   if (page.events.empty())
     output += fmt::format("no {}{}\n", is_unsent ? "unsent " : "", waiting_plural(arguments.place));
-  if (page.events.empty() && arguments.place == WaitingPlace::kOutbox)
-    output += "for the tasks of queues, add --tasks\n";
+  if (page.events.empty() && arguments.place == WaitingPlace::kOutbox) output += kTasksHint;
   output += waiting_table(arguments.place, page.events);
   if (page.more) output += fmt::format("showing the first {}; raise --limit for more\n", arguments.filter.limit);
 }
