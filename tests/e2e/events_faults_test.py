@@ -45,6 +45,7 @@ class BrokerAway(on_events.WithShop):
         on_events.wait_for_copies(self.shop)
         self.end_of(self.accept(items=[(SKU, 1)]), "completed")
 
+        wait_until("the first order's rows are deleted", lambda: self.shop.unsent_events("order") == 0)
         self.broker.kill()
         waiting = [self.accept(items=[(SKU, 1)]) for _ in range(5)]
         for location in waiting:
