@@ -306,6 +306,7 @@ void Subscriber::start_commit(Scope& scope) {
   if (committing_ || to_commit_.empty() || now < std::max(next_commit_, commit_round_)) return;
   handled_since_commit_ = 0;
   committing_ = true;
+  lost_in_commit_.clear();
   next_commit_ = now + options_.commit_interval;
   scope.go([this](std::vector<kafka::PartitionOffset> taken) { return run_commit(std::move(taken)); }, take_commits());
 }
@@ -477,7 +478,8 @@ void Subscriber::take_in(Signal signal) {
                {{"group", handler_.parts().group}, {"error", committed.result.error().to_string()}});
   for (const kafka::PartitionOffset& lost : committed.offsets) {
     // Reassigned partitions are committed by their new owner.
-    if (replays_.owns(lost.partition)) to_commit_.try_emplace(lost.partition, lost.offset);
+    if (replays_.owns(lost.partition) && !lost_in_commit_.contains(lost.partition))
+      to_commit_.try_emplace(lost.partition, lost.offset);
   }
   next_commit_ = steady_now() + kCommitRetryPause;
 }
@@ -579,6 +581,7 @@ Task<> Subscriber::finish_revocation() {
   for (const kafka::TopicPartition& partition : partitions) {
     dispatcher_.remove(partition);
     to_commit_.erase(partition);
+    lost_in_commit_.insert(partition);
     tenures_.erase(partition);
     replays_.remove(partition);
     replay_orders_.erase(partition);

@@ -20,6 +20,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <variant>
 #include <vector>
 
@@ -163,6 +164,8 @@ class Subscriber {
   std::map<kafka::TopicPartition, Tenure> tenures_;
   std::map<kafka::TopicPartition, std::int64_t> to_commit_;
   bool committing_ = false;
+  // The partitions that were lost since that commit began. Their next owner may have committed more by now.
+  std::set<kafka::TopicPartition> lost_in_commit_;
   Moment next_commit_ = {};
   // With an inbox, handled events wait for a round of housekeeping, since a redelivery does no harm.
   Moment commit_round_ = {};
