@@ -858,6 +858,8 @@ Task<> ServiceState::listen() {
   place_handlers();
   add_call_route(admin_.routes(), grpc_->dispatcher(), listed_channels_);
   admin_.open_routes(*telemetry_);
+  // A call may arrive before report_health() has run on the control worker.
+  set_grpc_health(readiness_.state().ready);
   if (admin_address_.empty()) co_await listen_as_admin();
   const net::Address served =
       co_await for_flag("--listen", server_->listen(co_await net::resolve_first(options_.listen)));
@@ -910,11 +912,15 @@ discovery::Instance ServiceState::with_readiness(discovery::Instance entry) {
 Task<> ServiceState::report_health(const discovery::Instance* usual, Live<discovery::Instance> entry) {
   co_await readiness_.follow([&](bool ready) {
     if (discovery::Instance now = with_readiness(*usual); now != *entry.get()) entry.set(std::move(now));
-    const grpc::ServingStatus status = ready ? grpc::ServingStatus::kServing : grpc::ServingStatus::kNotServing;
-    for (const auto& service : grpc_->dispatcher()->service_names()) health_->set(std::string(service), status);
-    health_->set(name_, status);
-    health_->set("", status);
+    set_grpc_health(ready);
   });
+}
+
+void ServiceState::set_grpc_health(bool ready) {
+  const grpc::ServingStatus status = ready ? grpc::ServingStatus::kServing : grpc::ServingStatus::kNotServing;
+  for (const auto& service : grpc_->dispatcher()->service_names()) health_->set(std::string(service), status);
+  health_->set(name_, status);
+  health_->set("", status);
 }
 
 Task<> ServiceState::stop_serving() {

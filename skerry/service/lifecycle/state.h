@@ -158,6 +158,7 @@ class ServiceState {
   Task<> listen();
   Task<> stay_registered();
   Task<> report_health(const discovery::Instance* usual, Live<discovery::Instance> entry);
+  void set_grpc_health(bool ready);
   /// The instance as the registry should show it now.
   discovery::Instance with_readiness(discovery::Instance entry);
   Task<> stop_serving();
