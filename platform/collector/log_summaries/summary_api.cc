@@ -9,6 +9,7 @@
 
 #include "platform/collector/analysis/log_patterns.h"
 #include "platform/collector/log_summaries/logged_exception.h"
+#include "platform/collector/logs/log_api.h"
 #include "platform/collector/logs/log_parameters.h"
 #include "platform/collector/logs/log_time.h"
 #include "platform/collector/logs/loki/logql.h"
@@ -44,18 +45,7 @@ Result<LogQuery> summary_query(LogParameters& parameters, LogPipeline& pipeline)
     pipeline = std::move(parsed->pipeline);
     query = pipeline.selection(from, to);
   }
-  if (const std::string instance = parameters.text("instance"); !instance.empty()) query.instance = instance;
-  for (std::string& text : parameters.all("text")) query.texts.push_back(std::move(text));
-  if (const std::string level = parameters.text("level"); !level.empty()) {
-    const std::optional<Severity> severity = parse_severity(level);
-    if (!severity) parameters.refuse("level", "trace, debug, info, warning, error or fatal");
-    query.min_severity = std::max(query.min_severity, severity.value_or(Severity::kUnknown));
-  }
-  for (const std::string& field : parameters.all("field")) {
-    const std::size_t equals = field.find('=');
-    if (equals == std::string::npos) parameters.refuse("field", "KEY=VALUE");
-    query.fields.emplace_back(field.substr(0, equals), field.substr(equals + 1));
-  }
+  add_log_filters(parameters, query);
   if (Result<> valid = parameters.check(); !valid) return fail(std::move(valid));
   return query;
 }

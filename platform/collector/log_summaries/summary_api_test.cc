@@ -51,6 +51,7 @@ TEST_F(LogSummaryTest, counts_the_matching_lines_of_each_step_by_level) {
   EXPECT_TRUE(get("volume", "&service=other").at("levels").as_array().empty());
   get("volume", "&query=%7B", 400);
   get("volume", "&servise=cart", 400);
+  get("volume", "&since=1h", 400);
 }
 
 TEST_F(LogSummaryTest, groups_exceptions_across_services_and_finds_their_lines) {

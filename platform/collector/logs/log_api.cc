@@ -27,25 +27,12 @@ std::optional<telemetry::TraceId> lenient_trace_id(std::string text) {
 LogQuery log_query_of(LogParameters& parameters, std::string_view own_parameter) {
   parameters.allow_only({"service", "instance", "level", "text", "field", "trace_id", "span_id", "from", "to", "since",
                          "limit", "cursor", own_parameter});
-  LogQuery query{.services = parameters.all("service"), .instance = parameters.text("instance")};
-  query.texts = parameters.all("text");
+  LogQuery query{.services = parameters.all("service")};
   query.to = parameters.time("to", query.to);
   const std::int64_t end = parameters.text("to").empty() ? log_clock_now() : query.to;
   query.from = parameters.time("from", end - parameters.duration("since", end));
-  if (!parameters.text("from").empty() && !parameters.text("since").empty()) {
-    parameters.refuse("since", "no value together with 'from'");
-  }
+  add_log_filters(parameters, query);
   if (query.to < query.from) parameters.refuse("to", "a time after 'from'");
-  if (const std::string level = parameters.text("level"); !level.empty()) {
-    const std::optional<Severity> severity = parse_severity(level);
-    if (!severity) parameters.refuse("level", "trace, debug, info, warning, error or fatal");
-    query.min_severity = severity.value_or(Severity::kUnknown);
-  }
-  for (const std::string& field : parameters.all("field")) {
-    const std::size_t equals = field.find('=');
-    if (equals == std::string::npos) parameters.refuse("field", "KEY=VALUE");
-    query.fields.emplace_back(field.substr(0, equals), field.substr(equals + 1));
-  }
   if (const std::string text = parameters.text("trace_id"); !text.empty()) {
     query.trace_id = lenient_trace_id(text).value_or(telemetry::TraceId());
     if (!query.trace_id.valid()) parameters.refuse("trace_id", "up to 32 hexadecimal digits, not all zero");
@@ -151,6 +138,23 @@ Task<http::Response> list_log_services(LogSearcher* searcher) {
 }
 
 }  // namespace
+
+void add_log_filters(LogParameters& parameters, LogQuery& query) {
+  if (!parameters.text("from").empty() && !parameters.text("since").empty())
+    parameters.refuse("since", "no value together with 'from'");
+  if (const std::string instance = parameters.text("instance"); !instance.empty()) query.instance = instance;
+  for (std::string& text : parameters.all("text")) query.texts.push_back(std::move(text));
+  if (const std::string level = parameters.text("level"); !level.empty()) {
+    const std::optional<Severity> severity = parse_severity(level);
+    if (!severity) parameters.refuse("level", "trace, debug, info, warning, error or fatal");
+    query.min_severity = std::max(query.min_severity, severity.value_or(Severity::kUnknown));
+  }
+  for (const std::string& field : parameters.all("field")) {
+    const std::size_t equals = field.find('=');
+    if (equals == std::string::npos) parameters.refuse("field", "KEY=VALUE");
+    query.fields.emplace_back(field.substr(0, equals), field.substr(equals + 1));
+  }
+}
 
 void add_log_routes(http::Routes& routes, LogSearcher& searcher) {
   routes.get("/api/logs", [&searcher](http::Request request) { return search_logs(&searcher, std::move(request)); });

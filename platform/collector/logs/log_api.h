@@ -7,10 +7,14 @@
 //   GET /api/logs/services
 #pragma once
 
+#include "platform/collector/logs/log_parameters.h"
 #include "platform/collector/logs/log_searcher.h"
 #include "skerry/http/routes.h"
 
 namespace skerry::platform::collector {
+
+/// Narrows `query` by the parameters `instance`, `text`, `level` and `field`, and refuses `since` beside `from`.
+void add_log_filters(LogParameters& parameters, LogQuery& query);
 
 /// `searcher` must outlive every request.
 void add_log_routes(http::Routes& routes, LogSearcher& searcher);
