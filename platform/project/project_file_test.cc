@@ -28,8 +28,9 @@ TEST(ProjectFile, a_reload_knows_the_same_sections) {
 }
 
 TEST(ProjectFile, a_stray_dash_is_no_route_for_all_alerts) {
-  const Result<ProjectFile> project =
-      parse_project_file("telemetry: {alerts: {receivers: [{name: a}], route: {routes: [null, {receiver: a}]}}}");
+  const Result<ProjectFile> project = parse_project_file(
+      "telemetry: {alerts: {receivers: [{name: a, webhook_configs: [{url: 'http://a'}]}], "
+      "route: {routes: [null, {receiver: a}]}}}");
   ASSERT_TRUE(project) << project.error().message();
   ASSERT_EQ(project->telemetry.alerts.route.routes.size(), 1U);
   EXPECT_EQ(project->telemetry.alerts.route.routes[0].receiver, "a");
@@ -258,6 +259,7 @@ TEST(ProjectFile, warns_about_valid_settings_that_are_probably_mistakes) {
   const std::pair<std::string, std::string> causes[] = {
       {"", "empty"},
       {"gateway: {routes: [{path_prefix: /, service: a, methods: [get, PSOT]}]}", "PSOT"},
+      {"telemetry: {alerts: {receivers: [{name: team}]}}", "nobody gets an alert"},
       {"platform: {etcd: $ETCD}", "write ${NAME}"},
       {"gateway: {max_body_bytes: 0}", "unlimited"},
       {"gateway: {routes: [{service: a}, {service: a}]}", "shadowed"},

@@ -32,6 +32,18 @@ void check_unused_service_keys(const SettingValue& service, const SettingValue& 
     object_if_on(check, {"path"}, "in a tcp check; write `kind: http`, or remove this key");
 }
 
+// As in Alertmanager, a receiver with only a name drops its alerts. That makes sense only beside another.
+void warn_if_nobody_receives(const SettingValue& alerts) {
+  const std::vector<SettingValue> receivers = entries_of(member_of(alerts, "receivers"));
+  for (const SettingValue& receiver : receivers) {
+    for (const std::string kind : {"webhook", "email", "slack", "pagerduty", "dingtalk", "feishu", "wecom"}) {
+      if (is_turned_on(member_of(receiver, kind + "_configs"))) return;
+    }
+  }
+  if (receivers.empty() || is_turned_on(member_of(alerts, "alertmanagers"))) return;
+  alerts["receivers"].warn("no receiver has a destination, so nobody gets an alert; add one, such as webhook_configs");
+}
+
 }  // namespace
 
 void object_to_unused_project_keys(const SettingValue& root, bool has_other_collector) {
@@ -48,6 +60,7 @@ void object_to_unused_project_keys(const SettingValue& root, bool has_other_coll
   if (member_of(kubernetes, "network_policies").as_switch() == false)
     require_beside(kubernetes, {"trusted_namespaces"}, "network_policies");
   const SettingValue alerts = value_at(written, {"telemetry", "alerts"});
+  warn_if_nobody_receives(alerts);
   bool expects_alerts = is_turned_on(member_of(alerts, "receivers"));
   for (const SettingValue& service : entries_of(member_of(written, "services"))) {
     check_unused_service_keys(service, alerts);
