@@ -113,12 +113,15 @@ bool Server::has_members(const std::string& group) {
   return state != GroupState::kDead && state != GroupState::kEmpty;
 }
 
+bool Server::has_topics() const { return store_->counts().topics > 0; }
+
 Task<> Server::run() {
   bool in_order = false;
   Result<> ended =
       co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&] { return store_->run([this](const std::string& group) { return has_members(group); }); });
         scope.go([&] { return groups_->run(); });
+        if (options_.metrics != nullptr) scope.go([&] { return metrics_->follow_groups(*store_); });
         co_await stopped_.wait();
         in_order = true;
         scope.cancel();

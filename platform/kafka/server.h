@@ -99,6 +99,8 @@ class Server {
   const net::Address& address() const { return address_; }
   /// The value for a client's bootstrap.servers, such as "127.0.0.1:9092".
   std::string url() const;
+  /// Thread-safe.
+  bool has_topics() const;
 
  private:
   Server(disk::DirectoryLock lock, ServerOptions options);

@@ -1,12 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/kafka/broker/broker_metrics.h"
 
+#include <algorithm>
+
 #include "platform/kafka/broker/broker.h"
 #include "platform/kafka/protocol/errors.h"
+#include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::platform::kafka {
+namespace {
+
+constexpr std::chrono::seconds kGroupListInterval{5};
+
+double lag_of_group(const log::LogStore& store, const std::string& group) {
+  double lag = 0;
+  for (const auto& [partition, committed] : store.committed(group)) {
+    const std::optional<log::PartitionState> state = store.state(partition);
+    if (!state) continue;
+    lag += static_cast<double>(state->high_watermark -
+                               std::clamp(committed.offset, state->log_start_offset, state->high_watermark));
+  }
+  return lag;
+}
+
+}  // namespace
 
 BrokerMetrics::BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups)
     : metrics_(metrics),
@@ -61,6 +80,25 @@ void BrokerMetrics::add_groups(telemetry::Metrics& metrics, GroupCoordinator& gr
   callbacks_.push_back(metrics.counter_callback("kafka_coordinator_group_rebalances_total",
                                                 "Consumer group generations started", {},
                                                 [&groups] { return static_cast<double>(groups.counts().rebalances); }));
+}
+
+Task<> BrokerMetrics::follow_groups(const log::LogStore& store) {
+  for (std::map<std::string, telemetry::MetricCallback> lags;;) {
+    std::vector<std::string> groups = store.groups();
+    if (groups.size() > telemetry::kMaxSeriesPerMetric) {
+      limit_reached(fmt::format("only the first {} consumer groups have their lag in the metrics",
+                                telemetry::kMaxSeriesPerMetric));
+      groups.resize(telemetry::kMaxSeriesPerMetric);
+    }
+    std::erase_if(lags, [&](const auto& one) { return !std::ranges::binary_search(groups, one.first); });
+    for (const std::string& group : groups) {
+      if (lags.contains(group)) continue;
+      lags[group] = metrics_.gauge_callback(
+          "kafka_consumergroup_lag_sum", "Records after the offsets that a consumer group has committed",
+          {{"consumergroup", group}}, [&store, group] { return lag_of_group(store, group); });
+    }
+    co_await sleep(kGroupListInterval);
+  }
 }
 
 void BrokerMetrics::request_answered(const protocol::Api& api, std::chrono::nanoseconds time) {

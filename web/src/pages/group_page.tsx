@@ -79,11 +79,12 @@ export function GroupPage({ name }: { name: string }) {
 function LagCharts({ group, range }: { group: string; range: TimeRange }) {
   const name = JSON.stringify(group);
   // After a rebalance, two members may report the same partition.
-  const lag = `sum by (topic) (max by (topic, partition) (kafka_consumergroup_lag{consumergroup=${name}}))`;
+  const byMembers = `sum by (topic) (max by (topic, partition) (kafka_consumergroup_lag{consumergroup=${name}}))`;
+  const lag = `${byMembers} or on () sum by (consumergroup) (kafka_consumergroup_lag_sum{consumergroup=${name}})`;
   const oldest = `max by (group) (skerry_events_oldest_unhandled_seconds{group=${name}})`;
   return (
     <div class="charts">
-      <MetricChart panel={{ title: "Lag, in events", query: lag }} range={range} note="As the members report it. A gap means that none did." />
+      <MetricChart panel={{ title: "Lag, in events", query: lag }} range={range} note="By topic as the members report it, or else in all, as the broker does." />
       <MetricChart panel={{ title: "Age of the oldest unhandled event", query: oldest, unit: "seconds" }} range={range} />
     </div>
   );
