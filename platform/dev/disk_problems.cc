@@ -6,9 +6,11 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <limits>
 #include <set>
 
 #include "skerry/async/blocking.h"
+#include "skerry/base/clock.h"
 
 namespace skerry::platform {
 namespace {
@@ -19,6 +21,11 @@ constexpr std::uint64_t kLowFreeBytes = 1024 * kDiskMebibyte;
 constexpr std::uint64_t kLowFreeFiles = 10'000;
 // A disk is full below a hundredth of its size and below this.
 constexpr std::uint64_t kNoFreeBytes = 16 * kDiskMebibyte;
+
+constexpr std::chrono::minutes kTrendStep{1};
+constexpr std::size_t kTrendSteps = 5;
+// A disk that would be full within this time is a problem, however much is free.
+constexpr std::chrono::minutes kMinTimeLeft{30};
 
 std::optional<dev_t> device_of(const std::filesystem::path& path) {
   struct stat status{};
@@ -60,20 +67,41 @@ Result<std::vector<DiskUsage>> disks_under(const std::filesystem::path& data) {
   return disks;
 }
 
-std::optional<dashboard::Problem> problem_of_disk(const DiskUsage& disk) {
+std::optional<std::chrono::duration<double>> DiskTrend::add(std::uint64_t free_bytes,
+                                                            std::chrono::steady_clock::time_point now) {
+  const auto free = static_cast<double>(free_bytes);
+  if (samples_.empty() || now - samples_.back().first >= kTrendStep) samples_.emplace_back(now, free);
+  while (samples_.size() > kTrendSteps + 1 || now - samples_.front().first > 2 * kTrendSteps * kTrendStep)
+    samples_.pop_front();
+  if (samples_.size() <= kTrendSteps) return std::nullopt;
+  double pace = std::numeric_limits<double>::max();
+  for (std::size_t i = 1; i < samples_.size(); ++i) {
+    const std::chrono::duration<double> step = samples_[i].first - samples_[i - 1].first;
+    pace = std::min(pace, (samples_[i - 1].second - samples_[i].second) / step.count());
+  }
+  return pace > 0 ? std::optional(std::chrono::duration<double>(free / pace)) : std::nullopt;
+}
+
+std::optional<dashboard::Problem> problem_of_disk(const DiskUsage& disk,
+                                                  std::optional<std::chrono::duration<double>> time_left) {
   using dashboard::Severity;
   const bool lacks_bytes = disk.free_bytes < std::min(disk.total_bytes / 10, kLowFreeBytes);
   const bool lacks_files = disk.free_files < std::min(disk.total_files / 10, kLowFreeFiles);
-  if (!lacks_bytes && !lacks_files) return std::nullopt;
+  const bool is_filling = time_left && *time_left < kMinTimeLeft;
+  if (!lacks_bytes && !lacks_files && !is_filling) return std::nullopt;
   const bool is_full =
       disk.free_bytes < std::min(disk.total_bytes / 100, kNoFreeBytes) || (lacks_files && disk.free_files == 0);
-  const std::string left = lacks_bytes ? fmt::format("{} of {} MiB are free", disk.free_bytes / kDiskMebibyte,
-                                                     disk.total_bytes / kDiskMebibyte)
-                                       : fmt::format("{} of {} inodes are free", disk.free_files, disk.total_files);
+  const std::string state = is_full      ? "is full"
+                            : is_filling ? "will be full in about " + dashboard::seconds_text(time_left->count())
+                                         : "is nearly full";
+  const std::string left =
+      lacks_bytes || !lacks_files
+          ? fmt::format("{} of {} MiB are free", disk.free_bytes / kDiskMebibyte, disk.total_bytes / kDiskMebibyte)
+          : fmt::format("{} of {} inodes are free", disk.free_files, disk.total_files);
   return dashboard::Problem{
       .id = "disk/" + disk.mount_point.string(),
       .severity = is_full ? Severity::kCritical : Severity::kWarning,
-      .title = fmt::format("The disk at {} is {}", disk.mount_point.string(), is_full ? "full" : "nearly full"),
+      .title = fmt::format("The disk at {} {}", disk.mount_point.string(), state),
       .cause = fmt::format("{}, and writes to {} fail on a full disk; free some space or enlarge the disk", left,
                            disk.folder.string()),
       .link = "#/logs?level=warning",
@@ -86,8 +114,10 @@ Task<std::vector<dashboard::Problem>> DiskProblems::problems() {
   const auto measure = [data = data_] { return disks_under(data); };
   const std::vector<DiskUsage> disks = co_await blocking(measure);
   std::vector<dashboard::Problem> found;
+  const std::lock_guard lock(mutex_);
   for (const DiskUsage& disk : disks) {
-    if (auto problem = problem_of_disk(disk)) found.push_back(*std::move(problem));
+    const auto time_left = trends_[disk.mount_point].add(disk.free_bytes, steady_now());
+    if (auto problem = problem_of_disk(disk, time_left)) found.push_back(*std::move(problem));
   }
   co_return found;
 }

@@ -26,6 +26,23 @@ TEST(DiskProblems, a_disk_is_named_when_it_is_nearly_full_and_critical_when_it_i
   EXPECT_EQ(full.severity, Severity::kCritical);
 }
 
+TEST(DiskProblems, a_disk_that_fills_steadily_is_named_early_and_one_large_file_is_no_trend) {
+  const auto title_after = [](const std::vector<std::uint64_t>& gibibytes) {
+    DiskTrend trend;
+    std::optional<dashboard::Problem> problem;
+    std::chrono::steady_clock::time_point now;
+    for (const std::uint64_t free : gibibytes) {
+      const DiskUsage disk = disk_with(free << 10U, 1'000'000);
+      problem = problem_of_disk(disk, trend.add(disk.free_bytes, now += std::chrono::minutes(1)));
+    }
+    return problem ? problem->title : "";
+  };
+  EXPECT_EQ(title_after({200, 150, 140, 130, 120, 110, 100}), "The disk at /var will be full in about 10 min");
+  EXPECT_EQ(title_after({140, 130, 120, 110, 100}), "");
+  EXPECT_EQ(title_after({200, 199, 198, 197, 100, 50}), "");
+  EXPECT_EQ(title_after({150, 140, 130, 120, 110, 100, 100}), "");
+}
+
 TEST(DiskProblems, a_disk_without_inodes_is_full) {
   DiskUsage disk = disk_with(50, 100);
   disk.total_files = 1'000;

@@ -289,7 +289,8 @@ Task<> Platform::open_dashboard() {
   const bool is_exposed = options_.requires_token || !address.is_loopback() || !options_.allowed_hosts.empty();
   const PortToken access = co_await port_token(kDashboardTokenVariable, is_exposed, options.data);
   options.token = access.token;
-  add_operation_groups(options, options_.groups_scaled_to_zero, admin_token_, options_.service_token);
+  add_operation_groups(options, options_.groups_scaled_to_zero, admin_token_, options_.service_token,
+                       [this] { return kafka_ == nullptr || kafka_->has_topics(); });
   dashboard_ = co_await dashboard::Dashboard::make(std::move(options));
   endpoints_.dashboard = url_of(as_seen_locally(co_await dashboard_->listen(address)));
   if (!access.token.empty()) options_.terminal->say("the dashboard asks for the token in " + access.source);

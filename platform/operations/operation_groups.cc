@@ -51,12 +51,13 @@ std::set<std::string> groups_scaled_to_zero(const ProjectFile& project) {
 }
 
 void add_operation_groups(dashboard::DashboardOptions& options, const std::set<std::string>& scaled_to_zero,
-                          const std::string& admin_token, const std::string& service_token) {
+                          const std::string& admin_token, const std::string& service_token,
+                          const std::function<bool()>& has_topics) {
   const skerry::kafka::ConnectionOptions connection{options.kafka, "skerry-dashboard", options.kafka_properties};
   const auto broker = std::make_shared<BrokerAccess>(
       [connection, registry = options.read_registry] { return BrokerSession::open(connection, registry); });
   if (!options.kafka.empty()) {
-    options.groups.push_back(std::make_shared<EventRoutes>(broker, scaled_to_zero));
+    options.groups.push_back(std::make_shared<EventRoutes>(broker, scaled_to_zero, has_topics));
     options.groups.push_back(std::make_shared<DeadLetterRoutes>(broker));
   }
   if (!options.amqp.empty()) {
@@ -67,7 +68,7 @@ void add_operation_groups(dashboard::DashboardOptions& options, const std::set<s
     options.groups.push_back(std::make_shared<QueueRoutes>(open, scaled_to_zero));
   } else if (!options.kafka.empty()) {
     const auto open = [broker, connection] { return opened(kafka_work_queues(broker, connection)); };
-    options.groups.push_back(std::make_shared<QueueRoutes>(open, scaled_to_zero));
+    options.groups.push_back(std::make_shared<QueueRoutes>(open, scaled_to_zero, has_topics));
   }
   options.groups.push_back(std::make_shared<SagaRoutes>(options.read_registry, service_token));
   options.groups.push_back(std::make_shared<JobRoutes>(options.read_registry, service_token));

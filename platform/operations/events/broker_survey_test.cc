@@ -11,6 +11,7 @@
 #include "skerry/async/scope.h"
 #include "skerry/disk/temporary_directory.h"
 #include "skerry/kafka/producer.h"
+#include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
 namespace {
@@ -58,12 +59,20 @@ class OnTheBroker : public ::testing::Test {
     EXPECT_TRUE(ended) << ended.error().to_string();
   }
 
-  Task<> publish(std::chrono::minutes age, std::int32_t partition = 0) {
-    skerry::kafka::Record record{.topic = "orders", .partition = partition, .value = std::to_string(age.count())};
+  Task<> publish(std::chrono::minutes age, std::int32_t partition = 0, std::string topic = "orders") {
+    skerry::kafka::Record record{.topic = topic, .partition = partition, .value = std::to_string(age.count())};
     record.timestamp = std::chrono::floor<std::chrono::milliseconds>(system_now() - age);
     (void)co_await producer_->send(std::move(record));
   }
   Task<> commit(std::int64_t offset) { return admin_->set_committed("risk", {{{"orders", 0}, offset}}); }
+  Task<> add_queue(std::string name) {
+    for (const queue::internal::NamedLane& lane : queue::internal::lanes_of(name)) {
+      const skerry::kafka::TopicSpec topic{.name = lane.name, .partitions = 1};
+      co_await admin_->ensure_topic(topic);
+      const std::vector<skerry::kafka::PartitionOffset> start{{{lane.name, 0}, 0}};
+      co_await admin_->set_committed(queue::internal::worker_group(name), start);
+    }
+  }
   std::shared_ptr<BrokerAccess> access() {
     return std::make_shared<BrokerAccess>([this] { return BrokerSession::open(connection_, nullptr); });
   }
@@ -139,6 +148,28 @@ TEST_F(OnTheBroker, old_events_are_a_problem_by_their_age_however_the_lag_moves)
     EXPECT_EQ(text, "");
     co_await routes.stop();
   });
+}
+
+TEST_F(OnTheBroker, a_queue_is_behind_if_a_task_that_is_due_has_waited_long) {
+  run([this]() -> Task<> {
+    EventRoutes routes(access(), {queue::internal::worker_group("mail")});
+    co_await add_queue("mail");
+    co_await publish(std::chrono::minutes(10), 0, "mail.delay-1000s");
+    std::string text = co_await describe(routes);
+    EXPECT_EQ(text, "");
+    co_await publish(std::chrono::minutes(10), 0, "mail");
+    text = co_await describe(routes);
+    EXPECT_TRUE(text.starts_with("The queue mail is behind: 1 task waiting, the oldest for 1")) << text;
+    co_await routes.stop();
+  });
+}
+
+TEST(EventProblems, a_broker_without_topics_gets_no_connection) {
+  const auto refuse = []() -> Task<std::shared_ptr<BrokerSession>> { co_return Error::unavailable("connected"); };
+  for (const bool has_topics : {false, true}) {
+    EventRoutes routes(std::make_shared<BrokerAccess>(refuse), {}, [has_topics] { return has_topics; });
+    EXPECT_EQ(Runtime({.workers = 1}).run([&] { return routes.problems(); }).has_value(), !has_topics);
+  }
 }
 
 TEST_F(OnTheBroker, pages_of_messages_merge_the_partitions_newest_first) {

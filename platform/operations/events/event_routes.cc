@@ -13,6 +13,7 @@
 #include "platform/operations/message_view.h"
 #include "platform/operations/printable_text.h"
 #include "skerry/events/replays.h"
+#include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
 namespace {
@@ -42,6 +43,34 @@ dashboard::Problem group_problem(const SurveyedGroup& group, std::string_view ki
       .link = page_link({"events", "groups", group.name()}),
       .link_text = "Show the group",
       .about = "group/" + group.name()};
+}
+
+// The workers of a queue, as if they had committed the tasks that they have started, and read only those that are due.
+SurveyedGroup with_waiting_tasks(SurveyedGroup workers, const std::string& queue) {
+  const std::vector<queue::internal::NamedLane> lanes = queue::internal::lanes_of(queue);
+  std::erase_if(workers.positions, [&](const GroupPosition& position) {
+    const auto lane = std::ranges::find(lanes, position.partition.topic, &queue::internal::NamedLane::name);
+    return lane == lanes.end() || lane->role != queue::internal::LaneRole::kDue;
+  });
+  for (GroupPosition& one : workers.positions)
+    one.committed = one.marks.end -
+                    queue::internal::backlog_of(one.marks.first, one.marks.end, one.committed, one.metadata).waiting;
+  return workers;
+}
+
+std::string wait_text(const LateGroup& late) {
+  return ", the oldest for " +
+         dashboard::seconds_text(std::chrono::duration<double>(system_now() - late.oldest).count());
+}
+
+// A backlog is what a queue is for, so this is only a notice.
+dashboard::Problem late_queue_problem(const std::string& queue, const SurveyedGroup& workers, const LateGroup& late) {
+  return {.id = "queues/late/" + queue,
+          .title = fmt::format("The queue {} is behind", queue),
+          .cause = counted(workers.lag(), "task") + " waiting" + wait_text(late),
+          .since = time_text(late.oldest),
+          .link = page_link({"queues", queue}),
+          .link_text = "Show the queue"};
 }
 
 // By name, whether the group has confirmed its pause or has no member that could.
@@ -187,16 +216,18 @@ Task<http::Response> EventRoutes::groups(http::Request request) {
 }
 
 Task<Problems> EventRoutes::problems() {
+  if (has_topics_ && !has_topics_()) co_return Problems();
   const std::shared_ptr<BrokerSession> session = co_await broker_->get();
   const std::shared_ptr<const BrokerSurvey> survey = co_await session->survey();
   const BrokerSession::LetterSummaries summaries = co_await session->letter_summaries(survey);
-  const SurveyView view(*survey);
   const std::map<std::string, bool> paused = co_await paused_groups(*session, survey);
-  // A queue's workers hold back delayed tasks on purpose.
+  std::map<std::string, std::string> queues;
+  for (const std::string& name : survey->work_queues()) queues[queue::internal::worker_group(name)] = name;
   BrokerSurvey consumers;
   for (const SurveyedGroup& group : survey->groups) {
-    if (!view.serves_queue(group) && group.lag() > 0 && !paused.contains(group.name()))
-      consumers.groups.push_back(group);
+    if (group.lag() == 0 || paused.contains(group.name())) continue;
+    const auto served = queues.find(group.name());
+    consumers.groups.push_back(served == queues.end() ? group : with_waiting_tasks(group, served->second));
   }
   const std::map<std::string, LateGroup> late = co_await session->lag_watch().late_groups(&consumers);
   Problems found;
@@ -210,6 +241,12 @@ Task<Problems> EventRoutes::problems() {
   }
   for (const SurveyedGroup& group : consumers.groups) {
     const auto overdue = late.find(group.name());
+    if (queues.contains(group.name())) {
+      // QueueRoutes reports a queue without workers.
+      if (overdue != late.end() && (!group.description.members.empty() || scaled_to_zero_.contains(group.name())))
+        found.push_back(late_queue_problem(queues[group.name()], group, overdue->second));
+      continue;
+    }
     if (group.description.members.empty() && !scaled_to_zero_.contains(group.name())) {
       found.push_back(group_problem(group, "no-member", "has no member"));
     } else if (overdue != late.end()) {
@@ -223,9 +260,7 @@ Task<Problems> EventRoutes::problems() {
     if (overdue == late.end()) continue;
     if (!overdue->second.is_gaining) problem.severity = dashboard::Severity::kError;
     problem.since = time_text(overdue->second.oldest);
-    problem.cause +=
-        ", the oldest for " +
-        dashboard::seconds_text(std::chrono::duration<double>(system_now() - overdue->second.oldest).count());
+    problem.cause += wait_text(overdue->second);
   }
   for (const LetterSummary& summary : *summaries) found.push_back(letters_problem(summary));
   co_return found;

@@ -4,6 +4,7 @@
 // and search results include the dead letters, which come from the same survey of the broker.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -17,8 +18,9 @@ namespace skerry::platform {
 class EventRoutes final : public dashboard::ApiGroup {
  public:
   /// `scaled_to_zero` names the consumer groups whose service runs only while there is work.
-  EventRoutes(std::shared_ptr<BrokerAccess> broker, std::set<std::string> scaled_to_zero)
-      : broker_(std::move(broker)), scaled_to_zero_(std::move(scaled_to_zero)) {}
+  EventRoutes(std::shared_ptr<BrokerAccess> broker, std::set<std::string> scaled_to_zero,
+              std::function<bool()> has_topics = nullptr)
+      : broker_(std::move(broker)), scaled_to_zero_(std::move(scaled_to_zero)), has_topics_(std::move(has_topics)) {}
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the event broker"; }
@@ -36,6 +38,7 @@ class EventRoutes final : public dashboard::ApiGroup {
 
   const std::shared_ptr<BrokerAccess> broker_;
   const std::set<std::string> scaled_to_zero_;
+  const std::function<bool()> has_topics_;
 };
 
 }  // namespace skerry::platform

@@ -80,6 +80,7 @@ Task<std::string> QueueRoutes::first_error(WorkQueues& queues, QueueDepth depth)
 }
 
 Task<Problems> QueueRoutes::problems() {
+  if (has_topics_ && !has_topics_()) co_return Problems();
   const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
   const std::vector<QueueDepth> depths = co_await queues->depths();
   Problems found;

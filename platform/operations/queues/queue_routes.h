@@ -3,6 +3,7 @@
 // The dashboard's routes under /api/queues: the depth of work queues, and their failed tasks.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -18,8 +19,9 @@ namespace skerry::platform {
 class QueueRoutes final : public dashboard::ApiGroup {
  public:
   /// `scaled_to_zero` names the consumer groups whose service runs only while there is work.
-  QueueRoutes(OnDemand<WorkQueues>::Open open, std::set<std::string> scaled_to_zero)
-      : queues_(std::move(open)), scaled_to_zero_(std::move(scaled_to_zero)) {}
+  QueueRoutes(OnDemand<WorkQueues>::Open open, std::set<std::string> scaled_to_zero,
+              std::function<bool()> has_topics = nullptr)
+      : queues_(std::move(open)), scaled_to_zero_(std::move(scaled_to_zero)), has_topics_(std::move(has_topics)) {}
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the work queues"; }
@@ -39,6 +41,7 @@ class QueueRoutes final : public dashboard::ApiGroup {
   /// By queue: the number of failed tasks when the error was read, and that error.
   std::map<std::string, std::pair<std::int64_t, std::string>> first_errors_;
   const std::set<std::string> scaled_to_zero_;
+  const std::function<bool()> has_topics_;
 };
 
 }  // namespace skerry::platform
