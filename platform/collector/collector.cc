@@ -143,9 +143,9 @@ Task<> Collector::open_parts() {
       std::make_unique<promql::PrometheusApi>(parts_->metrics->store(), options_.settings.queries, std::move(deleter));
   parts_->prometheus_api->add_routes(query_routes_);
 
-  parts_->analysis =
-      std::make_unique<Analysis>(AnalysisStores{*store_, parts_->metrics->store(), &parts_->logs->store()},
-                                 analysis_settings(options_.settings), options_.settings.alerts.problems.for_);
+  parts_->analysis = std::make_unique<Analysis>(
+      AnalysisStores{*store_, parts_->metrics->store(), &parts_->logs->store()}, analysis_settings(options_.settings),
+      options_.settings.alerts.problems.for_, options_.settings.metrics.scrape.interval);
   parts_->analysis->add_routes(query_routes_);
   co_await open_instance_parts();
   receiver_->accept_traces([this](const OtlpTraceRequest& request) {

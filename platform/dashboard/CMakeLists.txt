@@ -34,8 +34,8 @@ skerry_library(dashboard_incidents
         charts/panel_test.cc)
 
 skerry_library(dashboard_watch
-  SRCS incidents/incident_alerts.cc incidents/incident_context.cc incidents/incident_routes.cc
-       incidents/incident_tracker.cc
+  SRCS incidents/incident_alerts.cc incidents/incident_context.cc incidents/incident_file.cc
+       incidents/incident_routes.cc incidents/incident_tracker.cc
   DEPS skerry::dashboard_incidents skerry::disk
   PRIVATE_DEPS skerry_re2 skerry::config
   TESTS incidents/incident_alerts_test.cc incidents/incident_tracker_test.cc)

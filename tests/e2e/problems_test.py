@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """Problems reach a receiver with no dashboard open: one message for an incident, which names its origin."""
 
+import http.server
 import json
 import pathlib
+import subprocess
 import tempfile
 import threading
 
 from alerting import Alerting, MockReceiver
 from console import ctl, export_calls
 from dashboard_test import MARKUP, InChromium
-from running import EndToEnd, Running, main, request, wait_until
+from running import LIMIT_SECONDS, EndToEnd, Running, main, request, wait_until
 from standalone import Standalone, binary
 
 QUICK = {"for": "2s", "interval": "200ms"}
@@ -163,6 +165,62 @@ class Problems(Standalone):
         self.ctl("stop", "hello")
         wait_until("the rule's alert", lambda: self.heard(alertname="ServiceDown"))
         self.assertEqual(self.heard(alertname="Problem"), [])
+
+
+class Readings(http.server.BaseHTTPRequestHandler):
+    """The metrics of a service at its limits, under /full, and of one that is just below them."""
+
+    def do_GET(self):
+        over = int(self.path == "/full")
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(f"""process_open_fds {79 + over}
+process_max_fds 100
+skerry_memory_used_bytes {89 + over}
+skerry_memory_limit_bytes 100
+skerry_sql_waiting_calls {over}
+skerry_pool_queued_calls{{pool="rank"}} 3
+skerry_pool_busy_threads{{pool="rank"}} {1 + over}
+skerry_pool_threads{{pool="rank"}} 2
+skerry_queue_outbox_oldest_seconds{{queue="mail"}} {59 + over}
+""".encode())
+
+    def log_message(self, *_):
+        pass
+
+
+class Limits(Standalone):
+    def launch(self, *targets):
+        scrape = {"interval": "200ms", "targets": list(targets)}
+        (self.folder / "skerry.yaml").write_text(json.dumps({"telemetry": {"metrics": {"scrape": scrape}}}))
+        return self.enterContext(Running(self.folder / "skerry.yaml", EndToEnd.binaries))
+
+    def test_what_is_about_to_run_out_is_a_problem(self):
+        server = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Readings))
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        dev = self.launch(*({"job": name, "url": f"http://127.0.0.1:{server.server_port}/{name}",
+                             "labels": {"service": name}} for name in ("fine", "full")))
+
+        def is_scraped():
+            query = "/api/v1/query?query=count_over_time(skerry_pool_threads[30s])%3E3"
+            return len(dev.request("GET", query, to="dashboard").json["data"]["result"]) == 2
+
+        wait_until("both are scraped", is_scraped)
+        problems = dev.request("GET", "/api/overview", to="dashboard").json["problems"]
+        self.assertEqual({one["id"] for one in problems if one["service"]},
+                         {"service/descriptors/full", "service/memory/full", "service/connections/full",
+                          "service/pool/full/rank", "queues/outbox/full/mail"})
+
+    def test_the_broker_measures_the_lag_of_any_client(self):
+        dev = self.launch()
+        kcat = ["kcat", "-b", dev.endpoints["kafka"]]
+        subprocess.run([*kcat, "-P", "-t", "scans"], input=b"1\n2\n", check=True, timeout=LIMIT_SECONDS)
+        subprocess.run([*kcat, "-G", "ocr", "-e", "-q", "-X", "auto.offset.reset=earliest", "scans"], check=True,
+                       timeout=LIMIT_SECONDS, stdout=subprocess.DEVNULL)
+        subprocess.run([*kcat, "-P", "-t", "scans"], input=b"3\n4\n5\n", check=True, timeout=LIMIT_SECONDS)
+        query = "/api/v1/query?query=kafka_consumergroup_lag_sum%7Bconsumergroup=%22ocr%22%7D==3"
+        wait_until("the lag", lambda: dev.request("GET", query, to="dashboard").json["data"]["result"])
 
 
 class Page(InChromium):

@@ -41,7 +41,10 @@ SERVERS = {"etcd", "kafka", "gateway", "collector", "dashboard"}
 # The modules of platform/ that each one may include, besides itself. No server includes another.
 PLATFORM: dict[str, set[str]] = {
     "settings": set(),
+    "watch": set(),
     **{server: {"settings"} for server in SERVERS},
+    "collector": {"settings", "watch"},
+    "dashboard": {"settings", "watch"},
     "scaling": set(),
     "terminal": set(),
     "mcp": set(),

@@ -29,7 +29,7 @@ skerry_library(collector_analysis
     symptoms/usual_time.cc
     analysis.cc
   DEPS skerry::collector_anomalies skerry::collector_jaeger skerry::collector_metrics skerry::collector_promql
-       skerry::collector_requests skerry::collector_traces skerry::http
+       skerry::collector_requests skerry::collector_traces skerry::http skerry::platform_watch
   TESTS critical_path_test.cc endpoints_test.cc release_comparison_test.cc span_metrics_test.cc
         symptoms/blame_test.cc symptoms/symptom_finder_test.cc)
 

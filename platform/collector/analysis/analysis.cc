@@ -47,9 +47,11 @@ Result<> store_span_metrics(SpanMetrics& metrics, SeriesStore& store, Timestamp 
 
 }  // namespace
 
-Analysis::Analysis(AnalysisStores stores, AnalysisSettings settings, std::chrono::milliseconds lasting_time)
+Analysis::Analysis(AnalysisStores stores, AnalysisSettings settings, std::chrono::milliseconds lasting_time,
+                   std::chrono::milliseconds scrape_interval)
     : stores_(stores),
       settings_(std::move(settings)),
+      scrape_interval_(scrape_interval),
       span_metrics_(std::make_unique<SpanMetrics>(settings_.span_metrics, sample_time_now())),
       symptoms_(std::make_unique<SymptomFinder>(stores.traces, stores.series, lasting_time)) {
   const auto count = [this](std::string_view reason, std::uint64_t SpanMetricsStatistics::* member) {
@@ -101,7 +103,8 @@ Task<http::Response> Analysis::serve(http::Request request, Endpoint endpoint) {
 
 // It does not queue behind the other analyses, because notifications wait for it.
 Task<http::Response> Analysis::serve_symptoms() {
-  const SymptomReport report = co_await blocking([this] { return symptoms_->find(sample_time_now()); });
+  SymptomReport report = co_await blocking([this] { return symptoms_->find(sample_time_now()); });
+  report.scrape_interval_ms = scrape_interval_.count();
   co_return http::json(to_json(report));
 }
 

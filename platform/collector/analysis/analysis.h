@@ -39,8 +39,8 @@ struct AnalysisStores {
 class Analysis {
  public:
   /// A symptom lasts once it has gone on for `lasting_time`.
-  Analysis(AnalysisStores stores, AnalysisSettings settings,
-           std::chrono::milliseconds lasting_time = std::chrono::seconds(30));
+  Analysis(AnalysisStores stores, AnalysisSettings settings, std::chrono::milliseconds lasting_time,
+           std::chrono::milliseconds scrape_interval);
   ~Analysis();
 
   /// This object must outlive the routes.
@@ -62,6 +62,7 @@ class Analysis {
 
   const AnalysisStores stores_;
   const AnalysisSettings settings_;
+  const std::chrono::milliseconds scrape_interval_;
   const std::unique_ptr<SpanMetrics> span_metrics_;
   const std::unique_ptr<SymptomFinder> symptoms_;
   Semaphore slots_{kMaxConcurrentAnalyses};

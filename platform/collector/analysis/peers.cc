@@ -64,4 +64,12 @@ bool was_refused_or_cancelled(const OtlpSpan& span) {
   return status_of_span(span).value_or(0) / 100 == 4 || type == "CANCELLED" || type == "cancelled";
 }
 
+std::string namespace_of(const OtlpResource& resource) {
+  return first_attribute(resource.attributes(), {"service.namespace"});
+}
+
+std::string instance_of(const OtlpResource& resource) {
+  return first_attribute(resource.attributes(), {"skerry.instance", "service.instance.id"});
+}
+
 }  // namespace skerry::platform::collector

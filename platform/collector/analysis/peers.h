@@ -31,4 +31,8 @@ std::string first_attribute(const OtlpAttributes& attributes, std::initializer_l
 /// OpenTelemetry's conventions fail a client span also when the server has said no, or the caller has lost interest.
 bool was_refused_or_cancelled(const OtlpSpan& span);
 
+/// The `service.namespace` and the instance of a sender. Empty if it does not say.
+std::string namespace_of(const OtlpResource& resource);
+std::string instance_of(const OtlpResource& resource);
+
 }  // namespace skerry::platform::collector

@@ -46,7 +46,7 @@ std::string_view edge_type_of(const GraphCall& call) {
 constexpr char kNamespaceMark = '\xff';
 
 std::string service_key_of(const OtlpResource& resource) {
-  const std::string space = first_attribute(resource.attributes(), {"service.namespace"});
+  const std::string space = namespace_of(resource);
   return space.empty() ? service_of(resource) : service_of(resource) + kNamespaceMark + space;
 }
 

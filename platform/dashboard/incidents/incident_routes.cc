@@ -6,38 +6,23 @@
 
 #include "platform/dashboard/api/response.h"
 #include "platform/dashboard/incidents/incident_context.h"
-#include "skerry/async/blocking.h"
+#include "platform/watch/watch_orders.h"
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
-#include "skerry/config/internal/small_file.h"
-#include "skerry/disk/internal/replace_file.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::platform::dashboard {
 namespace {
 
-constexpr std::size_t kMaxIncidentsFileBytes = std::size_t{256} << 20;
 constexpr std::size_t kAlertsPerPost = 50;
 /// An alert outlasts a restart of the dashboard.
 constexpr std::chrono::minutes kMinAlertLifetime{10};
 constexpr std::chrono::seconds kWatchRetryDelay{5};
 /// The searches for context of one turn. Further incidents are sent without, so that a slow store holds up no message.
 constexpr std::size_t kMaxContextsPerTurn = 10;
-
-/// The answer of the collector's POST /api/alerts/watcher.
-struct WatchOrders {
-  bool enabled = false;
-  std::int64_t interval_ms = 0;
-  std::int64_t for_ms = 0;
-  std::int64_t notice_for_ms = 0;
-  std::string url = {};
-  std::map<std::string, std::string> labels = {};
-  std::vector<std::string> ignore = {};
-};
-BOOST_DESCRIBE_STRUCT(WatchOrders, (), (enabled, interval_ms, for_ms, notice_for_ms, url, labels, ignore))
 
 Moment this_moment() { return {steady_now(), format_time(system_now())}; }
 
@@ -48,7 +33,7 @@ Task<T> untraced(Task<T> task) {
 }
 
 Task<WatchOrders> ask_for_orders(QueryProxy* query, std::string url) {
-  const std::map<std::string, std::string> call{{"url", std::move(url)}};
+  const WatchCall call{std::move(url)};
   const Result<std::string> answer = co_await query->change("POST", "/api/alerts/watcher", to_json(call)).result();
   // Jaeger and Prometheus have no receivers.
   if (!answer && (answer.error().code() == Code::kNotFound || answer.error().code() == Code::kUnimplemented))
@@ -90,21 +75,22 @@ Task<Overview> IncidentRoutes::current() {
   if (gathered_at_ && steady_now() - *gathered_at_ > kMaxProblemGap) first_seen_.clear();
   co_await load();
   OverviewFacts facts = co_await finder_.gather();
-  if (!watch_error_.empty() && timing_.opens) {
+  if (!watch_error_.empty()) {
     facts.problems.push_back({.id = "incidents/unsent",
                               .title = "Problems do not reach the receivers",
                               .cause = watch_error_,
                               .role = Role::kUnsent});
   }
-  if (!file_error_.empty()) {
+  if (!file_.error().empty()) {
     facts.problems.push_back({.id = "incidents/disk",
                               .title = "The record of incidents is incomplete",
-                              .cause = file_error_,
+                              .cause = file_.error(),
                               .role = Role::kUnsent});
   }
   for (Problem& problem : facts.problems) {
-    const auto is_ignored = [&, inner = facts.evidence[problem.id].inner_id](const std::string& start) {
-      return problem.id.starts_with(start) || inner.starts_with(start);
+    const auto is_ignored = [&](const std::string& start) {
+      const auto is_meant = [&](const std::string& id) { return id.starts_with(start); };
+      return is_meant(problem.id) || std::ranges::any_of(facts.evidence[problem.id].inner_ids, is_meant);
     };
     if (std::ranges::any_of(ignored_, is_ignored)) problem.role = Role::kUnsent;
   }
@@ -154,47 +140,18 @@ Task<Incident> IncidentRoutes::show(std::string id) {
 
 // The caller holds the lock.
 Task<> IncidentRoutes::load() {
-  if (is_loaded_ || file_.empty()) co_return;
-  Result<IncidentList> stored = co_await blocking([this]() -> Result<IncidentList> {
-                                  std::error_code ignored;
-                                  if (!std::filesystem::exists(file_, ignored)) return IncidentList();
-                                  const auto text = config::internal::read_small_file(file_, kMaxIncidentsFileBytes);
-                                  if (!text) return fail(text.error());
-                                  return parse_json<IncidentList>(*text, {.bytes_max = kMaxIncidentsFileBytes});
-                                }).result();
-  if (!stored && is_cancelled()) co_await stored.error();
-  is_loaded_ = true;
-  if (!stored) {
-    file_error_ =
-        fmt::format("cannot read {}, which the next incident replaces: {}", file_.string(), stored.error().message());
-    co_return;
-  }
-  for (const Incident& incident : stored->incidents) {
+  IncidentRecord stored = co_await file_.load();
+  for (const Incident& incident : stored.incidents) {
     if (!incident.until) reported_.insert(incident.id);
   }
-  tracker_.restore(std::move(stored->incidents), timing_, this_moment());
-}
-
-// The file changes when an incident opens, grows or ends, and not with every figure in its texts.
-Task<> IncidentRoutes::save() {
-  const Mutex::Guard guard = co_await looking_.lock();
-  const IncidentList list{tracker_.recorded()};
-  std::string states;
-  for (const Incident& incident : list.incidents) {
-    if (!incident.until) states += fmt::format("{} {} {}\n", incident.id, incident.origin, incident.problems.size());
-  }
-  if (file_.empty() || states == stored_states_) co_return;
-  const Result<> saved = co_await blocking([&] { return disk::internal::replace_file(file_, to_json(list)); }).result();
-  file_error_ = saved ? "" : fmt::format("cannot write {}: {}", file_.string(), saved.error().message());
-  if (saved) stored_states_ = std::move(states);
+  tracker_.restore(std::move(stored), timing_, this_moment());
 }
 
 Task<> IncidentRoutes::report(AlertStyle style, std::chrono::milliseconds interval) {
   std::vector<Incident> incidents;
   {
     const Mutex::Guard guard = co_await looking_.lock();
-    incidents = tracker_.recorded();
-    std::erase_if(incidents, [this](const Incident& one) { return one.until && !reported_.contains(one.id); });
+    incidents = tracker_.recorded(reported_);
     if (!incidents.empty()) style.secrets = co_await finder_.secrets();
   }
   std::size_t searches = 0;
@@ -224,7 +181,8 @@ Task<> IncidentRoutes::report(AlertStyle style, std::chrono::milliseconds interv
 }
 
 Task<std::chrono::milliseconds> IncidentRoutes::take_turn(std::string url) {
-  WatchOrders orders = co_await ask_for_orders(&query_, std::move(url));
+  WatchOrders orders = co_await ask_for_orders(&query_, url);
+  if (orders.url.empty()) orders.url = std::move(url);
   const std::chrono::milliseconds interval(std::max<std::int64_t>(orders.interval_ms, 1));
   {
     const Mutex::Guard guard = co_await looking_.lock();
@@ -239,7 +197,8 @@ Task<std::chrono::milliseconds> IncidentRoutes::take_turn(std::string url) {
   if (orders.enabled) (void)co_await current();
   const Result<> reported =
       co_await report({.url = std::move(orders.url), .labels = std::move(orders.labels)}, interval).result();
-  co_await save();
+  const Mutex::Guard guard = co_await looking_.lock();
+  co_await file_.save(&tracker_);
   co_await Result<>(reported);
   co_return orders.enabled ? interval : kIdleWatchInterval;
 }
@@ -250,8 +209,11 @@ Task<> IncidentRoutes::watch(std::string url) {
     const Result<std::chrono::milliseconds> interval = co_await untraced(take_turn(url)).result();
     {
       const Mutex::Guard guard = co_await looking_.lock();
-      const std::string before = std::exchange(watch_error_, interval ? "" : interval.error().message());
-      if (!interval && before.empty() && timing_.opens)
+      // Before the first orders, only a refusal is news: a collector that is away is a problem of its own.
+      const bool is_news = !interval && (timing_.opens || interval.error().code() == Code::kPermissionDenied ||
+                                         interval.error().code() == Code::kUnauthenticated);
+      const std::string before = std::exchange(watch_error_, is_news ? interval.error().message() : "");
+      if (is_news && before.empty())
         log::error("cannot report problems to the collector; trying again", {{"error", watch_error_}});
     }
     // However slow a look is, it takes at most half of the time.

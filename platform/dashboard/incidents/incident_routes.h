@@ -5,13 +5,13 @@
 #pragma once
 
 #include <chrono>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "platform/dashboard/changes/timeline_routes.h"
 #include "platform/dashboard/incidents/incident_alerts.h"
+#include "platform/dashboard/incidents/incident_file.h"
 #include "platform/dashboard/incidents/incident_tracker.h"
 #include "platform/dashboard/overview/fact_finder.h"
 #include "skerry/async/sync.h"
@@ -43,18 +43,16 @@ class IncidentRoutes : public ApiGroup {
   Task<std::chrono::milliseconds> take_turn(std::string url);
   Task<> report(AlertStyle style, std::chrono::milliseconds interval);
   Task<> load();
-  Task<> save();
 
   QueryProxy& query_;
   TimelineRoutes& timeline_;
-  /// Empty if incidents are kept only in memory.
-  const std::filesystem::path file_;
   Event stopping_;
   Event watch_ended_;
   bool is_watching_ = false;
 
   /// Guards the members below.
   Mutex looking_;
+  IncidentFile file_;
   FactFinder finder_;
   IncidentTracker tracker_;
   IncidentTiming timing_;
@@ -62,14 +60,10 @@ class IncidentRoutes : public ApiGroup {
   Overview latest_;
   std::optional<std::chrono::steady_clock::time_point> gathered_at_;
   FirstSeen first_seen_;
-  bool is_loaded_ = false;
-  /// Why the watch or its file has last failed.
+  /// Why the watch has last failed.
   std::string watch_error_;
-  std::string file_error_;
-
-  /// These belong to the watch: the incidents whose end the collector must still hear of, and what was last stored.
+  /// The incidents whose end the collector must still hear of.
   std::set<std::string> reported_;
-  std::string stored_states_;
 };
 
 }  // namespace skerry::platform::dashboard

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -12,7 +13,7 @@ namespace skerry::platform::dashboard {
 namespace {
 
 constexpr std::size_t kMaxNamedCauses = 3;
-constexpr std::size_t kMaxIncidentIdBytes = 100;
+constexpr std::size_t kMaxSlugBytes = 84;
 constexpr std::size_t kMaxKnownProblems = 2 * kMaxListedProblems;
 
 bool is_listed(const std::vector<std::string>& names, const std::string& name) {
@@ -31,17 +32,22 @@ Origin implied_origin(const Problem& problem) {
   return {};
 }
 
-// "20270102-140307-service-payment", which needs no escaping in a link.
-std::string incident_id_of(const std::string& time, const std::string& key) {
-  std::string id;
-  for (const char character : time.substr(0, time.find('.')) + "/" + key) {
-    if (std::isalnum(static_cast<unsigned char>(character)) != 0 && (character != 'T' || id.size() != 8)) {
-      id += character;
-    } else if (id.size() >= 15 ? !id.ends_with('-') : character == 'T') {
-      id += '-';
-    }
+// "service-payment", which needs no escaping in a link.
+std::string slug_of(const std::string& key) {
+  std::string slug;
+  for (const char character : key) {
+    const bool is_kept = std::isalnum(static_cast<unsigned char>(character)) != 0;
+    if (is_kept || (!slug.empty() && !slug.ends_with('-'))) slug += is_kept ? character : '-';
   }
-  return id.substr(0, kMaxIncidentIdBytes);
+  return slug.substr(0, kMaxSlugBytes);
+}
+
+// "20270102-140307-service-payment"
+std::string incident_id_of(const std::string& time, const std::string& key) {
+  std::string digits = time.substr(0, time.find('.'));
+  std::erase_if(digits, [](char character) { return character == '-' || character == ':'; });
+  std::ranges::replace(digits, 'T', '-');
+  return digits + "-" + slug_of(key);
 }
 
 }  // namespace
@@ -53,6 +59,7 @@ class IncidentTracker::Look {
 
   std::vector<Incident> run(std::vector<Problem>& problems, const EvidenceById& evidence) {
     note_sightings(problems, evidence);
+    for (Tracked& one : all_) one.extent.is_final = one.extent.is_final || !is_young(one);
     std::vector<const Member*> homeless;
     for (const Member& member : members_) {
       const auto is_home = [&](const Tracked& one) {
@@ -103,7 +110,9 @@ class IncidentTracker::Look {
     if (member.problem->role == Role::kShared) return 0;
     if (member.problem->role == Role::kWaiting) return member.problem->about.empty() ? 6 : 5;
     if (member.problem->role == Role::kEffect) return 4;
-    return !origin.is_weak ? 1 : !victims_.contains(origin.service) ? 2 : 3;
+    const bool may_be_victim =
+        victims_.contains(origin.service) || (origin.hides_calls && dependencies_.contains(origin.service));
+    return !origin.is_weak ? 1 : may_be_victim ? 3 : 2;
   }
 
   bool is_young(const Tracked& one) const { return !one.is_open() || now_.steady - one.opened_at < timing_.youth(); }
@@ -111,10 +120,12 @@ class IncidentTracker::Look {
   // A warning and a failure go to different receivers, so an open warning never becomes a failure.
   bool fits(const Tracked& one, const Member& member) const {
     const Evidence& evidence = member.evidence;
-    if (!is_young(one) && member.problem->severity != Severity::kWarning && one.incident.severity == Severity::kError) {
-      if (one.share > 0 && evidence.share >= std::max(0.5, 4 * one.share)) return false;
+    const IncidentExtent& extent = one.extent;
+    if (extent.is_final && member.problem->severity != Severity::kWarning &&
+        one.incident.severity == Severity::kError) {
+      if (extent.share > 0 && evidence.share >= std::max(0.5, 4 * extent.share)) return false;
       const bool is_other_error =
-          !evidence.error.empty() && !one.errors.empty() && !one.errors.contains(evidence.error);
+          !evidence.error.empty() && !extent.errors.empty() && !extent.errors.contains(evidence.error);
       if (is_other_error && !one.known.contains(member.problem->id)) return false;
     }
     if (!one.is_open() || member.problem->severity >= one.incident.severity) return true;
@@ -128,6 +139,11 @@ class IncidentTracker::Look {
     return origin.is_weak || is_follower(*member.problem);
   }
 
+  bool needs(const std::string& service, const Origin& origin) const {
+    const auto needed = dependencies_.find(service);
+    return needed != dependencies_.end() && needed->second.contains(origin.id);
+  }
+
   bool explains_as_cause(const Tracked& one, const Member& member) const {
     const Problem& problem = *member.problem;
     const std::string& service = member.evidence.origin.service;
@@ -135,15 +151,16 @@ class IncidentTracker::Look {
     if (problem.role == Role::kWaiting && problem.about.empty()) return true;
     if (!member.evidence.origin.is_weak) return false;
     if (is_listed(one.incident.victims, service)) return true;
-    const auto needs = dependencies_.find(service);
-    return problem.role == Role::kWaiting && needs != dependencies_.end() && needs->second.contains(one.origin.id);
+    return (problem.role == Role::kWaiting || member.evidence.origin.hides_calls) && needs(service, one.origin);
   }
 
   // The cause of an incident may show only after its effect has been sent.
   bool is_explained_by(const Tracked& one, const Member& member) const {
     if (!one.is_open() || !is_young(one) || !one.origin.is_weak) return false;
     if (member.problem->role == Role::kShared) return member.problem->severity != Severity::kWarning;
-    return is_listed(member.evidence.victims, one.origin.service);
+    return is_listed(member.evidence.victims, one.origin.service) ||
+           (one.origin.hides_calls && member.problem->severity != Severity::kWarning &&
+            needs(one.origin.service, member.evidence.origin));
   }
 
   Tracked* home_of(const Member& member) {
@@ -289,10 +306,10 @@ class IncidentTracker::Look {
     for (const Member* member : one.members) {
       if (one.known.size() < kMaxKnownProblems) one.known.insert(member->problem->id);
       if (holds(one, *member)) sources.insert(member->evidence.source);
-      if (!is_young(one)) continue;
-      one.share = std::max(one.share, member->evidence.share);
-      if (!member->evidence.error.empty() && one.errors.size() < kMaxIncidentEntries)
-        one.errors.insert(member->evidence.error);
+      if (one.extent.is_final) continue;
+      one.extent.share = std::max(one.extent.share, member->evidence.share);
+      if (!member->evidence.error.empty() && one.extent.errors.size() < kMaxIncidentEntries)
+        one.extent.errors.insert(member->evidence.error);
     }
     const auto is_founder = [&](const Member* member) { return member->problem->id == one.founder; };
     // A problem that has grown into another incident has not ended either.
@@ -317,7 +334,7 @@ class IncidentTracker::Look {
       // A silence names the key. That of dead letters must not cover an outage of their service.
       const bool is_named_by_origin = !one.origin.id.empty() && one.incident.severity != Severity::kWarning;
       one.incident.key = is_named_by_origin ? one.origin.id : one.founder;
-      one.incident.id = incident_id_of("00000000T000000", one.incident.key).substr(16);
+      one.incident.id = slug_of(one.incident.key);
       if (timing_.opens && std::ranges::any_of(one.members, [this](const Member* member) { return is_due(*member); }))
         open(one);
     }
@@ -349,8 +366,8 @@ class IncidentTracker::Look {
   std::set<std::string> victims_;
 };
 
-void IncidentTracker::restore(std::vector<Incident> incidents, const IncidentTiming& timing, const Moment& now) {
-  for (Incident& incident : incidents) {
+void IncidentTracker::restore(IncidentRecord record, const IncidentTiming& timing, const Moment& now) {
+  for (Incident& incident : record.incidents) {
     if (!incident.opened || incident.problems.empty()) continue;
     if (incident.until) {
       if (ended_.size() < kMaxEndedIncidents) ended_.push_back(std::move(incident));
@@ -362,6 +379,8 @@ void IncidentTracker::restore(std::vector<Incident> incidents, const IncidentTim
       one.known.insert(problem.id);
       if (one.founder.empty() || problem.id == incident.key) one.founder = problem.id;
     }
+    one.extent = std::move(record.extents[incident.id]);
+    // It takes in effects again, because the restart may have brought new ones.
     one.opened_at = now.steady;
     one.held_at = now.steady + timing.quiet();
     one.held_text = now.text;
@@ -381,12 +400,32 @@ std::vector<Incident> IncidentTracker::look(std::vector<Problem>& problems, cons
   return current;
 }
 
-std::vector<Incident> IncidentTracker::recorded() const {
+std::vector<Incident> IncidentTracker::recorded(const std::set<std::string>& ended) const {
   std::vector<Incident> all;
-  all.reserve(open_.size() + ended_.size());
-  for (auto one = open_.rbegin(); one != open_.rend(); ++one) all.push_back(one->incident);
+  for (const Tracked& one : open_ | std::views::reverse) all.push_back(one.incident);
+  std::ranges::copy_if(ended_, std::back_inserter(all), [&](const Incident& one) { return ended.contains(one.id); });
+  return all;
+}
+
+std::vector<Incident> IncidentTracker::recorded() const {
+  std::vector<Incident> all = recorded({});
   all.insert(all.end(), ended_.begin(), ended_.end());
   return all;
+}
+
+IncidentRecord IncidentTracker::record() const {
+  IncidentRecord made{recorded()};
+  for (const Tracked& one : open_) made.extents[one.incident.id] = one.extent;
+  return made;
+}
+
+std::string IncidentTracker::outline() const {
+  std::string text;
+  for (const Tracked& one : open_) {
+    text += fmt::format("{} {} {} {}\n", one.incident.id, one.incident.origin, one.incident.problems.size(),
+                        one.extent.is_final);
+  }
+  return text;
 }
 
 void IncidentTracker::add_context(const std::string& id, IncidentContext context) {

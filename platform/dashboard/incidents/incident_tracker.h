@@ -49,16 +49,39 @@ struct Moment {
   std::string text;
 };
 
+/// What an incident's problems were like in its youth.
+struct IncidentExtent {
+  /// The largest share of the work, and the origin's errors.
+  double share = 0;
+  std::set<std::string> errors = {};
+  /// Whether that youth is over.
+  bool is_final = false;
+};
+BOOST_DESCRIBE_STRUCT(IncidentExtent, (), (share, errors, is_final))
+
+/// What outlasts a restart.
+struct IncidentRecord {
+  std::vector<Incident> incidents = {};
+  /// Of those that are open, by ID.
+  std::map<std::string, IncidentExtent> extents = {};
+};
+BOOST_DESCRIBE_STRUCT(IncidentRecord, (), (incidents, extents))
+
 class IncidentTracker {
  public:
   /// Continues with incidents from before a restart. Those that are open get time to show their problems again.
-  void restore(std::vector<Incident> incidents, const IncidentTiming& timing, const Moment& now);
+  void restore(IncidentRecord record, const IncidentTiming& timing, const Moment& now);
   /// Sets the `incident` of the problems, and returns the current incidents, worst first.
   std::vector<Incident> look(std::vector<Problem>& problems, const EvidenceById& evidence,
                              const Dependencies& dependencies, const IncidentTiming& timing, const Moment& now);
 
   /// The incidents that are open, and then those that have ended, newest first.
   std::vector<Incident> recorded() const;
+  /// The same, but of those that have ended only the ones with these IDs.
+  std::vector<Incident> recorded(const std::set<std::string>& ended) const;
+  IncidentRecord record() const;
+  /// A text that changes whenever the record has changed by more than figures.
+  std::string outline() const;
   /// Adds what was looked up for an open incident.
   void add_context(const std::string& id, IncidentContext context);
 
@@ -78,9 +101,7 @@ class IncidentTracker {
     std::set<std::string> known = {};
     /// The sources of the problems that last held it open.
     std::set<std::string> sources = {};
-    /// What its problems were like in its youth: the largest share of the work, and the origin's errors.
-    double share = 0;
-    std::set<std::string> errors = {};
+    IncidentExtent extent = {};
     /// Unset for an incident that takes in no effects of others.
     std::optional<Severity> shared = {};
     std::chrono::steady_clock::time_point opened_at = {};

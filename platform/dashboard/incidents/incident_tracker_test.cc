@@ -56,6 +56,12 @@ class IncidentTrackerTest : public ::testing::Test {
     return fmt::format("{}", fmt::join(messages, " "));
   }
 
+  void restart() {
+    const auto stored = parse_json<IncidentRecord>(to_json(tracker_.record())).value();
+    tracker_ = {};
+    tracker_.restore(stored, timing_, moment());
+  }
+
   const Origin payment_ = service_origin("payment");
   const Origin order_waits_ = service_origin("order", "", true);
   const Problem letters_ = effect("letters", "payment", Severity::kWarning);
@@ -124,6 +130,21 @@ TEST_F(IncidentTrackerTest, a_cause_that_shows_late_corrects_the_origin_without_
   EXPECT_EQ(current_.at(0).alert_service, "order");
 }
 
+TEST_F(IncidentTrackerTest, a_service_without_spans_is_a_victim_of_what_it_is_known_to_need) {
+  const auto hidden = [this](const char* service) {
+    Origin origin = service_origin(service, "", true);
+    origin.hides_calls = true;
+    return traced(service, origin);
+  };
+  dependencies_["front"] = {"service/payment", "service/tiles"};
+  EXPECT_EQ(during(60s, {hidden("front"), hidden("tiles"), hidden("ads")}),
+            "+service/ads (ads) +service/tiles (tiles)");
+  during(10min, {});
+  EXPECT_EQ(during(60s, {hidden("front")}), "+service/front (front)");
+  EXPECT_EQ(during(60s, {hidden("front"), traced("charge", payment_, {})}), "");
+  EXPECT_EQ(current_.at(0).origin, "payment");
+}
+
 TEST_F(IncidentTrackerTest, an_old_incident_does_not_swallow_a_new_one) {
   std::vector<Problem> problems{letters_};
   EXPECT_EQ(during(1h, problems), "+letters (payment)");
@@ -147,6 +168,7 @@ TEST_F(IncidentTrackerTest, a_small_incident_hides_neither_another_error_nor_an_
   EXPECT_EQ(during(5min, {thumbnail, failing("rare", 0.2, "KeyError")}), "");
   EXPECT_EQ(during(5min, {thumbnail, failing("login", 0.1, "TypeError")}), "+service/payment/2 (payment)");
   EXPECT_EQ(during(5min, {thumbnail}), "-service/payment/2");
+  restart();
   EXPECT_EQ(during(5min, {failing("thumbnail", 1, "KeyError")}), "+service/payment/2 (payment)");
 }
 
@@ -169,9 +191,7 @@ TEST_F(IncidentTrackerTest, an_incident_does_not_end_while_it_cannot_be_checked_
   const Problem failing = traced("buy", payment_);
   EXPECT_EQ(during(60s, {failing}), "+service/payment (payment)");
   EXPECT_EQ(during(10min, {effect("unchecked/the collector", "", Severity::kError, Role::kWaiting)}), "");
-  const auto stored = parse_json<std::vector<Incident>>(to_json(tracker_.recorded())).value();
-  tracker_ = {};
-  tracker_.restore(stored, timing_, moment());
+  restart();
   EXPECT_EQ(during(90s, {}) + during(60s, {failing}), "");
   EXPECT_EQ(during(70s, {}), "-service/payment");
 }

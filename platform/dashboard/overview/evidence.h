@@ -20,6 +20,8 @@ struct Origin {
   std::string service = {};
   /// Whether trouble elsewhere could cause it, as with a wait or a call that got no answer.
   bool is_weak = false;
+  /// Whether it sends no spans, so that only the project file tells what it calls.
+  bool hides_calls = false;
 
   bool is_outside() const { return id.starts_with("external/"); }
 };
@@ -49,8 +51,8 @@ struct Evidence {
   /// The share of the work that suffers, and the origin's own error without its numbers.
   double share = 0;
   std::string error = {};
-  /// The ID that the problem would have at the origin's own operation.
-  std::string inner_id = {};
+  /// The IDs that the problem would have at the operations on its way to the origin.
+  std::vector<std::string> inner_ids = {};
   /// The operation has had no work for a while, so it has neither failed again nor recovered.
   bool is_stale = false;
   /// The subject of the API group that reported the problem.

@@ -5,12 +5,14 @@
 #include <iterator>
 #include <utility>
 
+#include "platform/dashboard/api/notified_alert.h"
 #include "platform/dashboard/overview/metric_query.h"
 #include "platform/dashboard/overview/saturation.h"
 #include "platform/dashboard/overview/symptoms.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::dashboard {
 namespace {
@@ -20,32 +22,16 @@ constexpr const char* kCollectorSubject = "the collector";
 constexpr std::chrono::seconds kRelationPeriod{3600};
 constexpr std::chrono::seconds kRelationLifetime{60};
 
-struct AlertmanagerStatus {
-  std::string state;
-  std::vector<std::string> silencedBy = {};
-};
-BOOST_DESCRIBE_STRUCT(AlertmanagerStatus, (), (state, silencedBy))
-
-struct AlertmanagerAlert {
-  std::string fingerprint;
-  std::map<std::string, std::string> labels;
-  std::map<std::string, std::string> annotations;
-  std::string startsAt;
-  AlertmanagerStatus status;
-};
-BOOST_DESCRIBE_STRUCT(AlertmanagerAlert, (), (fingerprint, labels, annotations, startsAt, status))
-
 // The functions below run on one worker, so they may share the facts.
 
 Task<> add_firing_alerts(QueryProxy* query, OverviewFacts* facts) {
-  Result<std::vector<AlertmanagerAlert>> alerts =
-      co_await query->get<std::vector<AlertmanagerAlert>>("/api/v2/alerts").result();
+  Result<std::vector<NotifiedAlert>> alerts =
+      co_await query->get<std::vector<NotifiedAlert>>("/api/v2/alerts").result();
   if (!alerts && alerts.error().code() == Code::kNotFound) co_return;
   if (!alerts) co_await alerts.error();
-  for (AlertmanagerAlert& alert : *alerts) {
+  for (NotifiedAlert& alert : *alerts) {
     facts->alerts.push_back({std::move(alert.fingerprint), std::move(alert.labels), std::move(alert.annotations),
-                             std::move(alert.startsAt), alert.status.state == "suppressed",
-                             !alert.status.silencedBy.empty()});
+                             std::move(alert.startsAt), alert.state() != "firing", !alert.status.silencedBy.empty()});
   }
 }
 
@@ -78,7 +64,8 @@ Task<> add_collector_facts(QueryProxy* query, OverviewFacts* facts, Symptoms* sy
   co_await add_firing_alerts(query, facts);
   co_await add_vanished_services(query, facts);
   *symptoms = co_await read_symptoms(query);
-  std::vector<Problem> shortages = co_await find_saturation(query);
+  std::vector<Problem> shortages =
+      co_await find_saturation(query, std::chrono::milliseconds(symptoms->traced.scrape_interval_ms));
   std::ranges::move(shortages, std::back_inserter(facts->problems));
 }
 
@@ -121,12 +108,15 @@ Task<> FactFinder::refresh_relations() {
   }
 }
 
-// Without the relations, a problem only stands alone. The collector's failure is reported already.
+// Without the relations, a problem only stands alone.
 Task<> FactFinder::add_relations(OverviewFacts* facts) {
   const auto needs_them = [](const Problem& one) { return one.role == Role::kWaiting || one.role == Role::kEffect; };
   if (steady_now() >= next_refresh_ && std::ranges::any_of(facts->problems, needs_them)) {
     next_refresh_ = steady_now() + kRelationLifetime;
-    (void)co_await with_timeout(kSourceTimeout, refresh_relations()).result();
+    const Result<> read = co_await with_timeout(kSourceTimeout, refresh_relations()).result();
+    if (!read)
+      log::warning("cannot read who calls whom, so one incident may be sent as several",
+                   {{"error", read.error().message()}});
   }
   facts->dependencies = calls_;
   std::set<std::string> services;

@@ -96,6 +96,7 @@ ServiceStates add_services(OverviewFacts& facts) {
     facts.problems.back().link = "#/logs?service=" + http::percent_encode(name);
     facts.problems.back().link_text = "Show its log";
   }
+  for (const std::string& name : facts.traced_only) states.emplace(name, "ready");
   return states;
 }
 

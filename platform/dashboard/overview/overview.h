@@ -28,6 +28,8 @@ struct OverviewFacts {
   RegistryView registry;
   /// Services that were scraped recently and have lost all their instances, and since when.
   std::map<std::string, std::string> vanished;
+  /// Services of which only their spans tell.
+  std::vector<std::string> traced_only;
   std::vector<FiringAlert> alerts;
   EvidenceById evidence;
   Dependencies dependencies;

@@ -13,7 +13,8 @@
 namespace skerry::platform::dashboard {
 namespace {
 
-/// The texts may use {service}, {instance}, {pool}, {queue}, {value}, {percent} and {time}.
+/// The texts may use {service}, {instance}, {pool}, {queue}, {percent} and {time}, and the expression {0} for the
+/// window.
 struct Shortage {
   std::string_view id;
   std::string_view expression;
@@ -23,20 +24,22 @@ struct Shortage {
   Severity severity = Severity::kWarning;
 };
 
-// A gauge counts only if it was high at three scrapes in a row.
+// A gauge counts only if it was high for this long, and at three scrapes in a row.
+constexpr std::chrono::seconds kMinShortageWindow{45};
+
 constexpr auto kShortages = std::to_array<Shortage>({
     {"service/descriptors/{service}", "process_open_fds / (process_max_fds > 0) >= 0.8", Role::kFault,
      "{service} is running out of file descriptors",
      "{instance} has {percent} of its limit open; look for a leak, or raise the limit"},
-    {"service/memory/{service}", "min_over_time(skerry_memory_used_bytes[45s]) / skerry_memory_limit_bytes >= 0.9",
+    {"service/memory/{service}", "min_over_time(skerry_memory_used_bytes[{0}s]) / skerry_memory_limit_bytes >= 0.9",
      Role::kFault, "{service} is running out of memory",
      "{instance} uses {percent} of its limit, at which it is killed; look for a leak, or raise limits.memory"},
     {"service/connections/{service}",
-     "min_over_time(skerry_sql_waiting_calls[45s]) > 0 and count_over_time(skerry_sql_waiting_calls[45s]) > 2",
+     "min_over_time(skerry_sql_waiting_calls[{0}s]) > 0 and count_over_time(skerry_sql_waiting_calls[{0}s]) > 2",
      Role::kEffect, "{service} has run out of database connections",
      "calls of {instance} keep waiting for one; look for slow statements, or enlarge the pool"},
     {"service/pool/{service}/{pool}",
-     "min_over_time(skerry_pool_queued_calls[45s]) > 0 and min_over_time(skerry_pool_busy_threads[45s]) >= "
+     "min_over_time(skerry_pool_queued_calls[{0}s]) > 0 and min_over_time(skerry_pool_busy_threads[{0}s]) >= "
      "skerry_pool_threads",
      Role::kNotice, "The pool {pool} of {service} has no free thread",
      "calls of {instance} keep waiting for one; add instances or processors"},
@@ -46,8 +49,8 @@ constexpr auto kShortages = std::to_array<Shortage>({
     {"machine/memory", "skerry_host_memory_available_bytes / skerry_host_memory_bytes < 0.05", Role::kNotice,
      "The machine is running out of memory", "{percent} of it is available"},
     {kStarvedMachine,
-     "rate(skerry_host_cpu_waiting_seconds_total[45s]) >= 0.5 and "
-     "rate(skerry_host_cpu_busy_seconds_total[45s]) / skerry_host_cpus >= 0.8",
+     "rate(skerry_host_cpu_waiting_seconds_total[{0}s]) >= 0.5 and "
+     "rate(skerry_host_cpu_busy_seconds_total[{0}s]) / skerry_host_cpus >= 0.8",
      Role::kNotice, "The machine is short of processor time", "work has waited for a processor {percent} of the time"},
 });
 
@@ -70,9 +73,11 @@ Problem problem_of_shortage(const Shortage& shortage, const MetricSeries& series
           .about = service};
 }
 
-Task<std::string> describe_busiest(QueryProxy* query) {
+Task<std::string> describe_busiest(QueryProxy* query, std::chrono::seconds window) {
   const std::vector<MetricSeries> busiest = co_await query_now(
-      query, "topk(1, sum by (service) (rate(process_cpu_seconds_total[45s]))) / scalar(max(skerry_host_cpus))");
+      query,
+      fmt::format("topk(1, sum by (service) (rate(process_cpu_seconds_total[{}s]))) / scalar(max(skerry_host_cpus))",
+                  window.count()));
   if (busiest.empty()) co_return "";
   if (busiest.front().last() < 0.25)
     co_return "; no service uses a quarter of the processors, so look for other programs";
@@ -82,11 +87,14 @@ Task<std::string> describe_busiest(QueryProxy* query) {
 
 }  // namespace
 
-Task<std::vector<Problem>> find_saturation(QueryProxy* query) {
+Task<std::vector<Problem>> find_saturation(QueryProxy* query, std::chrono::milliseconds scrape_interval) {
+  const auto window = std::max(kMinShortageWindow, std::chrono::ceil<std::chrono::seconds>(3 * scrape_interval));
   std::vector<std::string> checks;
   checks.reserve(kShortages.size());
-  for (const Shortage& shortage : kShortages)
-    checks.push_back(fmt::format(R"(label_replace({}, "shortage", "{}", "", ""))", shortage.expression, shortage.id));
+  for (const Shortage& shortage : kShortages) {
+    const std::string expression = fmt::format(fmt::runtime(shortage.expression), window.count());
+    checks.push_back(fmt::format(R"(label_replace({}, "shortage", "{}", "", ""))", expression, shortage.id));
+  }
   std::vector<MetricSeries> found = co_await query_now(query, fmt::format("{}", fmt::join(checks, " or ")));
   // Of a service's instances, the worst comes first, and the overview drops the others.
   std::ranges::sort(found, std::greater(), &MetricSeries::last);
@@ -96,7 +104,7 @@ Task<std::vector<Problem>> find_saturation(QueryProxy* query) {
     if (shortage == kShortages.end() || (shortage->id.contains("{service}") && series.label("service").empty()))
       continue;
     Problem problem = problem_of_shortage(*shortage, series);
-    if (problem.id == kStarvedMachine) problem.cause += co_await describe_busiest(query);
+    if (problem.id == kStarvedMachine) problem.cause += co_await describe_busiest(query, window);
     problems.push_back(std::move(problem));
   }
   co_return problems;

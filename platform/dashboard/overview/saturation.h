@@ -4,6 +4,7 @@
 // machine's processors.
 #pragma once
 
+#include <chrono>
 #include <string_view>
 #include <vector>
 
@@ -14,7 +15,7 @@ namespace skerry::platform::dashboard {
 
 inline constexpr std::string_view kStarvedMachine = "machine/processors";
 
-Task<std::vector<Problem>> find_saturation(QueryProxy* query);
+Task<std::vector<Problem>> find_saturation(QueryProxy* query, std::chrono::milliseconds scrape_interval);
 
 /// A starved machine is the origin if it slows several services down. If only one waits, it is only a doubt, because
 /// that service may wait for another reason, or be what starves the machine. If none waits, the machine is only busy.

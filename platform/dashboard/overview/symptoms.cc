@@ -2,6 +2,7 @@
 #include "platform/dashboard/overview/symptoms.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <set>
 #include <utility>
@@ -19,10 +20,18 @@ constexpr std::size_t kMinSureTraces = 3;
 /// Fewer slow requests to a service that scales to zero may only have woken it.
 constexpr std::size_t kMinSlowAtSleeper = 10;
 
-struct SymptomAnswer {
-  std::vector<ReportedSymptom> symptoms = {};
-};
-BOOST_DESCRIBE_STRUCT(SymptomAnswer, (), (symptoms))
+template <class Named>
+std::string full_name_of(const Named& named) {
+  return named.space.empty() ? named.service : named.space + "/" + named.service;
+}
+
+std::string id_of(const Symptom& symptom, const std::string& service, const std::string& operation) {
+  constexpr std::array kPrefixes{"requests", "events", "backgrounds", "calls"};
+  return fmt::format("{}/{}/{}", symptom.seconds ? "slow" : kPrefixes.at(std::to_underlying(symptom.kind)), service,
+                     operation);
+}
+
+double share_of(const Symptom& symptom) { return static_cast<double>(symptom.bad) / static_cast<double>(symptom.all); }
 
 std::string percent_text(double share) { return fmt::format("{} %", std::max(1L, std::lround(100 * share))); }
 
@@ -48,10 +57,10 @@ class Roster {
   }
 
   /// A program may send its spans under another name than its service's. Its instance's ID tells.
-  void rename(std::vector<ReportedSymptom>& symptoms) const {
+  void rename(std::vector<Symptom>& symptoms) const {
     std::map<std::string, std::string> names;
-    for (const ReportedSymptom& symptom : symptoms) {
-      for (const ReportedCause& cause : symptom.causes) {
+    for (const Symptom& symptom : symptoms) {
+      for (const SymptomCause& cause : symptom.causes) {
         const auto owner = owners_.find(cause.sender);
         if (owner != owners_.end() && !services_.contains(cause.service)) names[cause.service] = owner->second;
       }
@@ -59,19 +68,23 @@ class Roster {
     const auto replace = [&](std::string& name) {
       if (const auto own = names.find(name); own != names.end()) name = own->second;
     };
-    for (ReportedSymptom& symptom : symptoms) {
+    for (Symptom& symptom : symptoms) {
       replace(symptom.service);
-      for (ReportedCause& cause : symptom.causes) {
+      for (SymptomCause& cause : symptom.causes) {
         replace(cause.service);
         std::ranges::for_each(cause.callers, replace);
       }
     }
   }
 
+  bool knows(const std::string& service, const std::string& instance) const {
+    return services_.contains(service) || owners_.contains(instance);
+  }
+
   bool may_sleep(const std::string& service) const { return sleepers_.contains(service); }
 
   /// Empty if the peer is outside.
-  std::string service_of(const ReportedCause& cause) const {
+  std::string service_of(const SymptomCause& cause) const {
     std::string address = cause.address;
     if (address.starts_with("localhost:")) address.replace(0, address.find(':'), "127.0.0.1");
     for (const std::string& name : {cause.peer, address}) {
@@ -81,7 +94,7 @@ class Roster {
   }
 
   /// Empty unless the traces single out one instance of several.
-  std::string instance_of(const ReportedCause& cause, const std::string& service) const {
+  std::string instance_of(const SymptomCause& cause, const std::string& service) const {
     const auto size = sizes_.find(service);
     if (size == sizes_.end() || size->second < 2 || cause.traces < kMinInstanceTraces) return {};
     const auto found = instances_.find(cause.instance);
@@ -96,68 +109,78 @@ class Roster {
   std::set<std::string> sleepers_;
 };
 
-Origin origin_of(const ReportedCause& cause, const Roster& roster) {
+Origin origin_of(const SymptomCause& cause, const Roster& roster) {
   const bool is_weak = cause.is_wait || cause.is_overload;
-  if (cause.kind == "broker") {
+  if (cause.kind == BlamedKind::kBroker) {
     // It may be the platform's own broker, which the dashboard asks itself.
     const bool may_be_own = cause.peer.empty() || cause.peer == "kafka" || cause.peer == "rabbitmq";
     const std::string name = cause.peer + (cause.address.empty() ? "" : " at " + cause.address);
     return {"broker/" + cause.peer + cause.address, name.empty() ? "the event broker" : "the broker " + name, "",
             may_be_own};
   }
-  if (cause.kind == "service") return service_origin(cause.service, roster.instance_of(cause, cause.service), is_weak);
-  if (cause.database_system == "sqlite")
-    return {"service/" + cause.service, "the database of " + cause.service, cause.service, is_weak};
+  const std::string own = full_name_of(cause);
+  if (cause.kind == BlamedKind::kService) {
+    Origin origin = service_origin(own, roster.instance_of(cause, cause.service), is_weak);
+    origin.service = cause.service;
+    return origin;
+  }
+  if (cause.database_system == "sqlite") return {"service/" + own, "the database of " + own, cause.service, is_weak};
   const std::string service = roster.service_of(cause);
-  if (cause.kind == "database") {
+  if (cause.kind == BlamedKind::kDatabase) {
     const std::string name = fmt::format("the database {} of {}", cause.peer, cause.service);
     if (!service.empty()) return {"service/" + service, fmt::format("{} ({})", service, name), service};
     if (cause.address.empty()) return {"database/" + cause.peer, name};
     return {"database/" + cause.address, fmt::format("{} at {}", name, cause.address)};
   }
-  if (!service.empty()) return service_origin(service, roster.instance_of(cause, service), true);
-  return {"external/" + cause.peer, "the outside API " + cause.peer};
+  if (service.empty()) return {"external/" + cause.peer, "the outside API " + cause.peer};
+  Origin origin = service_origin(service, roster.instance_of(cause, service), true);
+  origin.hides_calls = true;
+  return origin;
 }
 
-std::string cause_text(const ReportedCause& cause) {
+std::string cause_text(const SymptomCause& cause) {
   if (cause.calls > 0) {
     return fmt::format("{} makes {} calls such as {}, which take {}", cause.service, cause.calls, cause.operation,
                        seconds_text(cause.seconds));
   }
   std::string text = cause.operation;
-  if (cause.kind == "service" || cause.database_system == "sqlite") {
+  if (cause.kind == BlamedKind::kService || cause.database_system == "sqlite") {
     text += " in " + cause.service;
   } else {
     text += fmt::format("{}{} called by {}", cause.peer.empty() ? "" : " at ", cause.peer, cause.service);
   }
   if (!cause.is_wait) return text + ": " + (cause.error.empty() ? "failed without a message" : cause.error);
-  text += fmt::format(" takes {}{}", seconds_text(cause.seconds), cause.kind == "service" ? " outside any call" : "");
+  text += fmt::format(" takes {}{}", seconds_text(cause.seconds),
+                      cause.kind == BlamedKind::kService ? " outside any call" : "");
   return cause.error.empty() ? text : text + ": " + cause.error;
 }
 
-std::string title_of(const ReportedSymptom& symptom) {
-  const std::string share = percent_text(static_cast<double>(symptom.bad) / static_cast<double>(symptom.all));
-  if (symptom.kind == "call")
-    return fmt::format("{} fails {} of the calls from {}", symptom.operation, share, symptom.service);
-  const std::string name = symptom.operation.empty()
-                               ? symptom.service
-                               : symptom.operation + (symptom.service == "gateway" ? "" : " of " + symptom.service);
-  const std::string_view unit = symptom.kind == "request" ? "requests"
-                                : symptom.kind == "event" ? "deliveries"
-                                                          : "runs";
+std::string operation_text(const Symptom& symptom) {
+  if (symptom.operation.empty()) return full_name_of(symptom);
+  return symptom.operation + (symptom.service == "gateway" ? "" : " of " + full_name_of(symptom));
+}
+
+std::string title_of(const Symptom& symptom) {
+  const std::string share = percent_text(share_of(symptom));
+  if (symptom.kind == WorkKind::kCall)
+    return fmt::format("{} fails {} of the calls from {}", symptom.operation, share, full_name_of(symptom));
+  const std::string name = operation_text(symptom);
+  const std::string_view unit = symptom.kind == WorkKind::kRequest ? "requests"
+                                : symptom.kind == WorkKind::kEvent ? "deliveries"
+                                                                   : "runs";
   if (!symptom.seconds) return fmt::format("{} fails for {} of {}", name, share, unit);
   return fmt::format("{} takes {} instead of {} for {} of {}", name, seconds_text(*symptom.seconds),
                      seconds_text(symptom.usual_seconds.value_or(0)), share, unit);
 }
 
-std::string doubt_about(const ReportedSymptom& symptom, const ReportedCause& cause, const Origin& origin) {
+std::string doubt_about(const Symptom& symptom, const SymptomCause& cause, const Origin& origin) {
   // Two causes that share the traces between them are two faults, and no doubt.
   const std::size_t named = symptom.causes[0].traces + (symptom.causes.size() > 1 ? symptom.causes[1].traces : 0);
   if (2 * cause.traces <= symptom.traces && 4 * named < 3 * symptom.traces)
     return fmt::format("{} of the {} traces that were read lead there", cause.traces, symptom.traces);
   if (cause.traces < kMinSureTraces)
     return cause.traces == 1 ? "only one trace leads there" : fmt::format("only {} traces lead there", cause.traces);
-  if (cause.kind == "peer" && !origin.service.empty() && origin.name == origin.service)
+  if (cause.kind == BlamedKind::kPeer && !origin.service.empty() && origin.name == origin.service)
     return fmt::format("{} has sent no spans for these requests, so the cause may lie in what it calls",
                        origin.service);
   return {};
@@ -165,16 +188,16 @@ std::string doubt_about(const ReportedSymptom& symptom, const ReportedCause& cau
 
 /// One symptom with one of its causes, or with none.
 struct Case {
-  const ReportedSymptom* symptom = nullptr;
-  const ReportedCause* cause = nullptr;
+  const Symptom* symptom = nullptr;
+  const SymptomCause* cause = nullptr;
   Evidence evidence = {};
 };
 
-Case case_of(const ReportedSymptom& symptom, const ReportedCause& cause, const Roster& roster) {
+Case case_of(const Symptom& symptom, const SymptomCause& cause, const Roster& roster) {
   Case made{&symptom, &cause};
   // If nearly all requests suffer, the traces have met one instance by the rhythm of the balancer, or it is the only
   // one that gets any.
-  ReportedCause placed = cause;
+  SymptomCause placed = cause;
   if (10 * symptom.bad > 9 * symptom.all) placed.instance.clear();
   Evidence& evidence = made.evidence = {.origin = origin_of(placed, roster),
                                         .victims = cause.callers,
@@ -182,42 +205,41 @@ Case case_of(const ReportedSymptom& symptom, const ReportedCause& cause, const R
                                         .traces = cause.traces,
                                         .trace_id = cause.trace_id,
                                         .is_wait = cause.is_wait};
-  evidence.share = static_cast<double>(symptom.bad) / static_cast<double>(symptom.all);
-  if (cause.kind == "service" && !evidence.origin.is_weak)
+  evidence.share = share_of(symptom);
+  if (cause.kind == BlamedKind::kService && !evidence.origin.is_weak)
     evidence.error = cause.error.substr(0, cause.error.find_first_of("0123456789'\""));
-  evidence.inner_id =
-      fmt::format("{}/{}/{}", symptom.seconds ? "slow" : symptom.kind + "s", cause.service, cause.operation);
+  evidence.inner_ids = {id_of(symptom, full_name_of(cause), cause.operation)};
   evidence.victims.push_back(cause.service);
   std::erase(evidence.victims, evidence.origin.service);
   evidence.doubt = doubt_about(symptom, cause, evidence.origin);
   // Users feel a failure more than a delay, and a late event more than one delivery.
-  evidence.distance = symptom.kind == "request" ? 2 * cause.depth + (symptom.seconds ? 1 : 0) : 2 * kFarFromUsers;
+  evidence.distance =
+      symptom.kind == WorkKind::kRequest ? 2 * cause.depth + (symptom.seconds ? 1 : 0) : 2 * kFarFromUsers;
   return made;
 }
 
 bool is_explained_by(const Case& inner, const Case& outer) {
   if (&inner == &outer || !inner.cause || !outer.cause || inner.evidence.origin.id != outer.evidence.origin.id)
     return false;
-  const std::string& kind = inner.symptom->kind;
+  const WorkKind kind = inner.symptom->kind;
   if (outer.symptom->is_stale && !inner.symptom->is_stale) return false;
-  if (kind == "call" && outer.symptom->kind != "call") return true;
-  return kind == outer.symptom->kind && (kind == "call" || inner.cause->operation == outer.cause->operation) &&
+  if (kind == WorkKind::kCall && outer.symptom->kind != WorkKind::kCall) return true;
+  return kind == outer.symptom->kind && (kind == WorkKind::kCall || inner.cause->operation == outer.cause->operation) &&
          outer.cause->depth < inner.cause->depth && (!outer.symptom->seconds || inner.symptom->seconds);
 }
 
 Problem problem_of(const Case& one) {
-  const ReportedSymptom& symptom = *one.symptom;
-  const bool is_felt = symptom.kind == "request" || (symptom.kind == "event" && !symptom.seconds);
+  const Symptom& symptom = *one.symptom;
+  const bool is_felt = symptom.kind == WorkKind::kRequest || (symptom.kind == WorkKind::kEvent && !symptom.seconds);
   // Events are delivered again.
-  const bool is_error = is_felt && (symptom.kind == "request" || one.evidence.lasts == true);
+  const bool is_error = is_felt && (symptom.kind == WorkKind::kRequest || one.evidence.lasts == true);
   const std::int64_t since = one.cause ? one.cause->since : symptom.since;
-  Problem problem{
-      .id = fmt::format("{}/{}/{}", symptom.seconds ? "slow" : symptom.kind + "s", symptom.service, symptom.operation),
-      .severity = is_error ? Severity::kError : Severity::kWarning,
-      .title = title_of(symptom),
-      .since = format_time(std::chrono::system_clock::time_point(std::chrono::milliseconds(since))),
-      .service = symptom.service,
-      .role = is_felt ? Role::kFault : Role::kNotice};
+  Problem problem{.id = id_of(symptom, full_name_of(symptom), symptom.operation),
+                  .severity = is_error ? Severity::kError : Severity::kWarning,
+                  .title = title_of(symptom),
+                  .since = format_time(std::chrono::system_clock::time_point(std::chrono::milliseconds(since))),
+                  .service = symptom.service,
+                  .role = is_felt ? Role::kFault : Role::kNotice};
   if (!one.cause) {
     problem.cause = fmt::format("{} of the latest {}, none of whose traces is stored", symptom.bad, symptom.all);
     problem.link =
@@ -233,6 +255,27 @@ Problem problem_of(const Case& one) {
                              http::percent_encode(one.cause->span_id));
   problem.link_text = "Show a trace";
   return problem;
+}
+
+// A route of the gateway may be so wide that one operation's failures are only a few of its requests.
+void add_case(const Case& outer, const std::vector<Case>& cases, OverviewFacts& facts) {
+  Case one = outer;
+  one.evidence.is_stale = one.symptom->is_stale;
+  const Symptom* narrower = nullptr;
+  for (const Case& inner : cases) {
+    const Symptom& symptom = *inner.symptom;
+    if (symptom.kind != one.symptom->kind || !is_explained_by(inner, outer)) continue;
+    if (inner.evidence.lasts == true) one.evidence.lasts = true;
+    if (symptom.seconds.has_value() != one.symptom->seconds.has_value()) continue;
+    one.evidence.inner_ids.push_back(id_of(symptom, full_name_of(symptom), symptom.operation));
+    if (symptom.kind == WorkKind::kRequest && share_of(symptom) >= 2 * share_of(*one.symptom) &&
+        (narrower == nullptr || symptom.bad > narrower->bad))
+      narrower = &symptom;
+  }
+  Problem& problem = facts.problems.emplace_back(problem_of(one));
+  if (narrower != nullptr)
+    problem.title += fmt::format(" ({}: {})", operation_text(*narrower), percent_text(share_of(*narrower)));
+  facts.evidence.emplace(problem.id, std::move(one.evidence));
 }
 
 // Unlike rate(), a difference also sees a counter's first value.
@@ -274,8 +317,8 @@ Task<std::map<std::string, CountedFailures>> read_counted_failures(QueryProxy* q
 
 void add_counted_failures(const Symptoms& symptoms, OverviewFacts& facts) {
   std::set<std::string> reported;
-  for (const ReportedSymptom& symptom : symptoms.traced) {
-    if (symptom.kind == "request" && !symptom.seconds) reported.insert(symptom.service);
+  for (const Symptom& symptom : symptoms.traced.symptoms) {
+    if (symptom.kind == WorkKind::kRequest && !symptom.seconds) reported.insert(symptom.service);
   }
   for (const auto& [service, counted] : symptoms.counted) {
     if (reported.contains(service)) continue;
@@ -298,21 +341,27 @@ void add_counted_failures(const Symptoms& symptoms, OverviewFacts& facts) {
 }  // namespace
 
 Task<Symptoms> read_symptoms(QueryProxy* query) {
-  Result<SymptomAnswer> answer = co_await query->get<SymptomAnswer>("/api/analysis/symptoms").result();
+  Result<SymptomReport> answer = co_await query->get<SymptomReport>("/api/analysis/symptoms").result();
   if (!answer && answer.error().code() != Code::kNotFound) co_await answer.error();
   Symptoms symptoms;
-  if (answer) symptoms.traced = std::move(answer->symptoms);
+  if (answer) symptoms.traced = *std::move(answer);
   symptoms.counted = co_await read_counted_failures(query);
   co_return symptoms;
 }
 
 void add_symptoms(Symptoms symptoms, OverviewFacts& facts) {
   const Roster roster(facts);
-  roster.rename(symptoms.traced);
+  roster.rename(symptoms.traced.symptoms);
+  for (const auto& [service, instance] : symptoms.traced.working) {
+    if (!roster.knows(service, instance)) facts.traced_only.push_back(service);
+  }
+  if (!symptoms.traced.gap.empty())
+    facts.problems.push_back(
+        {.id = "symptoms/incomplete", .title = "Some problems may be missing", .cause = symptoms.traced.gap});
   std::map<std::string, std::vector<Case>> by_origin;
-  for (const ReportedSymptom& symptom : symptoms.traced) {
+  for (const Symptom& symptom : symptoms.traced.symptoms) {
     if (symptom.all == 0) continue;
-    for (const ReportedCause& cause : symptom.causes) {
+    for (const SymptomCause& cause : symptom.causes) {
       Case made = case_of(symptom, cause, roster);
       if (symptom.seconds && symptom.bad < kMinSlowAtSleeper && roster.may_sleep(made.evidence.origin.service))
         continue;
@@ -326,19 +375,9 @@ void add_symptoms(Symptoms symptoms, OverviewFacts& facts) {
                               .lasts = symptom.lasts}});
   }
   for (const auto& [origin, cases] : by_origin) {
-    for (Case one : cases) {
-      const auto& original = *std::ranges::find_if(
-          cases, [&](const Case& other) { return other.symptom == one.symptom && other.cause == one.cause; });
-      if (std::ranges::any_of(cases, [&](const Case& outer) { return is_explained_by(original, outer); })) continue;
-      // A route of the gateway may be so wide that the operation's failures are only a few of its requests.
-      for (const Case& inner : cases) {
-        if (inner.evidence.lasts == true && inner.symptom->kind == one.symptom->kind &&
-            is_explained_by(inner, original))
-          one.evidence.lasts = true;
-      }
-      one.evidence.is_stale = one.symptom->is_stale;
-      facts.problems.push_back(problem_of(one));
-      facts.evidence.emplace(facts.problems.back().id, std::move(one.evidence));
+    for (const Case& one : cases) {
+      if (std::ranges::none_of(cases, [&](const Case& outer) { return is_explained_by(one, outer); }))
+        add_case(one, cases, facts);
     }
   }
   add_counted_failures(symptoms, facts);

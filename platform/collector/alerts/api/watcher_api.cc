@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "skerry/base/json.h"
+#include "platform/watch/watch_orders.h"
 #include "skerry/http/typed.h"
 #include "skerry/http/uri.h"
 
@@ -14,22 +14,6 @@ namespace {
 constexpr std::size_t kMaxWatcherCallBytes = 4096;
 /// A dashboard may miss this many looks, as while it is replaced.
 constexpr int kMaxMissedLooks = 30;
-
-struct WatcherCall {
-  std::string url;
-};
-BOOST_DESCRIBE_STRUCT(WatcherCall, (), (url))
-
-struct WatcherOrders {
-  bool enabled = false;
-  std::int64_t interval_ms = 0;
-  std::int64_t for_ms = 0;
-  std::int64_t notice_for_ms = 0;
-  std::string url = {};
-  std::map<std::string, std::string> labels = {};
-  std::vector<std::string> ignore = {};
-};
-BOOST_DESCRIBE_STRUCT(WatcherOrders, (), (enabled, interval_ms, for_ms, notice_for_ms, url, labels, ignore))
 
 }  // namespace
 
@@ -43,16 +27,15 @@ void WatcherApi::add_routes(http::Routes& routes) const {
 }
 
 Task<http::Response> WatcherApi::take_call(http::Request request) const {
-  const auto call = co_await http::read_json<WatcherCall>(request, kMaxWatcherCallBytes, true);
+  const auto call = co_await http::read_json<WatchCall>(request, kMaxWatcherCallBytes, true);
   const http::Uri url = co_await http::Uri::parse(call.url);
   {
     const std::lock_guard lock(mutex_);
     reported_url_ = url.scheme + "://" + url.authority();
     called_at_ = steady_now();
   }
-  co_return http::json(
-      to_json(WatcherOrders{is_enabled_, settings_.interval.count(), settings_.for_.count(),
-                            settings_.notice_for.count(), dashboard_url(), labels_, settings_.ignore}));
+  co_return http::json(to_json(WatchOrders{is_enabled_, settings_.interval.count(), settings_.for_.count(),
+                                           settings_.notice_for.count(), dashboard_url(), labels_, settings_.ignore}));
 }
 
 std::string WatcherApi::dashboard_url() const {

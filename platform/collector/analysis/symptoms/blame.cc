@@ -222,7 +222,8 @@ class Blamer {
       at = wait.longest;
       if (!blame_.inner && span(at).kind() == OtlpSpan::SPAN_KIND_SERVER &&
           2 * tree_.duration_ms(at) > tree_.duration_ms(work)) {
-        blame_.inner = {trace_.spans[at].origin->service, span(at).name(), tree_.duration_ms(at) / 1000};
+        blame_.inner = {trace_.spans[at].origin->service, namespace_of(trace_.spans[at].origin->resource),
+                        span(at).name(), tree_.duration_ms(at) / 1000};
       }
     }
     blame_.seconds = milliseconds / 1000;
@@ -233,8 +234,8 @@ class Blamer {
   void describe(std::size_t origin) {
     const StoredSpan& stored = trace_.spans[origin];
     blame_.service = stored.origin->service;
-    blame_.instance = blame_.sender =
-        first_attribute(stored.origin->resource.attributes(), {"skerry.instance", "service.instance.id"});
+    blame_.space = namespace_of(stored.origin->resource);
+    blame_.instance = blame_.sender = instance_of(stored.origin->resource);
     blame_.span_id = hex_encode(stored.span.span_id());
     blame_.operation =
         telemetry::bounded_text(blame_.calls > 0 ? blame_.operation : stored.span.name(), kMaxBlameTextBytes);

@@ -14,24 +14,17 @@
 
 #include "platform/collector/analysis/peers.h"
 #include "platform/collector/traces/store/stored_span.h"
-#include "skerry/base/json.h"
+#include "platform/watch/symptom_report.h"
 
 namespace skerry::platform::collector {
 
 inline constexpr std::size_t kMaxBlameTextBytes = 400;
 
-enum class BlamedKind : std::uint8_t {
-  kService,   ///< The service's own code.
-  kDatabase,  ///< A database that the service called.
-  kPeer,      ///< Whatever the service called, and that sent no span.
-  kBroker,    ///< The broker to which the service published.
-};
-BOOST_DESCRIBE_ENUM(BlamedKind, kService, kDatabase, kPeer, kBroker)
-
 struct Blame {
   BlamedKind kind = BlamedKind::kService;
-  /// The service that has the innermost span.
+  /// The service that has the innermost span, and its namespace.
   std::string service = {};
+  std::string space = {};
   /// Its instance. For a peer, the address that was called, if the span has it.
   std::string instance = {};
   /// The instance that sent the span, in any case.
@@ -56,6 +49,7 @@ struct Blame {
   /// The first request to another service on the way, if that took most of the time.
   struct Request {
     std::string service;
+    std::string space;
     std::string operation;
     double seconds = 0;
   };

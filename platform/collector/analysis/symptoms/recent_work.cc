@@ -80,16 +80,18 @@ void RecentWork::add(const OtlpTraceRequest& request, Timestamp now) {
   const std::lock_guard lock(mutex_);
   if (std::abs(now - expired_at_) > kWindowLength) expire(now);
   for (const auto& resource_spans : request.resource_spans()) {
-    const std::string service = service_of(resource_spans.resource());
+    const ServiceKey service(service_of(resource_spans.resource()), namespace_of(resource_spans.resource()));
     for (const auto& scope_spans : resource_spans.scope_spans()) {
       for (const OtlpSpan& span : scope_spans.spans()) {
         if (is_sampled(resource_spans.resource(), span)) add_span(service, span, now);
       }
     }
+    if (const auto known = services_.find(service); known != services_.end())
+      known->second.latest_instance = instance_of(resource_spans.resource());
   }
 }
 
-void RecentWork::add_span(const std::string& service, const OtlpSpan& span, Timestamp now) {
+void RecentWork::add_span(const ServiceKey& service, const OtlpSpan& span, Timestamp now) {
   const std::optional<WorkKind> kind = work_kind_of(span);
   if (!kind || !telemetry::TraceId::from_bytes(span.trace_id())) return;
   bool failed = kind == WorkKind::kRequest || kind == WorkKind::kCall ? has_failed_its_work(span) : has_failed(span);
@@ -144,19 +146,20 @@ void RecentWork::count(Operation* operation, const OtlpSpan& span, bool failed, 
   examples.insert(std::ranges::upper_bound(examples, end, {}, &WorkExample::end), std::move(example));
 }
 
-RecentWork::Operation* RecentWork::operation_for(const std::string& service, WorkKind kind, std::string name,
+RecentWork::Operation* RecentWork::operation_for(const ServiceKey& service, WorkKind kind, std::string name,
                                                  bool is_troubled) {
   auto known = services_.find(service);
   if (known == services_.end() && count_ >= kMaxWatchedOperations) {
     if (!is_troubled) return nullptr;
-    Operations& largest =
-        std::ranges::max_element(services_, {}, [](const auto& one) { return one.second.size(); })->second;
+    Operations& largest = std::ranges::max_element(services_, {}, [](const auto& one) {
+                            return one.second.operations.size();
+                          })->second.operations;
     if (largest.size() < 2) return nullptr;
     largest.erase(largest.begin());
     --count_;
   }
   if (known == services_.end()) known = services_.try_emplace(service).first;
-  Operations& operations = known->second;
+  Operations& operations = known->second.operations;
   std::pair key(kind, std::move(name));
   if (const auto found = operations.find(key); found != operations.end()) return &found->second;
   if (operations.size() >= kMaxServiceOperations || count_ >= kMaxWatchedOperations) {
@@ -171,24 +174,52 @@ RecentWork::Operation* RecentWork::operation_for(const std::string& service, Wor
 void RecentWork::expire(Timestamp now) {
   expired_at_ = now;
   for (auto& service : services_) {
-    for (auto& operation : service.second) operation.second.expire(now);
-    count_ -= std::erase_if(service.second, [](const auto& one) { return one.second.slots.empty(); });
+    for (auto& operation : service.second.operations) operation.second.expire(now);
+    count_ -= std::erase_if(service.second.operations, [](const auto& one) { return one.second.slots.empty(); });
   }
-  std::erase_if(services_, [](const auto& one) { return one.second.empty(); });
+  std::erase_if(services_, [](const auto& one) { return one.second.operations.empty(); });
 }
 
 std::vector<WorkWindow> RecentWork::troubled(Timestamp now) {
   std::vector<WorkWindow> found;
   const std::lock_guard lock(mutex_);
   expire(now);
-  for (const auto& [service, operations] : services_) {
-    for (const auto& [key, operation] : operations) {
+  for (const auto& [name, service] : services_) {
+    for (const auto& [key, operation] : service.operations) {
       if (operation.failed.empty() && operation.slow.empty()) continue;
       WorkCounts counts;
       for (const Slot& slot : operation.slots) counts.add(slot.counts);
       if (counts.failed == 0 && counts.longer.front() == 0) continue;
-      found.push_back({{service, key.first, key.second}, counts, operation.failed, operation.slow, operation.last_end});
+      found.push_back({{name.first, key.first, key.second, name.second},
+                       counts,
+                       operation.failed,
+                       operation.slow,
+                       operation.last_end});
     }
+  }
+  return found;
+}
+
+std::map<std::string, std::string> RecentWork::working(Timestamp now) {
+  const auto is_recent = [now](const Operations::value_type& one) {
+    const WorkKind kind = one.first.first;
+    return (kind == WorkKind::kRequest || kind == WorkKind::kEvent) && now - one.second.last_end <= kWindowLength;
+  };
+  std::map<std::string, std::string> found;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, service] : services_) {
+    if (std::ranges::any_of(service.operations, is_recent)) found[name.first] = service.latest_instance;
+  }
+  return found;
+}
+
+// A service's sidecar may send spans without the namespace.
+std::set<std::string> RecentWork::ambiguous_names() {
+  std::set<std::string> seen;
+  std::set<std::string> found;
+  const std::lock_guard lock(mutex_);
+  for (const auto& [name, service] : services_) {
+    if (!name.second.empty() && !seen.insert(name.first).second) found.insert(name.first);
   }
   return found;
 }

@@ -12,12 +12,13 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "platform/collector/metrics/series_storage.h"
 #include "platform/collector/traces/store/trace_store.h"
-#include "skerry/base/json.h"
+#include "platform/watch/symptom_report.h"
 
 namespace skerry::platform::collector {
 
@@ -32,19 +33,13 @@ inline constexpr std::size_t kMaxServiceOperations = 500;
 inline constexpr std::size_t kMaxWatchedOperations = 10'000;
 inline constexpr std::size_t kMaxExamples = 60;
 
-enum class WorkKind : std::uint8_t {
-  kRequest,
-  kEvent,
-  kBackground,  ///< A root span of the service's own, such as a job's.
-  kCall,        ///< All calls of the service to one peer, whose name takes the place of the operation's.
-};
-BOOST_DESCRIBE_ENUM(WorkKind, kRequest, kEvent, kBackground, kCall)
-
 struct WorkKey {
   std::string service;
   WorkKind kind = WorkKind::kRequest;
   /// Empty for all requests of the service together.
   std::string operation = {};
+  /// The service's namespace.
+  std::string space = {};
 
   auto operator<=>(const WorkKey&) const = default;
 };
@@ -92,6 +87,10 @@ class RecentWork {
   void add(const OtlpTraceRequest& request, Timestamp now);
   /// The operations with a failed or a long span in their window.
   std::vector<WorkWindow> troubled(Timestamp now);
+  /// See SymptomReport::working.
+  std::map<std::string, std::string> working(Timestamp now);
+  /// The names that services of several namespaces have.
+  std::set<std::string> ambiguous_names();
 
  private:
   struct Slot {
@@ -108,16 +107,22 @@ class RecentWork {
     void expire(Timestamp now);
   };
   using Operations = std::map<std::pair<WorkKind, std::string>, Operation>;
+  /// A name and a namespace.
+  using ServiceKey = std::pair<std::string, std::string>;
+  struct Service {
+    Operations operations;
+    std::string latest_instance;
+  };
 
-  void add_span(const std::string& service, const OtlpSpan& span, Timestamp now);
+  void add_span(const ServiceKey& service, const OtlpSpan& span, Timestamp now);
   void count(Operation* operation, const OtlpSpan& span, bool failed, bool is_timed, Timestamp now) const;
-  Operation* operation_for(const std::string& service, WorkKind kind, std::string name, bool is_troubled);
+  Operation* operation_for(const ServiceKey& service, WorkKind kind, std::string name, bool is_troubled);
   void expire(Timestamp now);
 
   const Timestamp spacing_;
   std::mutex mutex_;
   // The rest is guarded by mutex_.
-  std::map<std::string, Operations> services_;
+  std::map<ServiceKey, Service> services_;
   std::size_t count_ = 0;
   Timestamp expired_at_ = 0;
 };

@@ -77,10 +77,10 @@ SymptomCause cause_of(const Evidence& evidence) {
   SymptomCause cause{.kind = blame->kind,
                      .service = blame->service,
                      .instance = blame->instance,
-                     .sender = blame->sender,
                      .peer = blame->peer.distinct_name(),
                      .address = blame->peer.address,
                      .database_system = blame->peer.database_system,
+                     .sender = blame->sender,
                      .operation = blame->operation,
                      .error = blame->error,
                      .is_wait = blame->is_wait,
@@ -120,7 +120,9 @@ SymptomFinder::Past* SymptomFinder::past_of(const WorkKey& key, Timestamp until,
   if (std::abs(now - past.read_at) < lifetime || pasts_left_ == 0) return &past;
   --pasts_left_;
   const Result<std::optional<UsualTime>> usual = read_usual_time(series_, key, until);
-  if (!usual) status_ = fail(usual.error());
+  if (!usual)
+    gap_ =
+        fmt::format("cannot read the usual time of {} of {}: {}", key.operation, key.service, usual.error().message());
   if (usual) past = {*usual, now, now};
   return &past;
 }
@@ -131,9 +133,9 @@ std::optional<SymptomFinder::Candidate> SymptomFinder::slowness_of(const WorkWin
   Past& past = *past_of(window.key, end_of_past(window.slow), now);
   past.is_slow = past.usual && is_slower_than(*past.usual, counts);
   if (!past.is_slow) return std::nullopt;
-  Candidate candidate{
-      {window.key.service, window.key.operation, window.key.kind, counts.all, counts.longer[past.usual->bound]},
-      window.slow};
+  Candidate candidate{{window.key.service, window.key.operation, window.key.kind, counts.all,
+                       counts.longer[past.usual->bound], window.key.space},
+                      window.slow};
   std::erase_if(candidate.examples,
                 [&](const WorkExample& one) { return one.seconds() < kSlowBounds[past.usual->bound]; });
   if (!is_current(window, candidate.examples, now)) return std::nullopt;
@@ -209,8 +211,13 @@ void SymptomFinder::examine(const std::vector<Candidate>& candidates, Timestamp 
 // A proxy's route seems slower when more of its requests go to an operation that was always slow.
 bool SymptomFinder::is_usual(const Blame& blame, Timestamp until, Timestamp now) {
   if (!blame.inner) return false;
-  const Past& past = *past_of({blame.inner->service, WorkKind::kRequest, blame.inner->operation}, until, now);
+  const Past& past =
+      *past_of({blame.inner->service, WorkKind::kRequest, blame.inner->operation, blame.inner->space}, until, now);
   return past.usual && blame.inner->seconds < kSlowFactor * past.usual->median_seconds;
+}
+
+std::string SymptomFinder::telling_space(const std::string& service, const std::string& space) const {
+  return ambiguous_names_.contains(service) ? space : "";
 }
 
 // Two mishaps of a second each, such as two restarts, do not last, however far they are apart.
@@ -226,7 +233,7 @@ bool SymptomFinder::spreads_over_time(const std::vector<WorkExample>& examples) 
 std::optional<Symptom> SymptomFinder::conclude(Candidate candidate, Timestamp now) {
   Symptom& symptom = candidate.symptom;
   const Timestamp since = std::ranges::min(candidate.examples, {}, &WorkExample::start).start;
-  std::map<std::tuple<BlamedKind, std::string, std::string>, Evidence> groups;
+  std::map<std::tuple<BlamedKind, std::string, std::string, std::string>, Evidence> groups;
   std::size_t usual = 0;
   bool is_pending = false;
   Timestamp examined_until = 0;
@@ -241,10 +248,12 @@ std::optional<Symptom> SymptomFinder::conclude(Candidate candidate, Timestamp no
     }
     ++symptom.traces;
     examined_until = example.end;
-    groups[{blame.kind, blame.service, blame.peer.distinct_name()}].emplace_back(&example, &blame);
+    groups[{blame.kind, blame.service, telling_space(blame.service, blame.space), blame.peer.distinct_name()}]
+        .emplace_back(&example, &blame);
   }
   if (usual > symptom.traces || (groups.empty() && is_pending)) return std::nullopt;
   symptom.since = since;
+  symptom.space = telling_space(symptom.service, symptom.space);
   symptom.is_stale = now - candidate.examples.back().end > kCurrentTime;
   symptom.lasts = candidate.is_frequent && spreads_over_time(candidate.examples);
   for (const auto& [key, evidence] : groups) {
@@ -254,6 +263,7 @@ std::optional<Symptom> SymptomFinder::conclude(Candidate candidate, Timestamp no
     // A fault that has ended must not keep its name on one that goes on.
     if (candidate.examples.back().end - own.back().end > kCurrentTime && groups.size() > 1) continue;
     symptom.causes.push_back(cause_of(evidence));
+    symptom.causes.back().space = std::get<2>(key);
     // A message is worth waiting for the traces that would show an instance.
     symptom.causes.back().lasts =
         symptom.lasts && spreads_over_time(own) && (own.size() >= kAmpleTraces || !is_pending);
@@ -273,10 +283,11 @@ std::optional<Symptom> SymptomFinder::conclude(Candidate candidate, Timestamp no
   return std::move(symptom);
 }
 
-Result<SymptomReport> SymptomFinder::find(Timestamp now) {
+SymptomReport SymptomFinder::find(Timestamp now) {
   const std::lock_guard lock(mutex_);
   pasts_left_ = kMaxPastsPerAnswer;
-  status_ = {};
+  gap_.clear();
+  ambiguous_names_ = recent_.ambiguous_names();
   std::vector<Candidate> candidates;
   std::vector<WorkWindow> windows = recent_.troubled(now);
   choose_whole_or_parts(windows);
@@ -286,15 +297,20 @@ Result<SymptomReport> SymptomFinder::find(Timestamp now) {
     // The margin is for the rounding of the weights.
     if (share < 0.999 * kMinFailingShare || !is_current(window, window.failed, now)) continue;
     const bool is_repeated = window.key.kind == WorkKind::kEvent || window.key.kind == WorkKind::kCall;
-    candidates.push_back({{window.key.service, window.key.operation, window.key.kind,
-                           static_cast<std::size_t>(std::lround(window.counts.failed / share)), window.counts.failed},
-                          std::move(window.failed),
-                          share >= (is_repeated ? kMinRepeatedShare : kMinLastingShare)});
+    candidates.push_back(
+        {{window.key.service, window.key.operation, window.key.kind,
+          static_cast<std::size_t>(std::lround(window.counts.failed / share)), window.counts.failed, window.key.space},
+         std::move(window.failed),
+         share >= (is_repeated ? kMinRepeatedShare : kMinLastingShare)});
   }
   std::ranges::sort(candidates, std::greater(), [](const Candidate& one) { return one.symptom.bad; });
-  if (candidates.size() > kMaxSymptoms) candidates.erase(candidates.begin() + kMaxSymptoms, candidates.end());
+  if (candidates.size() > kMaxSymptoms) {
+    gap_ = fmt::format("{} operations fail or are slow, and only the {} worst are examined", candidates.size(),
+                       kMaxSymptoms);
+    candidates.erase(candidates.begin() + kMaxSymptoms, candidates.end());
+  }
   examine(candidates, now);
-  SymptomReport report;
+  SymptomReport report{.working = recent_.working(now)};
   for (Candidate& candidate : candidates) {
     if (std::optional<Symptom> symptom = conclude(std::move(candidate), now))
       report.symptoms.push_back(*std::move(symptom));
@@ -303,7 +319,7 @@ Result<SymptomReport> SymptomFinder::find(Timestamp now) {
   std::erase_if(pasts_, is_unused);
   std::erase_if(examined_, is_unused);
   std::erase_if(servers_, [now](const auto& one) { return std::abs(now - one.second.second) > kPastLifetime; });
-  if (!status_) return fail(Error(status_.error()).annotate("cannot read the usual time of an operation"));
+  report.gap = gap_;
   return report;
 }
 

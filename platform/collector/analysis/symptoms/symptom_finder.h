@@ -9,6 +9,7 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,64 +32,6 @@ inline constexpr std::size_t kMaxSymptoms = 1'000;
 /// A slowness that lasts this long is compared with a past that includes it, and so becomes the usual time.
 inline constexpr std::chrono::hours kMaxSlowTime{12};
 
-/// What the traces of one symptom agree on. The fields are those of Blame.
-struct SymptomCause {
-  BlamedKind kind = BlamedKind::kService;
-  std::string service = {};
-  /// Set if all traces have the same.
-  std::string instance = {};
-  std::string sender = {};
-  std::string peer = {};
-  std::string address = {};
-  std::string database_system = {};
-  std::string operation = {};
-  std::string error = {};
-  double seconds = 0;
-  bool is_wait = false;
-  bool is_overload = false;
-  std::size_t calls = 0;
-  std::vector<std::string> callers = {};
-  std::size_t depth = 0;
-  /// The number of traces, and the latest that has this operation and error.
-  std::size_t traces = 0;
-  std::string trace_id = {};
-  std::string span_id = {};
-  Timestamp since = 0;
-  /// Whether it is too frequent and has gone on for too long to be a passing mishap.
-  bool lasts = false;
-};
-BOOST_DESCRIBE_STRUCT(SymptomCause, (),
-                      (kind, service, instance, sender, peer, address, database_system, operation, error, seconds,
-                       is_wait, is_overload, calls, callers, depth, traces, trace_id, span_id, since, lasts))
-
-struct Symptom {
-  std::string service;
-  std::string operation = {};
-  WorkKind kind = WorkKind::kRequest;
-  /// The spans of the window, and those of them that failed or were slow.
-  std::size_t all = 0;
-  std::size_t bad = 0;
-  Timestamp since = 0;
-  bool lasts = false;
-  /// Its last span was a bad one, but none has come for a minute.
-  bool is_stale = false;
-  /// Set if it is slow instead of failing: the median of its slow spans, and that of its past.
-  std::optional<double> seconds = {};
-  std::optional<double> usual_seconds = {};
-  /// The number of traces that were read.
-  std::size_t traces = 0;
-  /// The most frequent first. Empty if no trace could be read.
-  std::vector<SymptomCause> causes = {};
-};
-BOOST_DESCRIBE_STRUCT(Symptom, (),
-                      (service, operation, kind, all, bad, since, lasts, is_stale, seconds, usual_seconds, traces,
-                       causes))
-
-struct SymptomReport {
-  std::vector<Symptom> symptoms = {};
-};
-BOOST_DESCRIBE_STRUCT(SymptomReport, (), (symptoms))
-
 /// Thread-safe.
 class SymptomFinder {
  public:
@@ -97,7 +40,7 @@ class SymptomFinder {
 
   void add(const OtlpTraceRequest& request, Timestamp now) { recent_.add(request, now); }
   /// Blocks.
-  Result<SymptomReport> find(Timestamp now);
+  SymptomReport find(Timestamp now);
 
  private:
   struct Past {
@@ -124,6 +67,7 @@ class SymptomFinder {
   void examine(const std::vector<Candidate>& candidates, Timestamp now);
   std::optional<Symptom> conclude(Candidate candidate, Timestamp now);
   bool is_usual(const Blame& blame, Timestamp until, Timestamp now);
+  std::string telling_space(const std::string& service, const std::string& space) const;
   bool spreads_over_time(const std::vector<WorkExample>& examples) const;
   std::string server_of(const std::string& grpc_service, Timestamp now);
 
@@ -139,7 +83,8 @@ class SymptomFinder {
   /// The services that serve gRPC services, with the time of the look-up.
   std::map<std::string, std::pair<std::string, Timestamp>> servers_;
   std::size_t pasts_left_ = 0;
-  Result<> status_;
+  std::set<std::string> ambiguous_names_;
+  std::string gap_;
 };
 
 }  // namespace skerry::platform::collector

@@ -15,6 +15,17 @@ namespace {
 
 using namespace std::chrono_literals;
 
+class DamagedStorage final : public SeriesStorage {
+ public:
+  Result<> select(std::span<const Matcher>, TimeRange, const Visitor&) const override {
+    return fail(Error::data_loss("a damaged block"));
+  }
+  void select_labels(std::span<const Matcher>, TimeRange, const std::function<void(const Labels&)>&) const override {}
+  std::vector<SeriesExemplars> exemplars(std::span<const Matcher>, TimeRange) const override { return {}; }
+  std::vector<MetricMetadata> metadata() const override { return {}; }
+  Result<std::size_t> append(const std::string&, std::span<const LabelledSample>) override { return 0; }
+};
+
 class SymptomFinderTest : public ::testing::Test {
  protected:
   struct Call {
@@ -65,7 +76,7 @@ class SymptomFinderTest : public ::testing::Test {
     finder_->add(request, now_);
   }
   std::vector<Symptom> requests() {
-    std::vector<Symptom> found = finder_->find(now_).value().symptoms;
+    std::vector<Symptom> found = finder_->find(now_).symptoms;
     std::erase_if(found, [](const Symptom& one) { return one.kind != WorkKind::kRequest; });
     return found;
   }
@@ -78,6 +89,7 @@ class SymptomFinderTest : public ::testing::Test {
   disk::TemporaryDirectory directory_;
   std::unique_ptr<TraceStore> traces_ = TraceStore::open(directory_.path(), {}).value();
   promql::MemoryStorage series_;
+  DamagedStorage damaged_;
   SpanMetrics metrics_{{}, now_};
   std::optional<SymptomFinder> finder_{std::in_place, *traces_, series_, 30s};
 };
@@ -182,6 +194,43 @@ TEST_F(SymptomFinderTest, refusals_probes_and_rare_failures_that_a_sampler_prefe
   EXPECT_TRUE(requests().empty());
   send_spans("web", {{.trace = ++number_, .attributes = {{"http.status_code", "500"}}}});
   EXPECT_EQ(requests().size(), 1U);
+}
+
+TEST_F(SymptomFinderTest, services_of_one_name_in_two_namespaces_are_judged_apart) {
+  const auto send_from = [this](const char* space, bool failed) {
+    OtlpTraceRequest request = fixtures::make_request(
+        "api", {{.trace = ++number_, .start = static_cast<std::uint64_t>(now_) - 10, .failed = failed}});
+    auto& attribute = *request.mutable_resource_spans(0)->mutable_resource()->add_attributes();
+    attribute.set_key("service.namespace");
+    attribute.mutable_value()->set_string_value(space);
+    traces_->append(request).value();
+    finder_->add(request, now_);
+  };
+  send_from("blog", true);
+  EXPECT_EQ(requests().at(0).space + requests().at(0).causes.at(0).space, "");
+  for (int i = 0; i < 200; ++i) send_from("shop", false);
+  ASSERT_EQ(requests().size(), 1U);
+  EXPECT_EQ(requests()[0].space + requests()[0].causes.at(0).space, "blogblog");
+}
+
+TEST_F(SymptomFinderTest, names_the_services_at_work_and_says_when_it_leaves_symptoms_out) {
+  send_spans("cron", {{.trace = ++number_, .kind = OtlpSpan::SPAN_KIND_INTERNAL}});
+  for (std::size_t i = 0; i < kMaxSymptoms; ++i)
+    send_spans("web" + std::to_string(i), {{.trace = ++number_, .failed = true}});
+  EXPECT_EQ(finder_->find(now_).gap, "");
+  EXPECT_EQ(finder_->find(now_).working.size(), kMaxSymptoms);
+  send_spans("last", {{.trace = ++number_, .failed = true}});
+  EXPECT_TRUE(finder_->find(now_).gap.starts_with("1001 operations fail"));
+  EXPECT_TRUE(finder_->find(now_ + 61'000).working.empty());
+}
+
+TEST_F(SymptomFinderTest, a_past_that_cannot_be_read_hides_no_failure) {
+  finder_.emplace(*traces_, damaged_, 30s);
+  send_spans("web",
+             {{.trace = ++number_, .name = "GET /slow", .duration = 4000}, {.trace = ++number_, .failed = true}});
+  const SymptomReport report = finder_->find(now_);
+  EXPECT_EQ(report.symptoms.size(), 1U);
+  EXPECT_TRUE(report.gap.starts_with("cannot read the usual time of GET /slow of web")) << report.gap;
 }
 
 TEST(RecentWork, an_operation_in_trouble_finds_room_among_too_many) {

@@ -53,9 +53,9 @@ bool is_slower_than(const UsualTime& usual, const WorkCounts& counts) {
 
 Result<std::optional<UsualTime>> read_usual_time(const SeriesStorage& series, const WorkKey& key, Timestamp until) {
   const Result<promql::Expression> expression = promql::Expression::parse(
-      fmt::format(R"(sum by (le) (increase(traces_spanmetrics_latency_bucket{{service={}, span_name={}, )"
-                  R"(span_kind="SPAN_KIND_{}", status_code!="STATUS_CODE_ERROR"}}[{}h])))",
-                  promql_string(key.service), promql_string(key.operation),
+      fmt::format(R"(sum by (le) (increase(traces_spanmetrics_latency_bucket{{service={}, service_namespace={}, )"
+                  R"(span_name={}, span_kind="SPAN_KIND_{}", status_code!="STATUS_CODE_ERROR"}}[{}h])))",
+                  promql_string(key.service), promql_string(key.space), promql_string(key.operation),
                   key.kind == WorkKind::kEvent ? "CONSUMER" : "SERVER", kUsualPeriod.count()));
   if (!expression) return fail(expression.error());
   const Result<promql::QueryResult> found = promql::instant_query(series, *expression, until);

@@ -1,0 +1,1 @@
+skerry_library(platform_watch DEPS skerry::base)
