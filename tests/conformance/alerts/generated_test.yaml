@@ -46,10 +46,10 @@ tests:
       - {series: 'traces_spanmetrics_latency_count{service="batch",span_kind="SPAN_KIND_SERVER"}', values: 0+240x20}
       - {series: 'traces_spanmetrics_latency_bucket{service="batch",span_kind="SPAN_KIND_SERVER",le="1"}', values: 0+210x20}
     promql_expr_test:
-      - {expr: 'sum(service:requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 10}]}
-      - {expr: 'sum(service:failed_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 3}]}
-      - {expr: 'sum(service:timed_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 8}]}
-      - {expr: 'sum(service:slow_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 3}]}
+      - {expr: 'sum(service:requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 10}]}
+      - {expr: 'sum(service:failed_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 3}]}
+      - {expr: 'sum(service:timed_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 8}]}
+      - {expr: 'sum(service:slow_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 3}]}
   - name: beside a service's own metrics, those of the gateway and the spans do not count
     interval: 30s
     input_series:
@@ -61,10 +61,10 @@ tests:
       - series: 'traces_spanmetrics_calls_total{service="batch",span_kind="SPAN_KIND_SERVER",status_code="STATUS_CODE_ERROR"}'
         values: 0+90x20
     promql_expr_test:
-      - {expr: 'sum(service:requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 2}]}
-      - {expr: 'sum(service:failed_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 0}]}
-      - {expr: 'sum(service:timed_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 2}]}
-      - {expr: 'sum(service:slow_requests:rate2m)', eval_time: 5m, exp_samples: [{labels: "{}", value: 0}]}
+      - {expr: 'sum(service:requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 2}]}
+      - {expr: 'sum(service:failed_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 0}]}
+      - {expr: 'sum(service:timed_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 2}]}
+      - {expr: 'sum(service:slow_requests:rate2m30s)', eval_time: 5m, exp_samples: [{labels: "{}", value: 0}]}
   - name: few requests page nobody, even if many of them fail
     interval: 30s
     input_series:
