@@ -121,7 +121,7 @@ Task<> Server::run() {
       co_await with_scope([&](Scope& scope) -> Task<> {
         scope.go([&] { return store_->run([this](const std::string& group) { return has_members(group); }); });
         scope.go([&] { return groups_->run(); });
-        if (options_.metrics != nullptr) scope.go([&] { return metrics_->follow_groups(*store_); });
+        if (options_.metrics != nullptr) scope.go([&] { return metrics_->follow_groups(store_.get()); });
         co_await stopped_.wait();
         in_order = true;
         scope.cancel();

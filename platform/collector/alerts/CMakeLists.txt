@@ -31,7 +31,8 @@ skerry_library(collector_alerts
     api/watcher_api.cc
     alerting.cc
   DEPS skerry::collector_promql skerry::collector_settings skerry::collector_templates skerry::disk skerry::http
-  PRIVATE_DEPS skerry::auth_crypto skerry::collector_logs_api skerry::schedule skerry::config skerry_re2 skerry::platform_watch
+  PRIVATE_DEPS skerry::auth_crypto skerry::collector_logs_api skerry::schedule skerry::config skerry_re2
+               skerry::platform_watch
   TESTS
     notify/dispatcher_test.cc
     notify/notifier_test.cc

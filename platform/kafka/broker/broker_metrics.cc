@@ -82,9 +82,9 @@ void BrokerMetrics::add_groups(telemetry::Metrics& metrics, GroupCoordinator& gr
                                                 [&groups] { return static_cast<double>(groups.counts().rebalances); }));
 }
 
-Task<> BrokerMetrics::follow_groups(const log::LogStore& store) {
+Task<> BrokerMetrics::follow_groups(const log::LogStore* store) {
   for (std::map<std::string, telemetry::MetricCallback> lags;;) {
-    std::vector<std::string> groups = store.groups();
+    std::vector<std::string> groups = store->groups();
     if (groups.size() > telemetry::kMaxSeriesPerMetric) {
       limit_reached(fmt::format("only the first {} consumer groups have their lag in the metrics",
                                 telemetry::kMaxSeriesPerMetric));
@@ -95,7 +95,7 @@ Task<> BrokerMetrics::follow_groups(const log::LogStore& store) {
       if (lags.contains(group)) continue;
       lags[group] = metrics_.gauge_callback(
           "kafka_consumergroup_lag_sum", "Records after the offsets that a consumer group has committed",
-          {{"consumergroup", group}}, [&store, group] { return lag_of_group(store, group); });
+          {{"consumergroup", group}}, [store, group] { return lag_of_group(*store, group); });
     }
     co_await sleep(kGroupListInterval);
   }

@@ -27,7 +27,7 @@ class BrokerMetrics {
   BrokerMetrics(telemetry::Metrics& metrics, const log::LogStore& store, GroupCoordinator& groups);
 
   /// Exports the lag of each consumer group until it is cancelled, also for groups whose members report none.
-  Task<> follow_groups(const log::LogStore& store);
+  Task<> follow_groups(const log::LogStore* store);
   void request_answered(const protocol::Api& api, std::chrono::nanoseconds time);
   void produced(const std::string& topic, std::int64_t records, std::size_t bytes);
   void fetched(const std::string& topic, std::size_t bytes);
