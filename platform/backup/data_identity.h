@@ -14,6 +14,8 @@
 namespace skerry::platform::backup {
 
 inline constexpr const char* kIdentityFile = "identity.json";
+/// The project that `skerry run` falls back on. It holds secrets from outside the data directory, so no backup has it.
+inline constexpr const char* kLastGoodFile = "last-good.json";
 
 struct DataIdentity {
   /// Random. Data of release 0.2 and earlier has none until its next start.

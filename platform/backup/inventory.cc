@@ -22,7 +22,8 @@ bool is_left_out(const Path& name) {
   return text == "traces" || text == "lock" || is_note(text) || text == kElsewhereFolder ||
          text.starts_with("restore.") || text == "kafka/lock" || text.starts_with("endpoints.") ||
          text.starts_with("incoming.") || (name.parent_path() == "mtls" && text != "mtls/authority") ||
-         name.filename() == "lost+found" || name.filename() == "registry-cache.json" || text == "gateway.keys";
+         name.filename() == "lost+found" || name.filename() == "registry-cache.json" || text == "gateway.keys" ||
+         text.starts_with(kLastGoodFile);
 }
 
 /// "a.db" for "a.db-wal"; empty for a name that SQLite gives to none of its journals.

@@ -17,6 +17,11 @@
 namespace skerry::platform::deploy {
 namespace {
 
+json::value min_ready_seconds(const Plan& plan, const ServiceEntry& service) {
+  const auto time = std::chrono::ceil<std::chrono::seconds>(supervision_of(plan.project, service).min_healthy_time);
+  return time.count() > 0 ? json::value(time.count()) : json::value();
+}
+
 constexpr std::chrono::seconds kLivenessPeriod{10};
 // The default of Kubernetes, which gives a database about ten minutes to come up.
 constexpr std::uint32_t kMaxMigrationRetries = 6;
@@ -152,9 +157,11 @@ void add_slots(Plan& plan, const ServiceEntry& service, Pod& pod) {
   if (Plan::uses_library(service)) pod.probe_admin_port(supervision_of(plan.project, service).start_timeout);
   let_service_finish(plan, service, pod);
   pod.add_workload("StatefulSet", from_pattern(R"({replicas: $0, serviceName: $1, podManagementPolicy: Parallel,
+      minReadySeconds: $3,
       volumeClaimTemplates: [{metadata: {name: data},
                               spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: $2}}}}]})",
-                                               service.slots, service.name, plan.options.volume_size));
+                                               service.slots, service.name, plan.options.volume_size,
+                                               min_ready_seconds(plan, service)));
   expose_pods(plan, service, pod);
 }
 
@@ -185,12 +192,14 @@ void add_deployment(Plan& plan, const ServiceEntry& service, Pod& pod) {
   const json::value strategy =
       from_pattern(has_volume ? "{type: Recreate}" : "{rollingUpdate: {maxUnavailable: 0, maxSurge: 1}}");
   // By default, a rollout gets ten minutes for each pod, which include pulling its image.
-  const json::value progress = start_timeout
-                                   ? json::value(600 + std::chrono::ceil<std::chrono::seconds>(*start_timeout).count())
-                                   : json::value();
+  const json::value ready = min_ready_seconds(plan, service);
+  const std::int64_t healthy = ready.is_null() ? 0 : ready.as_int64();
+  const auto loading = std::chrono::ceil<std::chrono::seconds>(start_timeout.value_or(std::chrono::seconds(0))).count();
+  const json::value progress = loading + healthy > 0 ? json::value(600 + loading + healthy) : json::value();
   // Applying a number of replicas would undo the autoscaler's work.
-  pod.add_workload("Deployment", from_pattern("{replicas: $0, strategy: $1, progressDeadlineSeconds: $2}",
-                                              is_scaled ? json::value() : json::value(replicas), strategy, progress));
+  pod.add_workload("Deployment",
+                   from_pattern("{replicas: $0, strategy: $1, progressDeadlineSeconds: $2, minReadySeconds: $3}",
+                                is_scaled ? json::value() : json::value(replicas), strategy, progress, ready));
   expose_pods(plan, service, pod);
 }
 

@@ -201,6 +201,7 @@ Task<> DevSession::watch_startup() {
   for (;;) {
     const StartupProgress progress = supervisor_.startup_progress();
     if (progress.is_complete && announced != progress.not_ready) {
+      if (co_await follower_->judge_version()) continue;
       co_await announce(progress);
       if (progress.not_ready.empty()) co_return;
       announced = progress.not_ready;

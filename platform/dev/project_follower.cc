@@ -72,23 +72,24 @@ boost::json::object comparable_sections(const ProjectFile& project) {
 
 // The running system hides that the next start, as after a reboot, would fail.
 template <class T>
-Result<T> needed_to_start(Result<T> outcome) {
-  if (outcome || outcome.error().message().contains("; restart skerry")) return outcome;
+Result<T> needed_to_start(Result<T> outcome, bool has_fallback = false) {
+  if (outcome || has_fallback || outcome.error().message().contains("; restart skerry")) return outcome;
   return fail(Error::make(outcome.error().code(), "{}; until this is corrected, skerry cannot start again",
                           outcome.error().message()));
 }
 
 // Blocks.
-Result<DevSettings> read_next_version(const DevSettings& applied) {
+Result<DevSettings> read_next_version(const DevSettings& applied, bool has_fallback) {
   std::error_code ignored;
   const auto is_pipe = [&](const ProjectLayer& layer) { return std::filesystem::is_other(layer.path, ignored); };
   if (has_piped_secrets(applied) || std::ranges::any_of(applied.project.source.layers, is_pipe)) {
     return fail(Error::failed_precondition(
         "the project or a secret comes from a pipe, which can be read only once; restart skerry"));
   }
-  return needed_to_start(combine_settings(
-      read_checked_project(applied.project_file, {.use = ProjectUse::kReload, .flags = &applied.options}),
-      applied.options, applied.inherited));
+  return needed_to_start(combine_settings(read_checked_project(applied.project_file,
+                                                               {.use = ProjectUse::kReload, .flags = &applied.options}),
+                                          applied.options, applied.inherited),
+                         has_fallback);
 }
 
 // Fails if the services cannot be applied without the rest.
@@ -149,18 +150,30 @@ ProjectFollower::ProjectFollower(Supervisor& supervisor, release::ReleaseManager
       prepare_(std::move(prepare)),
       first_(supervisor.settings()),
       files_(followed_files(*first_)),
-      taken_(stamps_of(files_)) {}
+      taken_(stamps_of(files_)),
+      has_fallen_back_(!first_->stands_in_because.empty()) {
+  if (has_fallen_back_) report(fail(Error::failed_precondition("{}", first_->stands_in_because)), false);
+}
 
 void ProjectFollower::add_routes(http::Routes& routes) {
   routes.get("/api/project/changes", [this](http::Request) { return answer(false); });
   routes.post("/api/project/apply", [this](http::Request) { return answer(true); });
 }
 
-Task<std::vector<dashboard::Problem>> ProjectFollower::problems() { co_return *problems_.get(); }
+Task<std::vector<dashboard::Problem>> ProjectFollower::problems() {
+  std::vector<dashboard::Problem> found = *problems_.get();
+  if (const auto error = last_good_error_.get(); !error->empty())
+    found.push_back(
+        {.id = "project/last-good", .title = "The last good version of the project is of no use", .cause = *error});
+  co_return found;
+}
 
 Task<http::Response> ProjectFollower::answer(bool applies) {
   Result<ProjectChanges> outcome;
-  co_await on_worker<void>(&worker_, [&] { return take(applies ? Taking::kWhole : Taking::kDryRun, &outcome); });
+  co_await on_worker<void>(&worker_, [&] {
+    if (applies) failed_version_.clear();
+    return take(applies ? Taking::kWhole : Taking::kDryRun, &outcome);
+  });
   if (!outcome) co_await Error::failed_precondition("the services are unchanged: {}", outcome.error().message());
   http::Response response = http::json(to_json(*outcome));
   if (!applies) co_return std::move(response);
@@ -176,6 +189,7 @@ Task<> ProjectFollower::run(Platform* platform) {
   SourceFiles seen = taken_;
   for (auto taken_at = steady_now();;) {
     co_await sleep(kProjectPollInterval);
+    (void)co_await judge_version();
     const Result<SourceFiles> now = co_await stamps().result();
     if (!now || std::exchange(seen, *now) != *now) continue;
     if (seen == taken_ && (!is_unapplied_ || steady_now() - taken_at < kRefusedRetryInterval)) continue;
@@ -196,6 +210,40 @@ Task<ProjectChanges> ProjectFollower::preview() {
   co_return co_await std::move(outcome);
 }
 
+Task<bool> ProjectFollower::judge_version() {
+  const Mutex::Guard guard = co_await examining_.lock();
+  if (platform_ == nullptr || supervisor_.is_frozen()) co_return false;
+  const Result<std::optional<std::string>> outage = co_await last_good_.look().result();
+  Result<> done;
+  if (!outage) done = fail(Error(outage.error()).annotate("cannot keep the project as the last good version"));
+  if (outage && *outage) done = co_await return_to_last_good(**outage).result();
+  const std::string error = done ? "" : done.error().message();
+  if (error != *last_good_error_.get()) {
+    if (!done) terminal_->say("warning: " + error);
+    last_good_error_.set(error);
+  }
+  co_return outage && *outage&& done;
+}
+
+Task<> ProjectFollower::return_to_last_good(std::string outage) {
+  const auto go_back = [this]() -> Task<std::string> {
+    const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+    std::string failed = co_await blocking([&] { return version_text_of(*applied); });
+    const DevSettings former = co_await last_good_.settings();
+    (void)co_await blocking([&] { return parts_that_need_a_restart(first_->project, former.project, former.project); });
+    ProjectChanges found{.changes = supervisor_.changes_for(former)};
+    co_await carry_out(&former, &found, true);
+    co_return failed;
+  };
+  Result<std::string> failed = co_await go_back().result();
+  if (!failed) co_await std::move(failed).error().annotate("cannot return to the last good version of the project");
+  failed_version_ = *std::move(failed);
+  outage_ = outage + "; correct the project, or run skerry ctl apply to try it again";
+  has_fallen_back_ = true;
+  terminal_->note_change({"restart"}, {}, "returned to the last good version of the project");
+  report(fail(Error::failed_precondition("{}", outage_)), false);
+}
+
 Task<SourceFiles> ProjectFollower::stamps() const {
   return blocking([files = files_] { return stamps_of(files); });
 }
@@ -212,12 +260,16 @@ Task<> ProjectFollower::take(Taking taking, Result<ProjectChanges>* outcome) {
 Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
   const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
   const SourceFiles before = co_await stamps();
-  const DevSettings next = co_await blocking([&applied] { return read_next_version(*applied); });
+  const DevSettings next = co_await blocking([&] { return read_next_version(*applied, last_good_.exists()); });
   const SourceFiles after = co_await stamps();
   if (before != after) co_await Error::unavailable("a file is still being written");
   // This version may yet be refused.
   files_ = followed_files(next);
   std::ranges::move(followed_files(*applied), std::back_inserter(files_));
+  if (!failed_version_.empty()) {
+    const std::string version = co_await blocking([&] { return version_text_of(next); });
+    if (version == failed_version_) co_await Error(Code::kFailedPrecondition, outage_);
+  }
   ProjectChanges found{.changes = supervisor_.changes_for(next), .warnings = next.project.warnings};
   found.needs_restart =
       co_await blocking([&] { return parts_that_need_a_restart(first_->project, applied->project, next.project); });
@@ -229,30 +281,35 @@ Task<ProjectChanges> ProjectFollower::examine(Taking* taking) {
   if (*taking == Taking::kGatewayAlone && found.changes.empty() && next.project.gateway != applied->project.gateway)
     *taking = Taking::kWhole;
   const bool applies = *taking == Taking::kWhole;
-  if (applies) co_await prepare_(&next);
-  std::map<std::string, LaunchPlan> plans =
-      co_await blocking([this, &next] { return needed_to_start(supervisor_.plans_for(next)); });
-  Result<DataGuard::Checked> verdict = co_await data_.check(&next).result();
-  DataGuard::Checked checked = co_await needed_to_start(std::move(verdict));
-  if (!applies) {
-    co_await with_gateway(&next, &found, {});
-    co_return std::move(found);
-  }
-  co_await check_registry(found.changes);
-  co_await blocking([&next] { return backup::write_stores(next); });
-  Result<> taken =
-      co_await with_gateway(&next, &found, [&] { return supervisor_.apply(next, std::move(plans)); }).result();
-  // Backups must go on describing the services that run.
-  if (!taken) co_await blocking([&applied] { return backup::write_stores(*applied); });
-  co_await std::move(taken);
-  co_await releases_.follow(checked.programs.moved);
-  co_await data_.record(std::move(checked));
+  co_await carry_out(&next, &found, applies);
+  if (!applies) co_return std::move(found);
+  has_fallen_back_ = false;
+  failed_version_.clear();
   taken_ = after;
   files_ = followed_files(next);
   for (const std::string& warning : found.warnings) {
     if (std::ranges::count(applied->project.warnings, warning) == 0) terminal_->say("warning: " + warning);
   }
   co_return std::move(found);
+}
+
+Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found, bool applies) {
+  const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+  if (applies) co_await prepare_(next);
+  std::map<std::string, LaunchPlan> plans =
+      co_await blocking([&] { return needed_to_start(supervisor_.plans_for(*next), last_good_.exists()); });
+  Result<DataGuard::Checked> verdict = co_await data_.check(next).result();
+  DataGuard::Checked checked = co_await needed_to_start(std::move(verdict));
+  if (!applies) co_return co_await with_gateway(next, found, {});
+  co_await check_registry(found->changes);
+  co_await blocking([next] { return backup::write_stores(*next); });
+  Result<> taken =
+      co_await with_gateway(next, found, [&] { return supervisor_.apply(*next, std::move(plans)); }).result();
+  // Backups must go on describing the services that run.
+  if (!taken) co_await blocking([&applied] { return backup::write_stores(*applied); });
+  co_await std::move(taken);
+  co_await releases_.follow(checked.programs.moved);
+  co_await data_.record(std::move(checked));
 }
 
 Task<> ProjectFollower::with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit) {
@@ -289,7 +346,10 @@ void ProjectFollower::report(const Result<ProjectChanges>& outcome, bool applies
   std::vector<dashboard::Problem> found;
   if (!outcome) {
     found.push_back({.id = "project/refused",
-                     .title = "The services keep the previous version of the project file",
+                     .severity = has_fallen_back_ ? dashboard::Severity::kError : dashboard::Severity::kWarning,
+                     .title = has_fallen_back_
+                                  ? "The last good version of the project serves, because the current one fails"
+                                  : "The services keep the previous version of the project file",
                      .cause = outcome.error().message()});
   } else if (!applies && !outcome->changes.empty()) {
     found.push_back({.id = "project/pending",

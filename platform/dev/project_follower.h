@@ -2,7 +2,8 @@
 //
 // ProjectFollower notices that the project file has changed, checks it, and has the supervisor apply its services: at
 // once, or when `skerry ctl apply` asks. Whatever is not applied is printed, and is a problem on the overview.
-// In the edition, the gateway changes in the same turn as the services, or neither does.
+// In the edition, the gateway changes in the same turn as the services, or neither does, and `skerry run` returns to
+// the last good version when a change has taken a service down.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 
 #include "platform/dashboard/api_group.h"
 #include "platform/dev/data_guard.h"
+#include "platform/dev/last_good.h"
 #include "platform/dev/source_files.h"
 #include "platform/release/release_manager.h"
 #include "platform/supervisor/supervisor.h"
@@ -34,6 +36,8 @@ class ProjectFollower final : public dashboard::ApiGroup {
   Task<> run(Platform* platform);
   /// What `skerry ctl apply` would do. Only on the supervisor's worker.
   Task<ProjectChanges> preview();
+  /// Keeps a version that has proved good, or returns from one that has failed, and then says true. run() calls it too.
+  Task<bool> judge_version();
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the project file"; }
@@ -48,6 +52,9 @@ class ProjectFollower final : public dashboard::ApiGroup {
   Task<> take(Taking taking, Result<ProjectChanges>* outcome);
   /// Sets `taking` to kWhole if it applies the version.
   Task<ProjectChanges> examine(Taking* taking);
+  /// Adds the gateway's part to `found`. Without `applies`, it only checks.
+  Task<> carry_out(const DevSettings* next, ProjectChanges* found, bool applies);
+  Task<> return_to_last_good(std::string outage);
   /// Calls `commit` unless the gateway cannot take its part of `next`, and adds that part to `found`. An empty
   /// `commit` makes it a dry run.
   Task<> with_gateway(const DevSettings* next, ProjectChanges* found, std::function<Result<>()> commit);
@@ -71,6 +78,14 @@ class ProjectFollower final : public dashboard::ApiGroup {
   /// Set while run() runs.
   Platform* platform_ = nullptr;
   bool is_unapplied_ = false;
+  LastGood last_good_{supervisor_};
+  /// Whether the services run the last good version instead of the files'.
+  bool has_fallen_back_ = false;
+  /// The text of the version that has last taken a service down, and how. Only `skerry ctl apply` tries it again.
+  std::string failed_version_;
+  std::string outage_;
+  /// Why the last good version could not be kept or applied.
+  const Live<std::string> last_good_error_{std::string()};
   const Live<std::vector<dashboard::Problem>> problems_{std::vector<dashboard::Problem>()};
 };
 

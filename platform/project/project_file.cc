@@ -300,9 +300,9 @@ Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use) {
   return without_mistakes(examine_project_file(path, use));
 }
 
-Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path) {
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path, ProjectUse use) {
   const std::filesystem::path folder = std::filesystem::absolute(path).parent_path();
-  return without_mistakes(examine(project.source, folder, ProjectUse::kReload));
+  return without_mistakes(examine(project.source, folder, use));
 }
 
 }  // namespace skerry::platform

@@ -80,7 +80,8 @@ std::string project_file_schema();
 Result<ProjectFile> read_project_file(const std::string& path, ProjectUse use = ProjectUse::kEverything);
 
 /// Parses `project.text` again, with the present contents of the files that it refers to.
-Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path);
+Result<ProjectFile> expand_again(const ProjectFile& project, const std::string& path,
+                                 ProjectUse use = ProjectUse::kReload);
 
 /// Replaces each kPortReference in the arguments of a command.
 void insert_port(std::vector<std::string>& arguments, std::uint16_t port);

@@ -67,6 +67,7 @@ struct ServiceEntry {
   std::string unresponsive_timeout = {};
   std::string drain_timeout = {};
   std::string start_timeout = {};
+  std::string min_healthy_time = {};
   bool restart_on_secret_change = false;
   /// A command that does its work and exits. Its `health_check` is kNoHealthCheck, and dependents wait for its success.
   bool once = false;

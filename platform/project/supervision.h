@@ -34,6 +34,8 @@ struct Supervision {
   std::chrono::milliseconds sidecar_stop_timeout{0};
   /// How long an instance may take to become ready. Unset: the platform's limit, or that of the service's `scale`.
   std::optional<std::chrono::milliseconds> start_timeout = {};
+  /// How long an instance must pass its checks before it counts as ready, while one that it replaces still serves.
+  std::chrono::milliseconds min_healthy_time{0};
 
   /// The time that an instance gets for its requests, if the gateway needs `gateway` for its own.
   std::chrono::milliseconds drain_timeout_behind(std::chrono::milliseconds gateway) const;

@@ -95,6 +95,20 @@ Result<> add_env_files(ProjectSource& source, json::value& project, bool reads_v
   return {};
 }
 
+// `env` is a mapping, or a list of NAME=value.
+void add_literal_variable(json::value& env, const std::string& name, std::string value) {
+  for (std::size_t at = 0; (at = value.find("${", at)) != std::string::npos; at += 3) value.insert(at, 1, '$');
+  if (!env.is_array()) {
+    (env.is_object() ? env.get_object() : env.emplace_object()).emplace(name, value);
+    return;
+  }
+  const auto has_name = [&](const json::value& entry) {
+    std::string_view text = entry.is_string() ? std::string_view(entry.get_string()) : "";
+    return take_until(text, '=') == name;
+  };
+  if (std::ranges::none_of(env.get_array(), has_name)) env.get_array().emplace_back(name + "=" + value);
+}
+
 // Takes "[3]" from the start of `path`.
 std::optional<std::size_t> take_list_index(std::string_view& path) {
   return path.starts_with('[') ? parse_number<std::size_t>(take_until(path, ']').substr(1)) : std::nullopt;
@@ -159,6 +173,20 @@ std::vector<std::string> ProjectSource::locate(const std::vector<std::string>& m
 
 std::string ProjectSource::located_lines(const std::vector<std::string>& messages) const {
   return fmt::format("{}", fmt::join(locate(messages), "\n"));
+}
+
+Result<std::string> without_env_files(const ProjectSource& source, const std::vector<Variables>& variables) {
+  Result<json::value> project = parse_layer(source.text);
+  if (!project) return fail(std::move(project));
+  if (project->is_object()) project->get_object().erase("env_file");
+  if (json::array* services = listed_services(*project)) {
+    for (std::size_t i = 0; i < services->size(); ++i) {
+      json::object& service = (*services)[i].as_object();
+      service.erase("env_file");
+      for (const auto& [name, value] : variables.at(i)) add_literal_variable(service["env"], name, value);
+    }
+  }
+  return json_text(*project);
 }
 
 Result<ProjectSource> read_project_source(const std::string& path, bool reads_variables) {

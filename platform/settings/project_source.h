@@ -39,4 +39,9 @@ struct ProjectSource {
 /// Without `reads_variables`, the files of `env_file` are only listed. Errors name the file. Blocks.
 Result<ProjectSource> read_project_source(const std::string& path, bool reads_variables = true);
 
+/// Returns the source's document without the keys `env_file`. Each service gains those of its `variables`, which are
+/// in the order of the services, that its `env` lacks. With the source's own variables, the text means the same without
+/// those files.
+Result<std::string> without_env_files(const ProjectSource& source, const std::vector<Variables>& variables);
+
 }  // namespace skerry::platform

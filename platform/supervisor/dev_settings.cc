@@ -133,6 +133,11 @@ std::string variable_in(const Environment& environment, const std::string& name)
   return found == environment.end() ? std::string() : found->second;
 }
 
+std::filesystem::path data_directory_of(const DevOptions& options) {
+  if (!options.data.empty()) return std::filesystem::absolute(options.data);
+  return std::filesystem::absolute(options.project_file).parent_path() / kDefaultDataDirectory;
+}
+
 Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptions& options,
                                      const Environment& inherited) {
   if (!project) return fail(std::move(project));
@@ -140,9 +145,7 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
   settings.options = options;
   settings.project_file = options.project_file;
   settings.project = *std::move(project);
-  settings.data = options.data.empty()
-                      ? std::filesystem::absolute(options.project_file).parent_path() / kDefaultDataDirectory
-                      : std::filesystem::absolute(options.data);
+  settings.data = data_directory_of(options);
   settings.free_ports = options.free_ports;
   settings.etcd_tls = {.ca = absolute_if_file(options.etcd_ca),
                        .cert = absolute_if_file(options.etcd_cert),
@@ -172,6 +175,9 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
     wake_for_subscriptions(settings.project.services[index]);
     std::string& timeout = settings.project.services[index].unresponsive_timeout;
     if (options.is_production && timeout.empty()) timeout = kProductionUnresponsiveTimeout;
+    std::string& healthy = settings.project.services[index].min_healthy_time;
+    if (options.is_production && healthy.empty())
+      healthy = edition::default_of("service_defaults.min_healthy_time").value_or("");
     for (const std::string& limit : unenforced_limits(settings.project.services[index].limits, options.controllers)) {
       settings.project.warnings.push_back(fmt::format("{}: {}", settings.project.services[index].name, limit));
     }

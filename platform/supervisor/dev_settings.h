@@ -35,7 +35,12 @@ struct DevSettings {
   std::string dashboard_listen = {};
   std::vector<std::string> allowed_hosts = {};
   DevOptions options = {};
+  /// Set if this is the last good version of the project: why the current one cannot start.
+  std::string stands_in_because = {};
 };
+
+/// Absolute.
+std::filesystem::path data_directory_of(const DevOptions& options);
 
 /// Empty if the variable is not set.
 std::string variable_in(const Environment& environment, const std::string& name);

@@ -155,6 +155,9 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   process = launch_environment(settings, service, endpoints);
   process.program = *std::move(path);
   process.working_directory = *folder;
+  // A program creates it when it needs it. A folder that the project names may be on a disk that is not mounted yet.
+  if (!service.command.empty() && !service.env.contains("SKERRY_DATA") && edition::has("supervisor.creates_data"))
+    plan.instance.own_directory = process.environment.at("SKERRY_DATA");
   // The shell's PORT cannot be meant for all services.
   process.withheld.emplace_back("PORT");
   plan.instance.gets_instance_flag = !edition::has("supervisor.no_arguments");

@@ -94,7 +94,7 @@ Task<> MonitoredInstance::run() {
     const std::chrono::milliseconds limit = options_.drain_timeout();
     co_await drain(limit);
     // A program that registers itself finishes its requests after SIGTERM.
-    const bool drains_itself = plan_.registers_itself && step_ == Step::kRunning && !is_unresponsive();
+    const bool drains_itself = plan_.registers_itself && step_ >= Step::kProving && !is_unresponsive();
     const auto needed = limit + options_.supervision.sidecar_stop_timeout + kTimeAfterDrain;
     co_await process_.stop(
         std::max<std::chrono::milliseconds>(kInstanceStopGrace, drains_itself ? needed : kInstanceStopGrace));
@@ -215,6 +215,7 @@ Task<> MonitoredInstance::watch_health() {
   } else if (plan_.instance.runs_once) {
     step_ = Step::kRunning;
   } else {
+    co_await stay_healthy({}, "");
     mark_ready();
   }
   Event never;
@@ -257,6 +258,7 @@ Task<> MonitoredInstance::watch_own_registration() {
     co_await sleep(kMaxStartProbeInterval);
     if (!target.empty()) co_await wait_until_healthy(check, target);
   }
+  co_await stay_healthy(check, target);
   mark_ready();
   co_await warn_of_open_admin_listener();
   if (!target.empty()) co_await keep_probing(check, target);
@@ -276,6 +278,7 @@ Task<> MonitoredInstance::warn_of_open_admin_listener() {
 Task<> MonitoredInstance::register_and_watch() {
   address_ = fmt::format("127.0.0.1:{}", process_.port());
   co_await wait_until_healthy(*plan_.health_check, address_);
+  co_await stay_healthy(*plan_.health_check, address_);
   const discovery::InstanceTraits& traits = plan_.traits;
   const discovery::Instance entry{.id = *process_.id().get(),
                                   .service = plan_.instance.service,
@@ -370,6 +373,20 @@ Task<> MonitoredInstance::wait_until_healthy(discovery::HealthCheck check, std::
   }
 }
 
+// Servers such as gunicorn listen before they load the application, and exit a moment later if that fails.
+Task<> MonitoredInstance::stay_healthy(discovery::HealthCheck check, std::string address) {
+  const auto is_needed = [this] {
+    return options_.has_predecessor && options_.has_predecessor() && !process_.was_ready();
+  };
+  for (auto since = steady_now(); is_needed() && steady_now() - since < options_.supervision.min_healthy_time;) {
+    step_ = Step::kProving;
+    co_await sleep(kMaxStartProbeInterval);
+    if (address.empty()) continue;
+    const Result<> probed = co_await probe(check, address).result();
+    if (!probed) since = steady_now();
+  }
+}
+
 Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string address) {
   for (std::uint32_t failures = 0;;) {
     co_await sleep(std::chrono::milliseconds(check.interval_ms));
@@ -440,6 +457,7 @@ void MonitoredInstance::record_exit(const std::string& cause) {
 }
 
 std::string_view MonitoredInstance::awaited_step() const {
+  if (step_ == Step::kProving) return "stay healthy for its min_healthy_time";
   if (step_ != Step::kProbing) return "register";
   return plan_.registers_itself ? "report ready" : "pass its health check";
 }
@@ -528,7 +546,7 @@ ProcessStatus MonitoredInstance::status(bool with_lines) const {
 
 void MonitoredInstance::describe(ProcessStatus& status) const {
   const auto age = steady_now() - launched_at_;
-  const bool is_launching = step_ == Step::kRegistering || step_ == Step::kProbing;
+  const bool is_launching = step_ != Step::kNotRunning && step_ != Step::kRunning;
   const bool has_recovered = step_ == Step::kRunning && age >= kRecoveryTime;
   const std::string obstacle = probe_ && !probe_->passed ? probe_->result : registry_trouble_;
   std::string cause = obstacle.empty() ? "" : ": " + obstacle;

@@ -36,6 +36,8 @@ struct MonitoringOptions {
   std::shared_ptr<gateway::RequestGate> gate = nullptr;
   /// Null unless the service can sleep. Must outlive the instance.
   const Activator* activator = nullptr;
+  /// Whether an instance that this one is to replace still serves.
+  std::function<bool()> has_predecessor = {};
   std::function<void()> on_change = {};
   std::function<void(ExitStatus)> on_exit = {};
 };
@@ -96,7 +98,7 @@ class MonitoredInstance {
  private:
   using Clock = std::chrono::system_clock;
   using CallTest = bool (*)(const CallerConnection&, const CallRules&);
-  enum class Step : std::uint8_t { kNotRunning, kRegistering, kProbing, kRunning };
+  enum class Step : std::uint8_t { kNotRunning, kRegistering, kProbing, kProving, kRunning };
 
   Task<> watch_process();
   void withdraw_ended_process();
@@ -108,6 +110,8 @@ class MonitoredInstance {
   Task<> wait_for_registration();
   Task<> wait_for_way_around_registry();
   Task<> wait_until_healthy(discovery::HealthCheck check, std::string address);
+  /// Without an address, the process only has to keep running.
+  Task<> stay_healthy(discovery::HealthCheck check, std::string address);
   Task<> keep_probing(discovery::HealthCheck check, std::string address);
   Task<> probe(discovery::HealthCheck check, std::string address);
   void mark_ready();

@@ -44,6 +44,7 @@ std::optional<ServiceChange> change_between(const ServiceEntry& before, const En
   compare("restart_order", &ServiceEntry::restart_order, kAdjust);
   compare("restart_on_secret_change", &ServiceEntry::restart_on_secret_change, kAdjust);
   compare("start_timeout", &ServiceEntry::start_timeout, kAdjust);
+  compare("min_healthy_time", &ServiceEntry::min_healthy_time, kAdjust);
   compare("build", &ServiceEntry::build, kAdjust);
   compare("watch", &ServiceEntry::watch, kAdjust);
   compare("watch_files", &ServiceEntry::watch_files, kAdjust);

@@ -234,14 +234,20 @@ void SupervisedService::retire(MonitoredInstance& instance) {
 
 std::shared_ptr<MonitoredInstance> SupervisedService::add_instance(std::uint32_t number,
                                                                    const ProgramVersion& version) {
+  // A release judges its instances by their work, and a rollback must not wait.
+  const auto has_predecessor = [this] {
+    return std::ranges::any_of(instances_, [](const auto& one) { return one->is_outdated && one->is_serving(); });
+  };
+  const auto proving_time = has_predecessor() ? supervision_.min_healthy_time : std::chrono::milliseconds(0);
   auto instance = std::make_shared<MonitoredInstance>(
       context_, in_slot(with_version(plan_, version), number - 1),
       MonitoringOptions{.number = number,
-                        .start_timeout = supervision_.start_timeout.value_or(start_timeout_),
+                        .start_timeout = supervision_.start_timeout.value_or(start_timeout_) + proving_time,
                         .supervision = supervision_,
                         .drain_timeout = [this] { return drain_timeout(); },
                         .gate = autoscaler_ || !plan_.registers_itself ? gate_ : nullptr,
                         .activator = activator_.get(),
+                        .has_predecessor = has_predecessor,
                         .on_change = [this] { changed_.set(); },
                         .on_exit = [this](ExitStatus exit) { record_exit(std::move(exit)); }});
   instances_.insert(std::ranges::lower_bound(instances_, number, {}, &MonitoredInstance::number), instance);

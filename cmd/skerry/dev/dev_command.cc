@@ -6,6 +6,7 @@
 
 #include "platform/check/project_check.h"
 #include "platform/dev/dev_session.h"
+#include "platform/dev/last_good.h"
 #include "platform/dev/stand_in.h"
 #include "platform/hosting/stop_signals.h"
 #include "platform/supervisor/dev_settings.h"
@@ -52,6 +53,7 @@ int run_dev(platform::DevOptions options) {
                                                                                 : platform::OutputFormat::kText);
   Result<platform::DevSettings> settings = platform::combine_settings(
       platform::read_checked_project(options.project_file, {.flags = &options}), options, platform::this_environment());
+  if (!handover) settings = platform::or_last_good(std::move(settings), options, platform::this_environment());
   if (settings && handover && handover->has_routes && settings->project.gateway.is_null())
     settings = fail(Error::invalid_argument("{}: the gateway section is missing", options.project_file));
   settings = platform::with_service_token(

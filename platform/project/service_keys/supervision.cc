@@ -49,6 +49,8 @@ void declare_supervision_keys(Fields& fields, ServiceEntry& service, Choose choo
               "How long an instance may finish its requests. Defaults to what their deadlines need.");
   add_timeout("start_timeout", service.start_timeout,
               "How long an instance may take to become ready. 0 means the platform's limit.");
+  add_timeout("min_healthy_time", service.min_healthy_time,
+              "How long a new instance must pass its checks before an old one stops.");
   const SettingValue follows =
       choose("restart_on_secret_change",
              fields.custom<bool>("restart_on_secret_change",
@@ -110,7 +112,8 @@ Supervision supervision_of(const ProjectFile& project, const ServiceEntry& servi
       .unresponsive_timeout = supervision_duration(service.unresponsive_timeout).value_or(std::chrono::seconds(0)),
       .drain_timeout = supervision_duration(service.drain_timeout),
       .longest_call = sidecar_timeout(service, "--request-timeout", defaults.request_timeout),
-      .sidecar_stop_timeout = sidecar_timeout(service, "--stop-timeout", defaults.stop_timeout)};
+      .sidecar_stop_timeout = sidecar_timeout(service, "--stop-timeout", defaults.stop_timeout),
+      .min_healthy_time = supervision_duration(service.min_healthy_time).value_or(std::chrono::seconds(0))};
   if (const auto limit = supervision_duration(service.start_timeout); limit && limit->count() > 0)
     supervision.start_timeout = service.scale ? std::max(*limit, service.scale->start_timeout) : *limit;
   std::chrono::milliseconds& longest = supervision.longest_call;

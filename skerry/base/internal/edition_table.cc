@@ -198,6 +198,12 @@ constexpr Change kChanges[] = {
      "2m"},
     {k2027, kPlatform, "service_defaults.restart_on_secret_change",
      "A service restarts when the file of one of its secrets changes.", "true"},
+    {k2027, kPlatform, "service_defaults.min_healthy_time",
+     "Under `skerry run`, a new instance must pass its checks for this long before an old one stops.", "5s"},
+    {k2027, kPlatform, "run.last_good",
+     "`skerry run` keeps the last version of the project that worked. It serves when the current one cannot start, or "
+     "has taken a service down."},
+    {k2027, kPlatform, "supervisor.creates_data", "A `command` finds its folder in `SKERRY_DATA` created."},
     {k2027, kPlatform, "supervisor.no_arguments",
      "A `program` gets its id only in `SKERRY_INSTANCE`, without the arguments `--instance ID`."},
     {k2027, kPlatform, "supervisor.instance_attribute",

@@ -315,6 +315,12 @@ gateway:
         self.assertNotIn("livenessProbe", deployed.container("Deployment", "b"))
         self.assertIn("b starts a new pod before an old one stops", deployed.done.stderr)
 
+    def test_a_new_pod_stays_healthy_before_an_old_one_stops(self) -> None:
+        deployed = self.deploy("services: [{name: a, command: x, min_healthy_time: 20m}, {name: b, command: x}]")
+        spec = deployed.find("Deployment", "a")["spec"]
+        self.assertEqual((spec["minReadySeconds"], spec["progressDeadlineSeconds"]), (1200, 1800))
+        self.assertNotIn("minReadySeconds", deployed.find("Deployment", "b")["spec"])
+
     def test_the_probes_and_the_sidecar_wait_for_a_slow_start(self) -> None:
         deployed = self.deploy("service_defaults: {start_timeout: 20m, unresponsive_timeout: 1m}\n"
                                "services: [{name: a, command: x}, {name: b, command: x, sidecar: true}]")

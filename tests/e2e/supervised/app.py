@@ -59,7 +59,11 @@ def main() -> None:
         sys.exit(3)
     wait_while("hang")
     http.server.ThreadingHTTPServer.request_queue_size = 128
-    http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()
+    server = http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
+    if os.environ.get("MODE") == "typo":
+        server.get_request()
+        sys.exit("error: the application fails to load")
+    server.serve_forever()
 
 
 if __name__ == "__main__":

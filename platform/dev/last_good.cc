@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/dev/last_good.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "platform/backup/data_identity.h"
+#include "skerry/async/blocking.h"
+#include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/config/internal/small_file.h"
+#include "skerry/disk/internal/replace_file.h"
+
+namespace skerry::platform {
+namespace {
+
+constexpr std::size_t kMaxLastGoodBytes = std::size_t{16} << 20;
+
+struct ProjectVersion {
+  /// The project file as an absolute path, and the names of its overlays.
+  std::string file;
+  std::string overlays = {};
+  /// One document, with the variables of each service's `env_file` in its `env`.
+  std::string text = {};
+  Variables variables = {};
+};
+BOOST_DESCRIBE_STRUCT(ProjectVersion, (), (file, overlays, text, variables))
+
+struct KeptProject {
+  /// A ProjectVersion.
+  std::string version;
+  std::set<std::string> working = {};
+};
+BOOST_DESCRIBE_STRUCT(KeptProject, (), (version, working))
+
+ProjectVersion version_named_by(const DevOptions& options, const Environment& inherited) {
+  return {std::filesystem::absolute(options.project_file).lexically_normal(), variable_in(inherited, kOverlayVariable)};
+}
+
+bool keeps_last_good(const DevOptions& options) { return options.is_production && edition::has("run.last_good"); }
+
+Result<KeptProject> read_kept_project(const std::filesystem::path& data) {
+  const Result<std::string> text = config::internal::read_small_file(data / backup::kLastGoodFile, kMaxLastGoodBytes);
+  if (!text) return fail(text.error());
+  return parse_json<KeptProject>(*text, {.bytes_max = kMaxLastGoodBytes});
+}
+
+Result<DevSettings> settings_of_version(const std::string& text, const DevOptions& options,
+                                        const Environment& inherited, ProjectUse use) {
+  const Result<ProjectVersion> kept = parse_json<ProjectVersion>(text, {.bytes_max = kMaxLastGoodBytes});
+  if (!kept) return fail(kept.error());
+  const ProjectVersion named = version_named_by(options, inherited);
+  if (kept->file != named.file || kept->overlays != named.overlays)
+    return fail(Error::not_found("it is that of {}, with the overlays \"{}\"", kept->file, kept->overlays));
+  ProjectFile project;
+  project.source = {kept->text, {{options.project_file, kept->text}}, {options.project_file}, kept->variables};
+  return combine_settings(expand_again(project, options.project_file, use), options, inherited);
+}
+
+Result<DevSettings> with_its_programs(Result<DevSettings> settings) {
+  if (!settings) return settings;
+  for (const ServiceEntry& service : settings->project.services) {
+    if (Result<LaunchPlan> plan = plan_launch(*settings, service, {}); !plan) return fail(std::move(plan));
+  }
+  return settings;
+}
+
+bool has_failed(const ProjectService& status) {
+  return status.state == RunState::kCrashLoop || status.state == RunState::kStuck || status.state == RunState::kFailed;
+}
+
+bool works(const SupervisedService& service) {
+  const ProjectService status = service.status(false);
+  return service.is_available() && !status.changing && status.state >= RunState::kReady;
+}
+
+}  // namespace
+
+Result<std::string> version_text_of(const DevSettings& settings) {
+  std::vector<Variables> from_files;
+  for (const ServiceEntry& service : settings.project.services) {
+    from_files.push_back(service.env_files.empty() ? Variables() : service.env);
+  }
+  Result<std::string> text = without_env_files(settings.project.source, from_files);
+  if (!text) return text;
+  ProjectVersion version = version_named_by(settings.options, settings.inherited);
+  version.text = *std::move(text);
+  version.variables = settings.project.source.variables;
+  return to_json(version);
+}
+
+Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& options, const Environment& inherited) {
+  if (!options.is_production || (current && !keeps_last_good(options))) return current;
+  const std::filesystem::path data = data_directory_of(options);
+  const Result<KeptProject> kept = read_kept_project(data);
+  if (!kept && kept.error().code() == Code::kNotFound) return current;
+  current = with_its_programs(std::move(current));
+  // The kept version would write to the stores that the operator is leaving.
+  if (current || !backup::move_targets(data).empty() || !backup::confirmed_changes(data).empty()) return current;
+  Result<DevSettings> former =
+      kept ? with_its_programs(settings_of_version(kept->version, options, inherited, ProjectUse::kEverything))
+           : fail(kept.error());
+  if (!former) {
+    return fail(Error::make(current.error().code(), "{}\nThe last good version cannot serve instead: {}",
+                            current.error().message(), former.error().message()));
+  }
+  former->stands_in_because = current.error().message();
+  return former;
+}
+
+Task<DevSettings> LastGood::settings() const {
+  if (kept_.empty()) co_return Error::not_found("no version has been kept");
+  co_return co_await blocking([text = kept_, applied = supervisor_.settings()] {
+    return settings_of_version(text, applied->options, applied->inherited, ProjectUse::kReload);
+  });
+}
+
+Task<> LastGood::compare(std::shared_ptr<const DevSettings> applied) {
+  if (applied_ == nullptr) {
+    KeptProject kept =
+        (co_await blocking([&] { return read_kept_project(applied->data); }).result()).value_or(KeptProject());
+    kept_ = std::move(kept.version);
+    working_ = std::move(kept.working);
+  }
+  applied_text_ = co_await blocking([&] { return version_text_of(*applied); });
+  changed_.clear();
+  // A version that cannot be read any more, as without one of its secret files, is replaced like a missing one.
+  const Result<DevSettings> former = co_await settings().result();
+  if (!former) kept_.clear();
+  if (former && applied_text_ != kept_) {
+    for (const ServiceChange& change : supervisor_.changes_for(*former)) changed_.insert(change.service);
+  }
+  applied_ = std::move(applied);
+  well_since_ = steady_now();
+}
+
+// A service that fails although the change has left it alone has another trouble.
+std::optional<std::string> LastGood::find_outage() const {
+  const auto is_waiting = [this](const std::string& name) {
+    const SupervisedService* service = supervisor_.find(name);
+    return service != nullptr && service->is_held();
+  };
+  for (const std::string& name : changed_) {
+    const SupervisedService* service = supervisor_.find(name);
+    if (service == nullptr) continue;
+    const ProjectService status = service->status(false);
+    const auto is_old_and_serves = [](const auto& one) { return one->is_outdated && one->is_serving(); };
+    const bool is_down = working_.contains(name) && !service->entry().once &&
+                         std::ranges::none_of(service->instances(), is_old_and_serves);
+    if (has_failed(status) && (is_down || std::ranges::any_of(working_, is_waiting)))
+      return fmt::format("{} has failed with it ({})", name, status.reason);
+  }
+  return std::nullopt;
+}
+
+Task<std::optional<std::string>> LastGood::look() {
+  const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+  const std::filesystem::path file = applied->data / backup::kLastGoodFile;
+  if (!keeps_last_good(applied->options)) {
+    // It would be out of date when the edition is turned on again.
+    std::error_code absent;
+    if (!std::exchange(applied_, applied) && applied->options.is_production)
+      co_await blocking([&] { std::filesystem::remove(file, absent); });
+    co_return std::nullopt;
+  }
+  if (applied != applied_) co_await compare(applied);
+  if (std::optional<std::string> outage = find_outage()) co_return outage;
+  std::set<std::string> working;
+  bool is_well = true;
+  for (const ServiceEntry& entry : applied->project.services) {
+    const SupervisedService& service = *supervisor_.find(entry.name);
+    const bool is_proven = exists() && working_.contains(entry.name);
+    if (works(service) || (is_proven && !changed_.contains(entry.name))) {
+      working.insert(entry.name);
+    } else if (is_proven) {
+      is_well = false;
+    }
+  }
+  if (!is_well) well_since_ = steady_now();
+  const bool is_due = changed_.empty() || steady_now() - well_since_ >= kTimeToProveVersion;
+  if (!is_due || (applied_text_ == kept_ && working == working_)) co_return std::nullopt;
+  co_await blocking([&] { return disk::internal::replace_file(file, to_json(KeptProject{applied_text_, working})); });
+  kept_ = applied_text_;
+  working_ = std::move(working);
+  changed_.clear();
+  co_return std::nullopt;
+}
+
+}  // namespace skerry::platform

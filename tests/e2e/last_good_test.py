@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`skerry run` keeps what works: the old instance until the new one is healthy, and the last good project."""
+
+import json
+import stat
+import subprocess
+
+from projects import Project, script
+from running import LIMIT_SECONDS, EndToEnd, clean_environment, main, wait_until
+from supervision import app
+
+FALLEN_BACK = "The last good version of the project serves, because the current one fails"
+
+
+class LastGood(Project):
+    def setUp(self):
+        super().setUp()
+        self.data = self.folder / "data"
+        self.kept = self.data / "last-good.json"
+        self.write("web.env", "MODE=old\nPRICE='${5} $${x}'\n")
+
+    def save_web(self, *others, **entry):
+        self.save(app("web", env_file="web.env", **entry), *others, edition=2027)
+
+    def run_again(self):
+        self.assertEqual(self.dev.stop(), 0)
+        self.start("run", data=self.data)
+
+    def project_problems(self):
+        return [one for one in self.api("/api/overview")["problems"] if one["id"].startswith("project/")]
+
+    def wait_for_mode(self, mode):
+        wait_until(f"web runs with {mode}", lambda: self.service("web")["state"] == "ready" and (
+            answer := self.dev.request("GET", "/web/env")).status == 200 and answer.json["MODE"] == mode)
+
+    def assert_fallen_back(self, cause):
+        self.wait_for_cause("project/refused", cause)
+        self.assertEqual([(one["title"], one["severity"]) for one in self.project_problems()], [(FALLEN_BACK, "error")])
+        self.wait_for_mode("old")
+        self.assertEqual(self.variables()["PRICE"], "${5} $${x}")
+
+    def test_an_instance_that_listens_and_then_exits_replaces_nothing(self):
+        self.save_web(restart_order="start_first")
+        self.start("run", "--apply", "manual", data=self.data)
+        [old] = self.pids("web")
+        self.assertTrue((self.data / "services/web").is_dir())
+        with self.no_request_fails("/web"):
+            self.write("web.env", "MODE=typo\n")
+            self.assertIn("the application fails to load", self.ctl("apply", code=1))
+            self.assertEqual(self.dev.request("GET", "/web").json["pid"], old)
+            self.write("web.env", "MODE=new\n")
+            self.ctl("apply")
+        self.assertEqual(self.variables()["MODE"], "new")
+
+    def test_an_edit_that_takes_the_only_instance_down_is_undone_until_it_is_corrected(self):
+        bystander = script("bystander", "exec sleep 600", env_file="web2.env", env=["A=1"])
+        self.write("web2.env", "A=0\nB=2\n")
+        self.save_web(bystander)
+        self.start("run", data=self.data)
+        pid = self.pids("bystander")
+        self.assertEqual(stat.S_IMODE(self.kept.stat().st_mode), 0o600)
+        self.write("web.env", "MODE=typo\n")
+        self.assert_fallen_back("web has failed with it")
+        self.assertEqual(self.pids("bystander"), pid)
+        self.assertIn("run skerry ctl apply to try it again", self.ctl("apply", "--dry-run", code=1))
+        # The same holds after a reboot.
+        self.run_again()
+        self.assert_fallen_back("the application fails to load")
+        self.write("web.env", "MODE=new\n")
+        self.wait_for_mode("new")
+        self.assertEqual(self.project_problems(), [])
+        wait_until("the correction is kept", lambda: "new" in json.loads(self.kept.read_text())["version"])
+
+    def test_a_project_that_cannot_start_is_replaced_by_the_last_good_one(self):
+        self.save_web()
+        self.start("run", data=self.data)
+        mistakes = {"did you mean instances": lambda: self.save_web(instanses=2),
+                    '"missing" was not found': lambda: self.save_web({"name": "extra", "program": "missing"}),
+                    "migrate has failed with it":
+                        lambda: self.save_web(script("migrate", "false", once=True), depends_on=["migrate"]),
+                    "web.env": (self.folder / "web.env").unlink}
+        for cause, make in mistakes.items():
+            self.assertEqual(self.dev.stop(), 0)
+            make()
+            self.start("run", data=self.data)
+            self.assert_fallen_back(cause)
+            self.assertIn(FALLEN_BACK, self.dev.output())
+        subprocess.run([EndToEnd.binaries / "skerry", "backup", self.folder / "backups", "--data", self.data],
+                       check=True, timeout=LIMIT_SECONDS)
+        self.assertEqual(list(self.folder.glob("backups/**/last-good*")), [])
+        self.write("web.env", "MODE=new\n")
+        self.save_web()
+        self.wait_for_mode("new")
+
+    def refusal(self, *options):
+        command = [EndToEnd.binaries / "skerry", "run", self.folder / "skerry.yaml", "--ports", "auto", "--data"]
+        ended = subprocess.run([*command, self.data, *options], capture_output=True, text=True, timeout=LIMIT_SECONDS,
+                               env=clean_environment(), check=False)
+        self.assertEqual(ended.returncode, 2, ended.stderr)
+        return ended.stderr
+
+    def test_it_stands_in_neither_for_another_overlay_nor_without_the_edition(self):
+        self.save_web()
+        self.start("run", data=self.data)
+        self.assertEqual(self.dev.stop(), 0)
+        self.assertIn("The last good version cannot serve instead", self.refusal("--overlay", "staging"))
+        self.save(app("web"), edition="none")
+        self.start("run", data=self.data)
+        self.assertEqual(self.dev.stop(), 0)
+        self.save(app("web", instanses=2), edition="none")
+        self.assertNotIn("last good", self.refusal())
+
+
+if __name__ == "__main__":
+    main()
