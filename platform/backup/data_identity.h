@@ -14,7 +14,7 @@
 namespace skerry::platform::backup {
 
 inline constexpr const char* kIdentityFile = "identity.json";
-/// The project that `skerry run` falls back on. It holds secrets from outside the data directory, so no backup has it.
+/// The project that `skerry run` falls back on. It belongs to the files of this machine, so no backup has it.
 inline constexpr const char* kLastGoodFile = "last-good.json";
 
 struct DataIdentity {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "platform/backup/data_identity.h"
+#include "platform/supervisor/launch_view.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
@@ -21,7 +22,7 @@ struct ProjectVersion {
   /// The project file as an absolute path, and the names of its overlays.
   std::string file;
   std::string overlays = {};
-  /// One document, with the variables of each service's `env_file` in its `env`.
+  /// A result of pinned_document(), and the project's pinned variables.
   std::string text = {};
   Variables variables = {};
 };
@@ -53,8 +54,10 @@ Result<DevSettings> settings_of_version(const std::string& text, const DevOption
   const ProjectVersion named = version_named_by(options, inherited);
   if (kept->file != named.file || kept->overlays != named.overlays)
     return fail(Error::not_found("it is that of {}, with the overlays \"{}\"", kept->file, kept->overlays));
+  Result<ProjectSource> source = source_of_document(options.project_file, kept->text, kept->variables);
+  if (!source) return fail(std::move(source));
   ProjectFile project;
-  project.source = {kept->text, {{options.project_file, kept->text}}, {options.project_file}, kept->variables};
+  project.source = *std::move(source);
   return combine_settings(expand_again(project, options.project_file, use), options, inherited);
 }
 
@@ -75,20 +78,27 @@ bool works(const SupervisedService& service) {
   return service.is_available() && !status.changing && status.state >= RunState::kReady;
 }
 
-}  // namespace
-
-Result<std::string> version_text_of(const DevSettings& settings) {
-  std::vector<Variables> from_files;
-  for (const ServiceEntry& service : settings.project.services) {
-    from_files.push_back(service.env_files.empty() ? Variables() : service.env);
-  }
-  Result<std::string> text = without_env_files(settings.project.source, from_files);
+Result<std::string> text_of_version(const DevSettings& settings, bool pins_secrets) {
+  const auto pin = [pins_secrets](Variables values) {
+    const auto is_left = [=](const auto& one) { return !pins_secrets && may_hold_secret(one.first, one.second); };
+    const bool are_all = std::erase_if(values, is_left) == 0;
+    return PinnedVariables{std::move(values), are_all};
+  };
+  std::vector<PinnedVariables> of_services;
+  for (const ServiceEntry& service : settings.project.services)
+    of_services.push_back(pin(service.env_files.empty() ? Variables() : service.env));
+  PinnedVariables of_project = pin(settings.project.source.variables);
+  Result<std::string> text = pinned_document(settings.project.source, of_project, of_services);
   if (!text) return text;
   ProjectVersion version = version_named_by(settings.options, settings.inherited);
   version.text = *std::move(text);
-  version.variables = settings.project.source.variables;
+  version.variables = std::move(of_project.values);
   return to_json(version);
 }
+
+}  // namespace
+
+Result<std::string> version_text_of(const DevSettings& settings) { return text_of_version(settings, true); }
 
 Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& options, const Environment& inherited) {
   if (!options.is_production || (current && !keeps_last_good(options))) return current;
@@ -109,24 +119,30 @@ Result<DevSettings> or_last_good(Result<DevSettings> current, const DevOptions& 
   return former;
 }
 
-Task<DevSettings> LastGood::settings() const {
+Task<DevSettings> LastGood::settings(std::string reason) const {
   if (kept_.empty()) co_return Error::not_found("no version has been kept");
-  co_return co_await blocking([text = kept_, applied = supervisor_.settings()] {
+  DevSettings former = co_await blocking([text = kept_, applied = supervisor_.settings()] {
     return settings_of_version(text, applied->options, applied->inherited, ProjectUse::kReload);
   });
+  former.stands_in_because = std::move(reason);
+  co_return former;
 }
 
 Task<> LastGood::compare(std::shared_ptr<const DevSettings> applied) {
   if (applied_ == nullptr) {
     KeptProject kept =
         (co_await blocking([&] { return read_kept_project(applied->data); }).result()).value_or(KeptProject());
-    kept_ = std::move(kept.version);
+    kept_ = stored_ = std::move(kept.version);
     working_ = std::move(kept.working);
   }
-  applied_text_ = co_await blocking([&] { return version_text_of(*applied); });
+  if (applied->stands_in_because.empty()) {
+    applied_text_ = co_await blocking([&] { return version_text_of(*applied); });
+  } else {
+    applied_text_ = kept_;
+  }
   changed_.clear();
   // A version that cannot be read any more, as without one of its secret files, is replaced like a missing one.
-  const Result<DevSettings> former = co_await settings().result();
+  const Result<DevSettings> former = co_await settings("").result();
   if (!former) kept_.clear();
   if (former && applied_text_ != kept_) {
     for (const ServiceChange& change : supervisor_.changes_for(*former)) changed_.insert(change.service);
@@ -180,7 +196,10 @@ Task<std::optional<std::string>> LastGood::look() {
   if (!is_well) well_since_ = steady_now();
   const bool is_due = changed_.empty() || steady_now() - well_since_ >= kTimeToProveVersion;
   if (!is_due || (applied_text_ == kept_ && working == working_)) co_return std::nullopt;
-  co_await blocking([&] { return disk::internal::replace_file(file, to_json(KeptProject{applied_text_, working})); });
+  KeptProject record{stored_, working};
+  if (applied_text_ != kept_) record.version = co_await blocking([&] { return text_of_version(*applied, false); });
+  co_await blocking([&] { return disk::internal::replace_file(file, to_json(record)); });
+  stored_ = std::move(record.version);
   kept_ = applied_text_;
   working_ = std::move(working);
   changed_.clear();

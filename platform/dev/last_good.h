@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The last version of the project whose services worked. In the edition, `skerry run` keeps it in the data directory,
-// starts from it when the project cannot start, and returns to it when a change has taken a service down.
+// starts from it when the project cannot start, and returns to it when a change has taken a service down. The
+// secrets of its `env_file`s are kept only in memory, so a start reads them from those files.
 #pragma once
 
 #include <chrono>
@@ -31,8 +32,8 @@ class LastGood {
 
   /// Keeps the applied version once it has proved good. If it has taken a service down instead, returns how.
   Task<std::optional<std::string>> look();
-  /// The kept version, with the present contents of its secret files. NOT_FOUND if there is none.
-  Task<DevSettings> settings() const;
+  /// The kept version, to stand in for this `reason`. NOT_FOUND if there is none.
+  Task<DevSettings> settings(std::string reason) const;
   bool exists() const { return !kept_.empty(); }
 
  private:
@@ -40,8 +41,9 @@ class LastGood {
   std::optional<std::string> find_outage() const;
 
   Supervisor& supervisor_;
-  /// The text of the kept version, and the services that worked in it.
+  /// The text of the kept version, the same without its secrets, and the services that worked in it.
   std::string kept_;
+  std::string stored_;
   std::set<std::string> working_;
   /// The applied version, its text, and the services that run differently than in the kept one.
   std::shared_ptr<const DevSettings> applied_;

@@ -226,10 +226,10 @@ Task<bool> ProjectFollower::judge_version() {
 }
 
 Task<> ProjectFollower::return_to_last_good(std::string outage) {
-  const auto go_back = [this]() -> Task<std::string> {
+  const auto go_back = [&]() -> Task<std::string> {
     const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
     std::string failed = co_await blocking([&] { return version_text_of(*applied); });
-    const DevSettings former = co_await last_good_.settings();
+    const DevSettings former = co_await last_good_.settings(outage);
     (void)co_await blocking([&] { return parts_that_need_a_restart(first_->project, former.project, former.project); });
     ProjectChanges found{.changes = supervisor_.changes_for(former)};
     co_await carry_out(&former, &found, true);

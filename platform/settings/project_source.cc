@@ -76,7 +76,7 @@ Result<> supply_variables(json::value& value, const Variables& variables, const 
   return outcome;
 }
 
-Result<> add_env_files(ProjectSource& source, json::value& project, bool reads_variables) {
+Result<> add_env_files(ProjectSource& source, const json::value& project, bool reads_variables) {
   if (!project.is_object() || !project.get_object().contains("env_file")) return {};
   const std::filesystem::path folder = std::filesystem::path(source.files.front()).parent_path();
   const SettingsDocument document(project.at("env_file"));
@@ -85,14 +85,38 @@ Result<> add_env_files(ProjectSource& source, json::value& project, bool reads_v
   read_setting(key, files);
   for (const EnvFile& file : files) source.files.push_back((folder / file.path).string());
   if (reads_variables && key.is_sound())
-    source.variables = key.take(read_env_files(files, folder)).value_or(Variables());
+    source.variables.merge(key.take(read_env_files(files, folder)).value_or(Variables()));
   if (!key.is_sound()) return fail(Error::invalid_argument("{}", source.located_lines(document.mistakes())));
-  if (source.variables.empty()) return {};
-  std::size_t size = 0;
-  Result<> supplied = supply_variables(project, source.variables, {}, size);
-  if (!supplied) return fail(std::move(supplied).error().annotate(source.files.front()));
-  source.text = json_text(project);
   return {};
+}
+
+Result<json::value> merged_layers(const std::vector<ProjectLayer>& layers) {
+  std::optional<json::value> project;
+  for (const auto& [file, text] : layers) {
+    Result<json::value> layer = parse_layer(text);
+    if (!layer) return fail(std::move(layer).error().annotate(file));
+    if (!project) {
+      project = *std::move(layer);
+    } else if (const Result<> merged = merge_overlay(*project, *layer); !merged) {
+      return fail(
+          Error::invalid_argument("{}", locate_messages(text, {merged.error().message()}).front().in_file(file)));
+    }
+  }
+  return project.value_or(nullptr);
+}
+
+// Makes the text from the layers and the variables.
+Result<ProjectSource> completed(ProjectSource source, bool reads_variables) {
+  Result<json::value> project = merged_layers(source.layers);
+  if (!project) return fail(std::move(project));
+  source.text = source.layers.size() == 1 ? source.layers.front().text : json_text(*project);
+  if (Result<> added = add_env_files(source, *project, reads_variables); !added) return fail(std::move(added));
+  if (source.variables.empty()) return source;
+  std::size_t size = 0;
+  Result<> supplied = supply_variables(*project, source.variables, {}, size);
+  if (!supplied) return fail(std::move(supplied).error().annotate(source.files.front()));
+  source.text = json_text(*project);
+  return source;
 }
 
 // `env` is a mapping, or a list of NAME=value.
@@ -175,39 +199,31 @@ std::string ProjectSource::located_lines(const std::vector<std::string>& message
   return fmt::format("{}", fmt::join(locate(messages), "\n"));
 }
 
-Result<std::string> without_env_files(const ProjectSource& source, const std::vector<Variables>& variables) {
-  Result<json::value> project = parse_layer(source.text);
+Result<std::string> pinned_document(const ProjectSource& source, const PinnedVariables& of_project,
+                                    const std::vector<PinnedVariables>& of_services) {
+  Result<json::value> project = merged_layers(source.layers);
   if (!project) return fail(std::move(project));
-  if (project->is_object()) project->get_object().erase("env_file");
-  if (json::array* services = listed_services(*project)) {
-    for (std::size_t i = 0; i < services->size(); ++i) {
-      json::object& service = (*services)[i].as_object();
-      service.erase("env_file");
-      for (const auto& [name, value] : variables.at(i)) add_literal_variable(service["env"], name, value);
-    }
+  if (of_project.are_all && project->is_object()) project->get_object().erase("env_file");
+  for (std::size_t i = 0; i < of_services.size(); ++i) {
+    json::object& service = listed_services(*project)->at(i).as_object();
+    if (of_services[i].are_all) service.erase("env_file");
+    for (const auto& [name, value] : of_services[i].values) add_literal_variable(service["env"], name, value);
   }
   return json_text(*project);
 }
 
+Result<ProjectSource> source_of_document(const std::string& path, const std::string& document, Variables pinned) {
+  return completed({.layers = {{path, document}}, .files = {path}, .variables = std::move(pinned)}, true);
+}
+
 Result<ProjectSource> read_project_source(const std::string& path, bool reads_variables) {
   ProjectSource source{.files = layer_paths(path)};
-  json::value project;
   for (const std::string& file : source.files) {
     Result<std::string> text = config::internal::read_small_file(file, config::kMaxYamlBytes);
     if (!text) return fail(std::move(text));
-    Result<json::value> layer = parse_layer(*text);
-    if (!layer) return fail(std::move(layer).error().annotate(file));
-    if (source.layers.empty()) {
-      project = *std::move(layer);
-    } else if (const Result<> merged = merge_overlay(project, *layer); !merged) {
-      return fail(
-          Error::invalid_argument("{}", locate_messages(*text, {merged.error().message()}).front().in_file(file)));
-    }
     source.layers.push_back({file, *std::move(text)});
   }
-  source.text = source.layers.size() == 1 ? source.layers.front().text : json_text(project);
-  if (Result<> added = add_env_files(source, project, reads_variables); !added) return fail(std::move(added));
-  return source;
+  return completed(std::move(source), reads_variables);
 }
 
 }  // namespace skerry::platform

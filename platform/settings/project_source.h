@@ -39,9 +39,18 @@ struct ProjectSource {
 /// Without `reads_variables`, the files of `env_file` are only listed. Errors name the file. Blocks.
 Result<ProjectSource> read_project_source(const std::string& path, bool reads_variables = true);
 
-/// Returns the source's document without the keys `env_file`. Each service gains those of its `variables`, which are
-/// in the order of the services, that its `env` lacks. With the source's own variables, the text means the same without
-/// those files.
-Result<std::string> without_env_files(const ProjectSource& source, const std::vector<Variables>& variables);
+/// Variables from an `env_file` that keep their values, whatever the file says later.
+struct PinnedVariables {
+  Variables values = {};
+  /// Whether the file has no others, so that it is not read any more.
+  bool are_all = true;
+};
+
+/// The source's layers as one document, in which each service has its pinned variables in its `env`. `of_services` has
+/// one entry for each service.
+Result<std::string> pinned_document(const ProjectSource& source, const PinnedVariables& of_project,
+                                    const std::vector<PinnedVariables>& of_services);
+/// The source of a project whose file has such a document, with the project's pinned variables. Blocks.
+Result<ProjectSource> source_of_document(const std::string& path, const std::string& document, Variables pinned);
 
 }  // namespace skerry::platform

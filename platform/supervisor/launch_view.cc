@@ -183,6 +183,8 @@ WrittenService written_service(const ProjectSource& source, const std::string& n
 
 }  // namespace
 
+bool may_hold_secret(std::string_view name, std::string_view value) { return shown_value(name, value) != value; }
+
 std::set<std::string> secret_values_in(const Environment& environment) {
   constexpr std::size_t kMinSecretBytes = 6;
   std::set<std::string> values;

@@ -38,6 +38,9 @@ BOOST_DESCRIBE_STRUCT(LaunchView, (), (program, command, working_directory, envi
 
 LaunchView launch_view(const LaunchPlan& plan, const ProjectSource& source, const Environment& inherited);
 
+/// Whether the view would hide any part of this value.
+bool may_hold_secret(std::string_view name, std::string_view value);
+
 /// The values of the variables whose names suggest a secret, and the passwords in URLs. Short values and paths are left
 /// out, because they would hide ordinary words.
 std::set<std::string> secret_values_in(const Environment& environment);

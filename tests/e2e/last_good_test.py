@@ -92,6 +92,25 @@ class LastGood(Project):
         self.save_web()
         self.wait_for_mode("new")
 
+    def test_secrets_are_kept_only_in_memory(self):
+        def save(mode, secret):
+            self.write(".env", f"PLACE={mode}\nURL=https://shop:{secret}@bank.test\n")
+            self.write("web.env", f"MODE={mode}\nBANK_KEY={secret}\n")
+
+        def seen():
+            self.wait_for_cause("project/refused", "web has failed with it")
+            self.wait_for_mode("old")
+            self.assertNotIn("sesame", self.kept.read_text())
+            return [self.variables()[name] for name in ("BANK_KEY", "BANK")]
+
+        save("old", "sesame")
+        self.save(app("web", env_file="web.env", env={"BANK": "${URL}/${PLACE}"}), env_file=".env", edition=2027)
+        self.start("run", data=self.data)
+        save("typo", "sesame2")
+        self.assertEqual(seen(), ["sesame", "https://shop:sesame@bank.test/old"])
+        self.run_again()
+        self.assertEqual(seen(), ["sesame2", "https://shop:sesame2@bank.test/old"])
+
     def refusal(self, *options):
         command = [EndToEnd.binaries / "skerry", "run", self.folder / "skerry.yaml", "--ports", "auto", "--data"]
         ended = subprocess.run([*command, self.data, *options], capture_output=True, text=True, timeout=LIMIT_SECONDS,
