@@ -24,6 +24,7 @@ PROJECT_FILE = "reference/project-file.md"
 GUIDES = {
     "": PROJECT_FILE,
     "backup": "operate/backups.md",
+    "backup.restic": "operate/backups-restic.md",
     "kubernetes": "operate/kubernetes.md",
     "platform": PROJECT_FILE,
     "platform.broker": "operate/kafka.md",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes the backups that the project file's section `backup` asks for, each with `skerry backup` in a child process,
-// and reports a failure as a problem until a backup succeeds.
+// Takes the backups that the project file's section `backup` asks for, and sends them to its repository, each in a
+// child process. A failure is a problem until that step succeeds, and so is a backup that is overdue.
 #pragma once
 
 #include <chrono>
@@ -17,6 +17,7 @@
 #include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/sync.h"
+#include "skerry/schedule/internal/timetable.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::backup {
@@ -35,15 +36,28 @@ class BackupSchedule final : public dashboard::ApiGroup {
   Task<std::vector<dashboard::Problem>> problems() override;
 
  private:
-  Task<> back_up();
+  using Moment = schedule::internal::Moment;
 
-  const std::optional<BackupEntry> entry_;
-  const Path data_;
+  Task<> back_up();
+  Task<> send(Path backup);
+  /// Returns the last warning about a flawed file, or the empty text.
+  Task<std::string> run_child(ProcessOptions command);
+  /// Returns when to try again, or Moment::max().
+  Moment note_outcome(const Result<>& done, std::string_view what, Moment next_backup, std::string& failure);
+
+  const DevSettings settings_;
+  const std::optional<BackupEntry>& entry_ = settings_.project.backup;
   const std::shared_ptr<Terminal> terminal_;
   std::unique_ptr<Process> child_;
   std::mutex mutex_;
-  std::string failure_;  // under mutex_
-  std::string flaw_;     // of the latest backup; under mutex_
+  // All under mutex_.
+  std::string failure_;
+  std::string sending_failure_;
+  /// Of the latest backup.
+  std::string flaw_;
+  /// Of the backup that is awaited or under way.
+  Moment due_ = Moment::max();
+  Moment overdue_ = Moment::max();
 };
 
 }  // namespace skerry::platform::backup

@@ -9,7 +9,7 @@
 #include <ranges>
 #include <set>
 
-#include "skerry/disk/posix_disk.h"
+#include "skerry/http/uri.h"
 
 namespace skerry::platform::backup {
 namespace {
@@ -26,6 +26,21 @@ std::string backup_name(std::string taken_at) {
   return taken_at;
 }
 
+Listed listed(std::string name, const Manifest& manifest) {
+  Listed backup{.name = std::move(name),
+                .taken_at = manifest.taken_at,
+                .source = manifest.source,
+                .bytes = manifest.bytes(),
+                .data_id = manifest.data_id.value_or(""),
+                .lineage = manifest.lineage.value_or(Lineage()),
+                .sizes = sizes_of(manifest)};
+  for (const std::string& warning : manifest.warnings) {
+    if (warning.contains(kFlawMark))
+      backup.flawed.insert(http::percent_encode(warning.substr(0, warning.find(kFlawMark))));
+  }
+  return backup;
+}
+
 Result<std::vector<Listed>> list_backups(const Path& directory) {
   Result<std::vector<std::string>> names = names_in(directory);
   if (!names) return fail(std::move(names));
@@ -33,11 +48,36 @@ Result<std::vector<Listed>> list_backups(const Path& directory) {
   for (const std::string& name : *names) {
     if (!is_backup_name(name)) continue;
     const Result<Manifest> manifest = read_manifest(directory / name);
-    backups.push_back(manifest ? Listed{name, manifest->taken_at, manifest->source, manifest->bytes(), "",
-                                        manifest->data_id.value_or(""), manifest->lineage.value_or(Lineage())}
-                               : Listed{.name = name, .problem = manifest.error().message()});
+    backups.push_back(manifest ? listed(name, *manifest) : Listed{.name = name, .problem = manifest.error().message()});
   }
   return backups;
+}
+
+Result<Listed> choose_newest(const std::vector<Listed>& backups, const std::string& place) {
+  std::map<std::string, std::string> newest;
+  for (const Listed& backup : backups) {
+    for (const std::string& origin : backup.lineage.origins) newest.erase(origin + backup.host);
+    if (!backup.problem.empty()) continue;
+    newest[backup.data_id + backup.source + backup.host] =
+        fmt::format("{} of {}{}{} with {}", backup.name, backup.source, backup.host.empty() ? "" : " on ", backup.host,
+                    mebibytes(backup.bytes));
+  }
+  if (newest.size() <= 1) return backups.back();
+  return fail(
+      Error::failed_precondition("{} holds backups of several data directories, or of one that has started anew (the "
+                                 "newest of each: {}); name one that skerry backup list shows",
+                                 place, fmt::format("{}", fmt::join(std::views::values(newest), ", "))));
+}
+
+Result<> check_no_loss(const std::string& name, const Lineage& lineage) {
+  if (lineage.store_ids.empty() || lineage.losses.empty()) return {};
+  return fail(
+      Error::failed_precondition("the newest backup, {}, was taken after a loss of data ({}); name the one to restore",
+                                 name, lineage.losses.front()));
+}
+
+Error damaged_backup(const std::string& name, const Error& cause) {
+  return Error::data_loss("the backup {} is damaged: {}; use another copy or an older backup", name, cause.message());
 }
 
 Result<Path> choose_backup(const Path& path) {
@@ -49,18 +89,9 @@ Result<Path> choose_backup(const Path& path) {
     return fail(Error::not_found("{} has no {} and holds no backups; name a directory that skerry backup wrote",
                                  path.string(), kManifestFile));
   }
-  std::map<std::string, std::string> newest;
-  for (const Listed& backup : *backups) {
-    for (const std::string& origin : backup.lineage.origins) newest.erase(origin);
-    if (backup.problem.empty())
-      newest[backup.data_id + backup.source] =
-          fmt::format("{} of {} with {}", backup.name, backup.source, mebibytes(backup.bytes));
-  }
-  if (newest.size() <= 1) return path / backups->back().name;
-  return fail(
-      Error::failed_precondition("{} holds backups of several data directories, or of one that has started anew (the "
-                                 "newest of each: {}); name one that skerry backup list shows",
-                                 path.string(), fmt::format("{}", fmt::join(std::views::values(newest), ", "))));
+  Result<Listed> newest = choose_newest(*backups, path);
+  if (!newest) return fail(std::move(newest));
+  return path / newest->name;
 }
 
 std::vector<std::string> expired_backups(const std::vector<Listed>& backups, const Manifest& latest,
@@ -82,6 +113,16 @@ std::vector<std::string> expired_backups(const std::vector<Listed>& backups, con
       expired.push_back(backup.name);
   }
   return expired;
+}
+
+Result<disk::DirectoryLock> lock_backups(const Path& directory) {
+  Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(directory);
+  if (!lock && lock.error().code() == Code::kFailedPrecondition) {
+    return fail(Error::failed_precondition("another backup is being written to {} or sent; wait until it has ended",
+                                           directory.string()));
+  }
+  if (Result<> given = lock ? adopt_owner(directory / "lock") : Result<>(); !given) return fail(std::move(given));
+  return lock;
 }
 
 Result<> remove_backup(const Path& directory, const std::string& name) {

@@ -109,7 +109,8 @@ Result<Cut> take_cut(const Sources& sources, std::chrono::milliseconds timeout) 
     if (cut || cut.error().code() != Code::kAborted) return cut;
     if (std::chrono::ceil<std::chrono::milliseconds>(steady_now() - begun) >= timeout) {
       return fail(Error::aborted(
-          "found no moment to pause all writes: {}; look for a long transaction, or raise --lock-timeout",
+          "found no moment to pause all writes: {}; look for a long transaction, raise --lock-timeout, or "
+          "exclude that database",
           cut.error().message()));
     }
   }

@@ -19,6 +19,27 @@ namespace {
 constexpr std::uint64_t kPieceBytes = std::uint64_t{8} << 20;
 constexpr std::uint64_t kSpareBytes = std::uint64_t{64} << 20;
 
+// The owner may replace a folder with a link at any time, so this goes by descriptors.
+Result<> give_tree(const Path& path, const struct stat& owner) {
+  const UniqueFd pinned(::open(path.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+  struct stat status{};
+  if (!pinned || ::fstat(pinned.get(), &status) != 0) return fail(system_error(errno, "cannot read a file's owner"));
+  if (S_ISDIR(status.st_mode)) {
+    const Path folder = path_of_descriptor(pinned.get());
+    Result<std::vector<std::string>> names = names_in(folder);
+    if (!names) return fail(std::move(names));
+    for (const std::string& name : *names) {
+      if (Result<> given = give_tree(folder / name, owner); !given) return given;
+    }
+  } else if (status.st_nlink > 1) {
+    return {};
+  }
+  // Some file systems have one owner for everything, and a user namespace may lack this one.
+  if (::fchownat(pinned.get(), "", owner.st_uid, owner.st_gid, AT_EMPTY_PATH) == 0 || errno == EPERM || errno == EINVAL)
+    return {};
+  return fail(system_error(errno, "cannot change a file's owner"));
+}
+
 }  // namespace
 
 std::string sha256_of(std::string_view bytes) {
@@ -92,6 +113,22 @@ Result<> make_private_folder(const Path& folder) {
     return fail(system_error(failed ? failed.value() : errno, "cannot create the directory " + folder.string()));
   }
   return disk::PosixDisk().sync_directory(folder.parent_path());
+}
+
+Result<> adopt_owner(const Path& path) {
+  struct stat owner{};
+  if (::geteuid() != 0 || ::stat(path.parent_path().c_str(), &owner) != 0 || owner.st_uid == 0) return {};
+  Result<> given = give_tree(path, owner);
+  return given ? given : fail(std::move(given).error().annotate(path.string()));
+}
+
+Result<> make_owned_folder(const Path& folder) {
+  std::error_code ignored;
+  Path first_new;
+  for (Path at = folder; at.has_relative_path() && !std::filesystem::exists(at, ignored); at = at.parent_path())
+    first_new = at;
+  Result<> made = make_private_folder(folder);
+  return made && !first_new.empty() ? adopt_owner(first_new) : made;
 }
 
 Result<> remove_tree(const Path& path) {

@@ -39,6 +39,11 @@ Result<> sync_gradually(const Path& file);
 Result<std::vector<std::string>> names_in(const Path& folder);
 /// Creates missing parents too. If the folder is new, only its owner may enter it.
 Result<> make_private_folder(const Path& folder);
+/// Root gives `path`, with all that is in it, to the owner of the folder that it is in, since that user's system must
+/// be able to use it. For other users, this does nothing.
+Result<> adopt_owner(const Path& path);
+/// make_private_folder(), and adopt_owner() for what is new.
+Result<> make_owned_folder(const Path& folder);
 Result<> remove_tree(const Path& path);
 /// Absolute, without links, and without a final slash. The path need not exist.
 Path resolved(const Path& path);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/backup/inventory.h"
 
+#include <fnmatch.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -8,12 +9,14 @@
 
 #include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
 namespace {
 
 constexpr std::string_view kSqliteHeader("SQLite format 3\0", 16);
+constexpr std::size_t kMaxSearchedFiles = 10'000;
 
 // Telemetry, and what describes the processes of one run or is left of a restore. With its registry cache, a restored
 // service would call the instances of the original system.
@@ -32,6 +35,17 @@ std::string owner_of_journal(const std::string& name) {
     if (name.ends_with(suffix)) return name.substr(0, name.size() - suffix.size());
   }
   return {};
+}
+
+// The stores of the platform cannot be excluded. A database takes its journals along.
+bool is_excluded(const Sources& sources, const Path& source, const Path& name) {
+  if (!name.native().starts_with("services/") && !lies_within(name, kElsewhereFolder)) return false;
+  return std::ranges::any_of(sources.excluded, [&](const std::string& pattern) {
+    const std::string& path = pattern.starts_with('/') ? source.native() : name.native();
+    const std::string whole(trim_end(pattern, "/"));
+    return ::fnmatch(whole.c_str(), path.c_str(), FNM_PATHNAME | FNM_LEADING_DIR) == 0 ||
+           ::fnmatch(whole.c_str(), owner_of_journal(path).c_str(), FNM_PATHNAME) == 0;
+  });
 }
 
 class Walk {
@@ -80,6 +94,7 @@ class Walk {
   }
 
   Result<> add(const Path& source, const Path& name) {
+    if (is_excluded(sources_, source, name)) return {};
     struct stat status{};
     if (::lstat(source.c_str(), &status) != 0) return fail(system_error(errno, "cannot read " + source.string()));
     if (found_.items.size() >= kMaxEntries) {
@@ -162,6 +177,31 @@ Result<bool> has_sqlite_header(const Path& file) {
   Result<std::string> header = disk::PosixDisk().read(file, 0, kSqliteHeader.size());
   if (!header) return fail(std::move(header));
   return *header == kSqliteHeader;
+}
+
+std::set<Path> find_forgotten(const Sources& sources, const Stores& stores) {
+  std::set<Path> found(stores.unsaved.begin(), stores.unsaved.end());
+  for (const std::string& folder : stores.working_directories) {
+    std::error_code failed;
+    std::size_t count = 0;
+    using Search = std::filesystem::recursive_directory_iterator;
+    for (Search at(folder, std::filesystem::directory_options::skip_permission_denied, failed), end;
+         !failed && at != end && ++count <= kMaxSearchedFiles; at.increment(failed)) {
+      // Deep enough for Django's db.sqlite3 and Flask's instance/app.db.
+      if (at.depth() > 0) at.disable_recursion_pending();
+      const std::string ending = at->path().extension();
+      std::error_code ignored;
+      if ((ending == ".db" || ending.starts_with(".sqlite")) && at->is_regular_file(ignored) &&
+          has_sqlite_header(at->path()).value_or(false))
+        found.insert(resolved(at->path()));
+    }
+  }
+  std::erase_if(found, [&sources](const Path& path) {
+    const auto holds = [&path](const Path& root) { return lies_within(path, root); };
+    return holds(sources.data) || std::ranges::any_of(sources.elsewhere, holds) ||
+           is_excluded(sources, path, kElsewhereFolder);
+  });
+  return found;
 }
 
 Result<Inventory> take_inventory(const Sources& sources, const Databases& in_use) {

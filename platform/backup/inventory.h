@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "platform/backup/manifest.h"
+#include "platform/backup/stores_file.h"
 
 namespace skerry::platform::backup {
 
@@ -21,6 +22,8 @@ struct Sources {
   std::set<Path> elsewhere = {};
   /// Where the backups go.
   Path destination = {};
+  /// Shell patterns for what is left out: paths from the data directory that begin with services/, or absolute ones.
+  std::set<std::string> excluded = {};
 };
 
 struct Item {
@@ -43,6 +46,10 @@ struct Inventory {
 };
 
 Result<bool> has_sqlite_header(const Path& file);
+
+/// What looks like data, but is neither saved nor excluded: Stores::unsaved, and databases near the services' code.
+/// Call it before any database is opened.
+std::set<Path> find_forgotten(const Sources& sources, const Stores& stores);
 
 /// Does not open the databases that are `in_use`: closing any descriptor of a file ends the process's locks on it.
 Result<Inventory> take_inventory(const Sources& sources, const Databases& in_use = {});

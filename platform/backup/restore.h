@@ -5,8 +5,15 @@
 #pragma once
 
 #include "platform/backup/manifest.h"
+#include "skerry/disk/posix_disk.h"
 
 namespace skerry::platform::backup {
+
+/// In the data directory: a backup that is being fetched. A restore moves its files, and so needs room for them once.
+inline constexpr const char* kDownloadFolder = "restore.download";
+
+/// Blocks. Makes an empty kDownloadFolder in a directory that restore_backup() would accept.
+Result<disk::DirectoryLock> prepare_download(const Path& data, std::uint64_t bytes);
 
 /// Blocks. Verifies the backup first. `data` must be missing, empty, or left by an interrupted restore; a failure
 /// removes what was written.

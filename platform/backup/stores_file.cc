@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/backup/stores_file.h"
 
+#include "platform/settings/objection.h"
+#include "platform/settings/settings_document.h"
 #include "platform/supervisor/dev_settings.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/disk/internal/replace_file.h"
 #include "skerry/sql/options.h"
 
@@ -11,6 +14,7 @@ namespace {
 void add_service_stores(const DevSettings& settings, const ServiceEntry& service, Stores& stores) {
   auto [folder, own_data, database, variables] = storage_of(settings, service);
   if (!own_data.empty() && !lies_within(own_data, settings.data)) stores.paths.insert(resolved(folder / own_data));
+  if (!service.command.empty()) stores.working_directories.insert(resolved(folder / "."));
   if (!variables["SKERRY_REDIS"].empty()) stores.independent.insert("Redis");
   if (!variables["SKERRY_AMQP"].empty()) stores.independent.insert("RabbitMQ");
   if (const auto own = service.env.find("SKERRY_KAFKA"); own != service.env.end() && own->second.contains(':')) {
@@ -24,6 +28,17 @@ void add_service_stores(const DevSettings& settings, const ServiceEntry& service
   } else if (!database.empty()) {
     stores.paths.insert(resolved(folder / database));
   }
+}
+
+// Empty without automatic certificates.
+std::string certificate_storage(const DevSettings& settings) {
+  const SettingsDocument document(settings.project.gateway);
+  const SettingValue gateway = document.root(
+      "gateway", {.folder = Path(settings.project_file).parent_path(), .references = References::kExpanded});
+  FilePath storage;
+  if (const SettingValue value = member_of(member_of(member_of(gateway, "tls"), "acme"), "storage"); value.is_set())
+    value.read(storage);
+  return storage.value;
 }
 
 }  // namespace
@@ -49,7 +64,10 @@ Stores stores_of(const DevSettings& settings) {
   for (const ServiceEntry& service : project.services) add_service_stores(settings, service, stores);
   if (project.backup) {
     for (const FilePath& path : project.backup->include) stores.paths.insert(resolved(path.value));
+    stores.excluded.insert(project.backup->exclude.begin(), project.backup->exclude.end());
   }
+  if (const std::string storage = certificate_storage(settings); !storage.empty())
+    (edition::has("backup.certificates") ? stores.paths : stores.unsaved).insert(resolved(storage));
   return stores;
 }
 

@@ -29,8 +29,13 @@ struct Stores {
   std::set<std::string> independent = {};
   /// The services whose database is on a server. An SQLite file that they have is left over.
   std::set<std::string> on_servers = {};
+  /// `backup.exclude`
+  std::set<std::string> excluded = {};
+  /// Absolute paths of data that only `backup.include` would save, and of folders in which commands may keep some.
+  std::set<std::string> unsaved = {};
+  std::set<std::string> working_directories = {};
 };
-BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent, on_servers))
+BOOST_DESCRIBE_STRUCT(Stores, (), (paths, coupled, independent, on_servers, excluded, unsaved, working_directories))
 
 /// Where a service is told to keep its data.
 struct ServiceStorage {

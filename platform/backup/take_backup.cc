@@ -7,16 +7,15 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
-#include <set>
 
 #include "platform/backup/cut.h"
 #include "platform/backup/data_identity.h"
 #include "platform/backup/restore.h"
-#include "platform/backup/shrunk_data.h"
+#include "platform/backup/retention.h"
 #include "platform/backup/steady_copy.h"
 #include "platform/backup/stores_file.h"
 #include "platform/backup/verify.h"
+#include "platform/project/backup_entry.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/rfc3339.h"
@@ -70,6 +69,15 @@ Result<Sources> find_sources(const BackupOptions& options, std::vector<std::stri
   }
   stores->paths.insert(options.include.begin(), options.include.end());
   for (const std::string& path : stores->paths) sources.elsewhere.insert(resolved(path));
+  sources.excluded = std::move(stores->excluded);
+  for (const std::string& pattern : options.exclude) {
+    if (Result<> valid = check_exclusion(pattern); !valid) return fail(std::move(valid).error().annotate("--exclude"));
+    sources.excluded.insert(pattern);
+  }
+  if (!sources.excluded.empty())
+    warnings.push_back(fmt::format("the backup excludes {}", fmt::join(sources.excluded, ", ")));
+  for (const Path& path : find_forgotten(sources, *stores))
+    warnings.push_back(path.string() + " is not in the backup; name it in backup.include or backup.exclude");
   return sources;
 }
 
@@ -115,7 +123,7 @@ Result<> copy_databases(Cut& cut, const Path& data, Manifest& manifest) {
                     [](const SqliteSnapshot& one) { return std::pair(!one.blocks_writers(), one.bytes()); });
   for (SqliteSnapshot& database : cut.databases) {
     const Path copy = data / names[database.file()];
-    Result<> done = make_private_folder(copy.parent_path());
+    Result<> done = make_owned_folder(copy.parent_path());
     if (done) done = database.copy_to(copy);
     if (!done) return done;
     if (!database.blocks_writers()) continue;
@@ -173,7 +181,7 @@ Result<> save_item(const Cut& cut, const Item& item, const Path& copy, Manifest&
     done = remove_tree(copy);
     return done ? save_file(item.source, entry, copy, manifest) : done;
   }
-  if (entry.kind == Kind::kFolder) done = make_private_folder(copy);
+  if (entry.kind == Kind::kFolder) done = make_owned_folder(copy);
   if (entry.kind == Kind::kDatabase) done = sync_gradually(copy);
   if (!done) return done;
   Result<Content> content = entry.has_content() ? read_content(copy) : Content();
@@ -188,7 +196,8 @@ Result<> save_cut(Cut cut, const Path& backup, Manifest manifest, const DataIden
   manifest.warnings.insert(manifest.warnings.end(), cut.inventory.warnings.begin(), cut.inventory.warnings.end());
   const Path data = backup / kDataFolder;
   Result<> done = check_space(backup, bytes_of(cut));
-  if (done) done = make_private_folder(data);
+  if (!done) return fail(Error::make(done.error().code(), "{}, or run skerry backup prune", done.error().message()));
+  done = make_owned_folder(data);
   if (done) done = copy_databases(cut, data, manifest);
   if (!done) return done;
   for (const Item& item : cut.inventory.items) {
@@ -211,72 +220,6 @@ Result<> save_cut(Cut cut, const Path& backup, Manifest manifest, const DataIden
   return done ? write_manifest(backup, manifest) : done;
 }
 
-std::set<std::string> flawed_paths(const Manifest& manifest) {
-  std::set<std::string> paths;
-  for (const std::string& warning : manifest.warnings) {
-    if (warning.contains(kFlawMark)) paths.insert(warning.substr(0, warning.find(kFlawMark)));
-  }
-  return paths;
-}
-
-// The newest good copy of each flawed file does not expire.
-void spare_good_copies(const Path& directory, const std::vector<Listed>& backups, TakenBackup& taken) {
-  std::set<std::string> wanted = flawed_paths(taken.manifest);
-  for (const Listed& backup : std::views::reverse(backups)) {
-    if (wanted.empty() || !backup.is_of(taken.manifest)) continue;
-    const Manifest earlier = read_manifest(directory / backup.name).value_or(Manifest());
-    const std::set<std::string> flawed = flawed_paths(earlier);
-    const auto is_good = [&](const std::string& path) { return earlier.has(path) && !flawed.contains(path); };
-    if (std::erase_if(wanted, is_good) > 0) std::erase(taken.removed, backup.name);
-  }
-}
-
-// A backup does not expire while every newer one that stays has lost most of something in it.
-void spare_fuller_copies(const Path& directory, const std::vector<Listed>& backups, TakenBackup& taken) {
-  DataSizes staying = sizes_of(taken.manifest);
-  bool is_previous = true;
-  for (const Listed& backup : std::views::reverse(backups)) {
-    if (!backup.is_of(taken.manifest) || backup.taken_at >= taken.manifest.taken_at) continue;
-    const DataSizes sizes = sizes_of(read_manifest(directory / backup.name).value_or(Manifest()));
-    const std::string what = shrunk_data(sizes, staying);
-    if (!what.empty()) std::erase(taken.removed, backup.name);
-    if (std::exchange(is_previous, false) && !what.empty()) {
-      taken.manifest.warnings.push_back(fmt::format(
-          "{} have shrunk to less than a quarter; the backup {} has them, and stays until they have grown again", what,
-          backup.name));
-    }
-    if (taken.removed.empty()) return;
-    if (std::ranges::count(taken.removed, backup.name) > 0) continue;
-    for (const auto& [name, bytes] : sizes) staying[name] = std::max(staying[name], bytes);
-  }
-}
-
-Result<> remove_expired(const Path& directory, Retention retention, TakenBackup& taken) {
-  Result<std::vector<Listed>> backups = list_backups(directory);
-  if (!backups) return fail(std::move(backups));
-  for (const Listed& backup : *backups) {
-    if (!backup.problem.empty())
-      taken.manifest.warnings.push_back(
-          fmt::format("the backup {} cannot be read, and never expires: {}", backup.name, backup.problem));
-  }
-  const auto is_of_predecessor = [&taken](const Listed& one) {
-    return one.source == taken.manifest.source && !one.is_of(taken.manifest);
-  };
-  if (const auto other = std::ranges::find_if(backups->rbegin(), backups->rend(), is_of_predecessor);
-      other != backups->rend()) {
-    taken.manifest.warnings.push_back(fmt::format(
-        "backups such as {} are of other data that was in {}, and never expire; restore, move or delete them",
-        other->name, other->source));
-  }
-  taken.removed = expired_backups(*backups, taken.manifest, retention);
-  spare_good_copies(directory, *backups, taken);
-  if (taken.manifest.is_guarded()) spare_fuller_copies(directory, *backups, taken);
-  for (const std::string& name : taken.removed) {
-    if (Result<> removed = remove_backup(directory, name); !removed) return removed;
-  }
-  return {};
-}
-
 }  // namespace
 
 Result<TakenBackup> take_backup(const BackupOptions& options) {
@@ -286,19 +229,15 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
   Result<DataIdentity> identity = identify(sources->data, manifest);
   if (!identity) return fail(std::move(identity));
   const Path& directory = sources->destination;
-  if (Result<> made = make_private_folder(directory); !made) return fail(std::move(made));
-  Result<disk::DirectoryLock> lock = disk::DirectoryLock::take(directory);
-  if (!lock && lock.error().code() == Code::kFailedPrecondition) {
-    return fail(Error::failed_precondition("another backup is being written to {}; wait until it has ended",
-                                           directory.string()));
-  }
+  if (Result<> made = make_owned_folder(directory); !made) return fail(std::move(made));
+  Result<disk::DirectoryLock> lock = lock_backups(directory);
   if (!lock) return fail(std::move(lock));
 
   const Path unfinished = directory / kUnfinishedFolder;
   // If this fails, so does the next backup, which then names the cause.
   const Defer clean_up([&] { (void)remove_tree(unfinished); });
   Result<> done = remove_tree(unfinished);
-  if (done) done = make_private_folder(unfinished);
+  if (done) done = make_owned_folder(unfinished);
   if (!done) return fail(std::move(done));
   raise_descriptor_limit();
   Result<Cut> cut = take_cut(*sources, options.lock_timeout);
@@ -311,14 +250,18 @@ Result<TakenBackup> take_backup(const BackupOptions& options) {
 
   const Path path = directory / backup_name(verified->taken_at);
   disk::PosixDisk disk;
-  done = disk.rename(unfinished, path);
+  done = adopt_owner(unfinished);
+  if (done) done = disk.rename(unfinished, path);
   if (done) done = disk.sync_directory(directory);
   if (!done) return fail(std::move(done));
   TakenBackup taken{path, *std::move(verified)};
   done = check_releases(path, taken.manifest);
   if (!done) return fail(std::move(done).error().annotate(path.string() + " has the data, but would not start"));
-  done = remove_expired(directory, options.retention, taken);
-  if (!done) return fail(std::move(done).error().annotate(path.string() + " is complete, but older backups remain"));
+  Result<Expiry> expiry = remove_expired(directory, taken.manifest, options.retention);
+  if (!expiry)
+    return fail(std::move(expiry).error().annotate(path.string() + " is complete, but older backups remain"));
+  taken.removed = std::move(expiry->removed);
+  taken.manifest.warnings.insert(taken.manifest.warnings.end(), expiry->warnings.begin(), expiry->warnings.end());
   return taken;
 }
 

@@ -18,6 +18,8 @@ struct BackupOptions {
   Retention retention = {};
   /// Further files and folders.
   std::vector<std::string> include = {};
+  /// Further patterns for Sources::excluded.
+  std::vector<std::string> exclude = {};
   /// Accepts that a database or the broker is external.
   bool partial = false;
   std::chrono::milliseconds lock_timeout = std::chrono::seconds(30);

@@ -202,6 +202,21 @@ void warn_of_env_conflicts(ProjectFile& project) {
   }
 }
 
+/// Only a warning, because the system can run without backups.
+void warn_of_failing_backups(ProjectFile& project) {
+  if (!project.backup) return;
+  const auto has_server = [&project](const ServiceEntry& service) {
+    const auto own = service.env.find("SKERRY_DATABASE");
+    const std::string url = own != service.env.end() ? own->second : project.platform.database.value_or("");
+    return url.contains("://") && !url.starts_with("sqlite:");
+  };
+  if (!project.backup->partial && (project.platform.kafka || std::ranges::any_of(project.services, has_server))) {
+    project.warnings.emplace_back(
+        "backup: every backup will be refused, because a database or the broker is external; follow "
+        "docs/operate/backups-external.md, and set backup.partial to save the rest");
+  }
+}
+
 void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path& folder, const CheckOptions& options) {
   ProjectFile& project = examined.project;
   const bool for_pods = options.use == ProjectUse::kManifests;
@@ -227,6 +242,7 @@ void check_beyond_reading(ExaminedProject& examined, const std::filesystem::path
     if (options.flags == nullptr) check_authority_files(examined);
     warn_of_shared_ports(project, options.flags != nullptr ? *options.flags : DevOptions());
     if (options.flags == nullptr) warn_of_env_conflicts(project);
+    warn_of_failing_backups(project);
   }
   if (options.flags != nullptr && options.flags->etcd) platform.etcd.reset();
   if (options.flags != nullptr && !options.flags->registry.empty()) platform.registry.reset();

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "platform/backup/catalog.h"
+#include "platform/backup/repository.h"
 #include "platform/backup/restore.h"
 #include "platform/backup/store_id.h"
 #include "skerry/async/blocking.h"
@@ -24,6 +25,7 @@ namespace {
 
 constexpr std::chrono::seconds kStoreLookInterval{10};
 constexpr std::chrono::seconds kServerIdTimeout{2};
+constexpr std::chrono::seconds kRepositoryLookTimeout{30};
 // In place of the id of a database that its server does not have.
 constexpr const char* kAbsentDatabase = "absent";
 
@@ -46,17 +48,31 @@ Task<std::string> database_id_of(const DevSettings* settings, const ServiceEntry
   co_return id.value_or(is_absent ? kAbsentDatabase : "");
 }
 
-// Blocks. The schedule reports a directory that cannot be read.
-void compare_with_backups(const DevSettings& settings, backup::Changes& changes) {
-  if (!settings.project.backup || !settings.options.is_production) return;
-  const std::string& directory = settings.project.backup->directory.value;
+// Empty if there are none.
+std::string describe_backups(const DevSettings& settings, const std::string& place,
+                             const std::vector<backup::Listed>& backups) {
   std::set<std::string> sources;
-  for (const backup::Listed& one : backup::list_backups(directory).value_or(std::vector<backup::Listed>())) {
+  for (const backup::Listed& one : backups) {
     if (one.problem.empty()) sources.insert(one.source);
   }
-  if (sources.empty()) return;
-  changes.insert(fmt::format("{} is empty, although {} has backups of {}", settings.data.string(), directory,
-                             sources.contains(backup::resolved(settings.data)) ? "it" : *sources.begin()));
+  if (sources.empty()) return {};
+  return fmt::format("{} is empty, although {} has backups of {}", settings.data.string(), place,
+                     sources.contains(backup::resolved(settings.data)) ? "it" : *sources.begin());
+}
+
+// For a directory in which no system has run. The schedule reports a directory of backups that cannot be read.
+Task<std::string> look_for_backups(const DevSettings* settings) {
+  if (!settings->project.backup || !settings->options.is_production) co_return "";
+  const std::string& directory = settings->project.backup->directory.value;
+  const std::string found = co_await blocking([&] {
+    return describe_backups(*settings, directory,
+                            backup::list_backups(directory).value_or(std::vector<backup::Listed>()));
+  });
+  if (!found.empty() || !settings->project.backup->restic) co_return found;
+  const backup::Restic restic =
+      co_await blocking([settings] { return backup::Restic::find(backup::restic_options(*settings)); });
+  const auto sent = co_await with_timeout(kRepositoryLookTimeout, backup::list_sent_backups(restic));
+  co_return co_await blocking([&] { return describe_backups(*settings, restic.name(), sent); });
 }
 
 // Blocks. Release 0.2 has listed its paths, but not whose they are.
@@ -95,6 +111,11 @@ Task<> DataGuard::open(const DevSettings* settings) {
   is_new_ = !stored && stored.error().code() == Code::kNotFound;
   if (is_new_) stored = backup::DataIdentity{.id = random_id()};
   identity_ = co_await std::move(stored);
+  if (is_new_) {
+    const Result<std::string> found = co_await look_for_backups(settings).result();
+    if (!found) terminal_->say("warning: starting empty without a look for backups: " + found.error().message());
+    unrestored_ = found.value_or("");
+  }
   co_await admit(settings);
 }
 
@@ -159,7 +180,7 @@ void DataGuard::find_changes(Checked& checked) const {
   const DevSettings& settings = *checked.settings;
   backup::Changes& serious = edition::has("data.confirm") ? checked.guarded : checked.tolerated;
   const std::vector<backup::Store> targets = backup::move_targets(settings.data);
-  if (is_new_) compare_with_backups(settings, serious);
+  if (is_new_ && !unrestored_.empty()) serious.insert(unrestored_);
   if (identity_.id.empty() && targets.empty()) compare_with_listed_paths(settings, serious);
   for (const backup::StoreChange& change : backup::compare_stores(settings.data, identity_.stores, checked.stores)) {
     const auto is_its_target = [&](const backup::Store& target) {

@@ -17,6 +17,7 @@ import unittest
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import dynamic_user
 import running
 from console import ctl
 from running import LIMIT_SECONDS, Process, Running, wait_until
@@ -225,6 +226,37 @@ class Contents(WithFolders):
         with self.system(self.restored):
             pass
 
+    def test_what_is_excluded_is_neither_locked_nor_saved(self):
+        self.database("a.db")
+        self.database("cache.db").executescript("pragma locking_mode = exclusive; update counter set n = 2")
+        (self.service / "thumbnails").mkdir()
+        (self.service / "thumbnails/1").touch()
+        self.assertRegex(self.back_up("--lock-timeout", "0", code=1), "cache.db.*exclude that database")
+        self.assertIn("begins with services/", self.back_up("--exclude", "etcd", code=2))
+        with self.system(backup={"directory": "backups", "exclude": "services/*/cache.db"}) as system:
+            system.process.wait_for("saved and verified")
+        self.assertIn("excludes", self.back_up("--exclude", f"{self.service}/thumb*"))
+        self.restore()
+        self.assertEqual(os.listdir(self.restored / "services/a"), ["a.db"])
+
+    def test_data_beside_the_project_is_saved_or_reported(self):
+        for name in ("instance", "certificates"):
+            (self.folder / name).mkdir()
+        self.database(self.folder / "instance/app.db")
+        acme = {"hosts": ["shop.example"], "storage": "certificates", "accept_terms": True,
+                "directory": f"https://{running.free_address()}/"}
+        sections = {"services": [{"name": "web", "command": ["true"], "once": True}],
+                    "gateway": {"tls": {"acme": acme}}}
+
+        def missing(**more):
+            with self.system(**sections, **more):
+                return re.findall(r"(\S+) is not in the backup; name it in backup.include", self.back_up())
+
+        self.assertEqual(missing(), [f"{self.folder}/certificates", f"{self.folder}/instance/app.db"])
+        self.assertEqual(missing(edition=2027, backup={"directory": "other", "include": "instance"}), [])
+        saved = os.listdir(f"{self.taken()[-1]}/data/elsewhere{self.folder}")
+        self.assertEqual(set(saved), {"certificates", "instance"})
+
     def test_a_restored_system_has_the_keys_but_not_the_instances_of_the_original(self):
         with self.system(services=[{"name": "hello", "program": "hello"}], platform={"mtls": True}) as original:
             running.etcdctl(original.endpoints["etcd"], "put", "key", "before")
@@ -311,6 +343,48 @@ class Refusals(WithFolders):
         self.assertRegex(skerry("backup", volume, "--data", self.data, code=1, through=small),
                          "left: lock\n.*too full.*needs 2.0 MiB")
         self.assertRegex(skerry("restore", self.backups, "--data", volume, code=1, through=small), "left:\n.*too full")
+
+    def test_pruning_makes_room_on_a_full_disk(self):
+        self.database("a.db")
+        for _ in range(3):
+            self.back_up()
+        names = [backup.name for backup in self.taken()]
+        shutil.copytree(self.backups, self.folder / "damaged")
+        damage(self.folder / "damaged" / names[-1] / "data/services/a/a.db", 5000)
+        self.assertIn("is damaged", skerry("backup", "prune", self.folder / "damaged", "--keep", "1", code=1))
+        self.assertEqual(len(list((self.folder / "damaged").glob("*Z"))), 3)
+        volume = self.folder / "volume"
+        volume.mkdir()
+        script = ('mount -t tmpfs -o size=1m none "$0" && cp -a "$1"/* "$0" && shift || exit 1; '
+                  'cat /dev/zero >"$0/filler"; "$@"; echo left: $(ls "$0")')
+        full = ("unshare", "--map-root-user", "--mount", "sh", "-c", script, volume, self.backups)
+        if subprocess.run([*full, "true"], check=False, capture_output=True).returncode != 0:
+            self.skipTest("this user may not mount a file system")  # tidy: allow(skip) containers often forbid it
+        self.assertIn("run skerry backup prune", skerry("backup", volume, "--data", self.data, through=full))
+        self.assertIn(f"left: {names[-1]} filler", skerry("backup", "prune", volume, "--keep", "1", through=full))
+
+
+class UnderTheUnit(WithFolders):
+    def test_what_root_saves_and_restores_belongs_to_the_user_of_the_system(self):
+        self.folder.chmod(0o755)
+        lib, programs = self.folder / "lib", dynamic_user.usable_programs(self.folder)
+        self.data, self.backups = lib / "skerry", lib / "skerry-backups"
+        with dynamic_user.Unit(self.project(), programs, lib) as unit:
+            running.etcdctl(unit.endpoints["etcd"], "put", "key", "saved")
+            self.back_up()
+            running.etcdctl(unit.endpoints["etcd"], "put", "key", "later")
+        first, = self.taken()
+        unit.follow("backups.md", "### Under systemd")
+        self.assertTrue(self.data.is_symlink())
+        with dynamic_user.Unit(self.project(), programs, lib) as unit:
+            self.assertIn("saved", running.etcdctl(unit.endpoints["etcd"], "get", "key"))
+        # systemd changes no owner inside a directory that has the right one.
+        subprocess.run(["find", f"{self.data}/", "-mindepth", "1", "-delete"], check=True)
+        skerry("restore", self.backups, "--data", self.data)
+        project = self.project(backup={"directory": str(self.backups), "schedule": "@every 1s", "keep": 1})
+        with dynamic_user.Unit(project, programs, lib) as unit:
+            self.assertIn("saved", running.etcdctl(unit.endpoints["etcd"], "get", "key"))
+            unit.process.wait_for(f"removed the expired backup {first.name}")
 
 
 class Interruptions(WithFolders):
@@ -400,8 +474,14 @@ class Schedule(WithFolders):
         self.assertEqual(len(self.taken()), 2)
 
     def test_mistakes_in_the_section(self):
-        for key, value in {"schedule": "daily", "zone": "Mars/Base", "keep": 0, "directory": ""}.items():
+        for key, value in {"schedule": "daily", "zone": "Mars/Base", "keep": 0, "directory": "",
+                           "exclude": "kafka"}.items():
             self.assertIn(f"backup.{key}", skerry("check", self.project(backup={"directory": "b", key: value}), code=2))
+        sections = {"platform": {"database": "postgres://127.0.0.1:1/shop"},
+                    "services": [{"name": "a", "command": "true"}]}
+        for partial in (False, True):
+            output = skerry("check", self.project(backup={"directory": "b", "partial": partial}, **sections))
+            self.assertEqual("every backup will be refused" in output, not partial, output)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ few of them are cancelled, and what became of all of them is known in the end.
 
 import contextlib
 import os
+import random
 import signal
 import threading
 
@@ -124,3 +125,30 @@ class Buyers(running.EndToEnd):
                 self.assertEqual((shown.status, shown.json["status"]), (200, status), shown.body)
         acknowledged = {location.rsplit("/", 1)[1] for location in self.kept.values()}
         self.assertEqual(set(books.completed(self.shop.data)), acknowledged)
+
+
+class SteadyBuyers(Buyers):
+    """For tests of backups, which start their own shops."""
+
+    PLACED = "accepted"
+
+    @classmethod
+    def setUpClass(cls):
+        """The test starts the shop."""
+
+    @classmethod
+    def tearDownClass(cls):
+        pass
+
+    def is_passing(self, answer):
+        """A backup fails no request."""
+        return False
+
+    def order(self, *arguments):
+        """At a pace at which money and stock last."""
+        self.done.wait(random.uniform(0, 0.1))
+        return super().order(*arguments)
+
+    def be_refused(self, user, sku):
+        while not self.done.is_set():
+            self.assertIn(self.order(user, [(sku, 1)]).status, (201, 409))

@@ -57,7 +57,7 @@ PLATFORM: dict[str, set[str]] = {
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "image": {"hosting", "project", "supervisor"},
     "deploy": {"settings", "gateway", "hosting", "project", "supervisor", "sidecar", "check"},
-    "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor"},
+    "backup": {"etcd", "kafka", "dashboard", "terminal", "supervisor", "project", "settings"},
     "release": {"collector", "dashboard", "terminal", "hosting", "project", "supervisor", "backup", "image"},
     "migration": {"etcd", "kafka", "supervisor", "backup", "release"},
     "simulator": {"etcd", "gateway", "kafka", "hosting", "project", "supervisor"},

@@ -9,11 +9,13 @@
 
 #include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
+#include "platform/backup/repository.h"
 #include "platform/backup/restore.h"
 #include "platform/backup/saved_releases.h"
 #include "platform/backup/verify.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/settings/setting_types.h"
+#include "skerry/async/runtime.h"
 #include "skerry/base/internal/standard_streams.h"
 
 namespace skerry::cmd {
@@ -30,6 +32,39 @@ std::string report_contents(const backup::Manifest& manifest) {
                      backup::mebibytes(manifest.bytes()));
 }
 
+/// Prints the warnings, and returns a line for each backup.
+std::string report_expiry(const backup::Expiry& expiry, std::string_view place) {
+  for (const std::string& warning : expiry.warnings) print_to(stderr, "warning: {}\n", warning);
+  std::string output;
+  for (const std::string& name : expiry.removed)
+    output += fmt::format("removed the expired backup {}{}\n", name, place);
+  return output;
+}
+
+template <class T, class... Parameters, class... Arguments>
+Result<T> with_restic(const Result<backup::Restic>& restic, Task<T> (*call)(backup::Restic, Parameters...),
+                      const Arguments&... arguments) {
+  if (!restic) return fail(restic.error());
+  Runtime runtime({.workers = 1});
+  return runtime.run([&] { return call(*restic, arguments...); });
+}
+
+Result<backup::Manifest> naming_damage(Result<backup::Manifest> manifest, const std::string& name) {
+  if (manifest || manifest.error().code() != Code::kDataLoss) return manifest;
+  return fail(backup::damaged_backup(name, manifest.error()));
+}
+
+Result<backup::Manifest> restore_from_folder(const backup::Path& path, const backup::Path& data) {
+  Result<backup::Path> chosen = backup::choose_backup(path);
+  if (!chosen) return fail(std::move(chosen));
+  if (*chosen != path) {
+    const backup::Manifest newest = backup::read_manifest(*chosen).value_or(backup::Manifest());
+    if (Result<> whole = backup::check_no_loss(*chosen, newest.lineage.value_or(backup::Lineage())); !whole)
+      return fail(std::move(whole));
+  }
+  return naming_damage(backup::restore_backup(*chosen, data), *chosen);
+}
+
 }  // namespace
 
 BackupCommands::BackupCommands(CLI::App& app)
@@ -37,28 +72,45 @@ BackupCommands::BackupCommands(CLI::App& app)
       restore_(app.add_subcommand("restore", "Create a data directory from a backup")),
       confirm_(app.add_subcommand("confirm", "Accept the change of a store or a release that a system has refused")),
       data_(platform::kDefaultDataDirectory),
-      lock_timeout_(platform::duration_setting_text(options_.lock_timeout)) {
+      lock_timeout_(platform::duration_setting_text(options_.lock_timeout)),
+      stall_timeout_(platform::duration_setting_text(platform::kResticStallTimeout)) {
   backup_->require_subcommand(0, 1);
   CLI::Option* directory =
       backup_->add_option("DIRECTORY", path_, "Where the backups go, each into a folder of its own");
   backup_->add_option("--data", data_, "The data directory; its system may be running")->capture_default_str();
-  backup_->add_option("--keep", options_.retention.keep, "Afterwards, delete all but this many of the newest backups")
-      ->check(CLI::Range(1, UINT16_MAX));
-  backup_->add_option("--keep-daily", options_.retention.keep_daily, "Also keep the last backup of this many days");
   backup_->add_option("--include", options_.include, "A file or folder outside the data directory; repeatable")
       ->check(CLI::ExistingPath)
+      ->allow_extra_args(false);
+  backup_
+      ->add_option("--exclude", options_.exclude, "A pattern for files to leave out, as in backup.exclude; repeatable")
       ->allow_extra_args(false);
   backup_->add_flag("--partial", options_.partial, "Back up although a database or the broker is external");
   backup_->add_option("--lock-timeout", lock_timeout_, "How long to try while a transaction is in the way")
       ->capture_default_str();
   CLI::App* listing =
       backup_->add_subcommand("list", "List the backups in a directory, oldest first")->excludes(directory);
-  listing->add_option("DIRECTORY", path_, "The directory of the backups")->required();
+  listing->add_option("DIRECTORY", path_, "The directory of the backups");
   listing->add_flag("--json", json_, "Print JSON");
   CLI::App* verify =
       backup_->add_subcommand("verify", "Check a backup's checksums, and open its stores")->excludes(directory);
-  for (CLI::App* command : {verify, restore_})
+  CLI::App* send =
+      backup_->add_subcommand("send", "Send a backup to the repository in RESTIC_REPOSITORY")->excludes(directory);
+  CLI::App* prune = backup_->add_subcommand("prune", "Delete older backups without taking one")->excludes(directory);
+  for (CLI::App* command : {verify, send, prune})
     command->add_option("BACKUP", path_, "A backup, or a directory of backups for its newest")->required();
+  restore_->add_option("BACKUP", path_, "A backup, or a directory of backups for its newest; with --restic, a name");
+  for (CLI::App* command : {backup_, send, prune}) {
+    command->add_option("--keep", options_.retention.keep, "Afterwards, delete all but this many of the newest backups")
+        ->check(CLI::Range(1, UINT16_MAX))
+        ->required(command == prune);
+    command->add_option("--keep-daily", options_.retention.keep_daily, "Also keep the last backup of this many days");
+  }
+  listing->add_flag("--restic", uses_restic_, "Use the repository in RESTIC_REPOSITORY")->excludes("DIRECTORY");
+  restore_->add_flag("--restic", uses_restic_, "Use the repository in RESTIC_REPOSITORY");
+  for (CLI::App* command : {listing, send, restore_}) {
+    command->add_option("--stall-timeout", stall_timeout_, "How long restic may make no progress")
+        ->capture_default_str();
+  }
   restore_->add_option("--data", data_, "The data directory, which must be missing or empty")->capture_default_str();
   confirm_->add_option("--data", data_, "The data directory; its system may be running")->capture_default_str();
 }
@@ -75,10 +127,14 @@ std::optional<int> BackupCommands::run() const {
 
 Result<std::string> BackupCommands::dispatch() const {
   if (confirm_->parsed()) return confirm();
-  if (path_.empty()) return fail(Error::invalid_argument("name the directory of the backups; see --help"));
+  if (path_.empty() && !uses_restic_)
+    return fail(Error::invalid_argument("name the directory of the backups; see --help"));
   if (data_.empty()) return fail(Error::invalid_argument("--data: expected a directory"));
   if (backup_->got_subcommand("list")) return list();
-  return restore_->parsed() || backup_->got_subcommand("verify") ? verify_or_restore() : take();
+  if (backup_->got_subcommand("verify")) return verify();
+  if (backup_->got_subcommand("send")) return send();
+  if (backup_->got_subcommand("prune")) return prune();
+  return restore_->parsed() ? restore() : take();
 }
 
 Result<std::string> BackupCommands::take() const {
@@ -93,7 +149,7 @@ Result<std::string> BackupCommands::take() const {
   std::string output =
       fmt::format("saved {}{} ({}); writes paused for {} ms\n", taken->manifest.has_losses() ? "" : "and verified ",
                   taken->path.string(), report_contents(taken->manifest), taken->manifest.pause_ms);
-  for (const std::string& name : taken->removed) output += fmt::format("removed the expired backup {}\n", name);
+  output += report_expiry({.removed = taken->removed}, "");
   if (taken->manifest.is_guarded() && taken->manifest.has_losses()) {
     return fail(Error::failed_precondition("{}{}", output, backup::kIncompleteText));
   }
@@ -108,48 +164,66 @@ Result<std::string> BackupCommands::confirm() const {
   return output + "repeat the command that was refused; what applies by itself does so within seconds\n";
 }
 
-Result<std::string> BackupCommands::list() const {
-  Result<std::vector<backup::Listed>> backups = backup::list_backups(path_);
-  if (!backups) return fail(std::move(backups));
-  if (json_) return to_json(*backups) + "\n";
-  TextTable table({"BACKUP", "SIZE", "DATA DIRECTORY", "DATA ID"});
-  for (const backup::Listed& one : *backups) {
-    if (!one.problem.empty()) print_to(stderr, "warning: {}: {}\n", one.name, one.problem);
-    table.add({one.name, one.problem.empty() ? backup::mebibytes(one.bytes) : "unreadable", one.source, one.data_id});
-  }
-  return table.empty() ? fmt::format("{} holds no backups\n", path_) : table.text();
+Result<backup::Restic> BackupCommands::find_restic() const {
+  auto timeout = platform::parse_duration_setting(stall_timeout_);
+  if (!timeout) return fail(std::move(timeout).error().annotate("--stall-timeout"));
+  if (*timeout < std::chrono::seconds(1)) return fail(Error::invalid_argument("--stall-timeout: expected at least 1s"));
+  return backup::Restic::find({.variables = platform::this_environment(), .stall_timeout = *timeout});
 }
 
-Result<std::string> BackupCommands::verify_or_restore() const {
+Result<std::string> BackupCommands::send() const {
+  const Result<backup::Restic> restic = find_restic();
+  Result<backup::SentBackup> sent = with_restic(restic, backup::send_backup, path_, options_.retention);
+  if (!sent) return fail(std::move(sent));
+  return fmt::format("sent {} to {}\n{}", sent->name, restic->name(),
+                     report_expiry(sent->expiry, " from the repository"));
+}
+
+Result<std::string> BackupCommands::prune() const {
+  Result<backup::Expiry> expiry = backup::prune_backups(path_, options_.retention);
+  if (!expiry) return fail(std::move(expiry));
+  return report_expiry(*expiry, "") + (expiry->removed.empty() ? "no backup has expired\n" : "");
+}
+
+Result<std::string> BackupCommands::list() const {
+  Result<std::vector<backup::Listed>> backups =
+      uses_restic_ ? with_restic(find_restic(), backup::list_sent_backups) : backup::list_backups(path_);
+  if (!backups) return fail(std::move(backups));
+  if (json_) return to_json(*backups) + "\n";
+  std::vector<std::string> titles{"BACKUP", "SIZE", "DATA DIRECTORY", "DATA ID"};
+  if (uses_restic_) titles.insert(titles.end(), {"HOST", "SNAPSHOT"});
+  TextTable table(titles);
+  for (const backup::Listed& one : *backups) {
+    if (!one.problem.empty()) print_to(stderr, "warning: {}: {}\n", one.name, one.problem);
+    const std::string size = one.problem.empty() ? backup::mebibytes(one.bytes) : "unreadable";
+    std::vector<std::string> row{one.name, size, one.source, one.data_id};
+    if (uses_restic_) row.insert(row.end(), {one.host, one.snapshot.substr(0, backup::kShortSnapshotIdBytes)});
+    table.add(std::move(row));
+  }
+  return table.empty() ? fmt::format("{} holds no backups\n", uses_restic_ ? "the repository" : path_) : table.text();
+}
+
+Result<std::string> BackupCommands::verify() const {
   Result<backup::Path> chosen = backup::choose_backup(path_);
   if (!chosen) return fail(std::move(chosen));
   const std::string name = chosen->string();
-  if (restore_->parsed() && name != path_) {
-    const backup::Manifest newest = backup::read_manifest(*chosen).value_or(backup::Manifest());
-    if (newest.is_guarded() && newest.has_losses()) {
-      return fail(Error::failed_precondition(
-          "the newest backup, {}, was taken after a loss of data ({}); name the one to restore", name,
-          newest.lineage->losses.front()));
-    }
-  }
-  Result<backup::Manifest> manifest =
-      restore_->parsed() ? backup::restore_backup(*chosen, data_) : backup::verify_backup(*chosen);
-  if (!manifest && manifest.error().code() == Code::kDataLoss) {
-    return fail(Error::data_loss("the backup {} is damaged: {}; use another copy or an older backup", name,
-                                 manifest.error().message()));
-  }
+  Result<backup::Manifest> manifest = naming_damage(backup::verify_backup(*chosen), name);
   if (!manifest) return fail(std::move(manifest));
-  // The data of such a backup is still worth restoring.
-  if (Result<> starts = backup::check_releases(*chosen, *manifest); !starts) {
-    if (!restore_->parsed()) return fail(std::move(starts).error().annotate(name));
-    manifest->warnings.push_back(starts.error().message());
-  }
-  if (manifest->is_guarded() && manifest->has_losses() && !restore_->parsed()) {
+  if (Result<> starts = backup::check_releases(*chosen, *manifest); !starts)
+    return fail(std::move(starts).error().annotate(name));
+  if (manifest->is_guarded() && manifest->has_losses()) {
     return fail(Error::failed_precondition("{} was taken after a loss of data ({}); use an older backup", name,
                                            manifest->lineage->losses.front()));
   }
+  return fmt::format("{} is intact ({})\n", name, report_contents(*manifest));
+}
+
+Result<std::string> BackupCommands::restore() const {
+  Result<backup::Manifest> manifest = uses_restic_
+                                          ? with_restic(find_restic(), backup::restore_sent_backup, path_, data_)
+                                          : restore_from_folder(path_, data_);
+  if (!manifest) return fail(std::move(manifest));
   const std::string contents = report_contents(*manifest);
-  if (!restore_->parsed()) return fmt::format("{} is intact ({})\n", name, contents);
   const Result<> finished = backup::check_restore_finished(data_);
   return fmt::format("restored the state of {} into {} ({})\n{}", manifest->taken_at, data_, contents,
                      finished ? "" : "before you start the system: " + finished.error().message() + "\n");

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry backup`, with its commands `list` and `verify`, `skerry restore` and `skerry confirm`.
+// `skerry backup`, with its commands `list`, `verify`, `send` and `prune`, `skerry restore` and `skerry confirm`.
 #pragma once
 
 #include <optional>
 #include <string>
 
+#include "platform/backup/restic.h"
 #include "platform/backup/take_backup.h"
 
 namespace CLI {
@@ -30,7 +31,11 @@ class BackupCommands {
   Result<std::string> take() const;
   Result<std::string> list() const;
   Result<std::string> confirm() const;
-  Result<std::string> verify_or_restore() const;
+  Result<std::string> verify() const;
+  Result<std::string> restore() const;
+  Result<std::string> send() const;
+  Result<std::string> prune() const;
+  Result<platform::backup::Restic> find_restic() const;
 
   CLI::App* backup_;
   CLI::App* restore_;
@@ -39,6 +44,8 @@ class BackupCommands {
   std::string path_;
   std::string data_;
   std::string lock_timeout_;
+  std::string stall_timeout_;
+  bool uses_restic_ = false;
   bool json_ = false;
 };
 

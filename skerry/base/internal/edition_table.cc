@@ -180,6 +180,9 @@ constexpr Change kChanges[] = {
      "A process that `unresponsive_timeout` ends during its start gets twice as long for its next attempt."},
 
     // Data and releases.
+    {k2027, kPlatform, "backup.certificates",
+     "Backups include the folder `gateway.tls.acme.storage` if it is outside the data directory, instead of warning "
+     "about it."},
     {k2027, kPlatform, "data.confirm",
      "A start or a reload that would leave a database, the broker, the registry or a release behind waits for `skerry "
      "confirm` instead of logging a warning. To recognise them, `skerry run` puts a file `.skerry-id` into data "

@@ -4,8 +4,12 @@ add_test(NAME conformance.backup.moments
 # The steps of docs/operate/backups-external.md.
 add_test(NAME conformance.backup.postgres_and_kafka
   COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/external_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+# What a backup sends to a restic repository. ./dev conformance measures it with 1 GB, and ./dev test with 100 MB.
+add_test(NAME conformance.backup.repository
+  COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/repository_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 # Under a sanitizer, one shop needs two cores while it copies its seed data.
-set_tests_properties(conformance.backup.moments conformance.backup.postgres_and_kafka PROPERTIES PROCESSORS 2
+set_tests_properties(conformance.backup.moments conformance.backup.postgres_and_kafka conformance.backup.repository
+  PROPERTIES PROCESSORS 2
   TIMEOUT 1800 SKIP_RETURN_CODE 77 SKERRY_NEEDS programs ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN})
 # `skerry migrate` to Apache Kafka and etcd.
 add_test(NAME conformance.backup.migrate

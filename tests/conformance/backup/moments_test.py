@@ -24,30 +24,7 @@ MAX_PURCHASES_BETWEEN = 12
 SETTLING_SECONDS = 50
 
 
-class Moments(buyers.Buyers):
-    PLACED = "accepted"
-
-    @classmethod
-    def setUpClass(cls):
-        """Each mode has a shop of its own."""
-
-    @classmethod
-    def tearDownClass(cls):
-        pass
-
-    def is_passing(self, answer):
-        """A backup fails no request."""
-        return False
-
-    def order(self, *arguments):
-        """At a pace at which money and stock last."""
-        self.done.wait(random.uniform(0, 0.1))
-        return super().order(*arguments)
-
-    def be_refused(self, user, sku):
-        while not self.done.is_set():
-            self.assertIn(self.order(user, [(sku, 1)]).status, (201, 409))
-
+class Moments(buyers.SteadyBuyers):
     def take(self, backups):
         """The backup, and the orders that were acknowledged before it."""
         self.wait_for_purchases(random.randint(1, MAX_PURCHASES_BETWEEN))
