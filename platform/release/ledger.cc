@@ -28,20 +28,6 @@ constexpr std::string_view kOwnArchitecture = "arm64";
 constexpr std::string_view kOwnArchitecture = "amd64";
 #endif
 
-Result<> check_runs_here(const std::filesystem::path& program, std::uint64_t size) {
-  if (size > kMaxProgramBytes) return fail(Error::invalid_argument("it is larger than 4 GiB"));
-  const Result<std::string> bytes = disk::PosixDisk().read(program, 0, size);
-  if (!bytes) return fail(bytes.error());
-  if (bytes->starts_with("#!")) return {};
-  if (!bytes->starts_with("\177ELF"))
-    return fail(Error::invalid_argument("it is neither a Linux executable nor a script that starts with #!"));
-  const Result<image::ElfProgram> elf = image::read_elf_program(*bytes);
-  if (!elf) return fail(elf.error());
-  if (elf->architecture == kOwnArchitecture) return {};
-  return fail(Error::invalid_argument("it is built for {}, but this machine is {}; build it for that",
-                                      elf->architecture, kOwnArchitecture));
-}
-
 bool has_more_than_a_program(const std::filesystem::path& folder) {
   return backup::names_in(folder).value_or(std::vector<std::string>()).size() > 1;
 }
@@ -99,6 +85,7 @@ void Ledger::conclude(const std::string& reason) {
   rollout.phase = reason.empty() ? Phase::kPromoted : Phase::kRolledBack;
   rollout.percent = reason.empty() ? 100 : 0;
   rollout.reason = reason;
+  rollout.awaits_promotion.reset();
   for (Release& release : status.releases) {
     if (reason.empty() && release.number == rollout.to) {
       release.state = ReleaseState::kCurrent;
@@ -169,21 +156,40 @@ ProgramChanges compare_programs(const DevSettings& settings) {
   return changes;
 }
 
-Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan) {
+Result<ReleasePlans> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan) {
   const Result<std::vector<Ledger>> ledgers = read_ledgers(data);
   if (!ledgers) return fail(ledgers.error());
   const auto ledger =
       std::ranges::find_if(*ledgers, [&plan](const Ledger& one) { return one.status.service == plan.entry.name; });
-  if (ledger == ledgers->end()) return std::vector(1, plan);
+  if (ledger == ledgers->end()) return ReleasePlans{.from_current = {plan}};
   const OwnProgram own = own_program_of(plan);
   if (ledger->replaces != releasable_program(plan.entry) && !is_replaced_program(*ledger, own))
-    return std::vector(1, plan);
-  std::vector<LaunchPlan> plans;
+    return ReleasePlans{.from_current = {plan}};
+  ReleasePlans plans;
   for (const Release& release : std::views::reverse(ledger->status.releases)) {
-    if (release.number < ledger->current()->number) continue;
-    plans.push_back(with_version(plan, version_of(data, *ledger, release, own)));
+    const bool is_earlier = release.number < ledger->current()->number;
+    if (is_earlier && release.state != ReleaseState::kRolledBack) continue;
+    (is_earlier ? plans.earlier : plans.from_current)
+        .push_back(with_version(plan, version_of(data, *ledger, release, own)));
   }
   return plans;
+}
+
+Result<> check_runs_here(const std::filesystem::path& program) {
+  std::error_code failed;
+  const std::uintmax_t size = std::filesystem::file_size(program, failed);
+  if (failed) return fail(system_error(failed.value(), "cannot read " + program.string()));
+  if (size > kMaxProgramBytes) return fail(Error::invalid_argument("it is larger than 4 GiB"));
+  const Result<std::string> bytes = disk::PosixDisk().read(program, 0, size);
+  if (!bytes) return fail(bytes.error());
+  if (bytes->starts_with("#!")) return {};
+  if (!bytes->starts_with("\177ELF"))
+    return fail(Error::invalid_argument("it is neither a Linux executable nor a script that starts with #!"));
+  const Result<image::ElfProgram> elf = image::read_elf_program(*bytes);
+  if (!elf) return fail(elf.error());
+  if (elf->architecture == kOwnArchitecture) return {};
+  return fail(Error::invalid_argument("it is built for {}, but this machine is {}; build it for that",
+                                      elf->architecture, kOwnArchitecture));
 }
 
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
@@ -198,7 +204,7 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
   const Result<backup::Content> content = backup::read_content(program, path);
   if (!content) return fail(content.error());
   release.sha256 = content->sha256;
-  if (Result<> runs = check_runs_here(path, content->bytes); !runs)
+  if (Result<> runs = check_runs_here(path); !runs)
     return fail(std::move(runs).error().annotate(release.source + " cannot be released"));
   if (::chmod(path.c_str(), S_IRWXU) != 0) return fail(system_error(errno, "cannot make executable " + path.string()));
   done = protect_program(path);

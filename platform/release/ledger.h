@@ -70,9 +70,17 @@ struct ProgramChanges {
 /// Compares the project's programs with the ledgers. Leaves out what is missing or damaged, which fails a start anyway.
 ProgramChanges compare_programs(const DevSettings& settings);
 
-/// The plan as `skerry run` would carry it out, and then with each later release that is kept, oldest first: these may
-/// have migrated the database before they were rolled back.
-Result<std::vector<LaunchPlan>> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan);
+/// The releases that may have migrated the database, oldest first.
+struct ReleasePlans {
+  /// Those before the current one that were rolled back.
+  std::vector<LaunchPlan> earlier = {};
+  /// What `skerry run` would carry out, and then each later release.
+  std::vector<LaunchPlan> from_current = {};
+};
+Result<ReleasePlans> plans_of_releases(const std::filesystem::path& data, const LaunchPlan& plan);
+
+/// INVALID_ARGUMENT if this machine cannot run the file.
+Result<> check_runs_here(const std::filesystem::path& program);
 
 std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
                                      const Release& release);

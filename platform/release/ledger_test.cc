@@ -117,12 +117,12 @@ TEST_F(StoredReleases, a_release_applies_only_to_the_program_that_it_has_replace
   LaunchPlan plan;
   plan.entry.name = "todo";
   plan.entry.program = plan.instance.program.program = "todo";
-  const std::vector<LaunchPlan> plans = *plans_of_releases(data_, plan);
+  const std::vector<LaunchPlan> plans = plans_of_releases(data_, plan)->from_current;
   ASSERT_EQ(plans.size(), 2U);
   EXPECT_EQ(plans[0].instance.program.program, data_ / "releases/todo/2/todo");
   EXPECT_EQ(plans[1].instance.program.program, data_ / "releases/todo/3/todo");
   plan.entry.program = plan.instance.program.program = "other";
-  EXPECT_EQ(plans_of_releases(data_, plan)->at(0).instance.program.program, "other");
+  EXPECT_EQ(plans_of_releases(data_, plan)->from_current.at(0).instance.program.program, "other");
 }
 
 TEST_F(StoredReleases, a_cut_keeps_the_ledger_and_the_programs_of_its_moment) {

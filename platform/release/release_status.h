@@ -72,11 +72,18 @@ struct RolloutStatus {
   std::vector<std::string> last_lines = {};
   /// Oldest first.
   std::vector<RolloutNote> notes = {};
+  /// Set while it waits for `skerry ctl promote`.
+  std::optional<bool> awaits_promotion = {};
+  /// Why nothing shows that `to` works, although it was promoted.
+  std::optional<std::string> unverified = {};
+  /// Why `from` does not work after the rollback. If `to` serves in its place, that counts as promoted.
+  std::optional<std::string> rollback_failure = {};
 
   bool has_ended() const { return phase == Phase::kPromoted || phase == Phase::kRolledBack; }
 };
 BOOST_DESCRIBE_STRUCT(RolloutStatus, (),
-                      (id, from, to, phase, percent, old_version, new_version, reason, was_aborted, last_lines, notes))
+                      (id, from, to, phase, percent, old_version, new_version, reason, was_aborted, last_lines, notes,
+                       awaits_promotion, unverified, rollback_failure))
 
 struct ServiceReleases {
   std::string service;

@@ -285,6 +285,7 @@ class Records(WithTargets):
 
     def test_the_migrations_of_a_release_that_was_rolled_back_move_too(self) -> None:
         self.project.write_text("services: [{name: moody, program: e2e-moody}]\n")
+        self.addCleanup(self.sql, "set client_min_messages = error; drop schema if exists moody cascade")
         with self.system():
             for mood, code in (("misspelt", 1), ("migrating", 0)):
                 (self.folder / mood).write_text(f'#!/bin/sh\nMOOD={mood} exec {binary("e2e-moody")} "$@"\n')
@@ -293,6 +294,19 @@ class Records(WithTargets):
             skerry("ctl", "rollback", "moody", "--data", self.data)
         self.migrate("--database", self.postgres.url)
         self.assertEqual(self.sql("select count(*) from moody.more"), "0")
+
+    def test_so_do_those_that_a_later_release_omits(self) -> None:
+        self.project.write_text("services: [{name: moody, program: e2e-moody}]\n")
+        self.addCleanup(self.sql, "set client_min_messages = error; drop schema if exists moody cascade")
+        with self.system():
+            for mood, code in (("misspelt", 1), ("migrating", 0), ("later", 0)):
+                (self.folder / mood).write_text(f'#!/bin/sh\nMOOD={mood} exec {binary("e2e-moody")} "$@"\n')
+                skerry("ctl", "release", "moody", self.folder / mood, "--step-duration", "0s", "--data", self.data,
+                       code=code)
+                if mood == "migrating":
+                    skerry("ctl", "rollback", "moody", "--data", self.data)
+        self.migrate("--database", self.postgres.url)
+        self.assertEqual(self.sql("select count(*) from moody.more, moody.later"), "0")
 
 
 SQLITE_SCRIPT = """

@@ -46,7 +46,7 @@ Result<> DatabaseMove::open_source() {
     }
   }
   if (std::ranges::count(tables_, "skerry_migrations") == 0) return {};
-  Result<std::vector<ProcessOptions>> commands = plan_migrations(settings_, database_, options_.targets.database);
+  Result<std::vector<MigrationCommand>> commands = plan_migrations(settings_, database_, options_.targets.database);
   if (!commands) return fail(std::move(commands));
   commands_ = *std::move(commands);
   return {};

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/migration/database/empty_schema.h"
 #include "platform/migration/database/service_database.h"
 #include "platform/migration/database/table_copy.h"
 #include "platform/migration/migration.h"
@@ -57,7 +58,7 @@ class DatabaseMove {
   /// Without the skipped ones.
   std::vector<std::string> tables_;
   /// Empty if the source has no migrations.
-  std::vector<ProcessOptions> commands_;
+  std::vector<MigrationCommand> commands_;
   /// An earlier run has moved the database.
   bool is_moved_ = false;
   std::int64_t rows_ = 0;

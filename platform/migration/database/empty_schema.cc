@@ -11,6 +11,7 @@
 #include "platform/release/ledger.h"
 #include "platform/supervisor/launch_plan.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/events/internal/event_tables.h"
 #include "skerry/idempotency/internal/key_schema.h"
 #include "skerry/queue/internal/moved_tasks.h"
@@ -50,6 +51,7 @@ const std::string* first_missing(const Ledger& wanted, const Ledger& present) {
 }
 
 Task<> run_to_end(ProcessOptions command) {
+  command.arguments.emplace_back("--migrate-only");
   const std::unique_ptr<Process> process = co_await Process::start(command);
   co_await process->started();
   std::deque<std::string> output;
@@ -63,40 +65,82 @@ Task<> run_to_end(ProcessOptions command) {
                                       exit.to_string(), fmt::join(output, "\n"));
 }
 
+// The names of the migrations that the program would apply, by version. Empty if it cannot tell.
+Task<std::map<std::string, std::string>> pending_migrations(ProcessOptions command) {
+  constexpr std::string_view kState = "  pending  ";
+  command.arguments.emplace_back("--migration-status");
+  const std::unique_ptr<Process> process = co_await Process::start(command);
+  co_await process->started();
+  std::map<std::string, std::string> pending;
+  while (const std::optional<std::string> line = co_await process->read_line()) {
+    const std::size_t state = line->find(kState);
+    if (state == std::string::npos || !line->ends_with("  -")) continue;
+    const std::string_view row(line->data(), line->size() - 1);
+    pending.emplace(trim(row.substr(0, state)), trim(row.substr(state + kState.size())));
+  }
+  co_return pending;
+}
+
+// An earlier release runs only for a migration that SQLite has and the current release omits.
+Task<std::vector<MigrationCommand>> without_needless_releases(std::vector<MigrationCommand> planned,
+                                                              const Ledger* wanted) {
+  std::vector<MigrationCommand> kept;
+  for (auto one = planned.begin(); one != planned.end(); ++one) {
+    if (one->is_earlier) {
+      const auto current = std::ranges::find(one, planned.end(), false, &MigrationCommand::is_earlier);
+      const auto of_current = co_await pending_migrations(current->program);
+      const auto own = co_await pending_migrations(one->program);
+      const auto is_omitted = [&](const auto& migration) {
+        return !of_current.contains(migration.first) &&
+               std::ranges::count(*wanted, migration.second, &Ledger::value_type::second) > 0;
+      };
+      if (std::ranges::none_of(own, is_omitted)) continue;
+    }
+    kept.push_back(*one);
+  }
+  co_return kept;
+}
+
 }  // namespace
 
-Result<std::vector<ProcessOptions>> plan_migrations(const DevSettings& settings, const ServiceDatabase& database,
-                                                    const std::string& url) {
+Result<std::vector<MigrationCommand>> plan_migrations(const DevSettings& settings, const ServiceDatabase& database,
+                                                      const std::string& url) {
   // A service does not connect to these while it migrates, but its other options may require that they are set.
   Endpoints unused;
   unused.etcd = "http://registry.invalid:2379";
   unused.kafka = "broker.invalid:9092";
-  std::vector<ProcessOptions> commands;
+  std::vector<MigrationCommand> commands;
   for (const ServiceEntry* service : database.entries) {
     Result<LaunchPlan> plan = plan_launch(settings, *service, unused);
     if (!plan) return fail(std::move(plan));
-    Result<std::vector<LaunchPlan>> versions = release::plans_of_releases(settings.data, *plan);
-    if (!versions) return fail(std::move(versions));
-    for (LaunchPlan& version : *versions) {
-      ProcessOptions& command = commands.emplace_back(std::move(version.instance.program));
-      command.arguments.emplace_back("--migrate-only");
-      command.environment["SKERRY_DATABASE"] = url;
-      command.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
+    const Result<release::ReleasePlans> versions = release::plans_of_releases(settings.data, *plan);
+    if (!versions) return fail(versions.error());
+    for (const std::vector<LaunchPlan>* part : {&versions->earlier, &versions->from_current}) {
+      for (const LaunchPlan& version : *part) {
+        ProcessOptions program = version.instance.program;
+        program.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
+        program.environment["SKERRY_DATABASE"] = url;
+        commands.push_back({std::move(program), part == &versions->earlier});
+      }
     }
   }
   return commands;
 }
 
-Task<> apply_migrations(std::vector<ProcessOptions> commands, const SqliteFile* source, sql::Database& target) {
+Task<> apply_migrations(std::vector<MigrationCommand> planned, const SqliteFile* source, sql::Database& target) {
   Ledger wanted;
   const Rows rows = co_await source->read_all(kLedgerQuery);
   for (const std::vector<sql::Value>& row : rows) add_to_ledger(wanted, row);
+  const std::vector<MigrationCommand> commands =
+      co_await with_timeout(kMigrationsTimeout, without_needless_releases(std::move(planned), &wanted));
   Ledger applied;
-  for (const ProcessOptions& command : commands) {
-    Result<> ran = co_await with_timeout(kMigrationsTimeout, run_to_end(command)).result();
+  const auto current = std::ranges::find(commands, false, &MigrationCommand::is_earlier);
+  for (const MigrationCommand& command : commands) {
+    Result<> ran = co_await with_timeout(kMigrationsTimeout, run_to_end(command.program)).result();
     // A later program may be a release that was rolled back because its migrations failed.
-    if (!ran && (&command == &commands.front() || &command == &commands.back()))
-      co_await std::move(ran).error().annotate(command.program + " --migrate-only");
+    if (!ran && (&command == &*current || &command == &commands.back()))
+      co_await std::move(ran).error().annotate(command.program.program + " --migrate-only");
+    if (command.is_earlier) continue;
     applied = co_await read_target_ledger(target);
     if (first_missing(wanted, applied) == nullptr) break;
   }

@@ -12,12 +12,19 @@
 
 namespace skerry::platform::migration {
 
+struct MigrationCommand {
+  /// Without the flag.
+  ProcessOptions program;
+  /// Whether it is a release that was rolled back before the current one.
+  bool is_earlier = false;
+};
+
 /// The commands that apply the service's migrations at `url`: one for the service, and one for each of its releases.
-Result<std::vector<ProcessOptions>> plan_migrations(const DevSettings& settings, const ServiceDatabase& database,
-                                                    const std::string& url);
+Result<std::vector<MigrationCommand>> plan_migrations(const DevSettings& settings, const ServiceDatabase& database,
+                                                      const std::string& url);
 
 /// Runs the commands until the target has the source's migrations. FAILED_PRECONDITION if it then has others.
-Task<> apply_migrations(std::vector<ProcessOptions> commands, const SqliteFile* source, sql::Database& target);
+Task<> apply_migrations(std::vector<MigrationCommand> planned, const SqliteFile* source, sql::Database& target);
 /// Creates those of the tables that belong to the library.
 Task<> create_library_tables(std::vector<std::string> tables, sql::Database& target);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A service that is as good or as bad as the variable MOOD says, for release_test.py. With LISTENS, it only consumes
-// the events that the other instances publish.
+// A service that is as good or as bad as the variable MOOD says, for release_test.py and verdict_test.py. With
+// LISTENS, it only consumes the events that the other instances publish.
 #include <atomic>
 #include <cstdlib>
 
@@ -25,6 +25,7 @@ Task<> act(std::string mood) {
   if (mood == "crashing" && ++calls == 5) std::_Exit(7);
   if (mood == "failing") co_await Error::internal("not today");
   if (mood == "slow") co_await sleep(1100ms);
+  if (mood == "hanging") co_await sleep(1h);
 }
 
 }  // namespace
@@ -41,7 +42,11 @@ int main(int argc, char** argv) {
         {4, "count",
          "create table c as with recursive r(n) as (select 1 union all select 1 from r) select max(n) from r"});
   }
+  if (mood == "breaking") migrations.push_back({5, "break", "alter table seen rename to gone"});
+  if (mood == "repairing") migrations.push_back({6, "repair", "alter table gone rename to seen"});
+  if (mood == "later") migrations.push_back({7, "later", "create table later (n integer)"});
   sql::Database& db = app.database(std::move(migrations));
+  if (listens && mood == "deaf") return app.run();
   if (listens) {
     app.subscribe<Note>("notes", [mood](Note note, events::EventContext, sql::Transaction& tx) -> Task<> {
       co_await act(mood);
@@ -53,6 +58,14 @@ int main(int argc, char** argv) {
     co_await act(mood);
     co_return http::text(mood);
   });
+  if (mood != "forgetful") {
+    app.get("/moody/checkout", [mood, &db](http::Request) -> Task<http::Response> {
+      if (mood == "careless") co_await Error::internal("no change");
+      if (mood == "refusing") co_return http::Response(403);
+      (void)co_await db.query("select count(*) from seen");
+      co_return http::text(mood);
+    });
+  }
   app.post("/moody", [&app, &db](http::FromJson<Note> note) -> Task<> {
     co_await db.transaction([&](sql::Transaction& tx) { return app.publish(tx, "notes", *note, note->key); });
   });
