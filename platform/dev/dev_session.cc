@@ -128,7 +128,7 @@ Task<> DevSession::start(Scope& scope) {
   if (settings_.watch) co_await race(build_sources(), stop_.wait());
   if (stop_.is_set()) co_return;
   co_await supervisor_.plan(platform_->endpoints());
-  co_await releases_->load();
+  co_await releases_->load(platform_->endpoints(), platform_->query_token());
   co_await write_endpoints(settings_.data, platform_->endpoints(), kEarlyEndpointsFile);
   upgrader_->adopt();
   wake_for_rest_paths();

@@ -115,6 +115,8 @@ class Platform {
   Platform& operator=(const Platform&) = delete;
 
   const Endpoints& endpoints() const { return endpoints_; }
+  /// Empty if the query port needs none.
+  const std::string& query_token() const { return query_token_; }
   /// Where the supervised instances register: the registry, or etcd if the registry is read-only.
   discovery::Directory& directory() { return supervised_ ? *supervised_ : *directory_; }
   /// See collector::Collector::record().

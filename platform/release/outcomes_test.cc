@@ -48,6 +48,36 @@ skerry_sidecar_request_duration_seconds_count{direction="out",status="500"} 8
   EXPECT_EQ(figures.errors, 3U);
 }
 
+TEST(Outcomes, each_group_of_a_topic_counts_by_itself_and_says_where_its_events_wait) {
+  const Operations read = *read_operations(R"(
+messaging_process_duration_seconds_count{messaging_destination_name="a",messaging_consumer_group_name="shop"} 5
+messaging_process_duration_seconds_count{messaging_destination_name="a",messaging_consumer_group_name="audit"} 2
+skerry_events_paused{group="audit"} 1
+skerry_queue_attempts_total{queue="mail",outcome="succeeded"} 20
+)",
+                                           "shop");
+  EXPECT_EQ(read.at("events of a").group, "shop");
+  EXPECT_FALSE(read.at("events of a").is_paused);
+  EXPECT_TRUE(read.at("events of a for audit").is_paused);
+  EXPECT_EQ(read.at("tasks of mail").group, "mail.workers");
+}
+
+TEST(Outcomes, the_gateway_tells_what_each_instance_has_answered_or_left_unanswered) {
+  const char* metrics = R"(
+gateway_attempts_total{target="web",route="/a",target_instance="one",status="200"} 7
+gateway_attempts_total{target="web",route="/a",target_instance="one",status="404"} 1
+gateway_attempts_total{target="web",route="/a",target_instance="two",status="timeout"} 2
+gateway_attempts_total{target="web",route="/a",target_instance="two",status="no_response"} 3
+gateway_attempt_seconds_bucket{target="web",route="/a",target_instance="two",le="+Inf"} 5
+)";
+  const auto read = *read_attempts(metrics, false);
+  EXPECT_EQ(all_requests(read.at("one")).count, 8);
+  EXPECT_EQ(read.at("one").at("gateway route /a").refusals, 1);
+  EXPECT_EQ(read.at("two").at("gateway route /a").errors, 5);
+  EXPECT_EQ(read.at("two").at("gateway route /a").timed(), 5);
+  EXPECT_EQ(figures_of(read_attempts(metrics, true)->at("one")).count, 0U);
+}
+
 TEST(Outcomes, quantiles_are_interpolated_within_buckets_of_any_bounds) {
   Operations read = *read_operations(R"(
 messaging_process_duration_seconds_bucket{messaging_destination_name="a",le="0.1"} 0

@@ -4,12 +4,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "platform/backup/files.h"
 #include "platform/hosting/this_program.h"
+#include "platform/release/gates.h"
 #include "platform/supervisor/on_worker.h"
 #include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
@@ -19,6 +22,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -42,6 +46,26 @@ std::string obstacle_to_release(const SupervisedService& service) {
   if (entry.restart_order == "stop_first")
     return "two versions would run at once, which its restart_order forbids; edition 2027 stops the old one first";
   return {};
+}
+
+// "python" for /usr/bin/python3.11.
+std::string name_without_version(const std::filesystem::path& program) {
+  return std::string(trim_end(program.filename().native(), "0123456789."));
+}
+
+// Whether the file runs a program that the command's arguments name, so that it is not what an operator means to
+// replace. Blocks.
+bool is_launcher(const std::filesystem::path& program) {
+  static constexpr std::array<std::string_view, 22> kLaunchers{
+      "bash",     "bun",       "bundle", "dash",           "deno", "dotnet", "env", "flask",
+      "gunicorn", "hypercorn", "java",   "waitress-serve", "node", "npm",    "npx", "perl",
+      "php",      "puma",      "python", "ruby",           "sh",   "uvicorn"};
+  std::error_code ignored;
+  // Package managers put launchers into these folders.
+  return std::ranges::count(kLaunchers, name_without_version(program)) > 0 ||
+         program.parent_path().filename() == ".bin" ||
+         (program.parent_path().filename() == "bin" &&
+          std::filesystem::exists(program.parent_path().parent_path() / "pyvenv.cfg", ignored));
 }
 
 std::string why_unused(const Ledger& ledger) {
@@ -132,7 +156,9 @@ ReleaseManager::Entry& ReleaseManager::entry_of(const std::string& service) {
   return entry;
 }
 
-Task<> ReleaseManager::load() {
+Task<> ReleaseManager::load(Endpoints endpoints, std::string query_token) {
+  context_.endpoints = std::move(endpoints);
+  context_.query_token = std::move(query_token);
   std::vector<Ledger> ledgers = co_await blocking([this] { return read_ledgers(context_.data); });
   for (Ledger& stored : ledgers) {
     const std::string name = stored.status.service;
@@ -205,17 +231,23 @@ Task<> ReleaseManager::serve(Scope& scope) {
   for (;; co_await sleep(kCleanUpInterval)) {
     for (auto& [name, entry] : entries_) {
       // find_problems() reports what is left.
-      if (entry.ledger.shift && entry.rollout == nullptr) (void)co_await clean_up(&entry).result();
+      if ((entry.ledger.shift || entry.is_unsaved) && entry.rollout == nullptr)
+        (void)co_await clean_up(&entry).result();
     }
   }
 }
 
 Task<> ReleaseManager::clean_up(Entry* entry) {
-  co_await undo_shift(context_.supervisor.registry(), entry->ledger.status.service, *entry->ledger.shift);
+  if (entry->ledger.shift)
+    co_await undo_shift(context_.supervisor.registry(), entry->ledger.status.service, *entry->ledger.shift);
+  // A rollback may begin meanwhile, and then saves after this.
+  const std::string id = entry->ledger.status.rollout.value_or(RolloutStatus()).id;
   Ledger clean = entry->ledger;
   clean.shift.reset();
   co_await save_ledger(&context_, std::move(clean));
+  if (entry->ledger.status.rollout.value_or(RolloutStatus()).id != id) co_return;
   entry->ledger.shift.reset();
+  entry->is_unsaved = false;
 }
 
 void ReleaseManager::add_routes(http::Routes& routes) {
@@ -229,6 +261,13 @@ void ReleaseManager::add_routes(http::Routes& routes) {
   });
   group.post("/{name}/releases", [this](http::Request request) { return answer_change(std::move(request), false); });
   group.post("/{name}/rollback", [this](http::Request request) { return answer_change(std::move(request), true); });
+  group.post("/{name}/promote", [this](http::Request request) -> Task<http::Response> {
+    const std::string name = request.param("name");
+    const std::string actor = dashboard::actor_of(request);
+    const auto status = co_await on_worker<ServiceReleases>(&worker_, [&] { return promote(name, actor); });
+    co_return dashboard::describe_change(http::json(to_json(status)),
+                                         fmt::format("promoted release {} of {}", status.rollout->to, name));
+  });
 }
 
 Task<http::Response> ReleaseManager::answer_change(http::Request request, bool is_rollback) {
@@ -261,6 +300,24 @@ Task<ServiceReleases> ReleaseManager::show(std::string name) {
   co_return ServiceReleases{.service = std::move(name)};
 }
 
+Task<ServiceReleases> ReleaseManager::promote(std::string name, std::string actor) {
+  (void)co_await context_.supervisor.status_of(name);
+  const auto found = entries_.find(name);
+  if (found == entries_.end() || found->second.rollout == nullptr)
+    co_await Error::failed_precondition("no release of {0} is under way; see skerry ctl releases {0}", name);
+  co_await found->second.rollout->approve(actor);
+  co_return found->second.ledger.status;
+}
+
+Task<> ReleaseManager::prepare_gates(std::string name, const ReleaseRequest* request) {
+  for (const std::string& condition : request->conditions.value_or(std::vector<std::string>())) {
+    Result<bool> tried = co_await condition_holds(&context_, condition, "r0").result();
+    if (!tried) co_await std::move(tried).error().annotate("cannot use the condition " + condition);
+  }
+  if (request->smoke_test)
+    co_await blocking([&] { return keep_smoke_test(context_.data, name, *request->smoke_test); });
+}
+
 Result<SupervisedService*> ReleaseManager::reserve(const std::string& name) {
   if (Result<ProjectService> known = context_.supervisor.status_of(name); !known) return fail(std::move(known));
   SupervisedService* service = context_.supervisor.find(name);
@@ -281,11 +338,18 @@ Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest r
   const Defer unused([&] {
     if (entry.rollout == nullptr) service->set_releasing(false);
   });
+  if (entry.is_unsaved)
+    co_await Error::failed_precondition("{} is unchanged: its last rollback is not recorded; see skerry ctl status",
+                                        name);
   Result<Ledger> stored = co_await store(service, entry.ledger, &request, std::move(actor)).result();
   Result<> begun = stored ? Result<>() : fail(stored.error());
-  if (stored) begun = co_await begin(service, *stored, stored->status.releases.front().number, request).result();
+  if (begun) begun = co_await prepare_gates(name, &request).result();
+  if (begun) begun = co_await begin(service, *stored, stored->status.releases.front().number, request).result();
   if (begun) co_return entry.ledger.status;
-  co_await blocking([this, ledger = entry.ledger] { remove_unlisted_programs(context_.data, ledger); });
+  co_await blocking([&, ledger = entry.ledger] {
+    remove_unlisted_programs(context_.data, ledger);
+    ::unlink(smoke_test_path(context_.data, name).c_str());
+  });
   co_return Error::failed_precondition("{} is unchanged: {}", name, begun.error().message());
 }
 
@@ -299,6 +363,13 @@ Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, Re
                 .time = dashboard::format_time(system_now()),
                 .actor = std::move(actor)};
   co_await blocking([&]() -> Result<> {
+    if (!plan.entry.command.empty() && name_without_version(request->source) != name_without_version(added.file) &&
+        is_launcher(plan.own_program)) {
+      return fail(Error::failed_precondition(
+          "a release replaces the first word of the command, and {} only launches the program; let the command start "
+          "with a script of your own, or name the new file {} if it is to replace the launcher",
+          releasable_program(plan.entry), added.file));
+    }
     if (Result<> saved = save_original(context_.data, plan, processes, staged, ledger); !saved) return saved;
     added.number = ledger.next_number();
     return store_program(context_.data, ledger.status.service, staged, added);
@@ -379,7 +450,9 @@ Task<> ReleaseManager::begin(SupervisedService* service, Ledger ledger, std::uin
   const OwnProgram program{service->plan().own_program, own};
   const ProgramVersion origin = version_of(context_.data, ledger, *ledger.current(), program);
   const ProgramVersion target = version_of(context_.data, ledger, *ledger.find(to), program);
-  co_await save_ledger(&context_, ledger);
+  // A rollback goes on even if the disk is full.
+  Result<> saved = co_await save_ledger(&context_, ledger).result();
+  if (!request.staged.empty()) co_await std::move(saved);
   if (scope_ == nullptr) co_await Error::unavailable("the platform is stopping");
   entry.ledger = std::move(ledger);
   service->name_version(origin);
@@ -388,7 +461,9 @@ Task<> ReleaseManager::begin(SupervisedService* service, Ledger ledger, std::uin
 }
 
 Task<> ReleaseManager::carry_out(SupervisedService* service, Entry* entry) {
-  const Defer ended([service, entry] {
+  const Defer ended([this, service, entry] {
+    ::unlink(smoke_test_path(context_.data, entry->ledger.status.service).c_str());
+    entry->is_unsaved = entry->rollout->is_unsaved();
     entry->rollout.reset();
     // After a cancellation, the services are stopping, and a version on trial must not take the other's place.
     if (entry->ledger.status.rollout->has_ended()) service->set_releasing(false);
@@ -424,9 +499,14 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
       continue;
     }
     const std::optional<RolloutStatus>& last = ledger.status.rollout;
-    if (last && last->phase == Phase::kRolledBack && !last->was_aborted && !last->notes.empty() &&
-        last->notes.back().time > recent)
+    const bool is_recent = last && !last->notes.empty() && last->notes.back().time > recent;
+    if (is_recent && last->phase == Phase::kRolledBack && !last->was_aborted)
       add("rolled-back", fmt::format("Release {} of {} was rolled back", last->to, name), last->reason);
+    if (is_recent && last->rollback_failure)
+      add("not-back", fmt::format("The rollback of {} has not helped", name), *last->rollback_failure);
+    if (entry.is_unsaved)
+      add("unsaved", fmt::format("The rollback of {} is not recorded", name),
+          "the disk does not take it, so a restart of skerry may undo it; make room in the data directory");
     if (!written.empty())
       add("files", name + " keeps files beside its program, and each release starts without them",
           fmt::format("let it use the folder in SKERRY_DATA, and move its files there from {}",

@@ -21,7 +21,7 @@ class ReleaseManager final : public dashboard::ApiGroup {
   ReleaseManager(Supervisor& supervisor, std::shared_ptr<Terminal> terminal);
 
   /// Tells the supervisor which programs to run. Call it between Supervisor::plan() and run().
-  Task<> load();
+  Task<> load(Endpoints endpoints, std::string query_token);
   /// Lets the releases apply under the new paths. Call it after Supervisor::apply(), without suspending in between.
   Task<> follow(std::vector<MovedProgram> moved);
   /// Runs the rollouts until cancelled.
@@ -37,6 +37,8 @@ class ReleaseManager final : public dashboard::ApiGroup {
   struct Entry {
     Ledger ledger;
     std::shared_ptr<Rollout> rollout;
+    /// Whether the disk has yet to take the outcome of the latest rollout.
+    bool is_unsaved = false;
     /// The checksum of the project file's program, and the size and time of the file that it was read from.
     std::string own_sha256;
     std::pair<std::uintmax_t, std::filesystem::file_time_type> own_stamp;
@@ -49,6 +51,9 @@ class ReleaseManager final : public dashboard::ApiGroup {
   Task<ServiceReleases> show(std::string name);
   Task<ServiceReleases> release(std::string name, ReleaseRequest request, std::string actor);
   Task<ServiceReleases> roll_back(std::string name, RollbackRequest request, std::string actor);
+  Task<ServiceReleases> promote(std::string name, std::string actor);
+  /// Refuses gates that cannot work, and keeps the smoke test.
+  Task<> prepare_gates(std::string name, const ReleaseRequest* request);
   /// Marks the service as releasing, unless something speaks against a rollout.
   Result<SupervisedService*> reserve(const std::string& name);
   Task<Ledger> store(SupervisedService* service, Ledger ledger, ReleaseRequest* request, std::string actor);

@@ -16,11 +16,17 @@
 namespace skerry::platform::release {
 namespace {
 
-constexpr std::string_view kStagedPrefix = "incoming.";
 constexpr std::size_t kMaxSteps = 20;
+constexpr std::size_t kMaxConditions = 10;
 constexpr std::chrono::hours kMaxStepDuration{24};
 constexpr std::size_t kMaxSourceBytes = 4'096;
 constexpr std::size_t kCopyPieceBytes = std::size_t{8} << 20;
+
+// A kept smoke test has a second dot.
+bool is_staged_name(std::string_view name) {
+  return name.starts_with(kStagedPrefix) &&
+         name.find_first_of(std::string_view("./\0", 3), kStagedPrefix.size()) == std::string_view::npos;
+}
 
 }  // namespace
 
@@ -28,11 +34,13 @@ Result<> Tolerances::validate() const {
   if (!(max_error_increase >= 0 && max_error_increase <= 100))
     return fail(invalid_field("max_error_increase", "expected 0 to 100 percentage points"));
   if (!(max_slowdown >= 1)) return fail(invalid_field("max_slowdown", "expected a factor of at least 1"));
+  if (max_refusal_increase && !(*max_refusal_increase >= 0 && *max_refusal_increase <= 100))
+    return fail(invalid_field("max_refusal_increase", "expected 0 to 100 percentage points"));
   return {};
 }
 
 Result<> ReleaseRequest::validate() const {
-  if (!staged.starts_with(kStagedPrefix) || staged.contains('/') || staged.contains('\0'))
+  if (!is_staged_name(staged))
     return fail(invalid_field("staged", "expected the name of a file that skerry ctl release has staged"));
   if (source.size() > kMaxSourceBytes) return fail(invalid_field("source", "is too long for a path"));
   const bool rises = std::ranges::adjacent_find(steps, std::greater_equal()) == steps.end();
@@ -40,7 +48,17 @@ Result<> ReleaseRequest::validate() const {
     return fail(invalid_field("steps", fmt::format("expected up to {} rising percentages, such as 10,50", kMaxSteps)));
   if (step_duration.count() < 0 || step_duration > kMaxStepDuration)
     return fail(invalid_field("step_duration", "expected at most 24h"));
+  if (smoke_test && !is_staged_name(*smoke_test))
+    return fail(invalid_field("smoke_test", "expected the name of a file that skerry ctl release has staged"));
+  if (smoke_timeout && (!smoke_test || smoke_timeout->count() <= 0 || *smoke_timeout > kMaxStepDuration))
+    return fail(invalid_field("smoke_timeout", "expected a smoke test, and more than 0s and at most 24h"));
+  if (conditions && conditions->size() > kMaxConditions)
+    return fail(invalid_field("conditions", fmt::format("expected at most {}", kMaxConditions)));
   return {};
+}
+
+bool ReleaseRequest::ignores(std::string_view operation) const {
+  return ignored && std::ranges::count(*ignored, operation) > 0;
 }
 
 Result<std::string> stage_program(const std::filesystem::path& program, const std::filesystem::path& data) {

@@ -8,11 +8,18 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "skerry/base/json.h"
 
 namespace skerry::platform::release {
+
+inline constexpr std::string_view kStagedPrefix = "incoming.";
+inline constexpr double kDefaultRefusalIncrease = 2;
+inline constexpr std::chrono::minutes kDefaultSmokeTimeout{1};
+
+// The optional members are sent only when they are set, because an earlier skerry refuses what it does not know.
 
 /// How much worse than the old version a new one may be.
 struct Tolerances {
@@ -22,10 +29,12 @@ struct Tolerances {
   double max_slowdown = 2;
   /// A shorter duration is never too slow.
   std::chrono::milliseconds fast_enough{50};
+  /// For 4xx, in percentage points. Unset: kDefaultRefusalIncrease, or `max_error_increase` if that is more.
+  std::optional<double> max_refusal_increase = {};
 
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(Tolerances, (), (max_error_increase, max_slowdown, fast_enough))
+BOOST_DESCRIBE_STRUCT(Tolerances, (), (max_error_increase, max_slowdown, fast_enough, max_refusal_increase))
 
 struct ReleaseRequest {
   /// The name of a file in the data directory, from stage_program(). The API takes neither a program nor a path, so
@@ -40,10 +49,22 @@ struct ReleaseRequest {
   std::uint64_t min_requests = 0;
   bool migrates = true;
   Tolerances tolerances = {};
+  /// The operations that the new version drops or changes on purpose.
+  std::optional<std::vector<std::string>> ignored = {};
+  /// Another staged file, which must exit with 0 once the first new instance is ready.
+  std::optional<std::string> smoke_test = {};
+  std::optional<std::chrono::milliseconds> smoke_timeout = {};
+  /// PromQL expressions that must return a series at the end of each step.
+  std::optional<std::vector<std::string>> conditions = {};
+  /// Whether the old version stays until an operator promotes the new one.
+  std::optional<bool> is_manual = {};
 
+  bool ignores(std::string_view operation) const;
   Result<> validate() const;
 };
-BOOST_DESCRIBE_STRUCT(ReleaseRequest, (), (staged, source, steps, step_duration, min_requests, migrates, tolerances))
+BOOST_DESCRIBE_STRUCT(ReleaseRequest, (),
+                      (staged, source, steps, step_duration, min_requests, migrates, tolerances, ignored, smoke_test,
+                       smoke_timeout, conditions, is_manual))
 
 struct RollbackRequest {
   /// Unset: the release that the current one has replaced.

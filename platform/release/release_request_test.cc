@@ -8,9 +8,15 @@ namespace {
 
 TEST(ReleaseRequest, names_only_a_staged_file) {
   EXPECT_TRUE(ReleaseRequest{.staged = "incoming.1f"}.validate());
-  for (const char* name : {"", "/bin/sh", "lock", "incoming.1f/../../x"}) {
+  for (const char* name : {"", "/bin/sh", "lock", "incoming.1f/../../x", "incoming.smoke-test.todo"}) {
+    EXPECT_FALSE((ReleaseRequest{.staged = "incoming.1f", .smoke_test = name}.validate())) << name;
     EXPECT_FALSE(ReleaseRequest{.staged = name}.validate()) << name;
   }
+}
+
+TEST(ReleaseRequest, has_no_field_that_an_earlier_skerry_refuses_unless_it_is_used) {
+  for (const char* field : {"refusal", "ignored", "smoke", "conditions", "manual"})
+    EXPECT_FALSE(to_json(ReleaseRequest()).contains(field)) << field;
 }
 
 TEST(ReleaseRequest, steps_rise_from_1_to_100) {

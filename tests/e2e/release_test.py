@@ -141,7 +141,8 @@ class Good(Releases):
             (self.folder / name).chmod(0o755)
         self.launch({"name": "web", "command": "./server --flag", "scale": {"min": 0, "max": 1}},
                     {"name": "extra", "command": ["./server"], "sidecar": {}})
-        self.assertIn("only crashes and health checks count", self.ctl("release", "web", self.folder / "next", *QUICK))
+        self.assertIn("unverified: it has handled nothing, so only crashes and health checks count",
+                      self.ctl("release", "web", self.folder / "next", *QUICK))
         with self.no_request_fails("/extra"):
             self.ctl("release", "extra", self.folder / "next", *QUICK)
         self.assertEqual([self.variables(name)["FILE"] for name in ("web", "extra")], ["next", "next"])

@@ -37,8 +37,8 @@ std::string releases_path(const std::string& service, std::string_view last) {
   return fmt::format("/api/project/services/{}/{}", http::percent_encode(service), last);
 }
 
-void add_duration(CLI::App& command, const char* name, std::chrono::milliseconds& value, const char* what,
-                  const char* usual) {
+template <class Duration>
+void add_duration(CLI::App& command, const char* name, Duration& value, const char* what, const char* usual) {
   const auto take = [&value](const std::string& text) {
     const std::optional<std::chrono::milliseconds> parsed = parse_flag_duration(text, std::chrono::hours(24));
     if (parsed) value = *parsed;
@@ -77,6 +77,9 @@ ReleaseCommands::ReleaseCommands(CLI::App& app) {
   back->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   back->add_option("--to", rollback_.to, "The number of another release that is kept");
   back->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  CLI::App* on = add(ctl, "promote", "Let a release go on that was started with --manual and waits");
+  on->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
+  on->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
   add(ctl, "releases", "List the programs that have been released, newest first")
       ->add_option("SERVICE", service_, "Only those of this service");
   add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
@@ -107,6 +110,8 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
       .add_option("--max-error-increase", tolerances.max_error_increase,
                   "Percentage points by which it may fail more often than the old version")
       ->capture_default_str();
+  command.add_option("--max-4xx-increase", tolerances.max_refusal_increase, "The same for responses with a 4xx status")
+      ->default_str("2");
   command
       .add_option("--max-slowdown", tolerances.max_slowdown, "Factor by which it may be slower than the old version")
       ->capture_default_str();
@@ -116,7 +121,25 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
       ->capture_default_str();
   command.add_flag_callback(
       "--no-migrate", [this] { request_.migrates = false; }, "Do not run the program with --migrate-only first");
+  add_gates(command);
   command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+}
+
+void ReleaseCommands::add_gates(CLI::App& command) {
+  using Texts = std::vector<std::string>;
+  const auto add_list = [&command](const char* name, const char* type, std::optional<Texts>& list, const char* what) {
+    command.add_option_function<Texts>(
+               name, [&list](const Texts& given) { list = given; }, what)
+        ->type_name(type)
+        ->allow_extra_args(false);
+  };
+  add_list("--ignore", "NAME", request_.ignored, "A route, topic or queue that it drops or changes on purpose");
+  command.add_option("--smoke-test", smoke_test_, "An executable that must exit with 0; it gets SKERRY_RELEASE_URL")
+      ->type_name("FILE");
+  add_duration(command, "--smoke-timeout", request_.smoke_timeout, "How long the smoke test may take", "1m");
+  add_list("--require", "PROMQL", request_.conditions, "A comparison that must hold after each step; may use $version");
+  command.add_flag_callback(
+      "--manual", [this] { request_.is_manual = true; }, "Wait for skerry ctl promote before the old version stops");
 }
 
 void ReleaseCommands::show_progress(const std::string& line) const {
@@ -133,16 +156,21 @@ Task<> ReleaseCommands::release(std::string* output) const {
   std::string json;
   {
     request.staged = co_await blocking([&] { return platform::release::stage_program(program_, data); });
-    const Defer unstage([&] { std::filesystem::remove(data / request.staged, ignored); });
+    const Defer unstage([&] {
+      std::filesystem::remove(data / request.staged, ignored);
+      if (request.smoke_test) std::filesystem::remove(data / *request.smoke_test, ignored);
+    });
+    if (smoke_test_)
+      request.smoke_test = co_await blocking([&] { return platform::release::stage_program(*smoke_test_, data); });
     co_await request.validate();
     json = co_await call_dashboard(arguments_, "POST", releases_path(service_, "releases"), to_json(request));
   }
   co_await follow(std::move(json), output);
 }
 
-Task<> ReleaseCommands::roll_back(std::string* output) const {
-  std::string json =
-      co_await call_dashboard(arguments_, "POST", releases_path(service_, "rollback"), to_json(rollback_));
+// For `rollback` and `promote`, which sends an empty object.
+Task<> ReleaseCommands::decide(std::string* output) const {
+  std::string json = co_await call_dashboard(arguments_, "POST", releases_path(service_, command_), to_json(rollback_));
   co_await follow(std::move(json), output);
 }
 
@@ -150,8 +178,8 @@ Task<> ReleaseCommands::follow(std::string json, std::string* output) const {
   const ServiceReleases first = co_await parse_json<ServiceReleases>(json);
   if (!first.rollout) co_await Error::failed_precondition("the response is not that of skerry; check --dashboard");
   platform::release::RolloutStatus rollout = *first.rollout;
-  // An abort has nothing to do with what came before it.
-  std::size_t shown = command_ == "rollback" ? rollout.notes.size() : 0;
+  // An abort or a promotion has nothing to do with what came before it.
+  std::size_t shown = command_ == "release" ? 0 : rollout.notes.size();
   for (;; co_await sleep(kProgressPollInterval)) {
     for (; shown < rollout.notes.size(); ++shown) show_progress(rollout.notes[shown].text);
     if (no_wait_ || rollout.has_ended()) break;
@@ -165,10 +193,13 @@ Task<> ReleaseCommands::follow(std::string json, std::string* output) const {
   }
   if (arguments_.json) *output = json + "\n";
   if (no_wait_ && !arguments_.json) *output = fmt::format("see skerry ctl releases {} for the outcome\n", service_);
-  if (rollout.phase != Phase::kRolledBack || (command_ == "rollback" && rollout.was_aborted)) co_return;
+  const bool is_as_asked = rollout.phase != Phase::kRolledBack || (command_ == "rollback" && rollout.was_aborted);
+  if (is_as_asked && !rollout.rollback_failure) co_return;
   if (!rollout.last_lines.empty()) show_progress("Its last lines:");
   for (const std::string& line : rollout.last_lines) show_progress("    " + line);
-  co_await Error::aborted("release {} of {} was rolled back: {}", rollout.to, service_, rollout.reason);
+  co_await Error::aborted("release {} of {} {} rolled back: {}{}", rollout.to, service_,
+                          rollout.phase == Phase::kRolledBack ? "was" : "could not be", rollout.reason,
+                          rollout.rollback_failure ? "; " + *rollout.rollback_failure : "");
 }
 
 Task<> ReleaseCommands::list(std::string* output) const {
@@ -182,7 +213,8 @@ Task<> ReleaseCommands::list(std::string* output) const {
   }
   *output = arguments_.json ? json + "\n" : releases_table(all.services);
   for (const ServiceReleases& one : all.services) {
-    if (arguments_.json || !one.rollout || one.rollout->has_ended() || one.rollout->notes.empty()) continue;
+    if (arguments_.json || !one.rollout || one.rollout->notes.empty()) continue;
+    if (one.rollout->has_ended() && !one.rollout->unverified && !one.rollout->rollback_failure) continue;
     *output += fmt::format("{}: {}\n", one.service, one.rollout->notes.back().text);
   }
 }
@@ -217,7 +249,7 @@ std::optional<int> ReleaseCommands::run() const {
   std::string output;
   const Result<> outcome = runtime.run([&] {
     if (command_ == "release") return release(&output);
-    if (command_ == "rollback") return roll_back(&output);
+    if (command_ == "rollback" || command_ == "promote") return decide(&output);
     return command_ == "upgrade" ? upgrade(&output) : list(&output);
   });
   return finish_ctl(command_, outcome, output);

@@ -3,7 +3,7 @@
 // The commands that change which programs run:
 //
 //   skerry ctl release SERVICE PROGRAM     skerry ctl rollback SERVICE     skerry ctl releases [SERVICE]
-//   skerry ctl upgrade
+//   skerry ctl promote SERVICE             skerry ctl upgrade
 #pragma once
 
 #include <optional>
@@ -33,10 +33,11 @@ class ReleaseCommands {
  private:
   CLI::App* add(CLI::App& ctl, const char* name, const char* what);
   void add_release(CLI::App& ctl);
+  void add_gates(CLI::App& command);
   // These append to `output`, even if they fail.
   Task<> release(std::string* output) const;
   Task<> follow(std::string json, std::string* output) const;
-  Task<> roll_back(std::string* output) const;
+  Task<> decide(std::string* output) const;
   Task<> list(std::string* output) const;
   Task<> upgrade(std::string* output) const;
   void show_progress(const std::string& line) const;
@@ -46,6 +47,7 @@ class ReleaseCommands {
   std::string command_;
   std::string service_;
   std::string program_;
+  std::optional<std::string> smoke_test_;
   platform::release::ReleaseRequest request_;
   platform::release::RollbackRequest rollback_;
   bool no_wait_ = false;
