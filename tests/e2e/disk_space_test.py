@@ -20,9 +20,10 @@ OWN_MOUNTS = ("unshare", "--map-root-user", "--mount")
 
 
 class DiskSpace(standalone.Standalone):
-    def on_small_volume(self, volume: Path) -> tuple[str, ...]:
-        """The words that run a command with a disk of 1 MiB at `volume`."""
-        on_volume = (*OWN_MOUNTS, "sh", "-c", 'mount -t tmpfs -o size=1m none "$0" && exec "$@"', str(volume))
+    def on_small_volume(self, volume: Path, mebibytes: int = 1) -> tuple[str, ...]:
+        """The words that run a command with a disk of that size at `volume`."""
+        mount = f'mount -t tmpfs -o size={mebibytes}m none "$0" && exec "$@"'
+        on_volume = (*OWN_MOUNTS, "sh", "-c", mount, str(volume))
         if subprocess.run([*on_volume, "true"], check=False).returncode != 0:
             self.skipTest("this user may not mount a file system")  # tidy: allow(skip) containers often forbid it
         return on_volume
@@ -44,6 +45,29 @@ class DiskSpace(standalone.Standalone):
         os.unlink(filler)
         wait_until("its end", lambda: problem not in ctl("status", "--data", str(data)))
         self.assertEqual(dev.stop(), 0)
+
+    def test_a_rollback_works_on_a_full_disk_and_is_recorded_later(self):
+        data, project = self.folder / "data", self.folder / "skerry.yaml"
+        data.mkdir()
+        for name in ("first", "second"):
+            (self.folder / name).write_text(f"#!/bin/sh\necho this is the {name}\nexec sleep 1000\n")
+            (self.folder / name).chmod(0o755)
+        project.write_text("services: [{name: web, command: [./first], health_check: none}]\n")
+        dev = self.start(*self.on_small_volume(data, 128), standalone.binary("skerry"), "run", str(project), "--ports",
+                         "auto", "--data", str(data), SKERRY_ETCD="", SKERRY_KAFKA="", OTEL_EXPORTER_OTLP_ENDPOINT="")
+        dev.wait_for("ready in")
+        inside = Path(f"/proc/{dev.pid}/root{data}")
+        at = ("--data", str(inside))
+        ctl("release", "web", str(self.folder / "second"), "--step-duration", "0s", *at)
+        with open(inside / "filler", "wb", buffering=0) as file:
+            file.write(bytes(129 << 20))
+        self.assertRegex(ctl("rollback", "web", *at), "(?s)release 1 is current.*No space left.*returns to release 2")
+        dev.wait_for("(?s)this is the second.*this is the first")
+        wait_until("the problem", lambda: "The rollback of web is not recorded" in ctl("status", *at))
+        os.unlink(inside / "filler")
+        wait_until("the record", lambda: [one["state"] for one in json.loads(
+            (inside / "releases/web/releases.json").read_text())["status"]["releases"]] == ["rolled_back", "current"])
+        wait_until("its end", lambda: "not recorded" not in ctl("status", *at))
 
     def test_a_silence_is_accepted_on_a_full_disk_and_saved_later(self):
         volume = self.folder / "data"

@@ -87,8 +87,8 @@ class Supervised(unittest.TestCase):
     def wait_for_problem(self, name: str, title: str) -> Json:
         return wait_until(title, lambda: [problem for problem in self.problems(name) if problem["title"] == title])[0]
 
-    def ctl(self, *words: str, code: int = 0) -> str:
+    def ctl(self, *words: str, code: int = 0, limit: float = LIMIT_SECONDS) -> str:
         done = subprocess.run([self.dev.binaries / "skerry", "ctl", *words, "--data", self.dev.data], text=True,
-                              env=self.dev.environment, capture_output=True, timeout=LIMIT_SECONDS, check=False)
+                              env=self.dev.environment, capture_output=True, timeout=limit, check=False)
         self.assertEqual(done.returncode, code, done.stdout + done.stderr)
         return done.stdout + done.stderr

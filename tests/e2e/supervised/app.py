@@ -4,7 +4,7 @@
 Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
 with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
 NAME.hold requests to paths that end in /hold wait. It prints when such a request, or a POST, has arrived. A path that
-ends in /env returns its variables.
+ends in /env returns its variables. With FAULT="/checkout 404", the paths that contain /checkout get that status.
 """
 
 import http.server
@@ -37,7 +37,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = b"no database" if sick else json.dumps({"pid": os.getpid(), "folder": os.getcwd()}).encode()
         if self.path.endswith("/env"):
             body = json.dumps(dict(os.environ)).encode()
-        self.send_response(503 if sick else 200)
+        part, _, status = os.environ.get("FAULT", "").partition(" ")
+        self.send_response(int(status) if part and part in self.path else 503 if sick else 200)
         self.send_header("content-length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)
