@@ -221,6 +221,8 @@ Pod pod_of(Plan& plan, const ServiceEntry& service) {
   pod.set_kafka(pairs_of(env)[skerry::kafka::kPropertiesVariable]);
   pod.set_collector();
   pod.set_platform("SKERRY_DATABASE", "database");
+  if (service.database_connections)
+    pod.set("SKERRY_DATABASE_CONNECTIONS", std::to_string(*service.database_connections));
   pod.set_platform("SKERRY_REDIS", "redis");
   pod.set_platform("SKERRY_AMQP", "amqp");
   pod.set("SKERRY_CONFIG", plan.text_at("/platform/config"));

@@ -80,6 +80,8 @@ struct ServiceEntry {
   std::vector<std::string> watch_ignore = {};
   /// If not 0, `instances` is the same, and `restart_order` is stop_first.
   std::uint32_t slots = 0;
+  /// The size of each instance's pool. Unset: the program's own.
+  std::optional<std::uint16_t> database_connections = {};
 
   /// Leaves `env` and `config` to read_service(), and `slo` to the collector.
   void declare(Fields& fields);

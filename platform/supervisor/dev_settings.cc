@@ -261,6 +261,8 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   set_default("SKERRY_ETCD_KEY", settings.etcd_tls.key);
   set_default("SKERRY_KAFKA", endpoints.kafka);
   set_default("SKERRY_DATABASE", settings.project.platform.database.value_or(""));
+  if (service.database_connections)
+    set_default("SKERRY_DATABASE_CONNECTIONS", std::to_string(*service.database_connections));
   set_default("SKERRY_CONFIG", settings.project.platform.config.value_or(""));
   set_default("SKERRY_REDIS", settings.project.platform.redis.value_or(""));
   set_default("SKERRY_AMQP", settings.project.platform.amqp.value_or(""));

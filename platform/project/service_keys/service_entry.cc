@@ -217,6 +217,9 @@ void ServiceEntry::declare(Fields& fields) {
   fields.custom<TextsByName, TextList>("env", "Environment variables. A list holds `NAME=value`.");
   fields.add("env_file", env_files, "Files of `NAME=value` lines with further variables. `env` overrides them.");
   fields.custom("config", "The service's configuration, as the layer above its defaults.");
+  fields.add("database_connections", database_connections,
+             "The most connections of each instance to PostgreSQL or MySQL. Defaults to 10.");
+  if (database_connections == 0) fields.refuse("database_connections", "expected at least 1");
   fields.add("release_of", release_of, "An earlier service whose data this one shares.");
   add_verbatim(fields, "build", build, "A shell command that `skerry dev --watch` runs.");
   add_verbatim(fields, "watch", watch,

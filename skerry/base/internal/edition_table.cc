@@ -36,6 +36,12 @@ constexpr Change kChanges[] = {
      "PostgreSQL sessions use UTC instead of the server's time zone (`PostgresOptions::time_zone`)."},
     {k2027, kService, "sql.strict",
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
+    {k2027, kService, "sql.small_pools",
+     "A pool starts with up to two connections, and grows when calls keep waiting. It closes the further ones after 10 "
+     "s without use."},
+    {k2027, kService, "sql.server_keepalives",
+     "PostgreSQL drops the connections of a lost machine after 30 s, unless the server or the URL sets other "
+     "keepalives."},
     {k2027, kService, "sql.short_groups",
      "SQLite transactions that share a commit take in no further one after 50 ms."},
     {k2027, kService, "sql.separate_results",

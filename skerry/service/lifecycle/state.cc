@@ -153,6 +153,12 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       refuse(Error::invalid_argument("SKERRY_SLOW_QUERY: expected a duration such as 100ms, got '{}'", text));
     database_options_.slow_query_threshold = threshold.value_or(std::chrono::milliseconds(0));
   }
+  if (const std::string text = variable("SKERRY_DATABASE_CONNECTIONS").value_or(""); !text.empty()) {
+    const std::uint16_t connections = parse_number<std::uint16_t>(text).value_or(0);
+    if (connections == 0)
+      refuse(Error::invalid_argument("SKERRY_DATABASE_CONNECTIONS: expected 1 to 65535, got '{}'", text));
+    database_options_.postgres.max_connections = std::max<std::size_t>(connections, 1);
+  }
   if (options_.shed_load) {
     const discovery::HealthCheck check = options_.traits.check.value_or(discovery::HealthCheck());
     shedder_ =

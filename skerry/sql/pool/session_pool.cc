@@ -4,9 +4,12 @@
 #include <algorithm>
 
 #include "skerry/async/go.h"
+#include "skerry/async/race.h"
+#include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/resilience/internal/shed_queue.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -16,6 +19,10 @@ namespace {
 constexpr std::chrono::milliseconds kSweepInterval{1'000};
 // How long a session may take to cancel and roll back before it is closed. A stopping runtime waits for this.
 constexpr std::chrono::milliseconds kRecoveryTimeout{3'000};
+// A service starts a dozen tasks at once, each with a short statement. They need not all get a session of their own.
+constexpr std::size_t kSmallPoolSize = 2;
+constexpr std::chrono::milliseconds kPoolGrowthInterval{25};
+constexpr std::chrono::milliseconds kSurplusIdleTimeout{10'000};
 
 }  // namespace
 
@@ -31,7 +38,10 @@ SessionPool::Lease::~Lease() {
 
 SessionPool::SessionPool(std::shared_ptr<Connector> connector)
     : connector_(std::move(connector)),
-      permits_(options().max_connections),
+      stays_small_(edition::has("sql.small_pools")),
+      withheld_permits_(stays_small_ ? options().max_connections - std::min(options().max_connections, kSmallPoolSize)
+                                     : 0),
+      permits_(options().max_connections - withheld_permits_),
       waiting_(telemetry::current().metrics().gauge("skerry_sql_waiting_calls",
                                                     "Calls that wait for a database connection",
                                                     {{"role", connector_->role_name()}})),
@@ -60,7 +70,7 @@ Task<SessionPool::Lease> SessionPool::acquire() {
     const bool may_grow = std::exchange(first, false);
     if (!lease) {
       skerry::internal::ShedQueue::Place place = skerry::internal::DatabaseQueue::join();
-      co_await permits_.acquire();
+      co_await acquire_permit();
       place.leave();
       if (is_ready(lease.emplace(take(may_grow)))) co_return;
     }
@@ -94,6 +104,37 @@ Task<SessionPool::Lease> SessionPool::acquire() {
   co_return *std::move(lease);
 }
 
+Task<> SessionPool::acquire_permit() {
+  if (!can_add_permits()) co_return co_await permits_.acquire();
+  // A cancellation may end the race just after the permit has been granted.
+  bool is_granted = false;
+  const auto wait = [&]() -> Task<> {
+    co_await permits_.acquire();
+    is_granted = true;
+  };
+  Result<> ended = co_await race(wait(), keep_adding_permits()).result();
+  if (!is_granted) co_await std::move(ended);
+}
+
+bool SessionPool::can_add_permits() const {
+  const std::lock_guard lock(mutex_);
+  return withheld_permits_ > 0;
+}
+
+// Runs until it is cancelled.
+Task<> SessionPool::keep_adding_permits() {
+  for (;;) {
+    co_await sleep(kPoolGrowthInterval);
+    std::size_t added = 0;
+    if (const std::lock_guard lock(mutex_); steady_now() >= next_growth_) {
+      next_growth_ = steady_now() + kPoolGrowthInterval;
+      added = std::min(withheld_permits_, std::max<std::size_t>(size_ / 2, 1));
+      withheld_permits_ -= added;
+    }
+    if (added > 0) permits_.release(added);
+  }
+}
+
 // Between a change of the password on the server and set_connector(), only the open sessions work. Callers wait for
 // them.
 Error SessionPool::retryable_if_rotating(Error error, const Connector& used) const {
@@ -111,10 +152,11 @@ void SessionPool::set_connector(std::shared_ptr<Connector> connector, bool repla
   std::size_t added = 0;
   {
     const std::lock_guard lock(mutex_);
-    const std::size_t permits = options().max_connections + excess_permits_;
+    const std::size_t permits = options().max_connections + excess_permits_ - std::exchange(withheld_permits_, 0);
     connector_ = std::move(connector);
     const std::size_t limit = options().max_connections;
     added = limit - std::min(limit, permits);
+    if (stays_small_ && permits >= kSmallPoolSize) withheld_permits_ = std::exchange(added, 0);
     excess_permits_ = permits - std::min(limit, permits);
     while (excess_permits_ > 0 && permits_.try_acquire()) --excess_permits_;
     if (replaces_sessions) close_opened_before_ = std::max(close_opened_before_, steady_now());
@@ -205,6 +247,9 @@ void SessionPool::close_expired() {
     return expired(session, now) || now - idle.since >= options().idle_timeout ||
            (session.watch().worker() == Worker::current() && !session.attach());
   });
+  for (; stays_small_ && size_ > kSmallPoolSize && !idle_.empty() && now - idle_.front().since >= kSurplusIdleTimeout;
+       --size_)
+    idle_.erase(idle_.begin());
   update_metrics();
 }
 

@@ -6,7 +6,7 @@
 //  1. Each Lease holds one permit and counts in size_, also while its session is being opened or recovered.
 //  2. An idle session is attached only to a worker in sweepers_. That worker's sweep task detaches it when the runtime
 //     stops, so the pool may outlive the runtime.
-//  3. The permits in existence number max_connections plus excess_permits_.
+//  3. The permits in existence number max_connections plus excess_permits_, less withheld_permits_.
 #pragma once
 
 #include <chrono>
@@ -70,6 +70,9 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
 
   // The caller has a permit. The lease has no session if the caller should open one.
   Lease take(bool may_grow);
+  Task<> acquire_permit();
+  bool can_add_permits() const;
+  Task<> keep_adding_permits();
   Task<Lease> make_ready(Lease lease);
   Error retryable_if_rotating(Error error, const Connector& used) const;
   void give_back(std::unique_ptr<PooledSession> session);
@@ -82,6 +85,10 @@ class SessionPool : public std::enable_shared_from_this<SessionPool> {
   static Task<> sweep(std::shared_ptr<SessionPool> pool);
 
   std::shared_ptr<Connector> connector_;  // guarded by mutex_
+  const bool stays_small_;
+  // The permits that come into existence only when callers keep waiting. Guarded by mutex_.
+  std::size_t withheld_permits_;
+  Time next_growth_ = Time::min();
   Semaphore permits_;
   Event closed_;
   telemetry::Gauge waiting_;

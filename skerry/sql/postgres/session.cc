@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
@@ -148,6 +149,13 @@ Task<> Session::configure(DatabaseOptions options) {
   }
   if (!keeps_state) co_return;
   add(settings_.sql, settings_.arguments);
+  // By default, the server keeps the session of a lost machine, and its locks, for over two hours. The catalog leaves
+  // out what an operator has set, and what another server lacks.
+  if (direct && edition::has("sql.server_keepalives")) {
+    add("select set_config(name, value, false) from pg_catalog.pg_settings join (values ('tcp_keepalives_idle', '15'), "
+        "('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3')) "
+        "as wanted (name, value) using (name) where source = 'default'");
+  }
   co_await exchange(options.postgres.connect_timeout);
   keeps_state_ = true;
 }

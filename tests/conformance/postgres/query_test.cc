@@ -8,6 +8,7 @@
 #include "tests/support/ports.h"
 
 #include "skerry/async/parallel_map.h"
+#include "skerry/async/wait_group.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/telemetry/telemetry.h"
@@ -756,6 +757,32 @@ TEST_F(Postgres, idle_old_and_closed_pools_leave_no_connections_or_tasks) {
   databases_.clear();
   wait_for_sessions(0);
   wait_until([&] { return runtime_.live_fibers() == 1; });
+}
+
+TEST_F(Postgres, in_the_edition_a_pool_grows_for_waiting_calls_and_shrinks_afterwards) {
+  const edition::Scoped edition;
+  Database& db = open({.postgres = {.max_connections = 6}});
+  // Each call keeps its connection until all have one.
+  WaitGroup arrivals;
+  arrivals.add(6);
+  run_all(6, [&] {
+    return db.transaction([&](Transaction& tx) -> Task<> {
+      co_await tx.execute("select 1");
+      arrivals.done();
+      co_await arrivals.wait();
+    });
+  });
+  EXPECT_EQ(db.stats().connections, 6U);
+  wait_for_sessions(2);
+}
+
+TEST_F(Postgres, in_the_edition_the_server_probes_its_client_unless_told_otherwise) {
+  const char* query = "select current_setting('tcp_keepalives_idle') || ' ' || current_setting('tcp_keepalives_count')";
+  EXPECT_NE(await(open().one<std::string>(query)), "15 3");
+  const edition::Scoped edition;
+  EXPECT_EQ(await(open().one<std::string>(query)), "15 3");
+  const std::string own = url_ + (url_.contains('?') ? "&" : "?") + "options=-c%20tcp_keepalives_idle%3D99";
+  EXPECT_EQ(await(open({.url = own}).one<std::string>(query)), "99 3");
 }
 
 TEST_F(Postgres, metrics_add_up_the_open_pools) {
