@@ -392,6 +392,7 @@ Task<> MonitoredInstance::keep_probing(discovery::HealthCheck check, std::string
     co_await sleep(std::chrono::milliseconds(check.interval_ms));
     if (is_retiring()) co_return;
     const Result<> probed = co_await probe(check, address).result();
+    passes_suspended_ = probed && check.kind == discovery::CheckKind::kTcp && is_suspended(process_.pid());
     if (!probed && failures == 0) failing_since_ = system_now();
     failures = probed ? 0 : std::min(failures + 1, check.failures);
     const bool was_failing = probe_failure_.has_value();
@@ -585,8 +586,12 @@ void MonitoredInstance::describe_running(ProcessStatus& status) const {
   status.state = plan_.instance.runs_once ? RunState::kRunning : RunState::kReady;
   if (probe_failure_) {
     status.state = is_unresponsive() ? RunState::kUnresponsive : RunState::kUnready;
-    status.reason = is_suspended(process_.pid()) ? "is suspended by a signal or a debugger" : probe_->result;
+    status.reason = is_suspended(process_.pid()) ? std::string(kSuspendedReason) : probe_->result;
     status.since = format_time(failing_since_);
+  } else if (passes_suspended_ && is_suspended(process_.pid())) {
+    status.state = RunState::kUnresponsive;
+    status.reason = kSuspendedReason;
+    status.since.clear();
   } else if (plan_.registers_itself && !find_registration(registered_as_)) {
     status.state = RunState::kUnready;
     status.reason = "is running, but has disappeared from the registry";

@@ -154,6 +154,8 @@ class MonitoredInstance {
   std::optional<ProbeStatus> probe_;
   /// Set while too many probes in a row have failed.
   std::optional<Error> probe_failure_;
+  /// The kernel accepts connections for a suspended process too.
+  bool passes_suspended_ = false;
   Clock::time_point failing_since_;
   std::chrono::steady_clock::time_point answered_at_;
   /// Unset until the first reading from an adopted process.

@@ -81,8 +81,10 @@ std::vector<Problem> problems_of(const ProjectService& service, const std::strin
     add("down", severity, found->title, service.reason, service.since);
     Problem& down = problems.back();
     // A program that runs and says that it is not ready mostly waits for something, and a long start may be its way.
-    const bool waits =
-        service.state == RunState::kUnready || service.state == RunState::kWaiting || misses_a_peer(service.reason);
+    // So does one whose workers are all busy, unless it is suspended.
+    const bool is_busy = service.state == RunState::kUnresponsive && !service.reason.contains(kSuspendedReason);
+    const bool waits = is_busy || service.state == RunState::kUnready || service.state == RunState::kWaiting ||
+                       misses_a_peer(service.reason);
     down.role = service.state == RunState::kStarting ? Role::kNotice : waits ? Role::kWaiting : Role::kFault;
     const auto is_like_service = [&](const ProcessStatus& instance) { return instance.state == service.state; };
     if (service.instances.size() > 1 && std::ranges::count_if(service.instances, is_like_service) == 1)

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "skerry/base/json.h"
@@ -33,6 +34,8 @@ enum class RunState : std::uint8_t {
 };
 BOOST_DESCRIBE_ENUM(RunState, kCrashLoop, kStuck, kUnresponsive, kFailed, kRestarting, kUnready, kWaiting, kStarting,
                     kStopped, kReady, kRunning, kCompleted, kSleeping, kStopping)
+
+inline constexpr std::string_view kSuspendedReason = "is suspended by a signal or a debugger";
 
 struct ProbeStatus {
   bool passed = false;
