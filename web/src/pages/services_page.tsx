@@ -16,7 +16,7 @@ import { MainAction, RunStatus } from "../parts/service_actions";
 import { RegistryView } from "./registry_view";
 import { ServicePage } from "./service_page";
 
-const kDefaultRange = "5m";
+const kDefaultRange = "15m";
 
 export function ServicesPage({ address }: { address: Address }) {
   const [isSupervised, setSupervised] = useState(true);
