@@ -37,7 +37,7 @@ skerry_library(dashboard_watch
   SRCS incidents/incident_alerts.cc incidents/incident_context.cc incidents/incident_file.cc
        incidents/incident_routes.cc incidents/incident_tracker.cc
   DEPS skerry::dashboard_incidents skerry::disk
-  PRIVATE_DEPS skerry_re2 skerry::config
+  PRIVATE_DEPS skerry::config
   TESTS incidents/incident_alerts_test.cc incidents/incident_tracker_test.cc)
 
 # Each subfolder adds its library to this list, and its groups to built_in_groups.cc.

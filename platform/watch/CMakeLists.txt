@@ -1,1 +1,5 @@
-skerry_library(platform_watch DEPS skerry::base)
+skerry_library(platform_watch
+  SRCS secret_hiding.cc
+  DEPS skerry::base
+  PRIVATE_DEPS skerry_re2
+  TESTS secret_hiding_test.cc)

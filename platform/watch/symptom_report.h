@@ -88,8 +88,18 @@ BOOST_DESCRIBE_STRUCT(Symptom, (),
                       (service, operation, kind, all, bad, space, since, lasts, is_stale, seconds, usual_seconds,
                        traces, causes))
 
+/// A service that has handled none of the messages that were sent to a destination since a time.
+struct SilentConsumer {
+  std::string service;
+  std::string destination = {};
+  std::size_t waiting = 0;
+  std::int64_t since = 0;
+};
+BOOST_DESCRIBE_STRUCT(SilentConsumer, (), (service, destination, waiting, since))
+
 struct SymptomReport {
   std::vector<Symptom> symptoms = {};
+  std::vector<SilentConsumer> silent = {};
   /// The services that have handled a request or an event within the last minute, each with one of its instances.
   std::map<std::string, std::string> working = {};
   /// Why symptoms may be missing.
@@ -97,6 +107,6 @@ struct SymptomReport {
   /// How far apart the samples of a service's metrics lie.
   std::int64_t scrape_interval_ms = 0;
 };
-BOOST_DESCRIBE_STRUCT(SymptomReport, (), (symptoms, working, gap, scrape_interval_ms))
+BOOST_DESCRIBE_STRUCT(SymptomReport, (), (symptoms, silent, working, gap, scrape_interval_ms))
 
 }  // namespace skerry::platform

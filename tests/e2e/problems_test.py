@@ -4,12 +4,14 @@
 import http.server
 import json
 import pathlib
+import secrets
 import subprocess
 import tempfile
 import threading
+import time
 
 from alerting import Alerting, MockReceiver
-from console import ctl, export_calls
+from console import attributes, ctl, export_calls
 from dashboard_test import MARKUP, InChromium
 from running import LIMIT_SECONDS, EndToEnd, Running, main, request, wait_until
 from standalone import Standalone, binary
@@ -149,6 +151,21 @@ class Problems(Standalone):
         self.dev.request("POST", "/api/v2/alerts", [{"labels": {"alertname": "Own"}}], to="trace_query")
         [own] = wait_until("an alert of the user's", lambda: self.heard(alertname="Own"))
         self.assertEqual(own["annotations"]["url"], f"{self.dev.endpoints['dashboard']}/#/alerts/{own['fingerprint']}")
+
+    def test_a_worker_that_finishes_no_more_tasks_is_sent(self):
+        def export(service, kind):
+            span = {"traceId": secrets.token_hex(16), "spanId": secrets.token_hex(8), "kind": kind, "name": "sms",
+                    "startTimeUnixNano": time.time_ns(), "endTimeUnixNano": time.time_ns(),
+                    "attributes": attributes({"messaging.destination": "celery"})}
+            spans = {"resource": {"attributes": attributes({"service.name": service})},
+                     "scopeSpans": [{"spans": [span]}]}
+            return self.dev.request("POST", "/v1/traces", {"resourceSpans": [spans]}, to="otlp_http").status == 200
+
+        self.launch()
+        self.assertTrue(all(export("texter", "SPAN_KIND_CONSUMER") for _ in range(10)))
+        [alert] = wait_until("the message", lambda: export("web", "SPAN_KIND_PRODUCER") and self.heard(service="texter"),
+                             interval=0.2)
+        self.assertEqual(alert["annotations"]["summary"], "texter has stopped handling the messages of celery")
 
     def test_an_ignored_problem_is_only_shown(self):
         self.launch(problems=QUICK | {"ignore": ["service/down/hello"]})

@@ -12,6 +12,7 @@
 #include "platform/collector/logs/log_store.h"
 #include "platform/collector/metrics/promql/engine.h"
 #include "platform/collector/traces/store/trace_store.h"
+#include "platform/watch/secret_hiding.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/config/history.h"
@@ -45,7 +46,7 @@ std::vector<ContextTrace> search_traces(const TraceStore& store, const TraceQuer
         {.trace_id = trace.id.to_hex(),
          .time = rfc3339(static_cast<Timestamp>(longest->start_time_unix_nano() / kNanosecondsPerMillisecond)),
          .service = query.service,
-         .operation = shortened(longest->name(), kMaxContextTextBytes),
+         .operation = shortened(without_secrets(longest->name()), kMaxContextTextBytes),
          .reason = failed ? "failed" : "slow",
          .duration_seconds = static_cast<double>(span_nanoseconds(*longest)) / 1e9});
   }
@@ -68,7 +69,7 @@ ContextLog context_log(const LogLine& line) {
   return {.time = rfc3339(line.time / kNanosecondsPerMillisecond),
           .service = line.source->service,
           .level = std::string(severity_name(line.severity)),
-          .message = shortened(message, kMaxContextTextBytes),
+          .message = shortened(without_secrets(std::move(message)), kMaxContextTextBytes),
           .trace_id = line.trace_id.valid() ? line.trace_id.to_hex() : ""};
 }
 

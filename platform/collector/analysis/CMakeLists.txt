@@ -26,6 +26,7 @@ skerry_library(collector_analysis
     symptoms/blame.cc
     symptoms/recent_work.cc
     symptoms/symptom_finder.cc
+    symptoms/unhandled_messages.cc
     symptoms/usual_time.cc
     analysis.cc
   DEPS skerry::collector_anomalies skerry::collector_jaeger skerry::collector_metrics skerry::collector_promql

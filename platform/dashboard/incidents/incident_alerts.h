@@ -31,8 +31,4 @@ struct AlertStyle {
 /// The labels stay the same for as long as the incident is open. `expires` is the end of one that has not ended.
 IncidentAlert alert_of(const Incident& incident, const AlertStyle& style, const std::string& expires);
 
-/// Hides the `secrets`, and what looks like one: the login and the query of a URL, the value after a name such as
-/// "password" or "Bearer", and long random words. Replaces control characters other than line feeds.
-std::string without_secrets(std::string text, const std::vector<std::string>& secrets);
-
 }  // namespace skerry::platform::dashboard

@@ -8,24 +8,6 @@
 namespace skerry::platform::dashboard {
 namespace {
 
-TEST(IncidentAlerts, hides_secrets_and_keeps_the_error) {
-  const auto shown = [](const char* text) { return without_secrets(text, {"open sesame"}); };
-  EXPECT_EQ(shown("the key 'open sesame' is wrong"), "the key '(hidden)' is wrong");
-  EXPECT_EQ(shown("cannot reach postgres://shop:hunter2@db/shop"), "cannot reach postgres://(hidden)@db/shop");
-  EXPECT_EQ(shown("401 for url: https://api.test/v1?key=abc&x=1 twice"),
-            "401 for url: https://api.test/v1?(hidden) twice");
-  EXPECT_EQ(shown(R"({"password": "two words", "user": "ada"})"), R"({"password": (hidden), "user": "ada"})");
-  EXPECT_EQ(shown("Authorization: Bearer abcdefghijklmnop"), "Authorization: (hidden)");
-  EXPECT_EQ(shown("Authorization: Token abcdef failed"), "Authorization: (hidden) failed");
-  EXPECT_EQ(shown("SECRET_KEY=a private_key: b pass=c"), "SECRET_KEY=(hidden) private_key: (hidden) pass=(hidden)");
-  EXPECT_EQ(shown("KeyError: 'id', duplicate key: 5"), "KeyError: 'id', duplicate key: 5");
-  EXPECT_EQ(shown("POST /hooks/T0A1/x9Y8z7W6v5U4t3S2r1Q0p"), "POST /hooks/T0A1/(hidden)");
-  EXPECT_EQ(shown("red \x1b[31m"), "red  [31m");
-  for (const char* kept :
-       {"Http2ConnectionPoolExhausted: basic auth failed", "no such column: currency", "why? token expired"})
-    EXPECT_EQ(shown(kept), kept);
-}
-
 TEST(IncidentAlerts, the_labels_outlast_a_change_of_the_origin) {
   Incident incident{.id = "1-lag",
                     .key = "lag",
@@ -67,6 +49,9 @@ TEST(IncidentContext, takes_the_exception_from_a_stack_trace) {
   EXPECT_EQ(
       gist_of({.message = "Exception on /\nTraceback (most recent call last):\n  File \"a.py\"\nKeyError: 'id'\n"}),
       "KeyError: 'id'");
+  EXPECT_EQ(
+      gist_of({.message = "Traceback:\n  File \"a.py\"\n    connect()\nOperationalError: refused\n\tIs it running?"}),
+      "OperationalError: refused");
   EXPECT_EQ(gist_of({.message = "a request failed\n  at a.js:1", .fields = {{"error", "locked"}}}),
             "a request failed: locked");
 }

@@ -78,9 +78,13 @@ std::vector<TimelineEntry> changes_before(const Incident& incident, const std::v
 
 std::string gist_of(const StoredLine& line) {
   const std::string_view message = trim(line.message, " \r\n");
-  // Python prints the exception last, and the others first.
-  std::string gist(message.contains("Traceback (most recent call last)") ? message.substr(message.rfind('\n') + 1)
-                                                                         : message.substr(0, message.find('\n')));
+  // Python prints the exception after the last frame, whose lines are indented. The others print it first.
+  std::string_view rest = message;
+  if (const std::size_t frame = message.rfind("\n  File \""); frame != std::string_view::npos) {
+    rest.remove_prefix(frame + 1);
+    while (rest.starts_with(' ') && rest.contains('\n')) take_until(rest, '\n');
+  }
+  std::string gist(take_until(rest, '\n'));
   for (const char* name : {"error", "exception.message"}) {
     const std::string value = line.field(name);
     if (!value.empty() && !gist.contains(value)) gist += ": " + value.substr(0, value.find('\n'));

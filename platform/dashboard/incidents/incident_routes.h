@@ -20,8 +20,6 @@ namespace skerry::platform::dashboard {
 
 /// Requests within this time share one overview.
 inline constexpr std::chrono::seconds kOverviewFreshness{1};
-/// When nobody has looked for this long, a problem that is there again may be a new one.
-inline constexpr std::chrono::minutes kMaxProblemGap{5};
 /// How often a collector that sends no problems is asked whether that has changed.
 inline constexpr std::chrono::seconds kIdleWatchInterval{60};
 

@@ -16,6 +16,13 @@ constexpr std::size_t kMaxNamedCauses = 3;
 constexpr std::size_t kMaxSlugBytes = 84;
 constexpr std::size_t kMaxKnownProblems = 2 * kMaxListedProblems;
 
+/// So many services that begin to fail together are one incident.
+constexpr std::size_t kMinCrowd = 5;
+constexpr std::string_view kCrowdId = "many-services";
+/// An incident that returns within the first multiple of the quiet time needs the second to end.
+constexpr int kRelapseTimes = 15;
+constexpr int kRelapseQuietTimes = 5;
+
 bool is_listed(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
@@ -74,6 +81,7 @@ class IncidentTracker::Look {
       Tracked* home = home_of(*member);
       join(home != nullptr ? *home : found_by(*member), *member);
     }
+    gather_crowd();
     std::vector<Incident> current;
     for (auto one = all_.begin(); one != all_.end();) {
       one = settle(*one, current) ? std::next(one) : all_.erase(one);
@@ -88,8 +96,9 @@ class IncidentTracker::Look {
   void note_sightings(std::vector<Problem>& problems, const EvidenceById& evidence) {
     // A problem that comes and goes, as in a crash loop, lasts all the same.
     std::erase_if(tracker_.sightings_, [&](const auto& one) {
-      return now_.steady - one.second.last >
-             (one.second.last == tracker_.looked_at_ ? timing_.notice : timing_.lasting);
+      return now_.steady - one.second.last > (one.second.last == tracker_.looked_at_
+                                                  ? std::max<std::chrono::milliseconds>(timing_.notice, kMaxProblemGap)
+                                                  : timing_.lasting);
     });
     for (Problem& problem : problems) {
       present_.insert(problem.id);
@@ -140,8 +149,18 @@ class IncidentTracker::Look {
   }
 
   bool needs(const std::string& service, const Origin& origin) const {
-    const auto needed = dependencies_.find(service);
-    return needed != dependencies_.end() && needed->second.contains(origin.id);
+    std::set<std::string> seen{service};
+    for (std::vector<std::string> open{service}; !open.empty();) {
+      const auto needed = dependencies_.find(open.back());
+      open.pop_back();
+      if (needed == dependencies_.end()) continue;
+      if (needed->second.contains(origin.id)) return true;
+      for (const std::string& id : needed->second) {
+        std::string name = id.substr(id.find('/') + 1);
+        if (id.starts_with("service/") && seen.insert(name).second) open.push_back(std::move(name));
+      }
+    }
+    return false;
   }
 
   bool explains_as_cause(const Tracked& one, const Member& member) const {
@@ -181,6 +200,23 @@ class IncidentTracker::Look {
     home = first([&](const Tracked& one) { return is_explained_by(one, member); });
     if (home != nullptr) take_origin(*home, member);
     return home;
+  }
+
+  void gather_crowd() {
+    const auto is_new_failure = [](const Tracked& one) {
+      return !one.is_open() && one.origin.id.starts_with("service/") && one.incident.severity != Severity::kWarning;
+    };
+    auto crowd =
+        std::ranges::find_if(all_, [this](const Tracked& one) { return one.origin.id == kCrowdId && is_young(one); });
+    if (crowd == all_.end()) {
+      if (std::cmp_less(std::ranges::count_if(all_, is_new_failure), kMinCrowd)) return;
+      crowd = all_.insert(all_.end(), {.incident = {}, .origin = {std::string(kCrowdId), "something that they share"}});
+    }
+    for (const Tracked& one : all_) {
+      if (!is_new_failure(one)) continue;
+      for (const Member* member : one.members) join(*crowd, *member);
+    }
+    all_.remove_if(is_new_failure);
   }
 
   static void take_origin(Tracked& one, const Member& member) {
@@ -229,7 +265,10 @@ class IncidentTracker::Look {
     // Once the users' requests work again, a compensation that has not run since says nothing.
     if (member.evidence.is_stale && problem.id != one.incident.problems.front().id) return false;
     if (one.incident.severity == Severity::kWarning) return true;
-    if (is_follower(problem)) return problem.severity != Severity::kWarning;
+    if (is_follower(problem) || one.origin.id == kCrowdId) return problem.severity != Severity::kWarning;
+    // An error that the message did not name gets its own once the others have gone.
+    const std::set<std::string>& told = one.extent.told_errors;
+    if (!member.evidence.error.empty() && !told.empty() && !told.contains(member.evidence.error)) return false;
     return (problem.id == one.founder || member.evidence.origin.id == one.origin.id) &&
            (problem.severity != Severity::kWarning || problem.role == Role::kFault);
   }
@@ -250,7 +289,9 @@ class IncidentTracker::Look {
         incident.since = member->problem->since;
     }
     // What the origin's state says comes first, then what most traces say, and then the effects.
-    std::erase_if(members, [&](const Member* member) { return member->evidence.origin.id != one.origin.id; });
+    const bool is_crowd = one.origin.id == kCrowdId;
+    std::erase_if(members,
+                  [&](const Member* member) { return !is_crowd && member->evidence.origin.id != one.origin.id; });
     std::ranges::sort(members, {}, [](const Member* member) {
       return std::tuple(is_follower(*member->problem), member->evidence.traces > 0, ~member->evidence.traces,
                         member->position);
@@ -275,6 +316,14 @@ class IncidentTracker::Look {
     if (traced != members.end()) incident.trace_id = (*traced)->evidence.trace_id;
     incident.is_wait = traced != members.end() && (*traced)->evidence.is_wait;
     incident.doubt = members.front()->evidence.doubt;
+    if (is_crowd) {
+      std::set<std::string> origins;
+      for (const Member* member : members) {
+        if (!is_follower(*member->problem)) origins.insert(member->evidence.origin.id);
+      }
+      incident.title = fmt::format("{} services fail at once, as in: {}", origins.size(), suffered.title);
+      incident.doubt = "no trace shows what they have in common";
+    }
     if (incident.doubt.empty() && is_follower(*members.front()->problem) && !one.origin.id.empty() &&
         incident.severity != Severity::kWarning)
       incident.doubt = fmt::format("no trace shows why, so the cause may lie outside {}", one.origin.name);
@@ -296,6 +345,13 @@ class IncidentTracker::Look {
     one.incident.opened = now_.text;
     one.incident.since = std::min(one.incident.since, now_.text);
     one.incident.alert_service = one.origin.service;
+    for (const Member* member : one.members) {
+      if (!member->evidence.error.empty() && one.extent.told_errors.size() < kMaxIncidentEntries)
+        one.extent.told_errors.insert(member->evidence.error);
+    }
+    std::erase_if(tracker_.ended_at_,
+                  [this](const auto& end) { return now_.steady - end.second > kRelapseTimes * timing_.quiet(); });
+    one.is_relapse = tracker_.ended_at_.contains(one.incident.key + "\n" + one.founder);
     one.opened_at = one.held_at = now_.steady;
     one.held_text = now_.text;
   }
@@ -339,8 +395,10 @@ class IncidentTracker::Look {
         open(one);
     }
     if (one.is_open()) hold(one);
-    if (one.is_open() && (!timing_.opens || now_.steady - one.held_at >= timing_.quiet())) {
+    if (one.is_open() &&
+        (!timing_.opens || now_.steady - one.held_at >= (one.is_relapse ? kRelapseQuietTimes : 1) * timing_.quiet())) {
       one.incident.until = one.held_text;
+      tracker_.ended_at_[one.incident.key + "\n" + one.founder] = now_.steady;
       tracker_.ended_.push_front(std::move(one.incident));
       if (tracker_.ended_.size() > kMaxEndedIncidents) tracker_.ended_.pop_back();
       return false;

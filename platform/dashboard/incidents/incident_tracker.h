@@ -10,6 +10,8 @@
 // - that of the same origin;
 // - if trouble elsewhere could cause it, a young incident of which its service is a victim or a dependent.
 //
+// The new incidents of many services become one.
+//
 // A problem never joins an older incident that is less severe, far smaller or about other errors, because nobody would
 // hear of it.
 #pragma once
@@ -26,6 +28,8 @@
 
 namespace skerry::platform::dashboard {
 
+/// When nobody has looked for this long, a problem that is there again may be a new one.
+inline constexpr std::chrono::minutes kMaxProblemGap{5};
 inline constexpr std::size_t kMaxEndedIncidents = 500;
 /// An incident lists this many problems and victims.
 inline constexpr std::size_t kMaxIncidentEntries = 100;
@@ -56,8 +60,10 @@ struct IncidentExtent {
   std::set<std::string> errors = {};
   /// Whether that youth is over.
   bool is_final = false;
+  /// The errors that it had when it was sent.
+  std::set<std::string> told_errors = {};
 };
-BOOST_DESCRIBE_STRUCT(IncidentExtent, (), (share, errors, is_final))
+BOOST_DESCRIBE_STRUCT(IncidentExtent, (), (share, errors, is_final, told_errors))
 
 /// What outlasts a restart.
 struct IncidentRecord {
@@ -107,6 +113,7 @@ class IncidentTracker {
     std::chrono::steady_clock::time_point opened_at = {};
     std::chrono::steady_clock::time_point held_at = {};
     std::string held_text = {};
+    bool is_relapse = false;
     /// Valid during a look.
     std::vector<const Member*> members = {};
 
@@ -117,6 +124,8 @@ class IncidentTracker {
   std::list<Tracked> open_;
   /// Newest first.
   std::list<Incident> ended_;
+  /// Of those that have ended lately, by key and founder.
+  std::map<std::string, std::chrono::steady_clock::time_point> ended_at_;
   struct Sighting {
     std::chrono::steady_clock::time_point first;
     std::chrono::steady_clock::time_point last;

@@ -87,8 +87,8 @@ TEST_F(IncidentTrackerTest, what_passes_is_not_sent_and_what_flickers_is_sent_on
 }
 
 TEST_F(IncidentTrackerTest, a_problem_lasts_although_each_look_takes_longer_than_that) {
-  timing_.lasting = 1s;
-  EXPECT_EQ(during(20s, {down("payment")}), "+service/payment (payment)");
+  timing_.lasting = timing_.notice = 1s;
+  EXPECT_EQ(during(20s, {down("payment"), {.id = "secrets"}}), "+secrets () +service/payment (payment)");
 }
 
 TEST_F(IncidentTrackerTest, a_fault_with_all_its_effects_is_one_message) {
@@ -170,6 +170,49 @@ TEST_F(IncidentTrackerTest, a_small_incident_hides_neither_another_error_nor_an_
   EXPECT_EQ(during(5min, {thumbnail}), "-service/payment/2");
   restart();
   EXPECT_EQ(during(5min, {failing("thumbnail", 1, "KeyError")}), "+service/payment/2 (payment)");
+}
+
+TEST_F(IncidentTrackerTest, a_second_error_soon_after_the_first_is_sent_when_that_has_gone) {
+  const Problem login = traced("login", payment_);
+  const Problem forecast = traced("forecast", payment_);
+  evidence_[login.id].error = "no such role";
+  evidence_[forecast.id].error = "corrupt model";
+  EXPECT_EQ(during(100s, {login}), "+service/payment (payment)");
+  EXPECT_EQ(during(5min, {login, forecast}), "");
+  EXPECT_EQ(during(80s, {forecast}), "+service/payment (payment) -service/payment");
+  EXPECT_EQ(current_.at(0).title, "forecast fails");
+}
+
+TEST_F(IncidentTrackerTest, a_fault_that_keeps_returning_stays_open) {
+  std::string heard;
+  for (int i = 0; i < 6; ++i) {
+    heard += during(50s, {traced("buy", payment_)});
+    heard += during(130s, {});
+  }
+  EXPECT_EQ(heard, "+service/payment (payment)-service/payment+service/payment (payment)");
+  EXPECT_EQ(during(4min, {}), "-service/payment");
+}
+
+TEST_F(IncidentTrackerTest, many_services_that_fail_together_are_one_message) {
+  std::vector<Problem> problems{traced("old", payment_)};
+  EXPECT_EQ(during(5min, problems), "+service/payment (payment)");
+  const auto add = [&](const std::string& name) { problems.push_back(traced(name, service_origin(name))); };
+  for (int i = 0; i < 40; ++i) add(std::to_string(i));
+  EXPECT_EQ(during(60s, problems), "+many-services (something that they share)");
+  add("straggler");
+  EXPECT_EQ(during(5min, problems), "");
+  EXPECT_TRUE(current_.at(1).title.starts_with("41 services fail at once")) << current_.at(1).title;
+  restart();
+  EXPECT_EQ(during(5min, problems), "");
+  add("unrelated");
+  EXPECT_EQ(during(60s, problems), "+service/unrelated (unrelated)");
+  EXPECT_EQ(during(2min, {}), "-many-services -service/payment -service/unrelated");
+}
+
+TEST_F(IncidentTrackerTest, services_that_hang_in_a_row_are_victims_of_the_one_at_its_end) {
+  dependencies_ = {{"portal", {"service/geo"}}, {"geo", {"service/redis", "service/portal"}}};
+  EXPECT_EQ(during(2min, {effect("hangs", "portal", Severity::kCritical, Role::kWaiting), down("redis")}),
+            "+service/redis (redis)");
 }
 
 TEST_F(IncidentTrackerTest, a_full_disk_explains_everything_but_an_outside_api) {

@@ -20,7 +20,7 @@ struct Origin {
   std::string service = {};
   /// Whether trouble elsewhere could cause it, as with a wait or a call that got no answer.
   bool is_weak = false;
-  /// Whether it sends no spans, so that only the project file tells what it calls.
+  /// Whether its spans are missing, so that only its earlier calls and the project file tell what it may wait for.
   bool hides_calls = false;
 
   bool is_outside() const { return id.starts_with("external/"); }

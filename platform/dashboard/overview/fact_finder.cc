@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/dashboard/overview/fact_finder.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "platform/dashboard/api/notified_alert.h"
 #include "platform/dashboard/overview/metric_query.h"
+#include "platform/dashboard/overview/refusals.h"
 #include "platform/dashboard/overview/saturation.h"
 #include "platform/dashboard/overview/symptoms.h"
 #include "skerry/async/scope.h"
@@ -67,6 +70,8 @@ Task<> add_collector_facts(QueryProxy* query, OverviewFacts* facts, Symptoms* sy
   std::vector<Problem> shortages =
       co_await find_saturation(query, std::chrono::milliseconds(symptoms->traced.scrape_interval_ms));
   std::ranges::move(shortages, std::back_inserter(facts->problems));
+  std::optional<Problem> refusals = co_await find_refusals(query);
+  if (refusals) facts->problems.push_back(*std::move(refusals));
 }
 
 // What cannot be checked is a problem itself: otherwise an outage would look like health.
@@ -89,17 +94,25 @@ Task<> ask_source(std::string subject, bool is_shared, Task<> source, OverviewFa
 
 Task<> FactFinder::refresh_relations() {
   const std::vector<MetricSeries> edges = co_await query_now(
-      &query_, fmt::format("group by (client, server) (last_over_time(traces_service_graph_request_total[{}s]))",
-                           kRelationPeriod.count()));
+      &query_,
+      fmt::format(
+          "group by (client, server, connection_type) (last_over_time(traces_service_graph_request_total[{}s]))",
+          kRelationPeriod.count()));
   const std::vector<MetricSeries> consumers = co_await query_now(
       &query_,
       fmt::format("group by (service, group) (last_over_time(skerry_events_oldest_unhandled_seconds[{0}s])) or "
                   "group by (service, queue) (last_over_time(skerry_queue_running_tasks[{0}s]))",
                   kRelationPeriod.count()));
   calls_.clear();
+  callees_.clear();
   for (const MetricSeries& edge : edges) {
-    for (const char* kind : {"service/", "external/", "database/"})
-      calls_[edge.label("client")].insert(kind + edge.label("server"));
+    const std::string server = edge.label("server");
+    if (edge.label("connection_type") == "messaging_system" || server.starts_with("etcdserverpb.")) continue;
+    callees_[edge.label("client")].insert(server);
+    // A service may be the database "redis/0".
+    for (const std::string& id :
+         {"service/" + server.substr(0, server.find('/')), "external/" + server, "database/" + server})
+      calls_[edge.label("client")].insert(id);
   }
   owners_.clear();
   for (const MetricSeries& series : consumers) {
@@ -111,7 +124,9 @@ Task<> FactFinder::refresh_relations() {
 // Without the relations, a problem only stands alone.
 Task<> FactFinder::add_relations(OverviewFacts* facts) {
   const auto needs_them = [](const Problem& one) { return one.role == Role::kWaiting || one.role == Role::kEffect; };
-  if (steady_now() >= next_refresh_ && std::ranges::any_of(facts->problems, needs_them)) {
+  const auto hides_calls = [](const auto& one) { return one.second.origin.hides_calls; };
+  if (steady_now() >= next_refresh_ &&
+      (std::ranges::any_of(facts->problems, needs_them) || std::ranges::any_of(facts->evidence, hides_calls))) {
     next_refresh_ = steady_now() + kRelationLifetime;
     const Result<> read = co_await with_timeout(kSourceTimeout, refresh_relations()).result();
     if (!read)
@@ -119,6 +134,14 @@ Task<> FactFinder::add_relations(OverviewFacts* facts) {
                    {{"error", read.error().message()}});
   }
   facts->dependencies = calls_;
+  // A request that hangs finishes no span.
+  for (auto& [id, evidence] : facts->evidence) {
+    const auto callees = callees_.find(evidence.origin.service);
+    if (!evidence.origin.hides_calls || evidence.doubt.empty() || callees == callees_.end()) continue;
+    evidence.doubt =
+        fmt::format("{} has finished no span of these requests, so it may be waiting for what it usually calls: {}",
+                    callees->first, fmt::join(callees->second, ", "));
+  }
   std::set<std::string> services;
   for (const ServiceView& service : facts->registry.services) services.insert(service.name);
   for (const ExpectedService& service : facts->expected) {

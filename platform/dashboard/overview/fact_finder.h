@@ -32,6 +32,7 @@ class FactFinder {
   RegistryRoutes& registry_;
   /// From the metrics, and read only while a problem needs them.
   Dependencies calls_;
+  std::map<std::string, std::set<std::string>> callees_;
   /// The services of "group/NAME" and "queue/NAME".
   std::map<std::string, std::string> owners_;
   std::chrono::steady_clock::time_point next_refresh_;

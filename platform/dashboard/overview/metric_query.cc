@@ -125,6 +125,10 @@ std::string quantile_expression(double quantile, std::string_view metric, std::s
       quantile, by, metric, matchers, window.count());
 }
 
+std::string growth_expression(std::string_view counter, std::chrono::seconds window) {
+  return fmt::format("{0} - last_over_time({0}[10m] offset {1}s) >= 0 or {0} + 0", counter, window.count());
+}
+
 std::string promql_literal(std::string_view text) {
   JsonWriter json;
   return std::move(json.value(text)).text();

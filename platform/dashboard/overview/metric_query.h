@@ -58,6 +58,9 @@ inline constexpr std::chrono::seconds kMinRateWindow{60};
 std::string quantile_expression(double quantile, std::string_view metric, std::string_view matchers,
                                 std::string_view by, std::chrono::seconds window);
 
+/// PromQL for the growth of each series of a counter. Unlike increase(), it also sees a first value.
+std::string growth_expression(std::string_view counter, std::chrono::seconds window);
+
 /// A PromQL string literal.
 std::string promql_literal(std::string_view text);
 

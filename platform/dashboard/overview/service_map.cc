@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/dashboard/api_group.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::dashboard {
 namespace {
@@ -82,15 +83,15 @@ std::vector<MetricSeries> with_distinct_names(std::vector<MetricSeries> edges, c
 }
 
 Task<KnownServices> read_known_services(QueryProxy* query, std::chrono::sys_seconds time) {
-  const std::vector<MetricSeries> found =
-      co_await query_at(query,
-                        R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
-                        R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"[^ /]+/.+"}[1h])))",
-                        time);
+  const std::vector<MetricSeries> found = co_await query_at(
+      query,
+      R"(group by (service) (up) or group by (service, span_name) (last_over_time()"
+      R"(traces_spanmetrics_calls_total{span_kind="SPAN_KIND_SERVER", span_name=~"/?[^ /]+/.+"}[1h])))",
+      time);
   KnownServices known;
   for (const MetricSeries& series : found) {
     const std::string service = series.label("service");
-    const std::string method = series.label("span_name");
+    const std::string method(trim(series.label("span_name"), "/"));
     known[method.empty() ? service : method.substr(0, method.find('/'))] = service;
   }
   co_return known;

@@ -87,7 +87,10 @@ class Roster {
   std::string service_of(const SymptomCause& cause) const {
     std::string address = cause.address;
     if (address.starts_with("localhost:")) address.replace(0, address.find(':'), "127.0.0.1");
-    for (const std::string& name : {cause.peer, address}) {
+    // A database is named after its product, and so may a service be.
+    const bool is_elsewhere = cause.kind == BlamedKind::kDatabase && !address.empty() && !address.starts_with("127.") &&
+                              !address.starts_with(cause.peer);
+    for (const std::string& name : {address, is_elsewhere ? "" : cause.peer}) {
       if (const auto found = services_.find(name); found != services_.end()) return found->second;
     }
     return {};
@@ -278,11 +281,8 @@ void add_case(const Case& outer, const std::vector<Case>& cases, OverviewFacts& 
   facts.evidence.emplace(problem.id, std::move(one.evidence));
 }
 
-// Unlike rate(), a difference also sees a counter's first value.
 std::string counted_requests(bool only_failed, std::chrono::seconds window) {
-  const auto growth = [window](const std::string& counter) {
-    return fmt::format("{0} - last_over_time({0}[10m] offset {1}s) >= 0 or {0} + 0", counter, window.count());
-  };
+  const auto growth = [window](const std::string& counter) { return growth_expression(counter, window); };
   return fmt::format(
       "sum by (service) ({} or {})",
       growth(
@@ -309,10 +309,27 @@ Task<std::map<std::string, CountedFailures>> read_counted_failures(QueryProxy* q
       co_await query_range(query, counted_requests(true, kStep) + " > 0", MetricRange::last(2 * kCountedWindow, kStep));
   for (const MetricSeries& series : steps) {
     const auto found = counted.find(series.label("service"));
+    // The counters lag behind the spans, so failures that have ceased must not pass for untraced ones.
+    const bool goes_on = system_now() - series.values.rbegin()->first < 2 * kStep;
     if (found != counted.end())
-      found->second.lasts = series.values.size() >= 4 && found->second.share >= 2 * kMinCountedShare;
+      found->second.lasts = goes_on && series.values.size() >= 4 && found->second.share >= 2 * kMinCountedShare;
   }
   co_return counted;
+}
+
+void add_silent_consumer(const SilentConsumer& silent, OverviewFacts& facts) {
+  const Problem& problem = facts.problems.emplace_back(
+      Problem{.id = fmt::format("events/silent/{}/{}", silent.service, silent.destination),
+              .severity = Severity::kError,
+              .title = fmt::format("{} has stopped handling the messages of {}", silent.service, silent.destination),
+              .cause = fmt::format("{} have been sent since it finished the last one", silent.waiting),
+              .since = format_time(std::chrono::system_clock::time_point(std::chrono::milliseconds(silent.since))),
+              .link = "#/logs?service=" + http::percent_encode(silent.service),
+              .link_text = "Show its log",
+              .service = silent.service,
+              .role = Role::kWaiting,
+              .about = silent.service});
+  facts.evidence[problem.id].lasts = true;
 }
 
 void add_counted_failures(const Symptoms& symptoms, OverviewFacts& facts) {
@@ -355,6 +372,7 @@ void add_symptoms(Symptoms symptoms, OverviewFacts& facts) {
   for (const auto& [service, instance] : symptoms.traced.working) {
     if (!roster.knows(service, instance)) facts.traced_only.push_back(service);
   }
+  for (const SilentConsumer& silent : symptoms.traced.silent) add_silent_consumer(silent, facts);
   if (!symptoms.traced.gap.empty())
     facts.problems.push_back(
         {.id = "symptoms/incomplete", .title = "Some problems may be missing", .cause = symptoms.traced.gap});

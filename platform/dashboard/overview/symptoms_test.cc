@@ -70,6 +70,8 @@ TEST(Symptoms, tells_services_instances_databases_and_outside_apis_apart) {
             "service/payment: the database of payment");
   EXPECT_EQ(origin({BlamedKind::kDatabase, "web", "", "postgresql/shop", "localhost:5432", "postgresql"}),
             "service/postgres: postgres (the database postgresql/shop of web)");
+  EXPECT_EQ(origin({BlamedKind::kDatabase, "web", "", "postgres", "db.test:5432", "postgres"}),
+            "database/db.test:5432: the database postgres of web at db.test:5432");
 }
 
 TEST(Symptoms, a_few_requests_that_wake_a_service_are_no_problem) {

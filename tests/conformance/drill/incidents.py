@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The drill's incidents. A fault is a generator: it does the damage, yields the truth about it, and then repairs it."""
 
+import json
 import os
 import pathlib
 import re
@@ -108,6 +109,13 @@ def bad_deployment(system: System) -> Iterator[Truth]:
     system.ctl("restart", "payment")
 
 
+def route_typo(system: System) -> Iterator[Truth]:
+    file = system.folder / "skerry.yaml"
+    file.write_text(json.dumps(system.project).replace("/api/orders", "/api/ordrs"))
+    yield service("gateway", "order", change="gateway applied")
+    file.write_text(json.dumps(system.project))
+
+
 def flagged(system: System, name: str, fault: str, hurts: str = "home") -> Iterator[Truth]:
     """One of the faults in storefront.py."""
     flag = system.folder / f"{name}.{fault}"
@@ -204,6 +212,7 @@ INCIDENTS: dict[str, tuple[Callable[[System], list[str]], *tuple[Fault, ...]]] =
     "revoked_key": (python, partial(bad_partner, hurts="quote", status=401)),
     "frozen_model": (search, partial(frozen, name="embed", hurts="search")),
     "damaged_shard": (search, damaged_shard),
+    "route_typo": (shop, route_typo),
     "lock_and_slow_partner": (python, locked_database, slow_partner),
     "dead_consumer_and_failing_ads": (partial(python, mode="events"), partial(dead, name="logistics"),
                                       partial(flagged, name="ads", fault="fails")),

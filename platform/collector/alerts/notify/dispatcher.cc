@@ -291,22 +291,29 @@ bool Dispatcher::take_change() { return std::exchange(has_changed_, false); }
 
 std::string Dispatcher::save() const {
   JsonWriter json;
+  const auto write = [&json](const Alert& alert) {
+    write_labels(json.begin_object(), "labels", alert.labels);
+    write_labels(json, "annotations", alert.annotations);
+    json.key("startsAt").value(rfc3339(alert.starts_at)).key("endsAt").value(rfc3339(alert.resolved_at));
+    if (alert.expires_at != 0) json.key("expiresAt").value(rfc3339(alert.expires_at));
+    json.key("generatorURL").value(alert.generator_url).end_object();
+  };
   json.begin_array();
   for (const auto& [key, group] : groups_) {
     for (const auto& [destination, sent] : group.sent) {
       if (sent.firing.empty()) continue;
       json.begin_object().key("group").value(key).key("destination").value(destination_id(destination));
       json.key("time").value(rfc3339(sent.time)).key("alerts").begin_array();
-      for (const std::string& fingerprint : sent.firing) {
-        const Alert& alert = *alerts_.at(fingerprint).alert;
-        write_labels(json.begin_object(), "labels", alert.labels);
-        write_labels(json, "annotations", alert.annotations);
-        json.key("startsAt").value(rfc3339(alert.starts_at)).key("endsAt").value(rfc3339(alert.resolved_at));
-        if (alert.expires_at != 0) json.key("expiresAt").value(rfc3339(alert.expires_at));
-        json.key("generatorURL").value(alert.generator_url).end_object();
-      }
+      for (const std::string& fingerprint : sent.firing) write(*alerts_.at(fingerprint).alert);
       json.end_array().end_object();
     }
+  }
+  // A problem that has ended still explains the burn rates, which lag behind it.
+  for (const auto& [fingerprint, entry] : alerts_) {
+    if (entry.alert->is_firing() || !is_problem_alert(entry.alert->labels)) continue;
+    json.begin_object().key("group").value("").key("alerts").begin_array();
+    write(*entry.alert);
+    json.end_array().end_object();
   }
   json.end_array();
   return std::move(json).text();

@@ -330,6 +330,22 @@ TEST_F(DispatcherTest, a_generated_rule_does_not_repeat_a_problem) {
   EXPECT_EQ(after(5min), "team: +ServiceFailingorder");
 }
 
+TEST_F(DispatcherTest, a_problem_that_has_ended_explains_a_burn_rate_also_after_a_restart) {
+  start();
+  Alert problem = problem_alert("payment", "");
+  dispatcher_->put(problem, now_);
+  EXPECT_EQ(after(1min), "team: +Problempayment");
+  problem.resolved_at = now_;
+  dispatcher_->put(problem, now_);
+  EXPECT_EQ(after(1min), "team: -Problempayment");
+  const std::string saved = dispatcher_->save();
+  start();
+  ASSERT_TRUE(dispatcher_->restore(saved, now_));
+  fire(burning("ServiceFailing", "payment"));
+  EXPECT_EQ(after(4min), "");
+  EXPECT_EQ(after(5min), "team: +ServiceFailingpayment");
+}
+
 TEST_F(DispatcherTest, names_the_services_whose_alerts_one_inhibits) {
   start();
   dispatcher_->set_calls({{"order", {"payment"}}});

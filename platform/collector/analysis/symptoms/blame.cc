@@ -248,9 +248,10 @@ class Blamer {
     }
     if (!is_outgoing(stored.span)) return;
     blame_.peer = peer_of(stored.span);
-    if (stored.span.kind() == OtlpSpan::SPAN_KIND_PRODUCER) {
+    const std::string broker = first_attribute(stored.span.attributes(), {"messaging.system"});
+    if (stored.span.kind() == OtlpSpan::SPAN_KIND_PRODUCER || !broker.empty()) {
       blame_.kind = BlamedKind::kBroker;
-      blame_.peer.name = first_attribute(stored.span.attributes(), {"messaging.system"});
+      blame_.peer.name = broker;
     } else if (!blame_.peer.database_system.empty()) {
       blame_.kind = BlamedKind::kDatabase;
     } else if (!blame_.peer.name.empty()) {

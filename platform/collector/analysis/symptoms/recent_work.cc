@@ -43,6 +43,7 @@ std::optional<WorkKind> work_kind_of(const OtlpSpan& span) {
     case OtlpSpan::SPAN_KIND_CLIENT:
       return span.parent_span_id().empty() && is_probe_span(span) ? std::nullopt : std::optional(WorkKind::kCall);
     case OtlpSpan::SPAN_KIND_INTERNAL:
+    case OtlpSpan::SPAN_KIND_PRODUCER:
       return span.parent_span_id().empty() ? std::optional(WorkKind::kBackground) : std::nullopt;
     default:
       return std::nullopt;
@@ -50,6 +51,12 @@ std::optional<WorkKind> work_kind_of(const OtlpSpan& span) {
 }
 
 }  // namespace
+
+// A batch brings the spans of several seconds at once, so their own times are better, unless their clock is off.
+Timestamp end_by_own_clock(const OtlpSpan& span, Timestamp now) {
+  const auto end = static_cast<Timestamp>(span.end_time_unix_nano() / 1'000'000);
+  return end > now || end < now - kWindowLength / 2 ? now : end;
+}
 
 void WorkCounts::add(const WorkCounts& other) {
   all += other.all;
@@ -128,9 +135,7 @@ void RecentWork::count(Operation* operation, const OtlpSpan& span, bool failed, 
   if (failed) counts.failed_weight += weight;
   for (std::size_t i = 0; is_timed && i < kSlowBounds.size() && seconds > kSlowBounds[i]; ++i) ++counts.longer[i];
 
-  // A batch brings the spans of several seconds at once, so their own times are better, unless their clock is off.
-  auto end = static_cast<Timestamp>(span.end_time_unix_nano() / 1'000'000);
-  if (end > now || end < now - kWindowLength / 2) end = now;
+  const Timestamp end = end_by_own_clock(span, now);
   operation->last_end = std::abs(end - operation->last_end) > kWindowLength ? end : std::max(operation->last_end, end);
   if (!failed && !is_long) return;
   std::vector<WorkExample>& examples = failed ? operation->failed : operation->slow;

@@ -79,6 +79,9 @@ struct WorkWindow {
   Timestamp last_end = 0;
 };
 
+/// When a span that arrives `now` has ended, by the collector's clock.
+Timestamp end_by_own_clock(const OtlpSpan& span, Timestamp now);
+
 class RecentWork {
  public:
   /// Keeps at most one failed and one slow example of an operation in each `spacing`.

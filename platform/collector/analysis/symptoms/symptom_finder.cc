@@ -12,6 +12,7 @@
 #include "platform/collector/analysis/call_pairs.h"
 #include "platform/collector/analysis/parameters.h"
 #include "platform/collector/metrics/promql/engine.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::collector {
 namespace {
@@ -156,7 +157,7 @@ std::string SymptomFinder::server_of(const std::string& grpc_service, Timestamp 
   const Result<promql::Expression> expression = promql::Expression::parse(
       fmt::format(R"(group by (service) (last_over_time(traces_spanmetrics_calls_total{{span_kind="SPAN_KIND_SERVER", )"
                   R"(span_name=~{}}}[{}h])))",
-                  promql_string(pattern + "/.+"), kUsualPeriod.count()));
+                  promql_string("/?" + pattern + "/.+"), kUsualPeriod.count()));
   if (!expression) return server;
   const Result<promql::QueryResult> found = promql::instant_query(series_, *expression, now);
   if (found && found->series.size() == 1) server = found->series.front().labels.get("service");
@@ -199,7 +200,9 @@ void SymptomFinder::examine(const std::vector<Candidate>& candidates, Timestamp 
       std::optional<Blame> blame = found.empty() ? std::nullopt : blame_in(found.front(), example->span_id, has_failed);
       // The spans of a callee come from another process, and may still be on their way.
       if (blame && blame->kind == BlamedKind::kPeer && now - example->end < kMaxPairDelay.count()) continue;
-      if (blame && blame->kind == BlamedKind::kPeer && blame->operation.starts_with(blame->peer.name + "/")) {
+      // Some SDKs begin the name of a gRPC method with a slash.
+      if (blame && blame->kind == BlamedKind::kPeer &&
+          trim(blame->operation, "/").starts_with(blame->peer.name + "/")) {
         if (std::string server = server_of(blame->peer.name, now); !server.empty())
           blame->peer.name = std::move(server);
       }
@@ -248,8 +251,10 @@ std::optional<Symptom> SymptomFinder::conclude(Candidate candidate, Timestamp no
     }
     ++symptom.traces;
     examined_until = example.end;
-    groups[{blame.kind, blame.service, telling_space(blame.service, blame.space), blame.peer.distinct_name()}]
-        .emplace_back(&example, &blame);
+    // A replica has the name of its primary.
+    const std::string peer =
+        blame.peer.distinct_name() + (blame.kind == BlamedKind::kDatabase ? blame.peer.address : "");
+    groups[{blame.kind, blame.service, telling_space(blame.service, blame.space), peer}].emplace_back(&example, &blame);
   }
   if (usual > symptom.traces || (groups.empty() && is_pending)) return std::nullopt;
   symptom.since = since;
@@ -310,7 +315,7 @@ SymptomReport SymptomFinder::find(Timestamp now) {
     candidates.erase(candidates.begin() + kMaxSymptoms, candidates.end());
   }
   examine(candidates, now);
-  SymptomReport report{.working = recent_.working(now)};
+  SymptomReport report{.silent = unhandled_.find(now, 3 * lasting_time_ / 2), .working = recent_.working(now)};
   for (Candidate& candidate : candidates) {
     if (std::optional<Symptom> symptom = conclude(std::move(candidate), now))
       report.symptoms.push_back(*std::move(symptom));

@@ -15,6 +15,7 @@
 
 #include "platform/collector/analysis/symptoms/blame.h"
 #include "platform/collector/analysis/symptoms/recent_work.h"
+#include "platform/collector/analysis/symptoms/unhandled_messages.h"
 #include "platform/collector/analysis/symptoms/usual_time.h"
 
 namespace skerry::platform::collector {
@@ -38,7 +39,10 @@ class SymptomFinder {
   /// The stores must outlive the finder. A symptom lasts once it has gone on for `lasting_time`.
   SymptomFinder(const TraceStore& traces, const SeriesStorage& series, std::chrono::milliseconds lasting_time);
 
-  void add(const OtlpTraceRequest& request, Timestamp now) { recent_.add(request, now); }
+  void add(const OtlpTraceRequest& request, Timestamp now) {
+    recent_.add(request, now);
+    unhandled_.add(request, now);
+  }
   /// Blocks.
   SymptomReport find(Timestamp now);
 
@@ -75,6 +79,7 @@ class SymptomFinder {
   const SeriesStorage& series_;
   const Timestamp lasting_time_;
   RecentWork recent_;
+  UnhandledMessages unhandled_;
   std::mutex mutex_;
   // The rest is guarded by mutex_.
   std::map<WorkKey, Past> pasts_;

@@ -233,6 +233,51 @@ TEST_F(SymptomFinderTest, a_past_that_cannot_be_read_hides_no_failure) {
   EXPECT_TRUE(report.gap.starts_with("cannot read the usual time of GET /slow of web")) << report.gap;
 }
 
+TEST_F(SymptomFinderTest, a_grpc_service_is_known_by_its_server_however_the_sdk_spells_it) {
+  for (const char* method : {"wx.Geo/Locate", "/wx.Tiles/Get"}) {
+    const std::string service = method[0] == '/' ? "wx.Tiles" : "wx.Geo";
+    series_.add({{"__name__", "traces_spanmetrics_calls_total"},
+                 {"service", "of " + service},
+                 {"span_kind", "SPAN_KIND_SERVER"},
+                 {"span_name", method}},
+                {now_, 1});
+    send_spans("web", {{.trace = ++number_, .name = service, .failed = true},
+                       {.trace = number_,
+                        .span = 2,
+                        .parent = 1,
+                        .name = method,
+                        .kind = OtlpSpan::SPAN_KIND_CLIENT,
+                        .failed = true,
+                        .attributes = {{"rpc.service", service}}}});
+  }
+  now_ += 20'000;
+  ASSERT_EQ(requests().size(), 2U);
+  for (const Symptom& one : requests()) EXPECT_EQ(one.causes.at(0).peer, "of " + one.operation);
+}
+
+TEST_F(SymptomFinderTest, a_worker_that_falls_silent_is_found_and_one_that_works_in_batches_is_not) {
+  const auto message = [this](const char* service, OtlpSpan::SpanKind kind, const char* queue) {
+    send_spans(service, {{.trace = ++number_, .kind = kind, .attributes = {{"messaging.destination", queue}}}});
+  };
+  const auto live = [&](int seconds, bool sms_works) {
+    std::string silent;
+    for (int second = 1; second <= seconds; ++second) {
+      now_ += 1000;
+      for (const char* queue : {"sms", "digest", "unread"}) message("web", OtlpSpan::SPAN_KIND_PRODUCER, queue);
+      if (sms_works) message("texter", OtlpSpan::SPAN_KIND_CONSUMER, "sms");
+      for (int i = 0; second % 40 == 0 && i < 10; ++i) message("mailer", OtlpSpan::SPAN_KIND_CONSUMER, "digest");
+    }
+    for (const SilentConsumer& one : finder_->find(now_).silent)
+      silent += fmt::format("{} {} {}", one.service, one.destination, one.waiting);
+    return silent;
+  };
+  EXPECT_EQ(live(80, true), "");
+  EXPECT_EQ(live(30, false), "");
+  EXPECT_EQ(live(30, false), "texter sms 60");
+  EXPECT_EQ(live(1, true), "");
+  EXPECT_EQ(live(50, false), "texter sms 50");
+}
+
 TEST(RecentWork, an_operation_in_trouble_finds_room_among_too_many) {
   RecentWork recent(1s);
   for (std::size_t i = 0; i < 2 * kMaxServiceOperations; ++i)
