@@ -163,8 +163,8 @@ class Problems(Standalone):
 
         self.launch()
         self.assertTrue(all(export("texter", "SPAN_KIND_CONSUMER") for _ in range(10)))
-        [alert] = wait_until("the message", lambda: export("web", "SPAN_KIND_PRODUCER") and self.heard(service="texter"),
-                             interval=0.2)
+        [alert] = wait_until("the message", lambda: export("web", "SPAN_KIND_PRODUCER")
+                             and self.heard(service="texter"), interval=0.2)
         self.assertEqual(alert["annotations"]["summary"], "texter has stopped handling the messages of celery")
 
     def test_an_ignored_problem_is_only_shown(self):
