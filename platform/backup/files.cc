@@ -79,6 +79,24 @@ Result<Content> read_content(const Path& source, const Path& copy) {
   return content;
 }
 
+Result<Content> copy_unsynced(const Path& source, const Path& copy) {
+  std::error_code failed;
+  if (std::filesystem::file_size(source, failed) > kPieceBytes && !failed) return read_content(source, copy);
+  // A restore opens the copy for writing.
+  if (std::filesystem::copy_file(source, copy, failed))
+    std::filesystem::permissions(copy, std::filesystem::perms::owner_read | std::filesystem::perms::owner_write,
+                                 failed);
+  if (failed)
+    return fail(system_error(failed.value(), fmt::format("cannot copy {} to {}", source.string(), copy.string())));
+  return read_content(copy);
+}
+
+Result<> sync_file_system(const Path& folder) {
+  const UniqueFd opened(::open(folder.c_str(), O_RDONLY | O_CLOEXEC));
+  if (opened && ::syncfs(opened.get()) == 0) return {};
+  return fail(system_error(errno, "cannot write " + folder.string()));
+}
+
 Path path_of_descriptor(int descriptor) { return fmt::format("/proc/self/fd/{}", descriptor); }
 
 Result<> sync_gradually(const Path& file) {

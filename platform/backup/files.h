@@ -29,6 +29,10 @@ Result<Content> read_content(const disk::Reader& source, std::uint64_t bytes, co
 /// The same for a whole regular file.
 Result<Content> read_content(const Path& source, const Path& copy = {});
 
+/// For many small files, which are durable only after sync_file_system().
+Result<Content> copy_unsynced(const Path& source, const Path& copy);
+Result<> sync_file_system(const Path& folder);
+
 /// Leads to the open file, even after that has been replaced or removed.
 Path path_of_descriptor(int descriptor);
 

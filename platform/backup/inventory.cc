@@ -9,6 +9,7 @@
 
 #include "platform/backup/data_identity.h"
 #include "platform/backup/log_snapshot.h"
+#include "platform/backup/saved_releases.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/disk/posix_disk.h"
 
@@ -26,7 +27,7 @@ bool is_left_out(const Path& name) {
          text.starts_with("restore.") || text == "kafka/lock" || text.starts_with("endpoints.") ||
          text.starts_with("incoming.") || (name.parent_path() == "mtls" && text != "mtls/authority") ||
          name.filename() == "lost+found" || name.filename() == "registry-cache.json" || text == "gateway.keys" ||
-         text.starts_with(kLastGoodFile);
+         text.starts_with(kLastGoodFile) || is_part_of_releases(name, kUnpackedFolder);
 }
 
 /// "a.db" for "a.db-wal"; empty for a name that SQLite gives to none of its journals.
@@ -110,7 +111,7 @@ class Walk {
     }
     // Sockets and pipes hold no data.
     if (!S_ISREG(status.st_mode) || with_journals_.contains(owner_of_journal(source))) return {};
-    Result<bool> database = is_database(source, status);
+    Result<bool> database = is_released_object(name) ? Result<bool>(false) : is_database(source, status);
     if (!database) return fail(std::move(database));
     entry.kind = *database ? Kind::kDatabase : Kind::kFile;
     entry.bytes = static_cast<std::uint64_t>(status.st_size);

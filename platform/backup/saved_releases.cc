@@ -14,10 +14,11 @@ struct SavedRelease {
   std::string state;
   std::string file;
   bool is_original = false;
+  bool is_folder = false;
 
   Path path_in(const Path& folder) const { return folder / std::to_string(number) / file; }
 };
-BOOST_DESCRIBE_STRUCT(SavedRelease, (), (number, state, file, is_original))
+BOOST_DESCRIBE_STRUCT(SavedRelease, (), (number, state, file, is_original, is_folder))
 
 struct SavedStatus {
   std::vector<SavedRelease> releases;
@@ -29,7 +30,41 @@ struct SavedLedger {
 };
 BOOST_DESCRIBE_STRUCT(SavedLedger, (), (status))
 
+constexpr std::size_t kMaxListingBytes = std::size_t{256} << 20;
+
+Result<> check_objects(const Path& backup, const Manifest& manifest, const Path& home, const SavedRelease& release) {
+  const Result<Manifest> listing = read_listing(backup / kDataFolder / release.path_in(home).parent_path());
+  if (!listing) return fail(listing.error());
+  std::set<std::string_view> saved;
+  for (const Entry& entry : manifest.entries) saved.insert(entry.path);
+  for (const Entry& entry : listing->entries) {
+    if (entry.kind != Kind::kFile || saved.contains((home / kObjectsFolder / entry.target).native())) continue;
+    return fail(Error::failed_precondition("the file {} of the current release of {} is missing; release it again",
+                                           entry.path, home.filename().string()));
+  }
+  return {};
+}
+
 }  // namespace
+
+bool is_part_of_releases(const Path& name, std::string_view part) {
+  return name.filename() == part && name.parent_path().parent_path() == kReleasesFolder;
+}
+
+bool is_released_object(const Path& name) { return is_part_of_releases(name.parent_path(), kObjectsFolder); }
+
+// A listing is a manifest without a time and a version, so that the same files give the same text.
+std::string encode_listing(std::vector<Entry> entries) {
+  return encode_manifest({.taken_at = "1970-01-01T00:00:00Z", .entries = std::move(entries)});
+}
+
+Result<Manifest> read_listing(const Path& folder) {
+  const Result<std::string> text = disk::PosixDisk().read(folder / kListingFile, 0, kMaxListingBytes);
+  if (!text) return fail(text.error());
+  Result<Manifest> listing = parse_manifest(*text);
+  if (!listing) return fail(Error::data_loss("{} is damaged; release again", (folder / kListingFile).string()));
+  return listing;
+}
 
 // A ledger that cannot be read fails the backup when it is copied.
 LedgerTexts read_ledger_texts(const Path& data) {
@@ -72,7 +107,12 @@ Result<> check_releases(const Path& backup, const Manifest& manifest) {
     }
     for (const SavedRelease& release : ledger->status.releases) {
       const std::string path = release.path_in(folder);
-      if (release.state != "current" || release.is_original || manifest.has(path)) continue;
+      if (release.state != "current" || release.is_original) continue;
+      if (manifest.has(path)) {
+        if (Result<> whole = release.is_folder ? check_objects(backup, manifest, folder, release) : Result<>(); !whole)
+          return whole;
+        continue;
+      }
       return fail(Error::failed_precondition(
           "{} is missing, so {} cannot start its current release; put that program into the data directory", path,
           folder.filename().string()));

@@ -172,6 +172,12 @@ std::string damage_of(const Cut& cut, const Item& item, const Path& copy) {
 
 Result<> save_item(const Cut& cut, const Item& item, const Path& copy, Manifest& manifest) {
   const Entry& entry = item.entry;
+  if (entry.kind == Kind::kFile && is_released_object(entry.path)) {
+    Result<Content> content = copy_unsynced(item.source, copy);
+    if (content) add_entry(manifest, entry, *content);
+    // Its release may have expired since the cut.
+    return content || content.error().code() == Code::kNotFound ? Result<>() : fail(std::move(content));
+  }
   if (entry.kind == Kind::kFile) return save_file(item.source, entry, copy, manifest);
   Result<> done;
   if (const std::string damage = damage_of(cut, item, copy); !damage.empty()) {
@@ -216,7 +222,8 @@ Result<> save_cut(Cut cut, const Path& backup, Manifest manifest, const DataIden
     add_entry(manifest, {.path = file.path, .modified = std::chrono::system_clock::to_time_t(cut.time)},
               *std::move(content));
   }
-  done = sync_folders(data, manifest);
+  if (std::ranges::any_of(manifest.entries, is_released_object, &Entry::path)) done = sync_file_system(data);
+  if (done) done = sync_folders(data, manifest);
   return done ? write_manifest(backup, manifest) : done;
 }
 
