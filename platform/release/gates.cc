@@ -9,6 +9,7 @@
 
 #include "platform/release/ledger.h"
 #include "platform/release/release_request.h"
+#include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/client.h"
@@ -65,12 +66,13 @@ Result<> keep_smoke_test(const std::filesystem::path& data, const std::string& s
 
 Task<SideRunResult> run_smoke_test(RolloutContext* context, LaunchPlan plan, std::string address,
                                    std::chrono::milliseconds timeout) {
-  ProcessOptions program = std::move(plan.instance.program);
+  ProcessOptions program = co_await blocking([&plan] { return plan.instance.expanded_program(); });
   program.program = smoke_test_path(context->data, plan.entry.name);
   const bool uses_tls = plan.registers_itself && context->supervisor.settings()->project.mtls;
   program.environment["SKERRY_RELEASE_URL"] = address.empty() ? "" : (uses_tls ? "https://" : "http://") + address;
   program.environment["SKERRY_GATEWAY"] = context->endpoints.gateway;
-  return with_timeout(timeout, context->side_runs.run(std::move(program), "", plan.entry.name + "-smoke-test"));
+  co_return co_await with_timeout(timeout,
+                                  context->side_runs.run(std::move(program), "", plan.entry.name + "-smoke-test"));
 }
 
 Task<bool> condition_holds(const RolloutContext* context, std::string expression, std::string version) {

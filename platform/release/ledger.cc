@@ -11,6 +11,7 @@
 #include "platform/backup/files.h"
 #include "platform/backup/saved_releases.h"
 #include "platform/image/elf_program.h"
+#include "platform/release/stored_folder.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/disk/internal/replace_file.h"
@@ -21,6 +22,7 @@ namespace {
 using backup::kLedgerFile;
 using backup::kReleasesFolder;
 
+constexpr std::uint32_t kFormatWithFolders = 2;
 constexpr std::size_t kMaxProgramBytes = std::size_t{4} << 30;
 #ifdef __aarch64__
 constexpr std::string_view kOwnArchitecture = "arm64";
@@ -32,7 +34,9 @@ bool has_more_than_a_program(const std::filesystem::path& folder) {
   return backup::names_in(folder).value_or(std::vector<std::string>()).size() > 1;
 }
 
-Result<> remove_release(const std::filesystem::path& folder) {
+Result<> remove_release(const std::filesystem::path& home, std::uint32_t number) {
+  if (Result<> removed = remove_unpacked_folder(home, number); !removed) return removed;
+  const std::filesystem::path folder = home / std::to_string(number);
   ::chmod(folder.c_str(), S_IRWXU);
   return backup::remove_tree(folder);
 }
@@ -53,7 +57,7 @@ bool is_replaced_program(const Ledger& ledger, const OwnProgram& own) {
 Result<Ledger> parse_ledger(const std::string& text, const std::string& service) {
   Result<Ledger> ledger = parse_json<Ledger>(text);
   if (!ledger) return ledger;
-  if (ledger->format != Ledger().format) return fail(Error::failed_precondition("a newer skerry has written it"));
+  if (ledger->format > kFormatWithFolders) return fail(Error::failed_precondition("a newer skerry has written it"));
   if (ledger->current() == nullptr) return fail(Error::data_loss("it names no current release"));
   ledger->status.service = service;
   return ledger;
@@ -80,6 +84,22 @@ bool Ledger::has_content(std::string_view sha256) const {
   return std::ranges::count(status.releases, sha256, &Release::sha256) > 0;
 }
 
+Environment Ledger::variables_of(std::uint32_t number) const {
+  const std::string key = std::to_string(number);
+  return variables && variables->contains(key) ? variables->at(key) : Environment();
+}
+
+void Ledger::add(Release release, const Environment& settings) {
+  if (release.is_folder || release.file.empty() || !settings.empty()) format = kFormatWithFolders;
+  if (!settings.empty()) {
+    const auto names = std::views::keys(settings);
+    release.variables.emplace(names.begin(), names.end());
+    if (!variables) variables.emplace();
+    (*variables)[std::to_string(release.number)] = settings;
+  }
+  status.releases.insert(status.releases.begin(), std::move(release));
+}
+
 void Ledger::conclude(const std::string& reason) {
   RolloutStatus& rollout = *status.rollout;
   rollout.phase = reason.empty() ? Phase::kPromoted : Phase::kRolledBack;
@@ -103,14 +123,22 @@ void Ledger::conclude(const std::string& reason) {
   std::vector<Release> kept;
   const std::uint32_t way_back = current()->follows;
   for (Release& release : status.releases) {
-    if (++seen[release.state] <= kKeptReleases || release.number == way_back) kept.push_back(std::move(release));
+    if (++seen[release.state] <= kKeptReleases || release.number == way_back) {
+      kept.push_back(std::move(release));
+    } else if (variables) {
+      variables->erase(std::to_string(release.number));
+    }
   }
   status.releases = std::move(kept);
 }
 
+std::filesystem::path home_of(const std::filesystem::path& data, const std::string& service) {
+  return data / kReleasesFolder / service;
+}
+
 std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
                                      const Release& release) {
-  return data / kReleasesFolder / service / std::to_string(release.number) / release.file;
+  return home_of(data, service) / std::to_string(release.number) / release.file;
 }
 
 // The saved original runs only if the project's file has been overwritten with another release. In its own place, a
@@ -121,8 +149,16 @@ ProgramVersion version_of(const std::filesystem::path& data, const Ledger& ledge
       release.state == ReleaseState::kCurrent && !ledger.has_content(own.sha256) && own.sha256 != ledger.own_sha256;
   const bool runs_in_place =
       release.is_original && !own.sha256.empty() && (own.sha256 == release.sha256 || is_successor);
-  return {release.number, runs_in_place ? own.path : stored_program(data, ledger.status.service, release).string(),
-          ledger.replaces};
+  ProgramVersion version{.number = release.number,
+                         .replaces = ledger.replaces,
+                         .is_folder = release.is_folder.has_value(),
+                         .variables = ledger.variables_of(release.number)};
+  if (version.is_folder) {
+    version.path = unpacked_folder(home_of(data, ledger.status.service), release.number);
+  } else if (!release.file.empty()) {
+    version.path = runs_in_place ? own.path : stored_program(data, ledger.status.service, release).string();
+  }
+  return version;
 }
 
 ProgramChanges compare_programs(const DevSettings& settings) {
@@ -136,7 +172,7 @@ ProgramChanges compare_programs(const DevSettings& settings) {
     if (service == services.end()) {
       // It may have been renamed.
       service = std::ranges::find_if(services, [&](const ServiceEntry& other) {
-        return releasable_program(other) == ledger.replaces &&
+        return !ledger.replaces.empty() && releasable_program(other) == ledger.replaces &&
                std::ranges::none_of(ledgers, [&](const Ledger& one) { return one.status.service == other.name; });
       });
       if (service == services.end()) continue;
@@ -149,7 +185,7 @@ ProgramChanges compare_programs(const DevSettings& settings) {
         continue;
       }
     }
-    if (ledger.current()->is_original) continue;
+    if (ledger.current()->is_plain()) continue;
     changes.dropped.push_back(fmt::format("{} gets the project file's program instead of release {} of {}",
                                           service->name, ledger.current()->number, name));
   }
@@ -169,6 +205,10 @@ Result<ReleasePlans> plans_of_releases(const std::filesystem::path& data, const 
   for (const Release& release : std::views::reverse(ledger->status.releases)) {
     const bool is_earlier = release.number < ledger->current()->number;
     if (is_earlier && release.state != ReleaseState::kRolledBack) continue;
+    if (Result<> unpacked =
+            release.is_folder ? unpack_folder(home_of(data, plan.entry.name), release.number) : Result<>();
+        !unpacked)
+      return fail(std::move(unpacked));
     (is_earlier ? plans.earlier : plans.from_current)
         .push_back(with_version(plan, version_of(data, *ledger, release, own)));
   }
@@ -196,11 +236,12 @@ Result<> store_program(const std::filesystem::path& data, const std::string& ser
                        const std::filesystem::path& program, Release& release) {
   const std::filesystem::path path = stored_program(data, service, release);
   const std::filesystem::path folder = path.parent_path();
-  Result<> done = remove_release(folder);
+  Result<> done = remove_release(folder.parent_path(), release.number);
   for (const auto& each : {data / kReleasesFolder, folder.parent_path(), folder}) {
     if (done) done = backup::make_private_folder(each);
   }
   if (!done) return done;
+  if (release.is_folder) return store_folder(folder.parent_path(), program, release);
   const Result<backup::Content> content = backup::read_content(program, path);
   if (!content) return fail(content.error());
   release.sha256 = content->sha256;
@@ -223,7 +264,18 @@ std::vector<std::string> folders_with_data(const std::filesystem::path& data, co
   const std::filesystem::path folder = data / kReleasesFolder / service;
   std::vector<std::string> found;
   for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
-    if (has_more_than_a_program(folder / name)) found.push_back(folder / name);
+    if (parse_number<std::uint32_t>(name) && has_more_than_a_program(folder / name)) found.push_back(folder / name);
+  }
+  return found;
+}
+
+std::vector<std::string> files_written_in_folders(const std::filesystem::path& data, const std::string& service) {
+  const std::filesystem::path home = home_of(data, service);
+  std::vector<std::string> found;
+  for (const std::string& name :
+       backup::names_in(home / backup::kUnpackedFolder).value_or(std::vector<std::string>())) {
+    std::string file = find_written_file(home, parse_number<std::uint32_t>(name).value_or(0));
+    if (!file.empty()) found.push_back(std::move(file));
   }
   return found;
 }
@@ -239,12 +291,14 @@ Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger) {
 // What cannot be removed now is tried again with the next change.
 void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger) {
   const std::filesystem::path folder = data / kReleasesFolder / ledger.status.service;
+  bool has_removed = false;
   for (const std::string& name : backup::names_in(folder).value_or(std::vector<std::string>())) {
     const std::optional<std::uint32_t> number = parse_number<std::uint32_t>(name);
     if (number && std::ranges::count(ledger.status.releases, *number, &Release::number) == 0 &&
-        !has_more_than_a_program(folder / name))
-      (void)remove_release(folder / name);
+        !has_more_than_a_program(folder / name) && find_written_file(folder, *number).empty())
+      has_removed = remove_release(folder, *number) || has_removed;
   }
+  if (has_removed) remove_unused_objects(folder);
 }
 
 Result<std::vector<Ledger>> read_ledgers(const std::filesystem::path& data) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A service's releases on disk: DATA/releases/SERVICE/NUMBER/PROGRAM, and releases.json, whose replacement makes each
-// change take effect. A folder that the file does not list is left over from a crash.
+// change take effect. A folder that the file does not list is left over from a crash. For a released folder,
+// see stored_folder.h.
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,6 +22,7 @@ inline constexpr std::size_t kKeptReleases = 5;
 
 /// The content of releases.json.
 struct Ledger {
+  /// Becomes 2 with the first folder or setting, which an earlier skerry must refuse rather than ignore.
   std::uint32_t format = 1;
   ServiceReleases status = {};
   /// See ProgramVersion::replaces.
@@ -28,7 +31,12 @@ struct Ledger {
   std::string own_sha256 = {};
   /// Set while the registry may hold weights of a rollout.
   std::optional<ShiftRecord> shift = {};
+  /// The variables of the releases as written, by number. They are not in `status`, which the API shows.
+  std::optional<std::map<std::string, Environment>> variables = {};
 
+  Environment variables_of(std::uint32_t number) const;
+  /// Makes it the newest release.
+  void add(Release release, const Environment& settings);
   /// Null if there is none.
   Release* find(std::uint32_t number);
   const Release* current() const;
@@ -39,7 +47,7 @@ struct Ledger {
   /// Ends the rollout: it has succeeded if the reason is empty. Forgets the releases that are no longer kept.
   void conclude(const std::string& reason);
 };
-BOOST_DESCRIBE_STRUCT(Ledger, (), (format, status, replaces, own_sha256, shift))
+BOOST_DESCRIBE_STRUCT(Ledger, (), (format, status, replaces, own_sha256, shift, variables))
 
 /// The file that the project names. The checksum is empty if it cannot be read.
 struct OwnProgram {
@@ -82,17 +90,21 @@ Result<ReleasePlans> plans_of_releases(const std::filesystem::path& data, const 
 /// INVALID_ARGUMENT if this machine cannot run the file.
 Result<> check_runs_here(const std::filesystem::path& program);
 
+/// DATA/releases/SERVICE
+std::filesystem::path home_of(const std::filesystem::path& data, const std::string& service);
 std::filesystem::path stored_program(const std::filesystem::path& data, const std::string& service,
                                      const Release& release);
 /// Copies the program into the folder of `release.number`, and fills in the checksum. INVALID_ARGUMENT if this machine
-/// cannot run it.
+/// cannot run it. With `release.is_folder`, `program` is what store_folder() takes.
 Result<> store_program(const std::filesystem::path& data, const std::string& service,
                        const std::filesystem::path& program, Release& release);
 /// Makes the program's folder read-only if the edition says so, and the program has not written there yet.
 Result<> protect_program(const std::filesystem::path& program);
 /// The folders of the service's releases in which a program has left files.
 std::vector<std::string> folders_with_data(const std::filesystem::path& data, const std::string& service);
-/// Also removes the programs that it does not list, except in folders_with_data().
+/// The same for released folders: one such file of each. It reads them all.
+std::vector<std::string> files_written_in_folders(const std::filesystem::path& data, const std::string& service);
+/// Also removes the releases that it does not list, except where a program has left files.
 Result<> write_ledger(const std::filesystem::path& data, const Ledger& ledger);
 void remove_unlisted_programs(const std::filesystem::path& data, const Ledger& ledger);
 /// Of all services. Fails for a damaged one, because the service would otherwise fall back to an old program.

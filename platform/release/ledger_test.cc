@@ -54,6 +54,18 @@ TEST(Ledger, a_rollback_returns_to_what_ran_last_even_if_that_is_the_oldest) {
   EXPECT_EQ(ledger.previous()->number, 1U);
 }
 
+TEST(Ledger, settings_need_the_second_format_and_expire_with_their_release) {
+  Ledger ledger = ledger_with_original();
+  ledger.add({.number = 2, .state = ReleaseState::kReplaced, .file = "todo"}, {});
+  EXPECT_EQ(ledger.format, 1U);
+  ledger.add({.number = 3, .state = ReleaseState::kRolledBack, .file = "todo"}, {{"COLOR", "crimson"}});
+  EXPECT_EQ(ledger.format, 2U);
+  EXPECT_EQ(ledger.variables_of(3).at("COLOR"), "crimson");
+  EXPECT_FALSE(to_json(ledger.status).contains("crimson"));
+  for (std::size_t i = 0; i < kKeptReleases; ++i) try_next(ledger, "it crashed");
+  EXPECT_FALSE(to_json(ledger).contains("crimson"));
+}
+
 class StoredReleases : public ::testing::Test {
  protected:
   StoredReleases() { std::filesystem::create_directory(data_); }
@@ -143,7 +155,7 @@ TEST_F(StoredReleases, a_cut_keeps_the_ledger_and_the_programs_of_its_moment) {
 
 TEST_F(StoredReleases, a_damaged_or_newer_ledger_is_an_error) {
   ASSERT_TRUE(write_ledger(data_, ledger_with_original()));
-  for (const char* text : {"", "{}", R"({"format": 2})"}) {
+  for (const char* text : {"", "{}", R"({"format": 3})"}) {
     std::ofstream(data_ / "releases/todo/releases.json") << text;
     const auto ledgers = read_ledgers(data_);
     ASSERT_FALSE(ledgers) << text;

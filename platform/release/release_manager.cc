@@ -11,8 +11,11 @@
 #include <utility>
 
 #include "platform/backup/files.h"
+#include "platform/backup/saved_releases.h"
 #include "platform/hosting/this_program.h"
 #include "platform/release/gates.h"
+#include "platform/release/release_settings.h"
+#include "platform/release/stored_folder.h"
 #include "platform/supervisor/on_worker.h"
 #include "platform/supervisor/program_marks.h"
 #include "skerry/async/blocking.h"
@@ -28,8 +31,10 @@ namespace skerry::platform::release {
 namespace {
 
 constexpr std::size_t kMaxReleaseRequestBytes = 16 * 1024;
+constexpr std::size_t kMaxScriptHeadBytes = 512;
 constexpr std::chrono::seconds kHelpTimeout{30};
 constexpr std::chrono::seconds kCleanUpInterval{1};
+constexpr std::chrono::minutes kFolderLookInterval{15};
 constexpr std::chrono::hours kRollbackWarningTime{1};
 
 std::string obstacle_to_release(const SupervisedService& service) {
@@ -38,8 +43,6 @@ std::string obstacle_to_release(const SupervisedService& service) {
   if (entry.once) return "it runs once; change its command in the project file";
   if (service.awaits_release()) return "it waits for its dependencies; see skerry ctl ps";
   if (service.is_stopped()) return "it is stopped; start it first";
-  if (service.plan().own_program.empty())
-    return "its command does not start with the path of a program, such as ./server, which a release could replace";
   if (is_released_in_place(entry)) return {};
   if (has_fixed_port(entry))
     return "two versions cannot share its fixed port; let it listen on $PORT, or use edition 2027";
@@ -111,11 +114,15 @@ std::filesystem::path running_program(const std::string& path, const std::vector
   return path;
 }
 
-// Saves the project file's program as the current release, unless the ledger has one that counts. Blocks.
+// Saves the project file's program as the current release, unless the ledger has one that counts. `staged` is empty
+// unless the new release is a single program. Blocks.
 Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan, const RunningProcesses& running,
                        const std::filesystem::path& staged, Ledger& ledger) {
   const bool applies = ledger.current() != nullptr && ledger.replaces == releasable_program(plan.entry);
   if (applies && !ledger.current()->is_original) return {};
+  // An interpreter does not work in another place, and stays in use.
+  const bool is_saved = !staged.empty() || (!plan.own_program.empty() && !is_launcher(plan.own_program));
+  if (applies && !is_saved) return {};
   const std::filesystem::path source = running_program(plan.own_program, running.pids);
   const std::string sha256 = backup::read_content(source).value_or(backup::Content()).sha256;
   const bool is_the_new_one =
@@ -129,19 +136,107 @@ Result<> save_original(const std::filesystem::path& data, const LaunchPlan& plan
   }
   Release original{.number = ledger.next_number(),
                    .state = ReleaseState::kCurrent,
-                   .file = std::filesystem::path(plan.own_program).filename(),
+                   .file = is_saved ? std::filesystem::path(plan.own_program).filename() : "",
                    .is_original = true,
-                   .source = plan.own_program,
+                   .source = is_saved ? plan.own_program : "the project file",
                    .time = dashboard::format_time(system_now())};
-  if (Result<> stored = store_program(data, ledger.status.service, source, original); !stored) return stored;
+  Result<> stored = backup::make_private_folder(data / backup::kReleasesFolder);
+  if (stored && is_saved) stored = store_program(data, ledger.status.service, source, original);
+  if (!stored) return stored;
+  const Environment variables = applies ? ledger.variables_of(ledger.current()->number) : Environment();
   for (Release& earlier : ledger.status.releases) {
     if (earlier.state != ReleaseState::kCurrent) continue;
     earlier.state = ReleaseState::kReplaced;
     original.follows = earlier.number;
   }
-  ledger.status.releases.insert(ledger.status.releases.begin(), std::move(original));
+  ledger.add(std::move(original), variables);
   ledger.replaces = releasable_program(plan.entry);
   return {};
+}
+
+// For a release of a single program. Blocks.
+Result<> check_replaces_program(const LaunchPlan& plan, const std::string& source) {
+  if (plan.own_program.empty()) {
+    return fail(Error::failed_precondition(
+        "its command does not start with the path of a program, such as ./server, which a file could replace; release "
+        "a folder instead"));
+  }
+  if (plan.entry.command.empty() || name_without_version(source) == name_without_version(plan.own_program) ||
+      !is_launcher(plan.own_program))
+    return {};
+  return fail(Error::failed_precondition(
+      "a file replaces the first word of the command, and {} only launches the program; release a folder, or name the "
+      "new file {} if it is to replace the launcher",
+      releasable_program(plan.entry), std::filesystem::path(plan.own_program).filename().string()));
+}
+
+// Refuses a folder whose code the command would not run. Blocks.
+Result<> check_runs_from(const std::filesystem::path& folder, const LaunchPlan& plan, const std::string& source) {
+  const std::filesystem::path program = program_in(folder, plan.entry);
+  if (program.empty() && (plan.own_program.empty() || is_launcher(plan.own_program))) return {};
+  if (program.empty()) {
+    return fail(
+        Error::failed_precondition("its command would still run {}; start it with a path in the folder, or "
+                                   "with a name from PATH",
+                                   plan.own_program));
+  }
+  const std::string name = program.lexically_relative(folder);
+  std::error_code ignored;
+  if (name.starts_with("../") || ::access(program.c_str(), X_OK) != 0 ||
+      !std::filesystem::is_regular_file(program, ignored))
+    return fail(Error::failed_precondition("{} has no executable {}, which the service runs", source, name));
+  if (Result<> runs = check_runs_here(program); !runs) return fail(std::move(runs).error().annotate(name));
+  const std::string head = disk::PosixDisk().read(program, 0, kMaxScriptHeadBytes).value_or("");
+  const bool is_of_venv = std::filesystem::exists(program.parent_path().parent_path() / "pyvenv.cfg", ignored);
+  const bool names_its_origin = head.starts_with("#!" + (std::filesystem::path(source) / "").string());
+  if (!names_its_origin && !(is_of_venv && head.starts_with("#!") && head.contains("/bin/python"))) return {};
+  return fail(Error::failed_precondition(
+      "{} names its interpreter by the path at which it was built, and would run the code that is there; start the "
+      "command with the interpreter, as in venv/bin/python -m gunicorn",
+      name));
+}
+
+// Adds the release that is asked for to the ledger. Blocks.
+Result<> store_release(const std::filesystem::path& data, const LaunchPlan& plan, const RunningProcesses& running,
+                       const ReleaseRequest& request, Release added, Ledger& ledger) {
+  const std::string& service = ledger.status.service;
+  std::filesystem::path origin = data / request.staged;
+  std::error_code ignored;
+  const bool is_program = !request.staged.empty() && !std::filesystem::is_directory(origin, ignored);
+  Result<> done = is_program ? check_replaces_program(plan, request.source) : Result<>();
+  if (done) done = save_original(data, plan, running, is_program ? origin : "", ledger);
+  if (!done) return done;
+  const Release& current = *ledger.current();
+  const Result<SettingsChange> change =
+      request.settings ? read_staged_settings(data / *request.settings) : SettingsChange();
+  const Result<Variables> variables =
+      change ? apply_settings(ledger.variables_of(current.number), *change) : fail(change.error());
+  if (!variables) return fail(variables.error());
+  added.number = ledger.next_number();
+  if (is_program) {
+    added.file = std::filesystem::path(plan.own_program).filename();
+  } else if (!request.staged.empty()) {
+    added.file = backup::kListingFile;
+    added.is_folder = true;
+  } else {
+    added.file = current.file;
+    added.source = current.source;
+    added.is_original = current.is_original;
+    added.is_folder = current.is_folder;
+    origin = stored_program(data, service, current);
+    if (current.is_folder) origin = origin.parent_path();
+  }
+  if (!added.file.empty()) done = store_program(data, service, origin, added);
+  if (done && added.is_folder)
+    done = check_runs_from(unpacked_folder(home_of(data, service), added.number), plan, added.source);
+  if (done) ledger.add(std::move(added), *variables);
+  return done;
+}
+
+// A backup has no unpacked folders.
+Task<> unpack(const RolloutContext* context, std::string service, Release release) {
+  if (release.is_folder)
+    co_await blocking([&] { return unpack_folder(home_of(context->data, service), release.number); });
 }
 
 }  // namespace
@@ -180,6 +275,9 @@ Task<> ReleaseManager::load(Endpoints endpoints, std::string query_token) {
     // A restore makes every folder writable.
     for (const Release& kept : ledger.status.releases)
       co_await blocking([&] { return protect_program(stored_program(context_.data, name, kept)); });
+    // The other services start all the same, and this one can be released again.
+    if (const Result<> unpacked = co_await unpack(&context_, name, *ledger.current()).result(); !unpacked)
+      context_.terminal->note(name, unpacked.error().message(), Tone::kError);
     const std::string own = co_await own_checksum(&entry);
     const SupervisedService* service = context_.supervisor.find(name);
     const OwnProgram program{service != nullptr ? service->plan().own_program : "", own};
@@ -233,8 +331,16 @@ Task<> ReleaseManager::serve(Scope& scope) {
       // find_problems() reports what is left.
       if ((entry.ledger.shift || entry.is_unsaved) && entry.rollout == nullptr)
         (void)co_await clean_up(&entry).result();
+      if (entry.rollout == nullptr && steady_now() >= entry.next_look)
+        (void)co_await look_into_folders(&entry).result();
     }
   }
+}
+
+Task<> ReleaseManager::look_into_folders(Entry* entry) {
+  entry->next_look = steady_now() + kFolderLookInterval;
+  const std::string name = entry->ledger.status.service;
+  entry->written_files = co_await blocking([&] { return files_written_in_folders(context_.data, name); });
 }
 
 Task<> ReleaseManager::clean_up(Entry* entry) {
@@ -355,32 +461,20 @@ Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest r
 
 Task<Ledger> ReleaseManager::store(SupervisedService* service, Ledger ledger, ReleaseRequest* request,
                                    std::string actor) {
-  const LaunchPlan& plan = service->plan();
+  const LaunchPlan plan = service->plan();
   const RunningProcesses processes = processes_of(*service);
-  const std::filesystem::path staged = context_.data / request->staged;
-  Release added{.file = std::filesystem::path(plan.own_program).filename(),
-                .source = request->source,
-                .time = dashboard::format_time(system_now()),
-                .actor = std::move(actor)};
-  co_await blocking([&]() -> Result<> {
-    if (!plan.entry.command.empty() && name_without_version(request->source) != name_without_version(added.file) &&
-        is_launcher(plan.own_program)) {
-      return fail(Error::failed_precondition(
-          "a release replaces the first word of the command, and {} only launches the program; let the command start "
-          "with a script of your own, or name the new file {} if it is to replace the launcher",
-          releasable_program(plan.entry), added.file));
-    }
-    if (Result<> saved = save_original(context_.data, plan, processes, staged, ledger); !saved) return saved;
-    added.number = ledger.next_number();
-    return store_program(context_.data, ledger.status.service, staged, added);
+  const Release wanted{
+      .source = request->source, .time = dashboard::format_time(system_now()), .actor = std::move(actor)};
+  const OwnProgram own{plan.own_program, co_await own_checksum(&entry_of(ledger.status.service))};
+  const ProcessOptions program = co_await blocking([&]() -> Result<ProcessOptions> {
+    if (Result<> stored = store_release(context_.data, plan, processes, *request, wanted, ledger); !stored)
+      return fail(std::move(stored));
+    return with_version(plan, version_of(context_.data, ledger, ledger.status.releases.front(), own))
+        .instance.expanded_program();
   });
-  ledger.status.releases.insert(ledger.status.releases.begin(), added);
   bool has_migrations = false;
-  if (plan.entry.command.empty()) {
-    const ProgramVersion version{added.number, stored_program(context_.data, ledger.status.service, added),
-                                 ledger.replaces};
-    has_migrations = co_await examine(service, with_version(plan, version).instance.program, request->source);
-  }
+  if (plan.entry.command.empty())
+    has_migrations = co_await examine(service, program, ledger.status.releases.front().source);
   request->migrates = request->migrates && has_migrations;
   co_return std::move(ledger);
 }
@@ -435,7 +529,9 @@ Task<ServiceReleases> ReleaseManager::roll_back(std::string name, RollbackReques
     co_await Error::failed_precondition("{0} {1}; see skerry ctl releases {0}", name, problem);
   }
   const ReleaseRequest at_once{.steps = {}, .step_duration = {}, .migrates = false};
-  co_await begin(service, entry.ledger, target->number, at_once);
+  const std::uint32_t number = target->number;
+  co_await unpack(&context_, name, *target);
+  co_await begin(service, entry.ledger, number, at_once);
   co_return entry.ledger.status;
 }
 
@@ -452,7 +548,7 @@ Task<> ReleaseManager::begin(SupervisedService* service, Ledger ledger, std::uin
   const ProgramVersion target = version_of(context_.data, ledger, *ledger.find(to), program);
   // A rollback goes on even if the disk is full.
   Result<> saved = co_await save_ledger(&context_, ledger).result();
-  if (!request.staged.empty()) co_await std::move(saved);
+  if (!request.is_return()) co_await std::move(saved);
   if (scope_ == nullptr) co_await Error::unavailable("the platform is stopping");
   entry.ledger = std::move(ledger);
   service->name_version(origin);
@@ -465,6 +561,7 @@ Task<> ReleaseManager::carry_out(SupervisedService* service, Entry* entry) {
     ::unlink(smoke_test_path(context_.data, entry->ledger.status.service).c_str());
     entry->is_unsaved = entry->rollout->is_unsaved();
     entry->rollout.reset();
+    entry->next_look = {};
     // After a cancellation, the services are stopping, and a version on trial must not take the other's place.
     if (entry->ledger.status.rollout->has_ended()) service->set_releasing(false);
   });
@@ -480,8 +577,9 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
   const std::string recent = dashboard::format_time(system_now() - kRollbackWarningTime);
   for (auto& [name, entry] : entries_) {
     const std::string own = co_await own_checksum(&entry);
-    const std::vector<std::string> written =
+    std::vector<std::string> written =
         co_await blocking([this, owner = name] { return folders_with_data(context_.data, owner); });
+    written.insert(written.end(), entry.written_files.begin(), entry.written_files.end());
     const SupervisedService* service = context_.supervisor.find(name);
     if (service == nullptr || entry.ledger.current() == nullptr || entry.rollout != nullptr) continue;
     const auto add = [&found, &name](std::string_view kind, std::string title, std::string cause) {
@@ -493,7 +591,7 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
     };
     const Ledger& ledger = entry.ledger;
     if (service->version().number == 0) {
-      if (!ledger.current()->is_original)
+      if (!ledger.current()->is_plain())
         add("unused", fmt::format("{} does not run its release {}", name, ledger.current()->number),
             why_unused(ledger));
       continue;
@@ -514,7 +612,9 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
     if (ledger.shift)
       add("weights", name + " still has the weights of a release", "the registry or the disk does not take changes");
     const std::string& path = service->plan().own_program;
-    if (!own.empty() && !ledger.has_content(own) && service->version().path != path && own != ledger.own_sha256)
+    const bool replaces_it = !ledger.current()->is_folder && !ledger.current()->file.empty();
+    if (replaces_it && !own.empty() && !ledger.has_content(own) && service->version().path != path &&
+        own != ledger.own_sha256)
       add("ignored", fmt::format("{} runs release {} although {} has changed", name, service->version().number, path),
           fmt::format("to use that file, run skerry ctl release {} {}", name, path));
   }

@@ -42,9 +42,13 @@ class ReleaseManager final : public dashboard::ApiGroup {
     /// The checksum of the project file's program, and the size and time of the file that it was read from.
     std::string own_sha256;
     std::pair<std::uintmax_t, std::filesystem::file_time_type> own_stamp;
+    /// files_written_in_folders(), and when to call that again.
+    std::vector<std::string> written_files;
+    std::chrono::steady_clock::time_point next_look;
   };
 
   Task<> serve(Scope& scope);
+  Task<> look_into_folders(Entry* entry);
   Task<> clean_up(Entry* entry);
   Task<http::Response> answer_change(http::Request request, bool is_rollback);
   Task<AllReleases> list();

@@ -40,7 +40,9 @@ Result<> Tolerances::validate() const {
 }
 
 Result<> ReleaseRequest::validate() const {
-  if (!is_staged_name(staged))
+  if (settings && !is_staged_name(*settings))
+    return fail(invalid_field("settings", "expected the name of a file that skerry ctl release has staged"));
+  if (!is_staged_name(staged) && !(staged.empty() && settings))
     return fail(invalid_field("staged", "expected the name of a file that skerry ctl release has staged"));
   if (source.size() > kMaxSourceBytes) return fail(invalid_field("source", "is too long for a path"));
   const bool rises = std::ranges::adjacent_find(steps, std::greater_equal()) == steps.end();

@@ -37,8 +37,8 @@ struct Tolerances {
 BOOST_DESCRIBE_STRUCT(Tolerances, (), (max_error_increase, max_slowdown, fast_enough, max_refusal_increase))
 
 struct ReleaseRequest {
-  /// The name of a file in the data directory, from stage_program(). The API takes neither a program nor a path, so
-  /// that only someone who can write to that directory can make the platform run new code.
+  /// A name in the data directory, from stage_program() or stage_folder(), or empty for new settings alone. The API
+  /// takes no program, path or variable, so that only someone who can write to that directory can run new code.
   std::string staged = {};
   /// For the list of releases.
   std::string source = {};
@@ -58,13 +58,17 @@ struct ReleaseRequest {
   std::optional<std::vector<std::string>> conditions = {};
   /// Whether the old version stays until an operator promotes the new one.
   std::optional<bool> is_manual = {};
+  /// From stage_settings().
+  std::optional<std::string> settings = {};
 
+  /// Whether it is a rollback on request.
+  bool is_return() const { return staged.empty() && !settings; }
   bool ignores(std::string_view operation) const;
   Result<> validate() const;
 };
 BOOST_DESCRIBE_STRUCT(ReleaseRequest, (),
                       (staged, source, steps, step_duration, min_requests, migrates, tolerances, ignored, smoke_test,
-                       smoke_timeout, conditions, is_manual))
+                       smoke_timeout, conditions, is_manual, settings))
 
 struct RollbackRequest {
   /// Unset: the release that the current one has replaced.

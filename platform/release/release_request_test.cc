@@ -8,14 +8,16 @@ namespace {
 
 TEST(ReleaseRequest, names_only_a_staged_file) {
   EXPECT_TRUE(ReleaseRequest{.staged = "incoming.1f"}.validate());
+  EXPECT_TRUE(ReleaseRequest{.settings = "incoming.1f"}.validate());
   for (const char* name : {"", "/bin/sh", "lock", "incoming.1f/../../x", "incoming.smoke-test.todo"}) {
     EXPECT_FALSE((ReleaseRequest{.staged = "incoming.1f", .smoke_test = name}.validate())) << name;
+    EXPECT_FALSE(ReleaseRequest{.settings = name}.validate()) << name;
     EXPECT_FALSE(ReleaseRequest{.staged = name}.validate()) << name;
   }
 }
 
 TEST(ReleaseRequest, has_no_field_that_an_earlier_skerry_refuses_unless_it_is_used) {
-  for (const char* field : {"refusal", "ignored", "smoke", "conditions", "manual"})
+  for (const char* field : {"refusal", "ignored", "smoke", "conditions", "manual", "settings"})
     EXPECT_FALSE(to_json(ReleaseRequest()).contains(field)) << field;
 }
 

@@ -16,11 +16,11 @@ namespace skerry::platform::release {
 enum class ReleaseState : std::uint8_t { kOnTrial, kCurrent, kReplaced, kRolledBack };
 BOOST_DESCRIBE_ENUM(ReleaseState, kOnTrial, kCurrent, kReplaced, kRolledBack)
 
-/// A program that is kept under a number.
+/// A program or a folder that is kept under a number, with its settings.
 struct Release {
   std::uint32_t number = 0;
   ReleaseState state = ReleaseState::kOnTrial;
-  /// Its name in the folder of its number.
+  /// Its name in the folder of its number. Empty for an original that is not saved, such as an interpreter.
   std::string file = {};
   std::string sha256 = {};
   /// Whether it is the program that the project file names, saved by the first release.
@@ -33,8 +33,17 @@ struct Release {
   std::string actor = {};
   /// Why it was rolled back.
   std::string reason = {};
+  /// Set if `file` is the listing of a folder.
+  std::optional<bool> is_folder = {};
+  /// The names of its variables, if it has any.
+  std::optional<std::vector<std::string>> variables = {};
+
+  /// Whether it is no more than what the project file says.
+  bool is_plain() const { return is_original && !variables; }
 };
-BOOST_DESCRIBE_STRUCT(Release, (), (number, state, file, sha256, is_original, follows, source, time, actor, reason))
+BOOST_DESCRIBE_STRUCT(Release, (),
+                      (number, state, file, sha256, is_original, follows, source, time, actor, reason, is_folder,
+                       variables))
 
 /// What one version has handled during a rollout: requests, events, tasks and runs of jobs.
 struct Figures {

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/backup/inventory.h"
 #include "platform/dashboard/api_group.h"
 #include "platform/release/gates.h"
 #include "skerry/async/blocking.h"
@@ -27,6 +28,7 @@ constexpr std::chrono::seconds kMaxWaitForDatabase{10};
 // What a service logs meanwhile.
 constexpr std::string_view kStillMigrating = "still migrating the database";
 constexpr std::size_t kMaxNamedOperations = 5;
+constexpr std::size_t kMaxDoubts = 5;
 constexpr double kMinRequestsDue = 20;
 // What a program without --describe prints for --migrate-only if it has a database, but no migrations of its own.
 constexpr std::string_view kNoMigrations = "the service has no migrations";
@@ -61,6 +63,31 @@ std::vector<std::string> untried_operations(Evidence evidence) {
   names[kMaxNamedOperations] = fmt::format("and {} more", names.size() - kMaxNamedOperations);
   names.resize(kMaxNamedOperations + 1);
   return names;
+}
+
+// What may tie a command to the project's working directory, which a released folder replaces. Blocks.
+std::vector<std::string> doubts_about_leaving(const DevSettings& settings, const ServiceEntry& service) {
+  std::vector<std::string> doubts;
+  if (service.command.empty()) return doubts;
+  const backup::ServiceStorage storage = backup::storage_of(settings, service);
+  const std::string folder = backup::resolved(storage.working_directory / ".");
+  if (std::ranges::any_of(service.command, [&folder](const std::string& word) { return word.contains(folder); }))
+    doubts.push_back(
+        fmt::format("the command names {}, which is not the release; use a relative path for code", folder));
+  backup::Sources kept{.data = backup::resolved(settings.data)};
+  for (const std::string& path : {storage.data.string(), storage.database}) {
+    if (!path.empty()) kept.elsewhere.insert(backup::resolved(storage.working_directory / path));
+  }
+  backup::Stores searched;
+  searched.working_directories.insert(folder);
+  for (const backup::Path& database : backup::find_forgotten(kept, searched)) {
+    doubts.push_back(
+        fmt::format("the database {} stays behind; if the service writes to it, roll back and move it to "
+                    "$SKERRY_DATA",
+                    database.string()));
+  }
+  doubts.resize(std::min(doubts.size(), kMaxDoubts));
+  return doubts;
 }
 
 }  // namespace
@@ -112,9 +139,26 @@ Task<> Rollout::run() {
   if (!outcome) co_await roll_back(outcome.error().message());
 }
 
-Task<> Rollout::try_out() {
-  if (!is_return() && !service_.entry().command.empty())
+Task<> Rollout::describe_target() {
+  if (target_.is_folder) {
+    note(fmt::format("release {} runs in {}", target_.number, target_.path));
+    const auto settings = context_.supervisor.settings();
+    const ServiceEntry entry = service_.entry();
+    if (!origin_.is_folder) {
+      const std::vector<std::string> doubts = co_await blocking([&] { return doubts_about_leaving(*settings, entry); });
+      for (const std::string& doubt : doubts) note("warning: " + doubt, Tone::kWarning);
+    }
+  } else if (!request_.staged.empty() && !service_.entry().command.empty()) {
     note(fmt::format("release {} replaces {} in the command", target_.number, target_.replaces));
+  }
+  std::vector<std::string> names;
+  for (const auto& [name, value] : target_.variables)
+    names.push_back(name + (service_.entry().env.contains(name) ? " (in place of the project file's)" : ""));
+  if (!names.empty()) note(fmt::format("release {} sets {}", target_.number, fmt::join(names, ", ")));
+}
+
+Task<> Rollout::try_out() {
+  if (!is_return()) co_await describe_target();
   if (compares()) co_await take_baseline();
   if (request_.migrates) co_await migrate();
   status().phase = Phase::kStarting;
@@ -158,8 +202,10 @@ Task<> Rollout::take_baseline() {
 Task<> Rollout::migrate() {
   has_migrated_ = true;
   note(fmt::format("running the migrations of release {}", target_.number));
-  const SideRunResult ran = co_await context_.side_runs.run(with_version(service_.plan(), target_).instance.program,
-                                                            "--migrate-only", ledger_.status.service + "-migration");
+  const InstanceOptions options = with_version(service_.plan(), target_).instance;
+  const ProcessOptions program = co_await blocking([&options] { return options.expanded_program(); });
+  const SideRunResult ran =
+      co_await context_.side_runs.run(program, "--migrate-only", ledger_.status.service + "-migration");
   if (ran.exit.clean() || ran.has_printed(kNoMigrations)) co_return;
   status().last_lines = last_of(ran.lines);
   co_await Error::failed_precondition("its migrations {}", ran.exit.to_string());

@@ -38,6 +38,7 @@ class Rollout {
 
  private:
   Task<> try_out();
+  Task<> describe_target();
   Task<> take_baseline();
   Task<> migrate();
   Task<> test_smoke();
@@ -65,8 +66,7 @@ class Rollout {
   /// How many instances of the version exist, or serve.
   std::uint32_t count(const ProgramVersion& version, bool only_serving) const;
   bool compares() const { return request_.step_duration.count() > 0; }
-  /// Whether it is a rollback on request.
-  bool is_return() const { return request_.staged.empty(); }
+  bool is_return() const { return request_.is_return(); }
   RolloutStatus& status() { return *ledger_.status.rollout; }
   void note(const std::string& text, Tone tone = Tone::kPlain);
 

@@ -9,6 +9,7 @@
 #include "platform/project/sidecar_settings.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/discovery/internal/slots.h"
+#include "skerry/process/options.h"
 
 namespace skerry::platform {
 namespace {
@@ -71,6 +72,40 @@ std::string quoted_for_shell(std::string_view word) {
   return quoted + "'";
 }
 
+// A relative path would otherwise lead into the released folder, and to other data with each release.
+void keep_data_in_place(ProcessOptions& process) {
+  for (const char* name : {"SKERRY_DATA", "SKERRY_DATABASE"}) {
+    const std::string value =
+        process.environment.contains(name) ? process.environment[name] : process_variable(name).value_or("");
+    std::string_view path = value;
+    for (const std::string_view scheme : {"sqlite://", "sqlite:"}) {
+      if (path.starts_with(scheme)) path.remove_prefix(scheme.size());
+    }
+    if (path.empty() || path.starts_with('/') || path.starts_with(':') || path.contains("://")) continue;
+    process.environment[name] =
+        value.substr(0, value.size() - path.size()) +
+        std::filesystem::absolute(std::filesystem::path(process.working_directory) / path).string();
+  }
+}
+
+void enter_folder(LaunchPlan& plan, const std::string& folder) {
+  ProcessOptions& process = plan.instance.program;
+  keep_data_in_place(process);
+  process.working_directory = folder;
+  const std::string own = program_in(folder, plan.entry);
+  if (!own.empty() && !is_shell_command(plan.entry.command) && !plan.entry.sidecar) process.program = own;
+}
+
+// PATH may be the release's, or name places in its folder.
+void find_command_again(LaunchPlan& plan) {
+  if (plan.entry.command.empty() || plan.entry.command.front().contains('/') || plan.entry.sidecar) return;
+  ProcessOptions& process = plan.instance.program;
+  Environment variables = plan.instance.released_variables;
+  if (!variables.contains("PATH")) variables = plan.entry.env.contains("PATH") ? plan.entry.env : this_environment();
+  process.program =
+      find_executable(plan.entry.command.front(), variables, process.working_directory).value_or(process.program);
+}
+
 }  // namespace
 
 std::string releasable_program(const ServiceEntry& service) {
@@ -84,12 +119,24 @@ std::string releasable_program(const ServiceEntry& service) {
   return word.contains('/') ? word : std::string();
 }
 
+std::string program_in(const std::string& folder, const ServiceEntry& service) {
+  const std::filesystem::path own = std::filesystem::path(releasable_program(service)).lexically_normal();
+  const bool is_inside = own.is_relative() && !own.native().starts_with("../");
+  if (!service.command.empty()) return own.empty() || own.is_absolute() ? "" : (folder / own).string();
+  std::error_code ignored;
+  return folder / (is_inside && std::filesystem::exists(folder / own, ignored) ? own : own.filename());
+}
+
 LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version) {
   if (version.number == 0) return plan;
   ProcessOptions& process = plan.instance.program;
   const std::string name = fmt::format("r{}", version.number);
   process.environment.try_emplace("SKERRY_SERVICE_VERSION", name);
   if (plan.traits.version.empty()) plan.traits.version = name;
+  plan.instance.released_variables = version.variables;
+  if (version.is_folder) enter_folder(plan, version.path);
+  find_command_again(plan);
+  if (version.is_folder || version.path.empty()) return plan;
   std::vector<std::string>& command = plan.entry.command;
   if (is_shell_command(command)) {
     command.back().replace(0, releasable_program(plan.entry).size(), quoted_for_shell(version.path));
@@ -162,6 +209,7 @@ Result<LaunchPlan> plan_launch(const DevSettings& settings, const ServiceEntry& 
   process.withheld.emplace_back("PORT");
   plan.instance.gets_instance_flag = !edition::has("supervisor.no_arguments");
   plan.instance.gets_resource_id = gets_resource_id(settings, service);
+  plan.instance.project_folder = std::filesystem::absolute(settings.project_file).parent_path();
   plan.instance.restart.rule = service.restart;
   plan.instance.runs_once = service.once;
   plan.instance.limits = service.limits;

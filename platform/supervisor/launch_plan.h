@@ -30,20 +30,28 @@ struct LaunchPlan {
   std::string own_program = {};
 };
 
-/// A program that has been released, and runs in place of the project file's.
+/// A program or a folder that has been released with its settings, and runs in place of the project file's.
 struct ProgramVersion {
   /// Zero stands for the project file's program.
   std::uint32_t number = 0;
+  /// The program or the folder. Empty: the project file's program.
   std::string path = {};
   /// The releasable_program() that it replaces. It does not apply to a service that names another.
   std::string replaces = {};
   /// What a service that has not taken the latest project file yet calls the same program.
   std::optional<std::string> former_name = {};
+  /// A folder takes the place of the working directory.
+  bool is_folder = false;
+  /// They override the project file's. See InstanceOptions::released_variables.
+  Environment variables = {};
 };
 
 /// The file that a release replaces, as the project file writes it: the `program`, or the first word of a `command` if
 /// that is a path. Otherwise empty.
 std::string releasable_program(const ServiceEntry& service);
+
+/// Where a released folder must have the service's program. Empty if the command does not start with a relative path.
+std::string program_in(const std::string& folder, const ServiceEntry& service);
 
 /// Precondition: the version is zero, or replaces the plan's program.
 LaunchPlan with_version(LaunchPlan plan, const ProgramVersion& version);

@@ -207,7 +207,10 @@ LaunchView launch_view(const LaunchPlan& plan, const ProjectSource& source, cons
   for (const std::string& word : written.command) {
     view.command.push_back(written.is_shell_line ? shown_shell_line(word) : until_secret(word, follows_secret_name));
   }
+  const Environment& released = plan.instance.released_variables;
+  for (const auto& [name, value] : released) view.environment.push_back({name, shown_value(name, value), "release"});
   for (const auto& [name, value] : process.environment) {
+    if (released.contains(name)) continue;
     ShownVariable variable{name, std::string(kHiddenValue), plan.entry.env.contains(name) ? "env_file" : "platform"};
     if (const auto own = written.env.find(name); own != written.env.end()) {
       variable = {name, shown_value(name, own->second), "project"};
@@ -220,6 +223,7 @@ LaunchView launch_view(const LaunchPlan& plan, const ProjectSource& source, cons
     view.environment.push_back(std::move(variable));
   }
   for (const auto& entry : inherited) {
+    if (released.contains(entry.first)) continue;
     if (process.environment.contains(entry.first) || std::ranges::count(process.withheld, entry.first) > 0) continue;
     view.environment.push_back({entry.first, std::string(kHiddenValue), "inherited"});
   }

@@ -21,7 +21,7 @@ inline constexpr std::string_view kHiddenValue = "(hidden)";
 struct ShownVariable {
   std::string name;
   std::string value;
-  /// "project", "env_file", "platform" or "inherited".
+  /// "project", "env_file", "release", "platform" or "inherited".
   std::string source;
 };
 BOOST_DESCRIBE_STRUCT(ShownVariable, (), (name, value, source))

@@ -227,14 +227,23 @@ Task<std::vector<dashboard::ExpectedService>> ProjectRoutes::services() {
 
 Task<std::vector<std::string>> ProjectRoutes::secrets() {
   std::set<std::string> values;
+  std::vector<InstanceOptions> versions;
   co_await on_supervisor([&] {
     const std::shared_ptr<const DevSettings> settings = supervisor_.settings();
     values = secret_values_in(settings->inherited);
     for (const ServiceEntry& entry : settings->project.services) {
-      if (const SupervisedService* service = supervisor_.find(entry.name))
-        values.merge(secret_values_in(service->plan().instance.program.environment));
+      const SupervisedService* service = supervisor_.find(entry.name);
+      if (service == nullptr) continue;
+      values.merge(secret_values_in(service->plan().instance.program.environment));
+      for (const ProgramVersion& version : {service->version(), service->trial().value_or(ProgramVersion())}) {
+        if (!version.variables.empty()) versions.push_back(with_version(service->plan(), version).instance);
+      }
     }
   });
+  for (const InstanceOptions& version : versions) {
+    const auto program = co_await blocking([&version] { return version.expanded_program(); }).result();
+    if (program) values.merge(secret_values_in(program->environment));
+  }
   co_return std::vector<std::string>(values.begin(), values.end());
 }
 

@@ -18,6 +18,7 @@
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/text.h"
+#include "skerry/config/internal/references.h"
 #include "skerry/process/internal/start_progress.h"
 #include "skerry/resilience/backoff.h"
 
@@ -116,8 +117,18 @@ void SupervisedInstance::finish(const std::string& cause) {
   if (hooks_.on_exit) hooks_.on_exit(cause);
 }
 
-ProcessOptions SupervisedInstance::options_for(const std::string& id) const {
-  ProcessOptions program = options_.program;
+Result<ProcessOptions> InstanceOptions::expanded_program() const {
+  ProcessOptions expanded = program;
+  for (const auto& [name, written] : released_variables) {
+    Result<std::string> value = config::internal::expand_references(written, project_folder, nullptr);
+    if (value && value->contains('\0')) value = fail(Error::invalid_argument("it has a NUL character"));
+    if (!value) return fail(std::move(value).error().annotate("the release's variable " + name));
+    expanded.environment[name] = *std::move(value);
+  }
+  return expanded;
+}
+
+ProcessOptions SupervisedInstance::options_for(ProcessOptions program, const std::string& id) const {
   program.program = as_running(program.program);
   if (options_.gets_instance_flag) program.arguments.insert(program.arguments.end(), {"--instance", id});
   program.environment["SKERRY_INSTANCE"] = id;
@@ -139,7 +150,10 @@ Task<> SupervisedInstance::run_hook() {
 
 Task<ProcessExit> SupervisedInstance::run_once() {
   const bool is_adopted = process_ != nullptr;
+  ProcessOptions expanded = options_.program;
   if (!is_adopted) {
+    if (!options_.released_variables.empty())
+      expanded = co_await blocking([this] { return options_.expanded_program(); });
     if (hooks_.before_start) co_await hooks_.before_start(options_.service);
     if (!options_.own_directory.empty())
       co_await blocking([this] { return create_own_directory(options_.own_directory); });
@@ -158,7 +172,7 @@ Task<ProcessExit> SupervisedInstance::run_once() {
   ControlGroup group;
   co_await group.create(options_.controllers, id, options_.limits);
   if (!is_adopted) {
-    ProcessOptions program = options_for(id);
+    ProcessOptions program = options_for(std::move(expanded), id);
     program.control_groups = group.member_files();
     process_ = co_await Process::start(program);
     co_await process_->started();

@@ -63,6 +63,12 @@ struct InstanceOptions {
   Controllers controllers = {};
   /// Is created before each start, unless it is empty.
   std::string own_directory = {};
+  /// The variables of a release, as written, and the folder in which their ${file:PATH} begins.
+  Environment released_variables = {};
+  std::string project_folder = {};
+
+  /// `program` with those variables, whose references are expanded now. Blocks.
+  Result<ProcessOptions> expanded_program() const;
 };
 
 /// All are optional.
@@ -130,7 +136,7 @@ class SupervisedInstance {
 
  private:
   Task<ProcessExit> run_once();
-  ProcessOptions options_for(const std::string& id) const;
+  ProcessOptions options_for(ProcessOptions program, const std::string& id) const;
   Task<> wait_for_exit();
   Task<> run_hook();
   Task<> end_group();

@@ -291,7 +291,10 @@ void SupervisedService::direct_requests() {
 Task<> SupervisedService::look_for_jobs() {
   work_due_at_.reset();
   if (policy_.min > 0 || !entry_.command.empty()) co_return;
-  const ProcessOptions program = with_version(plan_, version()).instance.program;
+  const InstanceOptions options = with_version(plan_, version()).instance;
+  // An instance that starts reports a reference that cannot be expanded.
+  const ProcessOptions program =
+      (co_await blocking([&options] { return options.expanded_program(); }).result()).value_or(options.program);
   const Result<ProgramMarks> marks =
       co_await blocking([&program] { return read_program_marks(program.program); }).result();
   if (!marks) co_return context_.terminal->note(entry_.name, marks.error().message(), Tone::kWarning);

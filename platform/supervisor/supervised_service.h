@@ -64,6 +64,7 @@ class SupervisedService {
   bool is_releasing() const { return is_releasing_; }
   /// The released program, if there is one for the program that the project file names.
   ProgramVersion version() const;
+  const std::optional<ProgramVersion>& trial() const { return trial_; }
   /// Says that the running instances, and those that start later, have this version.
   void name_version(const ProgramVersion& version);
   /// Runs so many instances of another version beside the desired ones.

@@ -28,6 +28,21 @@ class DiskSpace(standalone.Standalone):
             self.skipTest("this user may not mount a file system")  # tidy: allow(skip) containers often forbid it
         return on_volume
 
+    def test_a_folder_that_does_not_fit_is_not_released(self):
+        volume, build, project = self.folder / "data", self.folder / "build", self.folder / "skerry.yaml"
+        volume.mkdir()
+        build.mkdir()
+        with open(build / "model", "wb") as file:
+            file.truncate(100 << 20)
+        project.write_text(json.dumps({"services": [{"name": "web", "command": "sleep 600", "health_check": "none"}]}))
+        skerry = standalone.binary("skerry")
+        dev = self.start(*self.on_small_volume(volume, 100), skerry, "dev", str(project), "--ports", "auto", "--data",
+                         str(volume), SKERRY_ETCD="", SKERRY_KAFKA="", OTEL_EXPORTER_OTLP_ENDPOINT="")
+        dev.wait_for("ready in")
+        data = Path(f"/proc/{dev.pid}/root{volume}")
+        self.assertRegex(ctl("release", "web", str(build), "--data", str(data), code=1), "cannot be released.*too full")
+        self.assertEqual([*data.glob("incoming.*"), *data.glob("releases")], [])
+
     def test_a_full_disk_is_a_problem_until_there_is_room_again(self):
         data, project = self.folder / "data", self.folder / "skerry.yaml"
         volume = data / "services" / "hello"

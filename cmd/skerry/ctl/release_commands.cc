@@ -2,6 +2,7 @@
 #include "cmd/skerry/ctl/release_commands.h"
 
 #include <CLI/CLI.hpp>
+#include <fmt/ranges.h>
 
 #include <csignal>
 #include <cstdio>
@@ -12,6 +13,7 @@
 
 #include "platform/dev/upgrade_status.h"
 #include "platform/release/release_status.h"
+#include "platform/release/stored_folder.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
@@ -80,7 +82,7 @@ ReleaseCommands::ReleaseCommands(CLI::App& app) {
   CLI::App* on = add(ctl, "promote", "Let a release go on that was started with --manual and waits");
   on->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   on->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
-  add(ctl, "releases", "List the programs that have been released, newest first")
+  add(ctl, "releases", "List the versions that have been released, newest first")
       ->add_option("SERVICE", service_, "Only those of this service");
   add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
 }
@@ -95,11 +97,15 @@ CLI::App* ReleaseCommands::add(CLI::App& ctl, const char* name, const char* what
 
 void ReleaseCommands::add_release(CLI::App& ctl) {
   CLI::App& command =
-      *add(ctl, "release", "Start a new program beside the old one, shift the requests, and keep the better one");
+      *add(ctl, "release", "Start a new version beside the old one, shift the requests, and keep the better one");
   command.add_option("SERVICE", service_, "A service of the project file")
       ->required()
       ->check(refuse_empty_name, "", "");
-  command.add_option("PROGRAM", program_, "The new executable; it is copied into the data directory")->required();
+  command
+      .add_option("PROGRAM", program_,
+                  "The new executable or folder, which is copied; without it, only settings change")
+      ->check(refuse_empty_name, "", "");
+  add_settings(command);
   command.add_option("--steps", request_.steps, "The new version's percentages of the requests; 100 always follows")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -125,6 +131,17 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
   command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
 }
 
+void ReleaseCommands::add_settings(CLI::App& command) {
+  const auto add_list = [&command](const char* name, const char* type, std::vector<std::string>& list,
+                                   const char* what) {
+    command.add_option(name, list, what)->type_name(type)->allow_extra_args(false);
+  };
+  add_list("--env", "NAME=VALUE", settings_.assignments, "A variable of this and later releases; may use ${file:PATH}");
+  add_list("--env-file", "FILE", settings_.files, "A file of such variables; --env overrides it");
+  add_list("--unset", "NAME", settings_.unset, "Drop a variable of the current release");
+  add_list("--not-secret", "NAME", settings_.not_secret, "Store this variable although it looks like a secret");
+}
+
 void ReleaseCommands::add_gates(CLI::App& command) {
   using Texts = std::vector<std::string>;
   const auto add_list = [&command](const char* name, const char* type, std::optional<Texts>& list, const char* what) {
@@ -147,19 +164,32 @@ void ReleaseCommands::show_progress(const std::string& line) const {
 }
 
 Task<> ReleaseCommands::release(std::string* output) const {
+  if (program_.empty() && settings_.empty())
+    co_await Error::invalid_argument(
+        "name a program or a folder, or change a setting with --env, --env-file or --unset");
+  const auto change = co_await blocking([this] { return platform::release::read_settings(settings_); });
   // Without a platform, nothing is to be left in the directory.
   (void)co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases"));
   const std::filesystem::path data = co_await data_directory_of(arguments_);
   platform::release::ReleaseRequest request = request_;
   std::error_code ignored;
-  request.source = std::filesystem::absolute(program_, ignored).lexically_normal();
+  if (!program_.empty()) request.source = std::filesystem::absolute(program_, ignored).lexically_normal();
   std::string json;
   {
-    request.staged = co_await blocking([&] { return platform::release::stage_program(program_, data); });
+    platform::release::StagedFolder folder;
     const Defer unstage([&] {
-      std::filesystem::remove(data / request.staged, ignored);
-      if (request.smoke_test) std::filesystem::remove(data / *request.smoke_test, ignored);
+      for (const std::string& name : {request.staged, request.smoke_test.value_or(""), request.settings.value_or("")}) {
+        if (!name.empty()) std::filesystem::remove_all(data / name, ignored);
+      }
     });
+    if (std::filesystem::is_directory(program_, ignored)) {
+      folder = co_await blocking([&] { return platform::release::stage_folder(program_, data, service_); });
+      request.staged = folder.name;
+    } else if (!program_.empty()) {
+      request.staged = co_await blocking([&] { return platform::release::stage_program(program_, data); });
+    }
+    if (!settings_.empty())
+      request.settings = co_await blocking([&] { return platform::release::stage_settings(change, data); });
     if (smoke_test_)
       request.smoke_test = co_await blocking([&] { return platform::release::stage_program(*smoke_test_, data); });
     co_await request.validate();
@@ -213,6 +243,10 @@ Task<> ReleaseCommands::list(std::string* output) const {
   }
   *output = arguments_.json ? json + "\n" : releases_table(all.services);
   for (const ServiceReleases& one : all.services) {
+    for (const platform::release::Release& kept : one.releases) {
+      if (!arguments_.json && kept.variables && kept.state == platform::release::ReleaseState::kCurrent)
+        *output += fmt::format("{}: release {} sets {}\n", one.service, kept.number, fmt::join(*kept.variables, ", "));
+    }
     if (arguments_.json || !one.rollout || one.rollout->notes.empty()) continue;
     if (one.rollout->has_ended() && !one.rollout->unverified && !one.rollout->rollback_failure) continue;
     *output += fmt::format("{}: {}\n", one.service, one.rollout->notes.back().text);

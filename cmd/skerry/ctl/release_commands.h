@@ -2,7 +2,7 @@
 //
 // The commands that change which programs run:
 //
-//   skerry ctl release SERVICE PROGRAM     skerry ctl rollback SERVICE     skerry ctl releases [SERVICE]
+//   skerry ctl release SERVICE [PATH]      skerry ctl rollback SERVICE     skerry ctl releases [SERVICE]
 //   skerry ctl promote SERVICE             skerry ctl upgrade
 #pragma once
 
@@ -12,6 +12,7 @@
 #include "cmd/skerry/ctl/dashboard_client.h"
 
 #include "platform/release/release_request.h"
+#include "platform/release/release_settings.h"
 
 namespace CLI {
 class App;
@@ -33,6 +34,7 @@ class ReleaseCommands {
  private:
   CLI::App* add(CLI::App& ctl, const char* name, const char* what);
   void add_release(CLI::App& ctl);
+  void add_settings(CLI::App& command);
   void add_gates(CLI::App& command);
   // These append to `output`, even if they fail.
   Task<> release(std::string* output) const;
@@ -48,6 +50,7 @@ class ReleaseCommands {
   std::string service_;
   std::string program_;
   std::optional<std::string> smoke_test_;
+  platform::release::SettingsFlags settings_;
   platform::release::ReleaseRequest request_;
   platform::release::RollbackRequest rollback_;
   bool no_wait_ = false;

@@ -117,7 +117,8 @@ Result<std::vector<MigrationCommand>> plan_migrations(const DevSettings& setting
     if (!versions) return fail(versions.error());
     for (const std::vector<LaunchPlan>* part : {&versions->earlier, &versions->from_current}) {
       for (const LaunchPlan& version : *part) {
-        ProcessOptions program = version.instance.program;
+        // A release that cannot start matters only if its migrations are needed, and then fails there.
+        ProcessOptions program = version.instance.expanded_program().value_or(version.instance.program);
         program.environment["OTEL_EXPORTER_OTLP_ENDPOINT"] = "none";
         program.environment["SKERRY_DATABASE"] = url;
         commands.push_back({std::move(program), part == &versions->earlier});
