@@ -14,6 +14,7 @@ SLEEPING = 197
 
 class ServicesPage(Supervised):
     SERVICES = [{"name": "hello", "program": "hello", "zone": "eu-1", "tags": ["blue"]}, app("broken"), app("shipped"),
+                app("gated", health_check="http:/health"),
                 app("lazy", scale={}), *[app(f"spare-{number}", scale={}) for number in range(SLEEPING)]]
     FILES = ["broken.crash"]
     UNTIL = "running without"
@@ -60,6 +61,25 @@ class ServicesPage(Supervised):
         page.click('button[aria-label="Roll back release 2"]')
         page.click("dialog button[type=submit]")
         page.wait_for_text("From release 1 to 2: rolled back", ".releases")
+        self.assertEqual(page.problems, [])
+
+    def test_a_waiting_release_is_promoted_and_doubts_are_shown(self) -> None:
+        self.flag("mode")
+        self.ctl("release", "gated", "--env", "COLOR=${file:mode}", "--step-duration", "0s")
+        self.ctl("release", "gated", "--unset", "COLOR", "--step-duration", "0s", "--manual", "--no-wait")
+        page = self.open("#/services/gated")
+        page.wait_for_text("Release 3 waits for you", ".releases")
+        page.click('button[aria-label="Promote release 3"]')
+        page.click("dialog button[type=submit]")
+        page.wait_for_text("Release 3 is unverified because nothing was compared", ".releases")
+        self.assertEqual(page.count('button[aria-label^="Promote"]'), 0)
+        self.ctl("rollback", "gated")
+        self.ctl("release", "gated", "--unset", "COLOR", "--steps", "100", "--step-duration", "0s", "--manual",
+                 "--no-wait")
+        page.wait_for_text("Release 4 waits for you", ".releases")
+        (self.folder / "mode").unlink()
+        self.ctl("rollback", "gated", code=1)
+        page.wait_for_text("The rollback has not helped: release 2 does not start", ".releases .failure")
         self.assertEqual(page.problems, [])
 
     def test_200_services_are_listed_worst_first_and_a_sleeping_one_can_be_started(self) -> None:

@@ -14,7 +14,13 @@ interface Launch {
   environment: { name: string; value: string; source: keyof typeof kSources }[];
 }
 
-const kSources = { project: "project file", env_file: "env_file", platform: "Skerry", inherited: "inherited" };
+const kSources = {
+  project: "project file",
+  env_file: "env_file",
+  release: "release",
+  platform: "Skerry",
+  inherited: "inherited",
+};
 
 export function LaunchCard({ service }: { service: string }) {
   const [open, setOpen] = useState(false);

@@ -17,6 +17,7 @@ interface Release {
   time: string;
   actor: string;
   reason: string;
+  variables?: string[];
 }
 
 interface Figures {
@@ -35,6 +36,9 @@ interface Rollout {
   new_version: Figures;
   last_lines: string[];
   notes: { time: string; text: string }[];
+  awaits_promotion?: boolean;
+  unverified?: string;
+  rollback_failure?: string;
 }
 
 const kRefreshMs = 1000;
@@ -64,8 +68,29 @@ export function ReleaseList({ service }: { service: string }) {
       return back("Switch to", `release ${number}`, "It takes over at once. Migrations are not undone.", number);
     },
   };
+  const promote = rollout.awaits_promotion && (
+    <ActionButton
+      path={servicePath(service, "promote")}
+      body={{}}
+      label="Promote"
+      subject={`release ${rollout.to}`}
+      confirm={`It gets all requests and takes the place of release ${rollout.from}.`}
+      onDone={loaded.reload}
+    />
+  );
   return (
-    <Card title="Releases" class="releases">
+    <Card title="Releases" class="releases" actions={promote}>
+      {rollout.awaits_promotion && <p>Release {rollout.to} waits for you to promote it or roll it back.</p>}
+      {rollout.unverified !== undefined && (
+        <p>
+          <Status tone="warn">Release {rollout.to} is unverified</Status> because {rollout.unverified}.
+        </p>
+      )}
+      {rollout.rollback_failure !== undefined && (
+        <p class="failure" role="alert">
+          The rollback has not helped: {rollout.rollback_failure}
+        </p>
+      )}
       <Progress rollout={rollout} isUnderWay={isUnderWay} />
       <DataTable
         label="Releases"
@@ -123,5 +148,6 @@ const kColumns: Column<Release>[] = [
   { title: "Time", cell: ({ time }) => <Time at={time} /> },
   { title: "By", minor: true, cell: ({ actor }) => actor },
   { title: "Source", minor: true, cell: ({ source, sha256 }) => <code title={`SHA-256 ${sha256}`}>{source}</code> },
+  { title: "Variables", minor: true, cell: ({ variables = [] }) => variables.join(", ") },
   { title: "Reason", minor: true, cell: ({ reason }) => reason },
 ];
