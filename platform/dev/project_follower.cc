@@ -222,20 +222,21 @@ Task<bool> ProjectFollower::judge_version() {
     if (!done) terminal_->say("warning: " + error);
     last_good_error_.set(error);
   }
-  co_return outage && *outage&& done;
+  co_return done && outage->has_value();
+}
+
+Task<std::string> ProjectFollower::apply_last_good(std::string outage) {
+  const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
+  std::string failed = co_await blocking([&] { return version_text_of(*applied); });
+  const DevSettings former = co_await last_good_.settings(outage);
+  (void)co_await blocking([&] { return parts_that_need_a_restart(first_->project, former.project, former.project); });
+  ProjectChanges found{.changes = supervisor_.changes_for(former)};
+  co_await carry_out(&former, &found, true);
+  co_return failed;
 }
 
 Task<> ProjectFollower::return_to_last_good(std::string outage) {
-  const auto go_back = [&]() -> Task<std::string> {
-    const std::shared_ptr<const DevSettings> applied = supervisor_.settings();
-    std::string failed = co_await blocking([&] { return version_text_of(*applied); });
-    const DevSettings former = co_await last_good_.settings(outage);
-    (void)co_await blocking([&] { return parts_that_need_a_restart(first_->project, former.project, former.project); });
-    ProjectChanges found{.changes = supervisor_.changes_for(former)};
-    co_await carry_out(&former, &found, true);
-    co_return failed;
-  };
-  Result<std::string> failed = co_await go_back().result();
+  Result<std::string> failed = co_await apply_last_good(outage).result();
   if (!failed) co_await std::move(failed).error().annotate("cannot return to the last good version of the project");
   failed_version_ = *std::move(failed);
   outage_ = outage + "; correct the project, or run skerry ctl apply to try it again";

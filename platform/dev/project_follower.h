@@ -54,6 +54,8 @@ class ProjectFollower final : public dashboard::ApiGroup {
   Task<ProjectChanges> examine(Taking* taking);
   /// Adds the gateway's part to `found`. Without `applies`, it only checks.
   Task<> carry_out(const DevSettings* next, ProjectChanges* found, bool applies);
+  /// Returns the text of the version that it replaced.
+  Task<std::string> apply_last_good(std::string outage);
   Task<> return_to_last_good(std::string outage);
   /// Calls `commit` unless the gateway cannot take its part of `next`, and adds that part to `found`. An empty
   /// `commit` makes it a dry run.
