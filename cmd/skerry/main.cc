@@ -157,7 +157,7 @@ class ClusterCommands {
 
 CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) {
   CLI::App* command = options.is_production
-                          ? app.add_subcommand("run", "Run a project file in production, on one machine")
+                          ? app.add_subcommand("run", "Run a project file in production, on one machine or a few")
                           : app.add_subcommand("dev", "Run the platform and the services of a project file");
   command->add_option("FILE", options.project_file, "The project file, skerry.yaml")->required();
   command->add_option("--data", options.data, "Data directory; default: .skerry next to FILE");
@@ -185,6 +185,7 @@ CLI::App* add_dev_command(CLI::App& app, skerry::platform::DevOptions& options) 
   command->add_option("--dashboard-listen", options.dashboard_listen,
                       "Address of the dashboard; beyond loopback it asks for a token");
   add_allowed_host_option(*command, options.allowed_hosts);
+  if (options.is_production) add_host_options(*command, options);
   return command;
 }
 

@@ -104,6 +104,11 @@ struct Collector::Parts {
 
 // Opens each part, and connects it to receiver_, query_routes_ and background_.
 Task<> Collector::open_parts() {
+  if (options_.on_export) {
+    receiver_->copy_to([this](std::string_view path, std::string_view body, OtlpEncoding encoding) {
+      options_.on_export({std::string(path), std::string(body), encoding == OtlpEncoding::kJson});
+    });
+  }
   background_->add("receiver", [this] { return receiver_->keep_logging_unreadable(); });
   parts_->logs = co_await LogsPart::open(options_.data / "logs", log_store_settings(options_.settings));
   receiver_->accept_logs([this](const OtlpLogsRequest& request) -> Result<AppendOutcome> {
@@ -168,7 +173,8 @@ Task<> Collector::open_parts() {
   parts_->rule_storage = std::make_unique<RuleStorage>(parts_->metrics->store());
   parts_->alerting = co_await alerts::open_alerting(
       options_.data / "alerts",
-      {options_.settings, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry});
+      {options_.settings, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry},
+      options_.sends_alerts);
   parts_->alerting->add_routes(query_routes_);
   background_->add("alerts", [this] { return parts_->alerting->run(); });
   background_->at_stop("alerts", [this] { return parts_->alerting->save(); });
@@ -240,6 +246,19 @@ Task<> Collector::stop(std::chrono::nanoseconds limit) {
 
 Task<> Collector::record(std::vector<InstancePage> pages) {
   co_await blocking([&] { return parts_->pages->record(sample_time_now(), pages); });
+}
+
+Task<> Collector::store_copy(ExportCopy copy) {
+  const OtlpEncoding encoding = copy.is_json ? OtlpEncoding::kJson : OtlpEncoding::kProtobuf;
+  co_await blocking([&] { return receiver_->store_copy(copy.path, copy.body, encoding); });
+}
+
+std::uint64_t Collector::silences_revision() const { return parts_->alerting->silences().revision(); }
+
+std::string Collector::silences() const { return parts_->alerting->silences().text(sample_time_now()); }
+
+Task<> Collector::merge_silences(std::string text) {
+  co_await blocking([&] { return parts_->alerting->silences().merge(text, sample_time_now()); });
 }
 
 void Collector::register_disk_metrics(telemetry::Metrics& metrics) {

@@ -11,7 +11,9 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -39,6 +41,14 @@ class OtlpReceiver;
 class QueryApi;
 class TraceStore;
 
+/// An OTLP export, as one collector passes it to another.
+struct ExportCopy {
+  /// Such as "/v1/traces".
+  std::string path;
+  std::string body;
+  bool is_json = false;
+};
+
 struct CollectorOptions {
   /// TLS settings for all three ports. Null means plaintext.
   std::shared_ptr<net::TlsServer> tls = nullptr;
@@ -60,6 +70,10 @@ struct CollectorOptions {
   std::vector<std::string> allowed_hosts = {};
   /// The token that senders must present at the OTLP ports. May be empty.
   std::string otlp_token = {};
+  /// For one of several collectors with the same data; both may be null, and are called on any thread. The first gets
+  /// each export that was stored. While the second returns false, receivers hear only the end of what they know.
+  std::function<void(ExportCopy)> on_export = nullptr;
+  std::function<bool()> sends_alerts = nullptr;
 };
 
 /// The bound addresses: those in the options, with port 0 replaced by the port that the system assigned.
@@ -89,6 +103,14 @@ class Collector {
 
   /// Stores the pages, and ends the series of the previous call that they lack.
   Task<> record(std::vector<InstancePage> pages);
+
+  /// Stores what another collector has passed to its `on_export`.
+  Task<> store_copy(ExportCopy copy);
+  /// Grows with each change of the silences. Thread-safe.
+  std::uint64_t silences_revision() const;
+  /// All silences as JSON. Of each silence in such a text, merge_silences() keeps the later version.
+  std::string silences() const;
+  Task<> merge_silences(std::string text);
 
   /// The trace store, for this module's tests. Valid for the collector's lifetime.
   const TraceStore& store() const { return *store_; }

@@ -8,6 +8,7 @@
 #include <set>
 #include <utility>
 
+#include "platform/backup/files.h"
 #include "platform/dev/disk_problems.h"
 #include "platform/dev/platform_options.h"
 #include "platform/hosting/service_login.h"
@@ -19,6 +20,8 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/version.h"
+#include "skerry/process/internal/identity.h"
 
 namespace skerry::platform {
 namespace {
@@ -59,7 +62,10 @@ Task<> DevSession::serve() {
   supervisor_.guard_secrets([this](const DevSettings* current) { return data_->admit(current); });
   if (settings_.options.is_production && edition::has("data.confirm"))
     supervisor_.guard_starts([this](std::string service) { return data_->admit_start(std::move(service)); });
-  if (upgrader_->handover() == nullptr) remove_endpoints(settings_.data);
+  if (upgrader_->handover() == nullptr) {
+    was_killed_ = read_endpoints(settings_.data).has_value();
+    remove_endpoints(settings_.data);
+  }
   co_await with_scope([this](Scope& scope) -> Task<> {
     Result<> started = co_await start(scope).result();
     if (!started) upgrader_->give_back(started.error());
@@ -102,6 +108,29 @@ PlatformOptions DevSession::platform_options() {
   return platform;
 }
 
+Task<hosts::HostReport> DevSession::describe_host() {
+  hosts::HostReport report{.version = std::string(kVersion),
+                           .project = backup::sha256_of(supervisor_.settings()->project.text)};
+  if (issuer_) {
+    const auto file = IdentityIssuer::identity_of(settings_.data, kPlatformIdentity) / internal::kIdentityAuthority;
+    report.authority = (co_await blocking([&file] { return backup::read_content(file); })).sha256;
+  }
+  report.releases = co_await releases_->checksums();
+  report.services = supervisor_.status().services;
+  co_return std::move(report);
+}
+
+// The groups so far are those about this host alone.
+void DevSession::join_hosts(PlatformOptions& platform) {
+  const DevOptions& options = settings_.options;
+  hosts_ = std::make_shared<hosts::Hosts>(
+      hosts::HostsOptions{options.host_name, options.host_address, options.service_token, terminal_,
+                          [this] { return describe_host(); }, platform.dashboard.groups});
+  platform.hosts = hosts_;
+  platform.dashboard.groups.push_back(hosts_);
+  supervisor_.share_locks([this](std::string name) { return hosts_->claim(std::move(name)); });
+}
+
 Task<> DevSession::issue_identities(Scope* scope, PlatformOptions* platform) {
   issuer_.emplace(*settings_.project.mtls, settings_.data, subjects_of(settings_.project),
                   [this](const std::string& text) { terminal_->say(text); });
@@ -116,13 +145,21 @@ Task<> DevSession::start(Scope& scope) {
   co_await store_service_token(settings_.data, settings_.options.service_token);
   PlatformOptions platform = platform_options();
   if (settings_.project.mtls) co_await issue_identities(&scope, &platform);
+  if (!settings_.options.host_address.empty()) join_hosts(platform);
   platform_ = co_await Platform::start(std::move(platform));
+  if (hosts_ != nullptr || !settings_.options.admin.empty()) platform_->readiness().add("serving", is_serving_);
+  if (hosts_ != nullptr)
+    run_beside(scope, [this] { return hosts_->run(platform_->etcd_client(), platform_->endpoints().admin); });
   supervisor_.follow(
       platform_->directory(), [this] { return platform_->drain_timeout(); },
       [this](gateway::SupervisedServices services) { return publish(std::move(services)); });
   run_beside(scope, [this] { return platform_->run(); });
   terminal_->say(fmt::format("registry {}, gateway {}, dashboard {}", platform_->registry_url(),
                              platform_->endpoints().gateway, platform_->endpoints().dashboard));
+  if (was_killed_ && settings_.options.is_production) {
+    terminal_->note_change({"crash"}, {}, "skerry had been killed or had crashed, and its services with it",
+                           Tone::kWarning);
+  }
   if (upgrader_->handover() == nullptr) terminal_->record_change({"restart"}, "skerry started");
   if (settings_.options.output == "text") terminal_->say("times are in " + local_time_zone());
   if (settings_.watch) co_await race(build_sources(), stop_.wait());
@@ -247,6 +284,7 @@ Task<> DevSession::announce(StartupProgress progress) {
                              endpoints.dashboard, platform_->registry_url(), endpoints.kafka,
                              settings_.options.is_production ? "" : "  (Ctrl-C stops)"));
   announced_.set();
+  is_serving_.set(!stop_.is_set());
   co_await manager_.deliver("READY=1\nSTATUS=" + state);
 }
 
@@ -287,10 +325,15 @@ Task<> DevSession::stop_everything() {
   terminal_->record_change({"restart"}, "skerry is stopping");
   manager_.notify("STOPPING=1\nSTATUS=stopping");
   stop_.set();
+  if (platform_ != nullptr && *is_serving_.get() && settings_.options.drain_delay.count() > 0) {
+    platform_->readiness().stop();
+    co_await sleep(settings_.options.drain_delay);
+  }
   if (platform_ != nullptr) co_await platform_->stop_gateway(supervisor_.gateway_drain_timeout());
   co_await upgrader_->ended();
   co_await supervisor_.stop();
   if (platform_ == nullptr) co_return;
+  if (hosts_ != nullptr) co_await hosts_->leave();
   // Ends the series of the instances.
   (void)co_await platform_->record({}).result();
   co_await platform_->stop();

@@ -48,6 +48,8 @@ class DevSession {
   void run_beside(Scope& scope, std::function<Task<>()> task);
   Result<> lock_data_directory();
   PlatformOptions platform_options();
+  Task<hosts::HostReport> describe_host();
+  void join_hosts(PlatformOptions& platform);
   Task<> issue_identities(Scope* scope, PlatformOptions* platform);
   Task<> prepare(const DevSettings* next);
   Task<> publish(gateway::SupervisedServices services);
@@ -75,6 +77,10 @@ class DevSession {
   const std::shared_ptr<ProjectFollower> follower_;
   const std::shared_ptr<Upgrader> upgrader_;
   ServiceManager manager_;
+  std::shared_ptr<hosts::Hosts> hosts_;  // with --host-address
+  /// For /ready: the startup is complete, and no stop has begun.
+  const Live<bool> is_serving_{false};
+  bool was_killed_ = false;
   std::unique_ptr<Platform> platform_;
   std::optional<Rebuilder> rebuilder_;  // with --watch
   std::shared_ptr<backup::BackupSchedule> backups_ = std::make_shared<backup::BackupSchedule>(settings_, terminal_);

@@ -23,12 +23,14 @@
 #include "skerry/base/version.h"
 #include "skerry/config/internal/centre_url.h"
 #include "skerry/config/internal/spring_bus.h"
+#include "skerry/discovery/policy_balancer.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/http/middleware.h"
 #include "skerry/net/internal/certificate_watch.h"
 #include "skerry/net/internal/port_in_use.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/internal/settings.h"
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/process/options.h"
 
 namespace skerry::platform {
@@ -45,12 +47,6 @@ std::string url_of(const net::Address& address) { return "http://" + address.to_
 net::Address as_seen_locally(const net::Address& listening) {
   if (listening.ip() == "0.0.0.0") return loopback(listening.port());
   return listening.ip() == "::" ? *net::Address::from_ip("::1", listening.port()) : listening;
-}
-
-Task<http::Response> admit_change(std::string token, http::Request request, http::Next next) {
-  if (request.method != "GET" && request.method != "HEAD")
-    co_await auth::internal::PortGuard(std::move(token)).check_token(request);
-  co_return co_await next(std::move(request));
 }
 
 Error cannot_start(std::string_view what, const Error& error) {
@@ -119,6 +115,32 @@ Task<> Platform::choose_tokens() {
   const PortToken shared = co_await port_token(kDashboardTokenVariable, true, options_.data / "dashboard");
   if (query_token_.empty()) query_token_ = shared.token;
   if (admin_token_.empty()) admin_token_ = shared.token;
+}
+
+Task<net::Address> Platform::public_address(std::string given, std::uint16_t port) const {
+  if (!given.empty()) co_return co_await address_of(std::move(given));
+  co_return options_.host_address.empty() ? loopback(port) : *net::Address::from_ip(options_.host_address, port);
+}
+
+net::Address Platform::reachable(const net::Address& listening) const {
+  const net::Address local = as_seen_locally(listening);
+  if (options_.host_address.empty() || local.ip() == listening.ip()) return local;
+  return *net::Address::from_ip(options_.host_address, listening.port());
+}
+
+Task<http::Response> Platform::admit_to_admin(http::Request request, http::Next next) const {
+  const bool is_exposed = !options_.host_address.empty() || !options_.admin_listen.empty();
+  // A load balancer asks under any name.
+  if (!is_exposed || request.path() != "/ready")
+    co_await auth::internal::PortGuard("", options_.allowed_hosts).check_site(request);
+  const bool is_change = request.method != "GET" && request.method != "HEAD";
+  if (options_.hosts != nullptr && request.path().starts_with(hosts::kPeerPrefix)) {
+    co_await auth::internal::PortGuard(options_.service_token).check_token(request);
+    co_return co_await peer_routes_.handle(std::move(request));
+  }
+  if (is_change || (is_exposed && internal::is_remote_inspection(request)))
+    co_await auth::internal::PortGuard(admin_token_).check_token(request);
+  co_return co_await next(std::move(request));
 }
 
 void Platform::connect_broker() {
@@ -211,6 +233,10 @@ Task<> Platform::open_collector() {
   options.query_token = query_token_;
   options.otlp_token = options_.service_token;
   options.allowed_hosts = co_await allowed_hosts_of(options_.allowed_hosts, "");
+  if (hosts::Hosts* others = options_.hosts.get()) {
+    options.on_export = [others](collector::ExportCopy copy) { others->copy(std::move(copy)); };
+    options.sends_alerts = [others] { return others->sends_alerts(); };
+  }
   collector_ = co_await collector::Collector::open(std::move(options));
   const collector::CollectorEndpoints listening = co_await collector_->listen();
   endpoints_.otlp_grpc = listening.otlp_grpc.to_string();
@@ -245,17 +271,18 @@ Task<> Platform::open_gateway() {
     return config::internal::BusOptions{"", process_variable("SKERRY_AMQP").value_or(options_.dashboard.amqp),
                                         endpoints_.kafka, options_.kafka_properties};
   };
+  gateway_instance_.zone = options_.zone;
   gateway_ = co_await gateway::LiveGateway::make({.file = options_.project_file,
                                                   .section = options_.gateway,
                                                   .base = base,
                                                   .directory = directory_,
+                                                  .zone = options_.zone,
                                                   .centre = options_.config.value_or(""),
                                                   .bus = bus,
                                                   .waits_for_offer = edition::has("gateway.whole_reloads")});
-  gateway_address_ = loopback(options_.ports.gateway);
-  if (!options_.listen.empty()) gateway_address_ = co_await address_of(options_.listen);
+  gateway_address_ = co_await public_address(options_.listen, options_.ports.gateway);
   if (!options_.is_successor) co_await open_gateway_port();
-  const net::Address address = as_seen_locally(gateway_address_);
+  const net::Address address = reachable(gateway_address_);
   gateway_instance_.address = address.to_string();
   endpoints_.gateway = (gateway_->gateway().uses_tls() ? "https://" : "http://") + address.to_string();
 }
@@ -302,12 +329,18 @@ Task<> Platform::open_admin() {
   add_health_routes(admin_routes_, *options_.own_telemetry->gateway, readiness_);
   add_debug_routes(admin_routes_);
   gateway::add_admin_routes(admin_routes_, gateway::AdministeredGateway(gateway_));
+  if (options_.hosts != nullptr) {
+    options_.hosts->serve_peers(peer_routes_, *collector_);
+    readiness_.add("connected", options_.hosts->is_connected());
+  }
   const auto admit = [this](http::Request request, http::Next next) {
-    return admit_change(admin_token_, std::move(request), next);
+    return admit_to_admin(std::move(request), next);
   };
-  admin_server_ = std::make_unique<http::Server>(
-      auth::internal::PortGuard("", options_.allowed_hosts).around(http::wrap(admit, admin_routes_.handler())));
-  const net::Address address = co_await admin_server_->listen(loopback(options_.ports.admin));
+  admin_server_ = std::make_unique<http::Server>(http::wrap(admit, admin_routes_.handler()));
+  const net::Address wanted = co_await public_address(options_.admin_listen, options_.ports.admin);
+  const net::Address address = reachable(co_await admin_server_->listen(wanted));
+  if (options_.hosts != nullptr && address.ip() != net::Address::from_ip(options_.host_address, 0)->ip())
+    co_await Error::invalid_argument("the other hosts call it at {}; use that in --admin", options_.host_address);
   gateway_instance_.admin_address = address.to_string();
   endpoints_.admin = url_of(address);
 }
@@ -349,6 +382,7 @@ Task<> Platform::deliver_events() {
     const auto latest = wake_.get();
     return *latest ? (*latest)(service) : first(service);
   };
+  if (!options_.zone.empty()) options.client.balancer = std::make_shared<discovery::PolicyBalancer>(options_.zone);
   options.triggers = options_.triggers;
   options.client.tls = options_.service_tls;
   options.kafka = *broker_.get();

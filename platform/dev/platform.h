@@ -25,6 +25,7 @@
 #include "platform/gateway/request_gate.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/platform_ports.h"
+#include "platform/hosts/hosts.h"
 #include "platform/kafka/server.h"
 #include "platform/project/project_file.h"
 #include "platform/terminal/output_exporter.h"
@@ -103,6 +104,12 @@ struct PlatformOptions {
   /// What the embedded servers ask for.
   std::string registry_login = {};
   std::string broker_password = {};
+  /// For one of several hosts: its address, its zone, and its link to the others, which a stand-in lacks.
+  std::string host_address = {};
+  std::string zone = {};
+  std::shared_ptr<hosts::Hosts> hosts = nullptr;
+  /// "host:port", instead of `ports.admin` on loopback or at `host_address`. May be empty.
+  std::string admin_listen = {};
 };
 
 /// Belongs to the worker that started it.
@@ -131,6 +138,9 @@ class Platform {
   /// As it is bound.
   const net::Address& gateway_address() const { return gateway_address_; }
   const std::vector<std::uint16_t>& gateway_ports() const { return gateway_->gateway().ports(); }
+  /// What /ready of the admin listener reports.
+  Readiness& readiness() { return readiness_; }
+  const std::shared_ptr<skerry::etcd::Client>& etcd_client() const { return registry_; }
   /// The URL of the registry.
   const std::string& etcd() const { return endpoints_.etcd; }
 
@@ -154,6 +164,11 @@ class Platform {
   explicit Platform(PlatformOptions options);
   Task<> open();
   Task<> choose_tokens();
+  /// `given`, or else that port at the address where the services are called.
+  Task<net::Address> public_address(std::string given, std::uint16_t port) const;
+  /// Replaces a wildcard.
+  net::Address reachable(const net::Address& listening) const;
+  Task<http::Response> admit_to_admin(http::Request request, http::Next next) const;
   Task<> open_registry();
   Task<> open_broker();
   void connect_broker();
@@ -178,6 +193,8 @@ class Platform {
   discovery::Instance gateway_instance_;
   Readiness readiness_;
   http::Routes admin_routes_;
+  /// For other hosts, which have the service token but not that of the admin listener.
+  http::Routes peer_routes_;
   std::shared_ptr<skerry::etcd::Client> registry_;
   std::shared_ptr<discovery::Directory> directory_;
   std::shared_ptr<discovery::Directory> supervised_;  // null unless the registry is read-only

@@ -8,6 +8,7 @@
 #include "platform/hosting/this_program.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/operations/operation_groups.h"
+#include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/port_credentials.h"
 #include "skerry/process/internal/identity.h"
 
@@ -20,6 +21,7 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
                            .gateway = settings.project.gateway,
                            .terminal = std::move(terminal)};
   platform.own_telemetry = own_telemetry;
+  if (!settings.options.host_address.empty()) platform.ports.admin = kHostAdminPort;
   if (settings.free_ports) platform.ports = PlatformPorts::free();
   platform.etcd = settings.project.platform.etcd;
   platform.otlp = settings.project.platform.otlp.value_or("");
@@ -42,6 +44,10 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
   platform.allowed_hosts = settings.allowed_hosts;
   platform.page = dashboard::find_page(this_program());
   platform.listen = settings.options.listen;
+  platform.host_address = settings.options.host_address;
+  platform.zone = settings.options.host_address.empty() ? variable_in(settings.inherited, "SKERRY_ZONE")
+                                                        : host_zone(settings.options);
+  platform.admin_listen = settings.options.admin;
   platform.requires_token = settings.options.is_production || !platform.service_token.empty();
   if (handover == nullptr) return platform;
   platform.ports = handover->ports();

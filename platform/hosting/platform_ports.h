@@ -7,6 +7,9 @@
 
 namespace skerry::platform {
 
+/// Of the admin listener on one of several hosts, where a load balancer must find it.
+inline constexpr std::uint16_t kHostAdminPort = 8081;
+
 /// The platform's listening ports on 127.0.0.1; 0 picks a free port.
 struct PlatformPorts {
   std::uint16_t gateway = 8080;

@@ -43,9 +43,15 @@ Error AdminClient::error_of(int status, const std::string& body) {
 
 Task<AdminClient::Answer> AdminClient::ask(std::string admin_address, std::string method, std::string target) {
   const net::HostPort endpoint = co_await net::HostPort::parse(admin_address);
-  http::Request request({.method = std::move(method), .target = std::move(target), .authority = admin_address});
-  if (request.method != "GET" && !token_.empty()) co_await request.headers.set("authorization", "Bearer " + token_);
-  http::Response response = co_await with_timeout(kAdminLimit, client_.send(std::move(request), endpoint));
+  const auto send = [&](bool with_token) {
+    http::Request request({.method = method, .target = target, .authority = admin_address});
+    // A token that no header can hold is missing, which the instance reports.
+    if (with_token && !token_.empty()) (void)request.headers.set("authorization", "Bearer " + token_);
+    return with_timeout(kAdminLimit, client_.send(std::move(request), endpoint));
+  };
+  http::Response response = co_await send(method != "GET");
+  // An instance on another host asks for the token for reads too.
+  if (response.status == 401 && method == "GET" && !token_.empty()) response = co_await send(true);
   std::string body = co_await with_timeout(kAdminLimit, response.body.read_all(kMaxAdminAnswerBytes));
   co_return Answer{.status = response.status, .body = std::move(body)};
 }

@@ -319,6 +319,34 @@ Task<std::string> ReleaseManager::own_checksum(Entry* entry) {
   co_return entry->own_sha256;
 }
 
+Task<std::map<std::string, std::string>> ReleaseManager::checksums() {
+  std::map<std::string, std::string> found;
+  const std::shared_ptr<const DevSettings> settings = context_.supervisor.settings();
+  for (const ServiceEntry& listed : settings->project.services) {
+    const SupervisedService* service = context_.supervisor.find(listed.name);
+    if (service == nullptr || scope_ == nullptr) continue;
+    const ProgramVersion version = service->version();
+    Entry& entry = entry_of(listed.name);
+    const Release* release = version.number == 0 ? nullptr : entry.ledger.find(version.number);
+    std::string& sum = found[listed.name];
+    if (release == nullptr || release->is_original) {
+      // A command's first word may be an interpreter, which says nothing about its code.
+      if (listed.command.empty()) sum = co_await own_checksum(&entry);
+    } else if (version.is_folder) {
+      if (entry.folder_sha256.first != version.number) {
+        const std::filesystem::path home = context_.data / backup::kReleasesFolder / listed.name;
+        std::string read = co_await blocking([&] { return folder_checksum(home, version.number); });
+        entry.folder_sha256 = {version.number, std::move(read)};
+      }
+      sum = entry.folder_sha256.second;
+    } else {
+      sum = release->sha256;
+    }
+    if (!version.variables.empty()) sum = backup::sha256_of(sum + to_json(version.variables));
+  }
+  co_return found;
+}
+
 Task<> ReleaseManager::run() {
   return with_scope([this](Scope& scope) { return serve(scope); });
 }
@@ -442,8 +470,19 @@ Task<ServiceReleases> ReleaseManager::release(std::string name, ReleaseRequest r
   SupervisedService* service = co_await reserve(name);
   Entry& entry = entry_of(name);
   const Defer unused([&] {
-    if (entry.rollout == nullptr) service->set_releasing(false);
+    if (entry.rollout != nullptr) return;
+    service->set_releasing(false);
+    entry.turn.reset();
   });
+  // A rollback takes no lock, so that it works without the registry too.
+  if (const ClaimLock& claim = context_.supervisor.claim()) {
+    Result<std::shared_ptr<const void>> turn = co_await claim("release/" + name).result();
+    if (!turn) {
+      co_await Error::failed_precondition("{} is unchanged: only one host may release it at a time, and {}", name,
+                                          turn.error().message());
+    }
+    entry.turn = *std::move(turn);
+  }
   if (entry.is_unsaved)
     co_await Error::failed_precondition("{} is unchanged: its last rollback is not recorded; see skerry ctl status",
                                         name);
@@ -561,6 +600,7 @@ Task<> ReleaseManager::carry_out(SupervisedService* service, Entry* entry) {
     ::unlink(smoke_test_path(context_.data, entry->ledger.status.service).c_str());
     entry->is_unsaved = entry->rollout->is_unsaved();
     entry->rollout.reset();
+    entry->turn.reset();
     entry->next_look = {};
     // After a cancellation, the services are stopping, and a version on trial must not take the other's place.
     if (entry->ledger.status.rollout->has_ended()) service->set_releasing(false);

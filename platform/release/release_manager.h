@@ -29,6 +29,10 @@ class ReleaseManager final : public dashboard::ApiGroup {
   /// Whether `pid` is one of its processes. Only on the supervisor's worker.
   bool owns(pid_t pid) const { return context_.side_runs.owns(pid); }
 
+  /// By service, a checksum of the program or folder that it runs, with the release's variables. Equal versions have
+  /// the same on every host. Only on the supervisor's worker.
+  Task<std::map<std::string, std::string>> checksums();
+
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the releases"; }
   Task<std::vector<dashboard::Problem>> problems() override;
@@ -45,6 +49,10 @@ class ReleaseManager final : public dashboard::ApiGroup {
     /// files_written_in_folders(), and when to call that again.
     std::vector<std::string> written_files;
     std::chrono::steady_clock::time_point next_look;
+    /// The lock of all hosts, during a release.
+    std::shared_ptr<const void> turn;
+    /// A release of a folder, and its folder_checksum().
+    std::pair<std::uint32_t, std::string> folder_sha256;
   };
 
   Task<> serve(Scope& scope);

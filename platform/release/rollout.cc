@@ -333,6 +333,8 @@ Task<> Rollout::promote() {
   Ledger promoted = ledger_;
   promoted.conclude("");
   std::string text = fmt::format("release {} is current", target_.number);
+  if (const DevOptions options = context_.supervisor.settings()->options; !options.host_address.empty())
+    text += fmt::format(" on {} (the other hosts are unchanged)", options.host_name);
   const std::string doubt = compares() ? why_unverified(evidence()) : "nothing was compared";
   if (!doubt.empty() && !has_passed_smoke_test_ && !is_return()) {
     promoted.status.rollout->unverified = doubt;

@@ -255,6 +255,16 @@ Result<> unpack_folder(const Path& home, std::uint32_t number) {
   return fail(std::move(done).error().annotate(fmt::format("cannot unpack release {}", number)));
 }
 
+std::string folder_checksum(const Path& home, std::uint32_t number) {
+  std::string text;
+  for (const backup::Entry& entry :
+       backup::read_listing(home / std::to_string(number)).value_or(backup::Manifest()).entries) {
+    if (!entry.path.contains(kPythonCache))
+      text += to_json(std::vector{entry.path, entry.kind == Kind::kLink ? entry.target : entry.sha256});
+  }
+  return backup::sha256_of(text);
+}
+
 std::string find_written_file(const Path& home, std::uint32_t number) {
   const Result<backup::Manifest> listing = backup::read_listing(home / std::to_string(number));
   if (!listing) return {};

@@ -42,4 +42,7 @@ Result<> remove_unpacked_folder(const std::filesystem::path& home, std::uint32_t
 /// Removes the files that no listing names.
 void remove_unused_objects(const std::filesystem::path& home);
 
+/// Of the names and contents in a stored folder, but not of the times, which a copy to another host changes.
+std::string folder_checksum(const std::filesystem::path& home, std::uint32_t number);
+
 }  // namespace skerry::platform::release

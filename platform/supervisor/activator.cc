@@ -23,15 +23,16 @@ constexpr std::size_t kRelayBufferBytes = 16 * 1024;
 
 Activator::Activator(SupervisorContext& context, std::shared_ptr<gateway::RequestGate> gate,
                      std::function<void()> on_change)
-    : gate_(std::move(gate)), listing_(context, std::move(on_change)) {}
+    : context_(context), gate_(std::move(gate)), listing_(context, std::move(on_change)) {}
 
 Task<> Activator::run(std::string service) {
-  const net::ListenAddress bound = co_await net::bind_listen_address(*net::Address::from_ip("127.0.0.1", 0));
+  const net::ListenAddress bound = co_await net::bind_listen_address(*net::Address::from_ip(context_.ip, 0));
   const std::unique_ptr<net::Listener> listener = co_await net::Listener::open(bound);
   discovery::Instance entry;
   entry.id = fmt::format("{}-activator-{}", service, random_id().substr(0, 6));
   entry.service = std::move(service);
   entry.address = bound.address.to_string();
+  entry.zone = context_.zone;
   entry.metadata[kActivatorMetadata] = "a connection wakes the service";
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([this, &entry] { return listing_.run(entry); });

@@ -49,6 +49,7 @@ class Activator {
   Task<std::unique_ptr<net::Stream>> connect_to_instance();
   static Task<> copy(net::Stream* from, net::Stream* to, CallState* state, CallState after_data);
 
+  const SupervisorContext& context_;
   const std::shared_ptr<gateway::RequestGate> gate_;
   Listing listing_;
   const Live<Target> target_{Target{{}, false}};

@@ -3,6 +3,7 @@
 // The command line of `skerry dev` and `skerry run`.
 #pragma once
 
+#include <chrono>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -50,6 +51,13 @@ struct DevOptions {
   Controllers controllers = {};
   /// Set by with_service_token(), and the same for a whole run. Empty if the ports are open.
   std::string service_token = {};
+  /// Set for one of several hosts: the IP address at which the others reach it, and its name.
+  std::string host_address = {};
+  std::string host_name = {};
+  /// The "host:port" of the platform's admin listener. Empty: a free port on loopback, or the usual one of a host.
+  std::string admin = {};
+  /// How long the gateway goes on serving after a stop signal, while /ready fails.
+  std::chrono::milliseconds drain_delay = {};
 };
 
 }  // namespace skerry::platform

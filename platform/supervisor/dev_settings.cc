@@ -12,6 +12,7 @@
 #include "platform/hosting/registry_access.h"
 #include "platform/identity/identity_issuer.h"
 #include "platform/project/sidecar_entry.h"
+#include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/port_credentials.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/kafka/properties.h"
@@ -170,6 +171,7 @@ Result<DevSettings> combine_settings(Result<ProjectFile> project, const DevOptio
       properties_from(inherited, {.file = options.kafka_config, .assignments = options.kafka_properties});
   if (!properties) return fail(std::move(properties));
   for (const auto& [key, value] : *properties) platform.kafka_properties[key] = value;
+  if (Result<> shared = apply_host_mode(settings); !shared) return fail(std::move(shared));
 
   for (std::size_t index = 0; index < settings.project.services.size(); ++index) {
     wake_for_subscriptions(settings.project.services[index]);
@@ -282,6 +284,7 @@ ProcessOptions service_environment(const DevSettings& settings, const ServiceEnt
   const bool own_collector = !variable_in(options.environment, kOtlpEndpointVariable).empty();
   if (!own_collector) add_embedded_collector(options.environment, endpoints);
   add_credentials(options.environment, settings, endpoints);
+  add_host_variables(options.environment, settings.options, service);
   for (const auto& [name, value] : settings.inherited) {
     if (is_withheld(name, own_collector)) options.withheld.push_back(name);
     if (name == "OTEL_RESOURCE_ATTRIBUTES") options.environment.try_emplace(name, without_service_name(value));

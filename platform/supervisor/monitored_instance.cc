@@ -81,7 +81,8 @@ MonitoredInstance::MonitoredInstance(SupervisorContext& context, LaunchPlan plan
       process_(numbered_instance(plan_, options_), context.terminal,
                {.while_running = [this] { return watch_process(); },
                 .on_exit = [this](const std::string& cause) { record_exit(cause); },
-                .before_start = context.before_start}),
+                .before_start = context.before_start,
+                .claim = context.claim}),
       listing_(context, [] {}),
       launched_at_(steady_now()),
       step_since_(system_now()) {}
@@ -276,7 +277,7 @@ Task<> MonitoredInstance::warn_of_open_admin_listener() {
 }
 
 Task<> MonitoredInstance::register_and_watch() {
-  address_ = fmt::format("127.0.0.1:{}", process_.port());
+  address_ = net::HostPort{context_.ip, process_.port()}.to_string();
   co_await wait_until_healthy(*plan_.health_check, address_);
   co_await stay_healthy(*plan_.health_check, address_);
   const discovery::InstanceTraits& traits = plan_.traits;

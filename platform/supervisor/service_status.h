@@ -146,10 +146,12 @@ struct ProjectService {
   std::vector<ProcessStatus> instances = {};
   /// Newest first. The list of services has only the newest, without its lines.
   std::vector<ExitStatus> exits = {};
+  /// Set if there are several hosts: the one that all this is about.
+  std::optional<std::string> host = {};
 };
 BOOST_DESCRIBE_STRUCT(ProjectService, (),
                       (name, managed, state, reason, since, changing, ready, desired, desired_reason, restarts,
-                       recent_restarts, depends_on, scaling, build_failure, instances, exits))
+                       recent_restarts, depends_on, scaling, build_failure, instances, exits, host))
 
 struct ProjectServices {
   /// Worst first, and then by name.

@@ -148,10 +148,27 @@ Task<> SupervisedInstance::run_hook() {
   co_await never.wait();
 }
 
+// Returns null if no lock is needed, or after stop().
+Task<std::shared_ptr<const void>> SupervisedInstance::wait_for_turn() {
+  constexpr std::chrono::milliseconds kTurnInterval{500};
+  std::string told;
+  while (options_.runs_once && hooks_.claim && !stopping_.is_set()) {
+    Result<std::shared_ptr<const void>> turn = co_await hooks_.claim("once/" + options_.service).result();
+    if (turn) co_return *std::move(turn);
+    if (turn.error().code() == Code::kCancelled) co_await std::move(turn).error();
+    if (std::exchange(told, turn.error().message()) != turn.error().message())
+      terminal_->note(options_.label, "waits for its turn: " + told);
+    (void)co_await with_timeout(kTurnInterval, stopping_.wait()).result();
+  }
+  co_return std::shared_ptr<const void>();
+}
+
 Task<ProcessExit> SupervisedInstance::run_once() {
   const bool is_adopted = process_ != nullptr;
   ProcessOptions expanded = options_.program;
+  std::shared_ptr<const void> turn;
   if (!is_adopted) {
+    turn = co_await wait_for_turn();
     if (!options_.released_variables.empty())
       expanded = co_await blocking([this] { return options_.expanded_program(); });
     if (hooks_.before_start) co_await hooks_.before_start(options_.service);

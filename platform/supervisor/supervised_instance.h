@@ -71,6 +71,9 @@ struct InstanceOptions {
   Result<ProcessOptions> expanded_program() const;
 };
 
+/// Takes a lock that all hosts share, for as long as the result is kept. ALREADY_EXISTS names the host that has it.
+using ClaimLock = std::function<Task<std::shared_ptr<const void>>(std::string name)>;
+
 /// All are optional.
 struct InstanceHooks {
   /// Runs beside each process and is cancelled when the process exits.
@@ -79,6 +82,8 @@ struct InstanceHooks {
   std::function<void(const std::string&)> on_exit = {};
   /// Its error counts as a failed start.
   std::function<Task<>(std::string service)> before_start = {};
+  /// Keeps a command with `once` from running on two hosts at a time.
+  ClaimLock claim = {};
 };
 
 /// Whether the id has the form of those that the instances of this service get: "order-2-3f9a1c".
@@ -135,6 +140,7 @@ class SupervisedInstance {
   void set_variable(const std::string& name, const std::string& value) { options_.program.environment[name] = value; }
 
  private:
+  Task<std::shared_ptr<const void>> wait_for_turn();
   Task<ProcessExit> run_once();
   ProcessOptions options_for(ProcessOptions program, const std::string& id) const;
   Task<> wait_for_exit();

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/hosting/service_login.h"
+#include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/listing.h"
 #include "platform/supervisor/port_credentials.h"
 #include "platform/supervisor/service_change.h"
@@ -68,7 +69,9 @@ std::vector<const ServiceEntry*> in_starting_order(const ProjectFile& project) {
 }  // namespace
 
 Supervisor::Supervisor(const DevSettings& settings, std::shared_ptr<Terminal> terminal)
-    : settings_(std::make_shared<DevSettings>(settings)), context_{.terminal = std::move(terminal)} {
+    : settings_(std::make_shared<DevSettings>(settings)),
+      context_{
+          .terminal = std::move(terminal), .ip = service_ip(settings.options), .zone = host_zone(settings.options)} {
   for (const ServiceEntry* entry : in_starting_order(settings.project))
     services_.push_back(make_service(settings, *entry));
 }
@@ -276,7 +279,7 @@ Task<> Supervisor::run() {
   const Defer announce([this] { stopped_.set(); });
   const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
   http::Server admin(answer_as_admin);
-  const net::Address address = co_await admin.listen(*net::Address::from_ip("127.0.0.1", 0));
+  const net::Address address = co_await admin.listen(*net::Address::from_ip(context_.ip, 0));
   context_.admin_address = address.to_string();
   Result<> ended = co_await with_scope([this](Scope& scope) { return run_services(scope); }).result();
   co_await admin.stop(kAdminStandInGrace);
@@ -461,6 +464,7 @@ StartupProgress Supervisor::startup_progress() const {
 }
 
 void Supervisor::add_registrations(ProjectService& status) const {
+  if (!context_.zone.empty()) status.host = settings_->options.host_name;
   if (context_.directory == nullptr) return;
   const auto endpoints = context_.directory->endpoints(status.name).get();
   for (const auto& endpoint : endpoints->all()) {

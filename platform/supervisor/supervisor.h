@@ -90,6 +90,10 @@ class Supervisor {
   void guard_secrets(std::function<Task<>(const DevSettings*)> admit) { admit_secrets_ = std::move(admit); }
   /// `admit` may refuse each start of a process of a service. Call this before all else.
   void guard_starts(std::function<Task<>(std::string)> admit) { context_.before_start = std::move(admit); }
+  /// For one of several hosts. Call this before all else.
+  void share_locks(ClaimLock claim) { context_.claim = std::move(claim); }
+  /// Null on a single host.
+  const ClaimLock& claim() const { return context_.claim; }
   /// Runs with_current_secrets() on the blocking pool. Any worker may call it.
   Task<DevSettings> read_secrets() const;
   /// Restarts one of the services with the outcome of read_secrets().

@@ -28,6 +28,11 @@ struct SupervisorContext {
   std::function<void(std::function<Task<>()>)> run_in_background = {};
   /// May refuse the start of a process of the service.
   std::function<Task<>(std::string service)> before_start = {};
+  /// Null on a single host.
+  ClaimLock claim = {};
+  /// Where commands and activators are called, and the zone of the activators.
+  std::string ip = "127.0.0.1";
+  std::string zone = {};
   Prober prober = {};
   /// The admin address of the entries that the supervisor registers. Scrapes and readiness probes go there, so they
   /// neither wake a service nor reach a program that does not expect them.

@@ -58,7 +58,10 @@ void add_pools(EndpointGroup& group, const http::Endpoints& addresses) {
     const Instance& instance = Endpoint::of(addresses[index])->instance();
     instances.push_back(&instance);
     zones[""].push_back(index);
-    if (group.policy.same_zone_first && !instance.zone.empty()) zones[instance.zone].push_back(index);
+    // All callers must map a key to the same instance.
+    const bool is_host =
+        instance.zone.starts_with(kHostZonePrefix) && group.policy.algorithm != Algorithm::kConsistentHash;
+    if (is_host || (group.policy.same_zone_first && !instance.zone.empty())) zones[instance.zone].push_back(index);
   }
   for (auto& [zone, members] : zones) {
     group.pools.push_back(std::make_shared<EndpointPool>(zone, std::move(members), instances, group.policy.algorithm));

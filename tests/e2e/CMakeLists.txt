@@ -84,7 +84,7 @@ set(tests
   gateway_configuration_test.py gateway_memory_test.py gateway_protection_test.py gateway_test.py logs_test.py
   mails_test.py metrics_test.py mtls_test.py notifications_test.py operations_browser_test.py operations_test.py
   outcome_test.py overview_test.py path_test.py postgres_test.py project_file_test.py registry_test.py reports_test.py
-  release_test.py run_test.py scrape_test.py upgrade_test.py ports_test.py verdict_test.py folders_test.py
+  release_test.py run_test.py scrape_test.py upgrade_test.py ports_test.py verdict_test.py folders_test.py hosts_test.py
   risk_test.py scaling_test.py secured_etcd_test.py secured_shop_test.py service_test.py services_page_test.py
   sidecar_test.py soak_test.py stops_test.py supervisor_test.py telemetry_test.py triggers_test.py tutorial_test.py
   problems_test.py series_store_test.py waiting_test.py profiles_test.py due_work_test.py measured_test.py

@@ -29,9 +29,9 @@ class Post:
 class MockReceiver(http.server.ThreadingHTTPServer):
     """Records every POST. A path's `responses` are used up in order; after that, it succeeds as each bot would."""
 
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), MockHandler)
-        self.url = f"http://127.0.0.1:{self.server_port}"
+    def __init__(self, address: str = "127.0.0.1") -> None:
+        super().__init__((address, 0), MockHandler)
+        self.url = f"http://{address}:{self.server_port}"
         self.posts: list[Post] = []
         self.responses: dict[str, list[tuple[int, str]]] = {}
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

@@ -61,9 +61,10 @@ PLATFORM: dict[str, set[str]] = {
     "release": {"collector", "dashboard", "terminal", "hosting", "settings", "project", "supervisor", "backup",
                 "image"},
     "migration": {"etcd", "kafka", "supervisor", "backup", "release"},
+    "hosts": {"collector", "dashboard", "terminal", "supervisor"},
     "simulator": {"etcd", "gateway", "kafka", "hosting", "project", "supervisor"},
     "dev": SERVERS | {"terminal", "hosting", "project", "identity", "operations", "supervisor", "backup", "check",
-                      "release"},
+                      "release", "hosts"},
 }
 # The parts of the program that are a Service.
 SERVICES = ("platform/sidecar/", "cmd/skerry/sidecar/", "cmd/skerry/triggers/", "cmd/skerry/service_command.h")

@@ -20,6 +20,7 @@ namespace skerry::cmd {
 namespace {
 
 constexpr std::string_view kProjectServicesPath = "/api/project/services";
+constexpr const char* kHostsPath = "/api/hosts";
 constexpr std::chrono::milliseconds kChangePollInterval{50};
 constexpr std::chrono::minutes kChangeTimeout{10};
 
@@ -32,6 +33,10 @@ Result<T> parse_project_response(const std::string& json) {
   Result<T> parsed = parse_json<T>(json);
   if (parsed) return parsed;
   return fail(Error::failed_precondition("the response is not that of skerry dev; check --dashboard"));
+}
+
+void note_own_host(const platform::ProjectService& service) {
+  if (service.host) print_to(stderr, "this concerns only the host {}\n", *service.host);
 }
 
 bool cannot_start(const platform::ProjectService& service) {
@@ -81,6 +86,9 @@ ControlCommands::ControlCommands(CLI::App& app) {
   size->add_option("INSTANCES", scale_.instances, "The number of instances");
   size->add_flag("--reset", scale_.reset, "Return to the project file's instances or scale");
   size->require_option(1);
+  add(ctl, "hosts", "List the hosts of a system that runs on several")
+      ->add_option("--forget", forgotten_host_, "Remove a host that is gone for good")
+      ->type_name("HOST");
   CLI::App* applying = add(ctl, "apply", "Check the project file, and apply its changed services");
   applying->add_flag("--dry-run", is_dry_run_, "Only say what would be done");
   applying->add_flag("--no-wait", no_wait_, "Do not wait until the changes have taken effect");
@@ -104,15 +112,33 @@ CLI::App* ControlCommands::add_change(CLI::App& ctl, const char* name, const cha
   return command;
 }
 
+Task<> ControlCommands::show_hosts(std::string* output) const {
+  const std::string path =
+      forgotten_host_ ? fmt::format("{}/{}/forget", kHostsPath, http::percent_encode(*forgotten_host_)) : kHostsPath;
+  Result<std::string> json =
+      co_await call_dashboard(arguments_, forgotten_host_ ? "POST" : "GET", path, forgotten_host_ ? "{}" : "").result();
+  if (!json && json.error().message().contains(kHostsPath))
+    co_await Error::failed_precondition("this system has one host; several need skerry run --host-address");
+  const platform::hosts::AllHosts all =
+      co_await parse_project_response<platform::hosts::AllHosts>(co_await Result<std::string>(json));
+  *output = arguments_.json ? *json + "\n" : hosts_table(all.hosts);
+}
+
 Task<> ControlCommands::show(std::string* output) const {
   const std::string path = service_.empty() ? std::string(kProjectServicesPath) : project_service_path(service_);
   const std::string json = co_await call_dashboard(arguments_, "GET", path);
   if (arguments_.json) {
     *output = json + "\n";
   } else if (service_.empty()) {
-    *output = project_table((co_await parse_project_response<platform::ProjectServices>(json)).services);
+    const platform::ProjectServices all = co_await parse_project_response<platform::ProjectServices>(json);
+    *output = project_table(all.services);
+    if (all.services.empty() || !all.services.front().host) co_return;
+    const std::string hosts = co_await call_dashboard(arguments_, "GET", kHostsPath);
+    *output = project_table_of_hosts((co_await parse_project_response<platform::hosts::AllHosts>(hosts)).hosts);
   } else {
-    *output = project_service_text(co_await parse_project_response<platform::ProjectService>(json));
+    const platform::ProjectService service = co_await parse_project_response<platform::ProjectService>(json);
+    note_own_host(service);
+    *output = project_service_text(service);
   }
 }
 
@@ -125,6 +151,7 @@ Task<> ControlCommands::change(std::string* output) const {
   const std::string body = command_ == "scale" ? to_json(scale_) : "{}";
   std::string json = co_await call_dashboard(target, "POST", path + "/" + command_, body);
   platform::ProjectService service = co_await parse_project_response<platform::ProjectService>(json);
+  note_own_host(service);
   const auto deadline = steady_now() + kChangeTimeout;
   while (!no_wait_ && service.changing && !cannot_start(service) && steady_now() < deadline) {
     co_await sleep(kChangePollInterval);
@@ -161,6 +188,7 @@ std::optional<int> ControlCommands::run() const {
   std::string output;
   const Result<> outcome = runtime.run([&] {
     if (command_ == "apply") return apply(&output);
+    if (command_ == "hosts") return show_hosts(&output);
     return command_ == "ps" ? show(&output) : change(&output);
   });
   return finish_ctl(command_, outcome, output);

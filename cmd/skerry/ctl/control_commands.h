@@ -3,7 +3,7 @@
 // The commands to the supervisor of `skerry dev`, which go through the dashboard's API:
 //
 //   skerry ctl ps [SERVICE]       skerry ctl restart | stop | start SERVICE       skerry ctl scale SERVICE N | --reset
-//   skerry ctl apply [--dry-run]
+//   skerry ctl apply [--dry-run]  skerry ctl hosts [--forget HOST]
 #pragma once
 
 #include <optional>
@@ -35,6 +35,7 @@ class ControlCommands {
   CLI::App* add_change(CLI::App& ctl, const char* name, const char* what);
   // These append to `output`, even if they fail.
   Task<> show(std::string* output) const;
+  Task<> show_hosts(std::string* output) const;
   Task<> change(std::string* output) const;
   Task<> apply(std::string* output) const;
 
@@ -42,6 +43,7 @@ class ControlCommands {
   /// The name of the parsed command.
   std::string command_;
   std::string service_;
+  std::optional<std::string> forgotten_host_;
   platform::ScaleRequest scale_;
   bool is_dry_run_ = false;
   bool no_wait_ = false;

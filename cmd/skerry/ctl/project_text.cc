@@ -27,6 +27,17 @@ std::string why_of(const platform::ProjectService& service) {
   return service.desired_reason;
 }
 
+std::vector<std::string> project_row(const platform::ProjectService& service) {
+  return {service.name, run_state_text(service.state), fmt::format("{}/{}", service.ready, service.desired),
+          service.managed ? std::to_string(service.restarts) : "-", why_of(service)};
+}
+
+std::string host_state_text(const platform::hosts::HostStatus& host) {
+  std::string name = to_json(host.state);
+  std::erase(name, '"');
+  return name;
+}
+
 /// Each line is indented and safe for a terminal. Empty lines are left out.
 std::string indented_block(std::string_view title, const std::vector<std::string>& lines) {
   std::string block;
@@ -54,9 +65,45 @@ std::vector<std::string> facts_of(const platform::ProcessStatus& instance) {
 
 std::string project_table(const std::vector<platform::ProjectService>& services) {
   TextTable table({"SERVICE", "STATE", "READY", "RESTARTS", "WHY"});
-  for (const platform::ProjectService& service : services) {
-    table.add({service.name, run_state_text(service.state), fmt::format("{}/{}", service.ready, service.desired),
-               service.managed ? std::to_string(service.restarts) : "-", why_of(service)});
+  for (const platform::ProjectService& service : services) table.add(project_row(service));
+  return table.text();
+}
+
+std::string hosts_table(const std::vector<platform::hosts::HostStatus>& hosts) {
+  TextTable table({"HOST", "ADDRESS", "STATE", "READY", "PROJECT", "SKERRY", "NOTE"});
+  for (const platform::hosts::HostStatus& host : hosts) {
+    const platform::hosts::HostReport report = host.report.value_or(platform::hosts::HostReport{"-", "-"});
+    std::uint32_t ready = 0;
+    std::uint32_t desired = 0;
+    for (const platform::ProjectService& service : report.services) {
+      if (!service.managed || service.state == platform::RunState::kCompleted) continue;
+      ready += service.ready;
+      desired += service.desired;
+    }
+    std::vector<std::string> notes{host.is_this ? "this host" : "", host.sends_alerts ? "sends the alerts" : "",
+                                   host.reason};
+    std::erase(notes, "");
+    table.add({host.name, host.address, host_state_text(host), host.report ? fmt::format("{}/{}", ready, desired) : "-",
+               platform::hosts::short_checksum(report.project), report.version,
+               fmt::format("{}", fmt::join(notes, "; "))});
+  }
+  return table.text();
+}
+
+std::string project_table_of_hosts(const std::vector<platform::hosts::HostStatus>& hosts) {
+  TextTable table({"HOST", "SERVICE", "STATE", "READY", "RESTARTS", "WHY"});
+  for (const platform::hosts::HostStatus& host : hosts) {
+    if (!host.report) {
+      table.add({host.name, "-", host_state_text(host), "-", "-", host.reason});
+      continue;
+    }
+    for (const platform::ProjectService& service : host.report->services) {
+      // Every host sees what is only registered.
+      if (!service.managed && !host.is_this) continue;
+      std::vector<std::string> row = project_row(service);
+      row.insert(row.begin(), service.managed ? host.name : "-");
+      table.add(std::move(row));
+    }
   }
   return table.text();
 }

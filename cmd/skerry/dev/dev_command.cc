@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cmd/skerry/dev/dev_command.h"
 
+#include <CLI/CLI.hpp>
+#include <unistd.h>
+
+#include <array>
 #include <csignal>
 #include <cstring>
 
@@ -9,6 +13,7 @@
 #include "platform/dev/last_good.h"
 #include "platform/dev/stand_in.h"
 #include "platform/hosting/stop_signals.h"
+#include "platform/settings/setting_types.h"
 #include "platform/supervisor/dev_settings.h"
 #include "platform/supervisor/port_credentials.h"
 #include "skerry/async/race.h"
@@ -28,6 +33,22 @@ platform::DevOptions production_defaults() {
   options.apply = "auto";
   options.output = "json";
   return options;
+}
+
+void add_host_options(CLI::App& command, platform::DevOptions& options) {
+  std::array<char, 256> own_name{};
+  if (::gethostname(own_name.data(), own_name.size() - 1) == 0) options.host_name = own_name.data();
+  CLI::Option* address = command.add_option("--host-address", options.host_address,
+                                            "Run as one of several hosts, which reach this one at this IP address");
+  command.add_option("--host-name", options.host_name, "Name of this host; default: the machine's")->needs(address);
+  command.add_option("--admin", options.admin, "Address for /ready and /metrics; default: port 8081 of --host-address");
+  const auto set_delay = [&options](const std::string& text) {
+    const Result<std::chrono::milliseconds> delay = platform::parse_duration_setting(text);
+    if (!delay) throw CLI::ValidationError("--drain-delay", delay.error().message());
+    options.drain_delay = *delay;
+  };
+  command.add_option_function<std::string>("--drain-delay", set_delay,
+                                           "How long to keep serving after SIGTERM while /ready fails, such as 5s");
 }
 
 int run_dev(platform::DevOptions options) {

@@ -7,7 +7,14 @@
 
 #include "platform/supervisor/dev_options.h"
 
+namespace CLI {
+class App;
+}
+
 namespace skerry::cmd {
+
+/// The options of `skerry run` for several hosts and their load balancer.
+void add_host_options(CLI::App& command, platform::DevOptions& options);
 
 /// The options of `skerry run` before its command line is read.
 platform::DevOptions production_defaults();

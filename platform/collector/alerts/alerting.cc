@@ -44,7 +44,8 @@ Alerting::Alerting(AlertingOptions options, std::vector<Destination> destination
       watcher_api_(options_.settings),
       contexts_([this](ContextQuery query) { return find_context(std::move(query)); }),
       notifier_({options_.settings, std::move(destinations), alerting_file(options_.directory, "notifications.json"),
-                 silences_.get(), &contexts_, options_.calls, [this] { return watcher_api_.dashboard_url(); }}),
+                 silences_.get(), &contexts_, options_.calls, [this] { return watcher_api_.dashboard_url(); },
+                 options_.is_sender}),
       rules_(
           options_.settings, *options_.storage, [this](std::vector<Alert> alerts) { notifier_.put(std::move(alerts)); },
           options_.logs),

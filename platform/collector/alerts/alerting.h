@@ -28,6 +28,8 @@ struct AlertingOptions {
   std::function<Task<CallGraph>()> calls = nullptr;
   /// For rules on logs. Must outlive the Alerting.
   const LogStore* logs = nullptr;
+  /// See NotifierOptions.
+  std::function<bool()> is_sender = nullptr;
 };
 
 /// Belongs to one worker. Its routes may be called on any.
@@ -44,6 +46,7 @@ class Alerting {
   /// Runs until it is cancelled. Call save() afterwards.
   Task<> run();
   Task<> save() { return notifier_.save(); }
+  SilenceStore& silences() { return *silences_; }
 
  private:
   Task<AlertContext> find_context(ContextQuery query) const;

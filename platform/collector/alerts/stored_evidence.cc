@@ -235,14 +235,16 @@ Task<std::vector<ContextEvent>> StoredEvidence::find_config_changes(std::string 
   co_return found;
 }
 
-Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSources sources) {
+Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSources sources,
+                                              std::function<bool()> is_sender) {
   const auto evidence = std::make_shared<const StoredEvidence>(sources);
   return Alerting::open({.settings = sources.settings.alerts,
                          .directory = std::move(directory),
                          .storage = &sources.series,
                          .context = [evidence](ContextQuery query) { return evidence->context(std::move(query)); },
                          .calls = [evidence] { return evidence->calls(); },
-                         .logs = sources.logs});
+                         .logs = sources.logs,
+                         .is_sender = std::move(is_sender)});
 }
 
 }  // namespace skerry::platform::collector::alerts

@@ -55,6 +55,7 @@ class StoredEvidence {
 };
 
 /// Opens alerting on the collector's stores, with its state in `directory`. Fails like Alerting::open.
-Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSources sources);
+Task<std::unique_ptr<Alerting>> open_alerting(std::string directory, EvidenceSources sources,
+                                              std::function<bool()> is_sender = nullptr);
 
 }  // namespace skerry::platform::collector::alerts

@@ -138,8 +138,8 @@ template <class Service, class Response, class Request>
 void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
                           Result<Request> (*decode)(std::string_view, OtlpEncoding, AppendOutcome*, std::size_t),
                           Sink<Request> sink) {
-  Store store = [this, path, decode, sink = std::move(sink)](std::string_view body,
-                                                             OtlpEncoding encoding) -> Result<AppendOutcome> {
+  Store store_only = [this, path, decode, sink = std::move(sink)](std::string_view body,
+                                                                  OtlpEncoding encoding) -> Result<AppendOutcome> {
     AppendOutcome skipped;
     const Result<Request> request = decode(body, encoding, &skipped, max_export_bytes_);
     if (!request) {
@@ -154,11 +154,23 @@ void OtlpReceiver::accept(std::string path, std::string_view rejected_key,
     }
     return outcome;
   };
+  Store store = [this, path, store_only](std::string_view body, OtlpEncoding encoding) {
+    Result<AppendOutcome> outcome = store_only(body, encoding);
+    if (outcome && copy_) copy_(path, body, encoding);
+    return outcome;
+  };
   using Signal = GrpcSignal<Service, Request, Response>;
   for (grpc::Server* server : {&grpc_, &grpc_as_json_}) {
     server->add(Signal::definition(std::make_shared<Signal>(*this, store)));
   }
-  signals_.emplace(std::move(path), HttpSignal{std::move(store), rejected_key});
+  signals_.emplace(std::move(path), HttpSignal{std::move(store), rejected_key, std::move(store_only)});
+}
+
+Result<> OtlpReceiver::store_copy(std::string_view path, std::string_view body, OtlpEncoding encoding) {
+  const auto signal = signals_.find(path);
+  if (signal == signals_.end()) return fail(Error::not_found("there is no signal at {}", path));
+  const Result<AppendOutcome> outcome = signal->second.store_only(body, encoding);
+  return outcome ? Result<>() : fail(outcome.error());
 }
 
 void OtlpReceiver::note_unreadable(std::atomic<std::uint64_t>& counter, std::size_t count, std::string_view path,

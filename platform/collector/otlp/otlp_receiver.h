@@ -36,6 +36,13 @@ class OtlpReceiver {
   void accept_metrics(Sink<OtlpMetricsRequest> sink);
   void accept_logs(Sink<OtlpLogsRequest> sink);
 
+  /// `copy` gets the path and the body of each export that was stored. It runs on the blocking pool. Call this first.
+  void copy_to(std::function<void(std::string_view path, std::string_view body, OtlpEncoding)> copy) {
+    copy_ = std::move(copy);
+  }
+  /// Stores what another receiver has passed to its `copy`, and does not copy it again. Blocks.
+  Result<> store_copy(std::string_view path, std::string_view body, OtlpEncoding encoding);
+
   /// Handles gRPC and `POST /v1/{traces,metrics,logs}`, in protobuf or JSON, with or without gzip.
   Task<http::Response> handle(http::Request request);
 
@@ -57,6 +64,7 @@ class OtlpReceiver {
   struct HttpSignal {
     Store store;
     std::string_view rejected_key;
+    Store store_only;
   };
   template <class Service, class Response, class Request>
   void accept(std::string path, std::string_view rejected_key,
@@ -68,6 +76,7 @@ class OtlpReceiver {
   void note_unreadable(std::atomic<std::uint64_t>& counter, std::size_t count, std::string_view path,
                        std::string_view why);
 
+  std::function<void(std::string_view, std::string_view, OtlpEncoding)> copy_;
   /// By path.
   std::map<std::string, HttpSignal, std::less<>> signals_;
   const std::size_t max_export_bytes_;

@@ -14,6 +14,9 @@
 
 namespace skerry::discovery {
 
+/// Begins the name of a zone that is one host. Calls from there stay there without a policy that says so.
+inline constexpr std::string_view kHostZonePrefix = "skerry-host:";
+
 /// The same in every process and release, so that all callers map a key to the same instance.
 std::uint64_t stable_hash(std::string_view text);
 

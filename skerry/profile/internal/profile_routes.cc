@@ -4,12 +4,14 @@
 #include <fmt/format.h>
 
 #include <atomic>
+#include <cstdlib>
 #include <memory>
 #include <utility>
 
 #include "skerry/async/blocking.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/number.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/http/response_error.h"
 #include "skerry/profile/internal/own_profiles.h"
 #include "skerry/profile/internal/pprof.h"
@@ -80,7 +82,14 @@ Task<http::Response> serve_heap_profile(http::Request request, ProfileKind kind)
 }
 
 Task<std::string> read_profile_file(http::Client* client, std::string url) {
-  http::Response response = co_await client->get(std::move(url));
+  http::Response response = co_await client->get(url);
+  // An instance on another host asks for the token.
+  if (const char* token = std::getenv("SKERRY_SERVICE_TOKEN");  // NOLINT(concurrency-mt-unsafe): nothing sets it
+      response.status == 401 && token != nullptr) {
+    http::Request again = co_await http::request_to("GET", url);
+    co_await again.headers.set("authorization", fmt::format("Bearer {}", trim(token, " \t\r\n")));
+    response = co_await client->send(std::move(again));
+  }
   if (response.status == 404) {
     co_return Error::unimplemented("the program serves no profiles; build it with this version of Skerry");
   }

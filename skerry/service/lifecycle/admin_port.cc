@@ -17,6 +17,7 @@
 #include "skerry/process/admin_routes.h"
 #include "skerry/process/internal/due_work.h"
 #include "skerry/process/internal/service_token.h"
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
 
 namespace skerry::internal {
@@ -44,15 +45,17 @@ http::Handler refuse_rebinding(const std::atomic<bool>& is_local, http::Handler 
 }
 
 // Probes and scrapers only read, and need no token.
-http::Handler guard_changes(const std::string& token, http::Handler handler) {
+http::Handler guard_changes(const std::string& token, bool guards_reads, http::Handler handler) {
   if (token.empty()) return handler;
-  return [expected = "Bearer " + token, handler = std::move(handler)](http::Request&& request) {
-    if (request.method == "GET" || request.method == "HEAD" ||
+  return [expected = "Bearer " + token, guards_reads, handler = std::move(handler)](http::Request&& request) {
+    const bool is_read = request.method == "GET" || request.method == "HEAD";
+    if ((is_read && !(guards_reads && is_remote_inspection(request))) ||
         auth::internal::is_same_secret(request.headers.get("authorization").value_or(""), expected)) {
       return handler(std::move(request));
     }
-    return http_refusal(Error::unauthenticated(
-        "a change needs the service's {}; send it as \"Authorization: Bearer TOKEN\"", kServiceTokenVariable));
+    return http_refusal(Error::unauthenticated("{} needs the service's {}; send it as \"Authorization: Bearer TOKEN\"",
+                                               is_read ? "a request from another machine" : "a change",
+                                               kServiceTokenVariable));
   };
 }
 
@@ -86,11 +89,11 @@ Task<> report_untold_work(sql::Database& database, std::filesystem::path data) {
     log::warning("cannot ask to be woken, so new work may wait for an hour", {{"error", left.error().to_string()}});
 }
 
-AdminPort::AdminPort(const std::string& token, Readiness& readiness)
+AdminPort::AdminPort(const std::string& token, bool guards_reads, Readiness& readiness)
     : readiness_(readiness),
-      server_(
-          http::wrap(http::internal::show_private_messages(),
-                     guard_changes(token, refuse_rebinding(is_local_, std::bind_front(&AdminPort::handle, this))))) {
+      server_(http::wrap(
+          http::internal::show_private_messages(),
+          guard_changes(token, guards_reads, refuse_rebinding(is_local_, std::bind_front(&AdminPort::handle, this))))) {
   responsive_.set();
 }
 

@@ -23,8 +23,8 @@ Task<> report_untold_work(sql::Database& database, std::filesystem::path data);
 
 class AdminPort {
  public:
-  /// Changes need the token, unless it is empty.
-  AdminPort(const std::string& token, Readiness& readiness);
+  /// Changes need the token, unless it is empty. With `guards_reads`, so does each is_remote_inspection().
+  AdminPort(const std::string& token, bool guards_reads, Readiness& readiness);
 
   http::Routes& routes() { return routes_; }
   /// For a listen() before open_routes(). /health fails after `allowance`.

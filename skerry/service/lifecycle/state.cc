@@ -42,6 +42,7 @@
 #include "skerry/process/internal/identity.h"
 #include "skerry/process/internal/option_parsing.h"
 #include "skerry/process/internal/service_token.h"
+#include "skerry/process/internal/shared_host.h"
 #include "skerry/process/internal/start_progress.h"
 #include "skerry/service/lifecycle/grpc_refusal.h"
 #include "skerry/service/lifecycle/guest_log.h"
@@ -118,7 +119,8 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       embedding_(std::move(embedding)),
       name_(std::move(service)),
       started_(readiness_.add("started")),
-      admin_(service_token_in(variable(kServiceTokenVariable)), readiness_) {
+      admin_(service_token_in(variable(kServiceTokenVariable)), variable(kHostAddressVariable).has_value(),
+             readiness_) {
   if (signals_ != nullptr && edition::has("service.unblocked_signals")) signals_->unblock();
   read_options(arguments);
   read_message_limit();
@@ -397,6 +399,11 @@ sql::Database& ServiceState::database(std::vector<sql::Migration> migrations, st
 
 Task<> ServiceState::open_database() {
   if (database_ == nullptr) co_return;
+  if (database_options_.url.empty() && variable(kHostAddressVariable)) {
+    co_await Error::failed_precondition(
+        "each host would have its own SQLite database; set platform.database to a server, or name a file in this "
+        "service's SKERRY_DATABASE if that is meant");
+  }
   if (database_options_.url.empty()) data_directory();
   co_await check_setup();
   Result<> connected = co_await runtime_settings_.connect(database_.get()).result();

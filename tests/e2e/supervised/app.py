@@ -60,7 +60,8 @@ def main() -> None:
         sys.exit(3)
     wait_while("hang")
     http.server.ThreadingHTTPServer.request_queue_size = 128
-    server = http.server.ThreadingHTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler)
+    address = os.environ.get("SKERRY_HOST_ADDRESS", "127.0.0.1")
+    server = http.server.ThreadingHTTPServer((address, int(os.environ["PORT"])), Handler)
     if os.environ.get("MODE") == "typo":
         server.get_request()
         sys.exit("error: the application fails to load")

@@ -95,8 +95,11 @@ Task<> Notifier::refresh_calls() {
 std::vector<Notification> Notifier::take_due() {
   const std::string dashboard = options_.dashboard_url ? options_.dashboard_url() : "";
   const Timestamp now = current_timestamp();
+  std::shared_ptr<const Silences> silences = options_.silences->all();
+  if (options_.is_sender && !options_.is_sender())
+    silences = std::make_shared<const Silences>(1, Silence{.id = "all", .matchers = {}, .ends_at = now + 1});
   const std::lock_guard lock(mutex_);
-  std::vector<Notification> due = dispatcher_.due(*options_.silences->all(), now);
+  std::vector<Notification> due = dispatcher_.due(*silences, now);
   if (dashboard.empty()) return due;
   for (Notification& notification : due) {
     for (SharedAlert& alert : notification.alerts) {

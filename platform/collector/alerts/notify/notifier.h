@@ -40,6 +40,8 @@ struct NotifierOptions {
   std::function<Task<CallGraph>()> calls = nullptr;
   /// May be null. While it returns a URL, the alerts of rules link to their pages and name their victims.
   std::function<std::string()> dashboard_url = nullptr;
+  /// May be null. While it returns false, another notifier sends the alerts, and here all count as silenced.
+  std::function<bool()> is_sender = nullptr;
 };
 
 /// Thread-safe, apart from restore(), run() and save(), which must not overlap.

@@ -4,6 +4,7 @@
 #include <fmt/core.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "platform/collector/alerts/alert.h"
@@ -40,7 +41,9 @@ Result<> check_silence(const Silence& silence, Timestamp now) {
 void end_silence(Silence& silence, Timestamp now) {
   if (silence.ends_at <= now) return;
   silence.starts_at = std::min(silence.starts_at, now);
-  silence.ends_at = silence.updated_at = now;
+  silence.ends_at = now;
+  // A merge must prefer the end, even if the host that made the silence has a faster clock.
+  silence.updated_at = std::max(now, silence.updated_at + 1);
 }
 
 std::string silences_text(const Silences& silences, Timestamp now) {
@@ -158,6 +161,27 @@ std::shared_ptr<const Silences> SilenceStore::all() const {
   return silences_;
 }
 
+std::string SilenceStore::text(Timestamp now) const { return silences_text(*all(), now); }
+
+Result<> SilenceStore::merge(std::string_view text, Timestamp now) {
+  const Result<SettingsDocument> document = SettingsDocument::from_json(text, kMaxStateFileBytes);
+  if (!document) return fail(document.error());
+  const std::lock_guard lock(write_mutex_);
+  Silences silences = *all();
+  std::map<std::string, std::size_t> places;
+  for (std::size_t i = 0; i < silences.size(); ++i) places[silences[i].id] = i;
+  bool has_changed = false;
+  for (const SettingValue& field : document->root().elements()) {
+    Silence given = read_silence(field);
+    const auto [place, is_new] = places.emplace(given.id, silences.size());
+    if (!is_new && given.updated_at <= silences[place->second].updated_at) continue;
+    has_changed = true;
+    (is_new ? silences.emplace_back() : silences[place->second]) = std::move(given);
+  }
+  if (Result<> valid = document->check(); !valid || !has_changed) return valid;
+  return commit(std::move(silences), now);
+}
+
 Result<> SilenceStore::commit(Silences silences, Timestamp now) {
   const Timestamp retention = silences.size() > kMaxSilences ? 0 : std::chrono::milliseconds(kSilenceRetention).count();
   std::erase_if(silences, [&](const Silence& silence) { return silence.ends_at + retention <= now; });
@@ -173,6 +197,7 @@ Result<> SilenceStore::commit(Silences silences, Timestamp now) {
   auto replacement = std::make_shared<const Silences>(std::move(silences));
   const std::lock_guard lock(read_mutex_);
   silences_.swap(replacement);
+  ++revision_;
   return {};
 }
 

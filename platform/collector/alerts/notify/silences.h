@@ -6,6 +6,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -61,6 +62,12 @@ class SilenceStore {
   Result<> expire(std::string_view id, Timestamp now);
   std::shared_ptr<const Silences> all() const;
 
+  /// Grows with each change.
+  std::uint64_t revision() const { return revision_; }
+  /// All silences as JSON, for merge() of another store, which keeps the later version of each.
+  std::string text(Timestamp now) const;
+  Result<> merge(std::string_view text, Timestamp now);
+
   bool has_unsaved_changes() const { return has_unsaved_changes_; }
   /// Writes such changes as soon as the disk has room. Runs until it is cancelled.
   Task<> keep_saved();
@@ -72,6 +79,7 @@ class SilenceStore {
   const StateFile file_;
   std::mutex write_mutex_;
   std::atomic<bool> has_unsaved_changes_{false};
+  std::atomic<std::uint64_t> revision_{1};
   mutable std::mutex read_mutex_;
   std::shared_ptr<const Silences> silences_;
 };

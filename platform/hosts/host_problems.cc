@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/hosts/host_problems.h"
+
+#include <fmt/ranges.h>
+
+#include <functional>
+#include <set>
+#include <utility>
+
+namespace skerry::platform::hosts {
+namespace {
+
+using dashboard::Problem;
+using dashboard::Role;
+using dashboard::Severity;
+
+Problem absence_of(const HostStatus& host) {
+  const std::string forget = fmt::format("if it is gone for good, run skerry ctl hosts --forget {}", host.name);
+  if (host.state == HostState::kStopped) {
+    return {.id = "host/stopped/" + host.name,
+            .title = fmt::format("The host {} is stopped", host.name),
+            .cause = fmt::format("start skerry on {}; {}", host.address, forget)};
+  }
+  const bool is_lost = host.state == HostState::kLost;
+  return {.id = "host/away/" + host.name,
+          .severity = is_lost ? Severity::kCritical : Severity::kError,
+          .title = fmt::format("The host {} {}", host.name, is_lost ? "is lost" : "does not answer"),
+          .cause = is_lost
+                       ? fmt::format("{} has left the registry without stopping; check the machine and its network; {}",
+                                     host.address, forget)
+                       : host.reason,
+          .role = Role::kShared,
+          .about = "the host " + host.name};
+}
+
+// A service's problem keeps its id, so that the same one on several hosts is one.
+Problem on_other_host(Problem problem, const std::string& host) {
+  if (problem.service.empty()) problem.id += "@" + host;
+  if (problem.role == Role::kShared) problem.about += " of " + host;
+  problem.title += " on " + host;
+  problem.incident.clear();
+  return problem;
+}
+
+// "a and b have 1f2e3d4c; c has none". Empty if all that have a say agree.
+std::string disagreement(const std::vector<HostStatus>& hosts,
+                         const std::function<std::optional<std::string>(const HostReport&)>& value_of) {
+  std::map<std::string, std::vector<std::string>> holders;
+  for (const HostStatus& host : hosts) {
+    if (const std::optional<std::string> value = host.report ? value_of(*host.report) : std::nullopt)
+      holders[*value].push_back(host.name);
+  }
+  if (holders.size() < 2) return {};
+  std::set<std::string> parts;
+  for (const auto& [value, names] : holders) {
+    parts.insert(fmt::format("{} {} {}", fmt::join(names, " and "), names.size() == 1 ? "has" : "have", value));
+  }
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::string checksum_or(const std::string& checksum, const char* otherwise) {
+  return checksum.empty() ? otherwise : short_checksum(checksum);
+}
+
+void add_differences(const std::vector<HostStatus>& hosts, std::vector<Problem>& found) {
+  const auto compare = [&](const std::string& id, const std::string& what, const std::string& advice,
+                           const std::function<std::optional<std::string>(const HostReport&)>& value_of,
+                           Severity severity = Severity::kWarning) {
+    const std::string who = disagreement(hosts, value_of);
+    if (who.empty()) return;
+    found.push_back({.id = "hosts/" + id,
+                     .severity = severity,
+                     .title = "The hosts have different " + what,
+                     .cause = fmt::format("{}. {}", who, advice)});
+  };
+  compare("version", "versions of skerry", "Upgrade the others", [](const HostReport& one) { return one.version; });
+  compare("project", "project files", "Copy one file and its overlays to all",
+          [](const HostReport& one) { return short_checksum(one.project); });
+  compare(
+      "authority", "certificate authorities",
+      "Calls between them fail; give all the same files in platform.mtls.authority",
+      [](const HostReport& one) { return checksum_or(one.authority, "none"); }, Severity::kError);
+  std::set<std::string> services;
+  for (const HostStatus& host : hosts) {
+    if (!host.report) continue;
+    for (const auto& release : host.report->releases) services.insert(release.first);
+  }
+  for (const std::string& service : services) {
+    compare("release/" + service, "versions of " + service, "Release the same one on each",
+            [&service](const HostReport& one) -> std::optional<std::string> {
+              const auto release = one.releases.find(service);
+              if (release == one.releases.end()) return std::nullopt;
+              return checksum_or(release->second, "the project's own");
+            });
+  }
+}
+
+}  // namespace
+
+std::vector<Problem> problems_of(const std::vector<HostStatus>& hosts) {
+  std::vector<Problem> found;
+  for (const HostStatus& host : hosts) {
+    if (host.is_this) continue;
+    if (!host.report) {
+      found.push_back(absence_of(host));
+      continue;
+    }
+    for (const Problem& own : host.report->problems) found.push_back(on_other_host(own, host.name));
+    if (host.missed_exports == 0) continue;
+    found.push_back({.id = "host/missed/" + host.name,
+                     .title = fmt::format("The host {} lacks some telemetry", host.name),
+                     .cause = fmt::format("it was away or too slow for {} exports; this host's dashboard has them",
+                                          host.missed_exports),
+                     .role = Role::kUnsent});
+  }
+  add_differences(hosts, found);
+  return found;
+}
+
+}  // namespace skerry::platform::hosts

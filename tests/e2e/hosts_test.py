@@ -1,0 +1,266 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Several `skerry run --host-address` as one system, each on a loopback address of its own."""
+
+import http.client
+import json
+import os
+import secrets
+import shutil
+import signal
+import subprocess
+import urllib.parse
+
+from alerting import MockReceiver
+from console import ctl
+from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, free_address, main, request, wait_until
+from standalone import Standalone, binary, environment
+
+ADDRESSES = {"a": "127.0.0.2", "b": "127.0.0.3", "c": "127.0.0.4"}
+TOKEN = secrets.token_hex(16)
+VARIABLES = {"SKERRY_SERVICE_TOKEN": TOKEN, "SKERRY_DASHBOARD_TOKEN": TOKEN[::-1]}
+WEB = {"name": "web", "command": ["python3", "-B", "app.py"], "health_check": "http:/health", "min_healthy_time": "0s",
+       "restart_order": "start_first"}
+RELAY = {"name": "relay", "program": "e2e-relay", "min_healthy_time": "0s"}
+AT_ONCE = ("--steps", "100", "--step-duration", "0s")
+
+
+def from_elsewhere(url, path, **headers):
+    """The status of a GET from an address that is not the host's."""
+    server = urllib.parse.urlsplit(url)
+    connection = http.client.HTTPConnection(server.hostname, server.port, LIMIT_SECONDS, ("127.0.0.9", 0))
+    try:
+        connection.request("GET", path, headers=headers)
+        return connection.getresponse().status
+    finally:
+        connection.close()
+
+
+class Host(Running):
+    def ctl(self, *words, code=0):
+        return ctl(*words, "--data", str(self.data), code=code, **VARIABLES)
+
+    def api(self, path, method="GET", body=None):
+        answer = self.request(method, path, body, {"authorization": f"Bearer {TOKEN[::-1]}"}, to="dashboard")
+        return answer.json if answer.status == 200 else None
+
+    def states(self):
+        return {host["name"]: host["state"] for host in self.api("/api/hosts")["hosts"]}
+
+    def wait_for_problem(self, title):
+        def find():
+            return next((one for one in self.api("/api/overview")["problems"] if one["title"] == title), None)
+
+        return wait_until(title, find, interval=0.3, details=lambda: self.ctl("hosts") + self.output()[-3000:])
+
+    def readiness(self):
+        return from_elsewhere(self.endpoints["admin"], "/ready", host="shop.example")
+
+
+class Hosts(Standalone):
+    def setUp(self):
+        super().setUp()
+        self.etcd = self.server("etcd", "--data", "etcd", listen=free_address())
+        broker = self.server("kafka", "--data", "kafka")
+        self.receiver = self.enterContext(MockReceiver())
+        self.project = {
+            "edition": 2027,
+            "platform": {"etcd": self.etcd.url, "kafka": broker.url.removeprefix("http://")},
+            "telemetry": {"alerts": {
+                "receivers": [{"name": "team", "webhook_configs": [{"url": self.receiver.url + "/hook"}]}],
+                "route": {"group_wait": "500ms", "group_interval": "500ms"},
+                "problems": {"for": "1s", "interval": "300ms"}}},
+            "gateway": {"routes": [{"path_prefix": "/web", "service": "web"},
+                                   {"path_prefix": "/api", "service": "relay"}]},
+            "services": [WEB, RELAY]}
+
+    def prepare(self, name, *options, **changes):
+        folder = self.folder / name
+        folder.mkdir(exist_ok=True)
+        shutil.copy(ROOT / "tests/e2e/supervised/app.py", folder)
+        (folder / "skerry.yaml").write_text(json.dumps(self.project | changes))
+        options = options if "--host-name" in options else ("--host-name", name, *options)
+        return Host(folder / "skerry.yaml", EndToEnd.binaries,
+                    ["--host-address", ADDRESSES[name], "--output", "text", *options], folder / "data", VARIABLES, "run")
+
+    def host(self, name, *options, **changes):
+        return self.enterContext(self.prepare(name, *options, **changes))
+
+    def two(self):
+        a, b = self.host("a"), self.host("b")
+        for one in (a, b):
+            wait_until("both are up", lambda one=one: one.states() == {"a": "up", "b": "up"})
+        return a, b
+
+    def heard(self, words, status="firing"):
+        return [alert for post in self.receiver.at("/hook") for alert in post.json["alerts"]
+                if alert["status"] == status and words in alert["annotations"].get("summary", "")]
+
+    def test_calls_stay_on_their_host_until_it_has_no_instance(self):
+        a, b = self.two()
+        for one in (a, b):
+            own = {str(pid).encode() for pid in one.pids("relay").values()}
+            self.assertEqual({one.request("GET", "/api/ask").body for _ in range(20)}, own)
+            self.assertEqual({one.request("GET", "/web").json["pid"] for _ in range(20)}, {*one.pids("web").values()})
+        self.assertIn("only the host a", a.ctl("stop", "web"))
+        self.assertIn(a.request("GET", "/web").json["pid"], b.pids("web").values())
+        self.assertRegex(b.ctl("ps"), r"(?s)\na +web +stopped.*\nb +web +ready")
+        self.assertRegex(b.ctl("hosts"), r"\na +127.0.0.2 +up .* sends the alerts\nb +127.0.0.3 +up +2/2 .* this host\n")
+
+    def test_each_host_has_the_traces_and_the_logs_of_all(self):
+        a, b = self.two()
+        a.ctl("stop", "relay")
+        trace = a.request("GET", "/api/ask").headers["x-trace-id"]
+        b.request("POST", "/web", "only on b")
+        for one in (a, b):
+            def spans(one=one):
+                found = one.api(f"/api/traces/{trace}")
+                return found and {process["serviceName"] for process in found["data"][0]["processes"].values()}
+
+            wait_until("the whole trace", lambda: spans() == {"gateway", "relay"})
+            wait_until("the line", lambda one=one: "got only on b" in one.ctl("logs", "web"))
+            self.assertEqual(one.ctl("logs", "web").count("got only on b"), 1)
+
+    def test_admin_listeners_ask_other_machines_for_the_token(self):
+        a, b = self.two()
+        listed = a.api("/api/registry/services")["services"]
+        admins = {one["admin_address"] for service in listed if service["name"] == "relay"
+                  for one in service["instances"]}
+        self.assertEqual({address.partition(":")[0] for address in admins}, {"127.0.0.2", "127.0.0.3"})
+        relay = "http://" + min(admins)
+        self.assertEqual(from_elsewhere(relay, "/debug/tasks"), 401)
+        self.assertEqual(from_elsewhere(relay, "/debug/tasks", authorization=f"Bearer {TOKEN}"), 200)
+        self.assertEqual(from_elsewhere(relay, "/metrics"), 200)
+        for path in ("/debug/tasks", "/host/report", "/%68ost/report"):
+            self.assertEqual(from_elsewhere(b.endpoints["admin"], path), 401, path)
+        self.assertEqual(request(b.endpoints["admin"], "POST", "/host/silences", "[]").status, 401)
+        self.assertEqual(b.readiness(), 200)
+
+    def test_one_host_sends_the_alerts_and_another_takes_over(self):
+        a, b = self.two()
+        (self.folder / "b/web.crash").touch()
+        os.kill(*b.pids("web").values(), signal.SIGKILL)
+        wait_until("the failure on b is sent", lambda: self.heard("web"))
+        (self.folder / "b/web.crash").unlink()
+        b.ctl("restart", "web")
+        wait_until("its end is sent", lambda: self.heard("web", "resolved"), limit=3 * LIMIT_SECONDS)
+        self.assertEqual(len(self.heard("web")), 1)
+        self.assertIn("on b", self.heard("web")[0]["annotations"]["summary"])
+
+        a.kill()
+        wait_until("the loss is sent", lambda: self.heard("The host a"))
+        self.assertIn("--forget a", b.wait_for_problem("The host a is lost")["cause"])
+        self.assertEqual(b.request("GET", "/api/ask").status, 200)
+        self.assertIn("is running", b.ctl("hosts", "--forget", "b", code=1))
+        self.assertNotIn("127.0.0.2", b.ctl("hosts", "--forget", "a"))
+        wait_until("the end is sent", lambda: self.heard("The host a", "resolved"), limit=3 * LIMIT_SECONDS)
+        again = self.host("a")
+        self.assertIn("skerry had been killed", again.output())
+        self.assertRegex(again.ctl("hosts"), r"\nb .* sends the alerts")
+
+    def test_a_silence_holds_on_every_host_also_on_one_that_joins_later(self):
+        a, b = self.two()
+        b.ctl("silences", "add", "service=web", "--comment", "planned work")
+        c = self.host("c")
+        for one in (a, c):
+            wait_until("the silence", lambda one=one: "planned work" in one.ctl("silences", "list"))
+        c.ctl("silences", "expire", json.loads(c.ctl("silences", "list", "--json"))[0]["id"])
+        for one in (a, b):
+            wait_until("its end", lambda one=one: "planned work" not in one.ctl("silences", "list"))
+
+    def test_differences_are_problems(self):
+        a = self.host("a")
+        b = self.host("b", services=[WEB, RELAY | {"instances": 2}])
+        self.assertRegex(a.wait_for_problem("The hosts have different project files")["cause"], "a has .*; b has ")
+        self.assertIn("on a (the other hosts are unchanged)", a.ctl("release", "web", "--env", "SIZE=5", *AT_ONCE))
+        b.wait_for_problem("The hosts have different versions of web")
+        b.ctl("release", "web", "--env", "SIZE=5", *AT_ONCE)
+        wait_until("they agree", lambda: "versions of web" not in json.dumps(a.api("/api/overview")["problems"]))
+        b.stop()
+        a.wait_for_problem("The host b is stopped")
+
+    def test_hosts_with_their_own_authorities_or_tokens_say_so(self):
+        self.project["platform"]["mtls"] = True
+        self.project |= {"services": [RELAY], "gateway": {"routes": [{"path_prefix": "/api", "service": "relay"}]}}
+        a, _ = self.two()
+        a.wait_for_problem("The hosts have different certificate authorities")
+        stranger = self.prepare("c")
+        stranger.environment["SKERRY_SERVICE_TOKEN"] = secrets.token_hex(16)
+        self.enterContext(stranger)
+        self.assertIn("another SKERRY_SERVICE_TOKEN", a.wait_for_problem("The host c does not answer")["cause"])
+
+    def test_one_host_at_a_time_releases_a_service(self):
+        a, b = self.two()
+        waiting = self.start(binary("skerry"), "ctl", "release", "web", "--env", "SIZE=5", "--manual", *AT_ONCE,
+                             "--data", str(a.data), **VARIABLES)
+        waiting.wait_for("promote")
+        self.assertIn("the host a has the lock", b.ctl("release", "web", "--env", "SIZE=5", *AT_ONCE, code=1))
+        a.ctl("promote", "web")
+        self.assertEqual(waiting.wait(), 0)
+        b.ctl("release", "web", "--env", "SIZE=5", *AT_ONCE)
+
+    def test_a_command_with_once_runs_on_one_host_at_a_time(self):
+        script = "echo in >>../turns; until test -e ../go; do sleep 0.05; done; echo out >>../turns"
+        self.project["services"].append({"name": "migrate", "command": script, "once": True})
+        a, b = self.prepare("a"), self.prepare("b")
+        for one in (a, b):
+            self.addCleanup(one.start().__exit__)
+            wait_until("the first runs", (self.folder / "turns").exists)
+        b.process.wait_for("waits for its turn: the host a has the lock")
+        (self.folder / "go").touch()
+        for one in (a, b):
+            one.wait_for_line("ready")
+        self.assertEqual((self.folder / "turns").read_text().split(), ["in", "out", "in", "out"])
+
+    def test_readiness_ends_before_the_gateway_and_outlasts_the_registry(self):
+        a, b = self.host("a", "--drain-delay", "1h"), self.host("b")
+        wait_until("both are up", lambda: b.states() == {"a": "up", "b": "up"})
+        self.etcd.close()
+        b.wait_for_problem("The host b cannot join the others")
+        self.assertEqual(b.readiness(), 200)
+        self.assertTrue(all(one.api("/api/hosts")["hosts"][i]["sends_alerts"] for i, one in enumerate((a, b))))
+        a.process.send_signal(signal.SIGTERM)
+        wait_until("a is not ready", lambda: a.readiness() == 503)
+        self.assertEqual(a.request("GET", "/web").status, 200)
+        a.kill()
+        wait_until("b, all alone, is not ready", lambda: b.readiness() == 503)
+
+    def test_an_upgrade_keeps_the_host_in_its_place(self):
+        a, b = self.two()
+        before = a.pids("relay")
+        a.ctl("upgrade")
+        wait_until("both are up", lambda: b.states() == {"a": "up", "b": "up"} and a.readiness() == 200)
+        self.assertEqual(a.pids("relay"), before)
+        self.assertEqual(a.request("GET", "/api/ask").status, 200)
+        self.assertNotIn("had been killed", a.output())
+
+    def test_a_name_that_is_taken_is_refused(self):
+        self.host("a")
+        twin = self.prepare("b", "--host-name", "a").start()
+        self.addCleanup(twin.kill)
+        self.assertEqual(twin.process.wait(LIMIT_SECONDS), 1)
+        self.assertIn("the host at 127.0.0.2 has the name a too", twin.output())
+
+    def test_what_cannot_be_shared_is_refused(self):
+        def refusal(address="127.0.0.2", variables=VARIABLES, **changes):
+            path = self.prepare("a", **changes).project
+            kept = {name: value for name, value in environment(**variables).items() if value != "none"}
+            done = subprocess.run([binary("skerry"), "run", path, "--ports", "auto", "--host-address", address], env=kept,
+                                  text=True, capture_output=True, timeout=LIMIT_SECONDS, check=False)
+            self.assertNotEqual(done.returncode, 0)
+            return done.stdout + done.stderr
+
+        shared = self.project["platform"]
+        self.assertIn("its own registry", refusal(platform={"kafka": shared["kafka"]}))
+        self.assertIn("its own event broker", refusal(platform={"etcd": shared["etcd"]}))
+        self.assertIn("a common secret", refusal(variables={}))
+        self.assertIn("expected the IP address", refusal("0.0.0.0"))
+        self.assertIn("relay has slots", refusal(services=[WEB, RELAY | {"slots": 2}]))
+        self.assertIn("its own SQLite database", refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
+
+    def test_a_single_host_says_that_it_is_one(self):
+        with Running(self.prepare("a").project, EndToEnd.binaries) as dev:
+            self.assertIn("this system has one host", ctl("hosts", "--data", str(dev.data), code=1))
+
+
+if __name__ == "__main__":
+    main()
