@@ -104,11 +104,6 @@ struct Collector::Parts {
 
 // Opens each part, and connects it to receiver_, query_routes_ and background_.
 Task<> Collector::open_parts() {
-  if (options_.on_export) {
-    receiver_->copy_to([this](std::string_view path, std::string_view body, OtlpEncoding encoding) {
-      options_.on_export({std::string(path), std::string(body), encoding == OtlpEncoding::kJson});
-    });
-  }
   background_->add("receiver", [this] { return receiver_->keep_logging_unreadable(); });
   parts_->logs = co_await LogsPart::open(options_.data / "logs", log_store_settings(options_.settings));
   receiver_->accept_logs([this](const OtlpLogsRequest& request) -> Result<AppendOutcome> {
@@ -171,6 +166,10 @@ Task<> Collector::open_parts() {
   background_->add("profiles", [this] { return parts_->profiles->run(); });
 
   parts_->rule_storage = std::make_unique<RuleStorage>(parts_->metrics->store());
+  co_await open_alerts();
+}
+
+Task<> Collector::open_alerts() {
   parts_->alerting = co_await alerts::open_alerting(
       options_.data / "alerts",
       {options_.settings, *parts_->rule_storage, *store_, &parts_->logs->store(), options_.registry},
@@ -211,6 +210,11 @@ Collector::Collector(std::unique_ptr<TraceStore> store, CollectorOptions options
       otlp_server_(otlp_handler(options_, receiver_.get()),
                    otlp_server_options(options_.tls, export_limit(options_.settings))),
       query_server_(query_guard(options_).around(query_routes_.handler()), {.tls = options_.tls}) {
+  if (options_.on_export) {
+    receiver_->copy_to([this](std::string_view path, std::string_view body, OtlpEncoding encoding) {
+      options_.on_export({std::string(path), std::string(body), encoding == OtlpEncoding::kJson});
+    });
+  }
   query_api_->add_routes(query_routes_);
   // The port listens only once the stores are open.
   for (const std::string_view path : {"/-/healthy", "/-/ready"}) {

@@ -119,6 +119,7 @@ class Collector {
   struct Parts;
   Task<> open_parts();
   Task<> open_instance_parts();
+  Task<> open_alerts();
   void register_metrics(telemetry::Metrics& metrics);
   void register_disk_metrics(telemetry::Metrics& metrics);
 

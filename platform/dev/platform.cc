@@ -359,6 +359,8 @@ Task<> Platform::follow_registry() {
   co_await with_scope([this](Scope& scope) -> Task<> {
     if (supervised_ != nullptr) scope.go([this] { return supervised_->run(); });
     if (!options_.stands_in_for) scope.go([this] { return check_health_beside(directory_, options_.service_tls); });
+    if (options_.hosts != nullptr)
+      scope.go([this] { return check_health_beside(directory_, options_.service_tls, options_.zone); });
     scope.go(net::internal::watch_certificates);
     co_await directory_->run();
   });

@@ -38,8 +38,9 @@ std::function<void(const Result<>&)> log_registry_outages(std::string url) {
   };
 }
 
-Task<> check_health_beside(std::shared_ptr<discovery::Directory> directory, std::shared_ptr<net::TlsClient> tls) {
-  discovery::HealthCheckerOptions options{.tls = std::move(tls)};
+Task<> check_health_beside(std::shared_ptr<discovery::Directory> directory, std::shared_ptr<net::TlsClient> tls,
+                           std::string host_zone) {
+  discovery::HealthCheckerOptions options{.tls = std::move(tls), .host_zone = std::move(host_zone)};
   options.on_result = [](const discovery::Instance& instance, bool healthy, const std::string& reason) {
     if (healthy) {
       log::info("instance is healthy", {{"target", instance.service}, {"id", instance.id}, {"reason", reason}});

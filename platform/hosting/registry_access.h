@@ -25,6 +25,7 @@ std::string absolute_registry_url(const std::string& url, const std::filesystem:
 std::function<void(const Result<>&)> log_registry_outages(std::string url);
 
 /// Runs the health checks and logs their results. A refusal by etcd is logged and ends the task without an error.
-Task<> check_health_beside(std::shared_ptr<discovery::Directory> directory, std::shared_ptr<net::TlsClient> tls);
+Task<> check_health_beside(std::shared_ptr<discovery::Directory> directory, std::shared_ptr<net::TlsClient> tls,
+                           std::string host_zone = {});
 
 }  // namespace skerry::platform

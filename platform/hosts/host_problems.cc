@@ -14,6 +14,7 @@ using dashboard::Problem;
 using dashboard::Role;
 using dashboard::Severity;
 
+// It stands alone, because the other hosts do not need that one: it explains none of their failures.
 Problem absence_of(const HostStatus& host) {
   const std::string forget = fmt::format("if it is gone for good, run skerry ctl hosts --forget {}", host.name);
   if (host.state == HostState::kStopped) {
@@ -28,9 +29,7 @@ Problem absence_of(const HostStatus& host) {
           .cause = is_lost
                        ? fmt::format("{} has left the registry without stopping; check the machine and its network; {}",
                                      host.address, forget)
-                       : host.reason,
-          .role = Role::kShared,
-          .about = "the host " + host.name};
+                       : host.reason};
 }
 
 // A service's problem keeps its id, so that the same one on several hosts is one.

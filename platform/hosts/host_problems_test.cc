@@ -26,6 +26,7 @@ TEST(HostProblems, a_host_that_stops_answering_and_is_then_lost_is_one_problem) 
   ASSERT_EQ(second.size(), 1U);
   EXPECT_EQ(first[0].id, second[0].id);
   EXPECT_EQ(second[0].severity, Severity::kCritical);
+  EXPECT_EQ(second[0].role, Role::kNotice);
   hosts[1].state = HostState::kStopped;
   EXPECT_EQ(problems_of(hosts).at(0).severity, Severity::kWarning);
 }

@@ -40,13 +40,20 @@ Task<> Membership::follow() {
 }
 
 Task<> Membership::take_update(kv::MirrorUpdate update) {
-  if (update.kind == kv::MirrorUpdate::Kind::kAll) entries_.clear();
+  std::map<std::string, kv::KeyValue> before;
+  if (update.kind == kv::MirrorUpdate::Kind::kAll) before.swap(entries_);
   for (const kv::KeyValue& entry : update.key_values) entries_[entry.key] = entry;
   for (const kv::Event& event : update.events) {
     entries_.erase(event.key_value.key);
     if (event.type == kv::Event::Type::kPut) entries_[event.key_value.key] = event.key_value;
   }
-  co_return;
+  // A lost host cannot enter itself into a registry that has lost its data, and would be forgotten.
+  for (const auto& [key, entry] : before) {
+    if (!update.after_loss || !key.starts_with(host_key("known")) || !entries_.emplace(key, entry).second) continue;
+    kv::Txn txn;
+    txn.when(kv::version_of(key) == 0).then(kv::Operation::put(key, entry.value));
+    (void)co_await registry_->commit(std::move(txn)).result();
+  }
 }
 
 Task<> Membership::stay() {
@@ -82,7 +89,8 @@ Task<> Membership::enter(kv::LeaseId lease) {
 Task<> Membership::attend(kv::LeaseId lease) {
   co_await enter(lease);
   lease_ = lease;
-  has_entered_ = true;
+  // After an outage of the registry, the holders of locks get the time to take them again.
+  if (std::exchange(has_entered_, true)) claims_from_ = steady_now() + 2 * kHostTtl;
   trouble_ = {};
   {
     const Mutex::Guard guard = co_await locking_.lock();
@@ -98,13 +106,16 @@ Task<> Membership::attend(kv::LeaseId lease) {
 
 Task<std::string> Membership::take_lock(std::string name) {
   const std::string key = host_key("locks", name);
-  kv::Txn txn;
-  txn.when(kv::version_of(key) == 0)
-      .then(kv::Operation::put(key, own_.name, {.lease = lease_}))
-      .otherwise(kv::Operation::range(key));
-  const kv::TxnResult result = co_await registry_->commit(std::move(txn));
-  if (result.succeeded || result.range(0).key_values.at(0).lease == lease_) co_return std::string();
-  co_return result.range(0).key_values.at(0).value;
+  for (;;) {
+    // This host's own key may still hang on its former lease.
+    const std::optional<kv::KeyValue> present = co_await registry_->get(key);
+    if (present && present->value != own_.name) co_return present->value;
+    kv::Txn txn;
+    txn.when(kv::mod_revision_of(key) == (present ? present->mod_revision : 0))
+        .then(kv::Operation::put(key, own_.name, {.lease = lease_}));
+    const kv::TxnResult result = co_await registry_->commit(std::move(txn));
+    if (result.succeeded) co_return std::string();
+  }
 }
 
 Task<> Membership::free_unused_locks() {
@@ -128,7 +139,7 @@ Task<std::shared_ptr<const void>> Membership::claim(std::string name) {
   for (int attempt = 0; attempt < kLockAttempts; ++attempt) {
     if (attempt > 0) co_await sleep(kLockInterval);
     const Mutex::Guard guard = co_await locking_.lock();
-    if (lease_ == 0) continue;
+    if (lease_ == 0 || steady_now() < claims_from_) continue;
     holder = own_.name;
     if (!locks_[name].expired()) continue;
     // Without a holder, it is freed again, also if the write fails after it has taken effect.
@@ -139,7 +150,8 @@ Task<std::shared_ptr<const void>> Membership::claim(std::string name) {
     locks_[name] = token;
     co_return token;
   }
-  if (holder.empty()) co_return Error::unavailable("this host has no contact with the registry");
+  if (holder.empty())
+    co_return Error::unavailable("this host has no contact with the registry, or has only just regained it");
   co_return Error::make(Code::kAlreadyExists, "the host {} has the lock", holder);
 }
 

@@ -73,6 +73,7 @@ class Membership {
   skerry::etcd::LeaseId lease_ = 0;
   bool has_entered_ = false;
   std::chrono::steady_clock::time_point outside_since_ = steady_now();
+  std::chrono::steady_clock::time_point claims_from_;
   Result<> trouble_;
   /// Held while a lock's key changes.
   Mutex locking_;

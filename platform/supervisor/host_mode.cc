@@ -43,6 +43,9 @@ std::string obstacle_to_sharing(const DevSettings& settings) {
         options.host_name, kMaxHostNameBytes);
   }
   if (!platform.etcd) return "each host would have its own registry; set platform.etcd to one that all reach";
+  if (address->is_loopback() && is_elsewhere(*platform.etcd))
+    return options.host_address +
+           " is loopback, where no other host reaches this one; give its address in their network";
   if (!platform.kafka) return "each host would have its own event broker; set platform.kafka to one that all reach";
   if (platform.database && (platform.database->starts_with("sqlite:") || !platform.database->contains("://")))
     return "hosts cannot share a SQLite database; set platform.database to a server";

@@ -11,6 +11,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/discovery/internal/endpoint_pool.h"
 #include "skerry/discovery/internal/probes.h"
 #include "skerry/discovery/internal/settings.h"
 #include "skerry/etcd/errors.h"
@@ -31,6 +32,10 @@ constexpr milliseconds kMaxHeartbeatPoll{2'000};
 // Whether a check of `a` is also one of `b`.
 bool same_check(const Instance& a, const Instance& b) {
   return a.address == b.address && a.started_at == b.started_at && a.check == b.check;
+}
+
+bool is_checked_by(const HealthCheckerOptions& options, const Instance& instance) {
+  return options.host_zone.empty() ? !instance.zone.starts_with(kHostZonePrefix) : instance.zone == options.host_zone;
 }
 
 bool refuses_certificate(const Result<>& probed) {
@@ -75,6 +80,10 @@ class ActiveChecker {
     std::map<std::string, std::shared_ptr<Check>> before = std::exchange(checks_, {});
     for (Instance& instance : directory_.checked_instances()) {
       const std::string key = setting_key(Setting::kHealth, name_of(instance));
+      if (!is_checked_by(options_, instance)) {
+        if (const auto other = before.extract(key)) other.mapped()->stop.set();
+        continue;
+      }
       std::shared_ptr<Check>& check = checks_[key];
       if (auto known = before.extract(key)) check = std::move(known.mapped());
       if (check && same_check(check->instance, instance)) continue;
@@ -186,10 +195,11 @@ Task<> run_health_checks(std::shared_ptr<Directory> directory, HealthCheckerOpti
   if (store == nullptr) co_return;
   for (;;) {
     Live<std::uint64_t>::Watcher watcher = directory->changes().watch();
-    if (directory->checked_instances().empty()) {
+    if (std::ranges::none_of(directory->checked_instances(), std::bind_front(is_checked_by, std::cref(options)))) {
       (void)co_await watcher.changed();
     } else {
-      const etcd::LockOptions lock{.name = checker_lock(directory->options().namespace_)};
+      const etcd::LockOptions lock{.name = checker_lock(directory->options().namespace_) +
+                                           (options.host_zone.empty() ? "" : "-" + options.host_zone)};
       Result<> ended = co_await etcd::with_lock(store, lock, [&](etcd::LockHeld held) -> Task<> {
                          ActiveChecker checker(*directory, options, std::move(held));
                          co_await with_scope([&](Scope& scope) { return checker.run(scope); });

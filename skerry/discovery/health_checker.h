@@ -23,6 +23,9 @@ struct HealthCheckerOptions {
   std::shared_ptr<net::TlsClient> tls = nullptr;
   /// Optional. Called when this checker has recorded a new result for an instance.
   std::function<void(const Instance&, bool healthy, const std::string& reason)> on_result = {};
+  /// The zone of one of several hosts of `skerry run`. Each checks its own instances, because a bad link to another
+  /// host says nothing about those there. If empty, this checker takes the instances that are on no such host.
+  std::string host_zone = {};
 };
 
 /// Runs until cancelled, or until etcd refuses it for good, as with PERMISSION_DENIED. Uses etcd only once an instance

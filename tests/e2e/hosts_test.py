@@ -12,7 +12,7 @@ import urllib.parse
 
 from alerting import MockReceiver
 from console import ctl
-from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, free_address, main, request, wait_until
+from running import LIMIT_SECONDS, ROOT, EndToEnd, Running, etcdctl, free_address, main, request, wait_until
 from standalone import Standalone, binary, environment
 
 ADDRESSES = {"a": "127.0.0.2", "b": "127.0.0.3", "c": "127.0.0.4"}
@@ -79,8 +79,8 @@ class Hosts(Standalone):
         shutil.copy(ROOT / "tests/e2e/supervised/app.py", folder)
         (folder / "skerry.yaml").write_text(json.dumps(self.project | changes))
         options = options if "--host-name" in options else ("--host-name", name, *options)
-        return Host(folder / "skerry.yaml", EndToEnd.binaries,
-                    ["--host-address", ADDRESSES[name], "--output", "text", *options], folder / "data", VARIABLES, "run")
+        options = ("--host-address", ADDRESSES[name], "--output", "text", *options)
+        return Host(folder / "skerry.yaml", EndToEnd.binaries, options, folder / "data", VARIABLES, "run")
 
     def host(self, name, *options, **changes):
         return self.enterContext(self.prepare(name, *options, **changes))
@@ -104,7 +104,8 @@ class Hosts(Standalone):
         self.assertIn("only the host a", a.ctl("stop", "web"))
         self.assertIn(a.request("GET", "/web").json["pid"], b.pids("web").values())
         self.assertRegex(b.ctl("ps"), r"(?s)\na +web +stopped.*\nb +web +ready")
-        self.assertRegex(b.ctl("hosts"), r"\na +127.0.0.2 +up .* sends the alerts\nb +127.0.0.3 +up +2/2 .* this host\n")
+        self.assertRegex(b.ctl("hosts"),
+                         r"\na +127.0.0.2 +up .* sends the alerts\nb +127.0.0.3 +up +2/2 .* this host\n")
 
     def test_each_host_has_the_traces_and_the_logs_of_all(self):
         a, b = self.two()
@@ -157,6 +158,26 @@ class Hosts(Standalone):
         self.assertIn("skerry had been killed", again.output())
         self.assertRegex(again.ctl("hosts"), r"\nb .* sends the alerts")
 
+    def test_a_lost_host_is_no_part_of_an_open_incident_and_outlasts_the_registry(self):
+        a, b = self.two()
+        (self.folder / "a/web.sick").touch()
+        wait_until("the failure is sent", lambda: self.heard("web"))
+        b.kill()
+        wait_until("the loss is sent", lambda: self.heard("The host b"))
+        self.etcd.close()
+        self.server("etcd", "--data", "empty", listen=self.etcd.url.removeprefix("http://"))
+        c = self.host("c")
+        wait_until("b is still known", lambda: c.states() == {"a": "up", "b": "lost", "c": "up"})
+
+    def test_each_host_checks_only_its_own_instances(self):
+        self.project["services"] = [WEB | {"check": "http:/health"}, RELAY]
+        _, b = self.two()
+        (self.folder / "b/web.sick").touch()
+        wait_until("b finds it", lambda: "/health failed" in etcdctl(self.etcd.url, "get", "--prefix", "/skerry/"))
+        locks = etcdctl(self.etcd.url, "get", "--prefix", "--keys-only", "/skerry/health/public/checker").split()
+        self.assertEqual([key.split("/")[4] for key in locks], ["checker-skerry-host:a", "checker-skerry-host:b"])
+        self.assertIn("unhealthy", b.output())
+
     def test_a_silence_holds_on_every_host_also_on_one_that_joins_later(self):
         a, b = self.two()
         b.ctl("silences", "add", "service=web", "--comment", "planned work")
@@ -206,6 +227,10 @@ class Hosts(Standalone):
             self.addCleanup(one.start().__exit__)
             wait_until("the first runs", (self.folder / "turns").exists)
         b.process.wait_for("waits for its turn: the host a has the lock")
+        self.etcd.close()
+        b.process.wait_for("waits for its turn: this host has no contact")
+        self.server("etcd", "--data", "etcd", listen=self.etcd.url.removeprefix("http://"))
+        b.process.wait_for("(?s)has no contact.*the host a has the lock")
         (self.folder / "go").touch()
         for one in (a, b):
             one.wait_for_line("ready")
@@ -244,8 +269,8 @@ class Hosts(Standalone):
         def refusal(address="127.0.0.2", variables=VARIABLES, **changes):
             path = self.prepare("a", **changes).project
             kept = {name: value for name, value in environment(**variables).items() if value != "none"}
-            done = subprocess.run([binary("skerry"), "run", path, "--ports", "auto", "--host-address", address], env=kept,
-                                  text=True, capture_output=True, timeout=LIMIT_SECONDS, check=False)
+            done = subprocess.run([binary("skerry"), "run", path, "--ports", "auto", "--host-address", address],
+                                  env=kept, text=True, capture_output=True, timeout=LIMIT_SECONDS, check=False)
             self.assertNotEqual(done.returncode, 0)
             return done.stdout + done.stderr
 
@@ -254,8 +279,10 @@ class Hosts(Standalone):
         self.assertIn("its own event broker", refusal(platform={"etcd": shared["etcd"]}))
         self.assertIn("a common secret", refusal(variables={}))
         self.assertIn("expected the IP address", refusal("0.0.0.0"))
+        self.assertIn("is loopback", refusal(platform=shared | {"etcd": "http://etcd.invalid:2379"}))
         self.assertIn("relay has slots", refusal(services=[WEB, RELAY | {"slots": 2}]))
-        self.assertIn("its own SQLite database", refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
+        self.assertIn("its own SQLite database",
+                      refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
 
     def test_a_single_host_says_that_it_is_one(self):
         with Running(self.prepare("a").project, EndToEnd.binaries) as dev:

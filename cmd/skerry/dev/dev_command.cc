@@ -44,11 +44,13 @@ void add_host_options(CLI::App& command, platform::DevOptions& options) {
   command.add_option("--admin", options.admin, "Address for /ready and /metrics; default: port 8081 of --host-address");
   const auto set_delay = [&options](const std::string& text) {
     const Result<std::chrono::milliseconds> delay = platform::parse_duration_setting(text);
-    if (!delay) throw CLI::ValidationError("--drain-delay", delay.error().message());
-    options.drain_delay = *delay;
+    if (delay) options.drain_delay = *delay;
+    return delay ? std::string() : delay.error().message();
   };
-  command.add_option_function<std::string>("--drain-delay", set_delay,
-                                           "How long to keep serving after SIGTERM while /ready fails, such as 5s");
+  command.add_option("--drain-delay")
+      ->description("How long to keep serving after SIGTERM while /ready fails, such as 5s")
+      ->type_name("DURATION")
+      ->check(set_delay, "", "");
 }
 
 int run_dev(platform::DevOptions options) {

@@ -108,11 +108,11 @@ Task<> SessionPool::acquire_permit() {
   if (!can_add_permits()) co_return co_await permits_.acquire();
   // A cancellation may end the race just after the permit has been granted.
   bool is_granted = false;
-  const auto wait = [&]() -> Task<> {
-    co_await permits_.acquire();
-    is_granted = true;
+  const auto wait = [](Semaphore* permits, bool* granted) -> Task<> {
+    co_await permits->acquire();
+    *granted = true;
   };
-  Result<> ended = co_await race(wait(), keep_adding_permits()).result();
+  Result<> ended = co_await race(wait(&permits_, &is_granted), keep_adding_permits()).result();
   if (!is_granted) co_await std::move(ended);
 }
 

@@ -174,8 +174,8 @@ def drill(stack, options, mode):
     assert completed > len(orders.done) / 2, f"only {completed} of {len(orders.done)} orders were completed"
     messages = [alert["annotations"].get("summary") for post in receiver.posts for alert in post.json["alerts"]
                 if alert["status"] == "firing"]
-    print(f"{mode}: {sum(status >= 500 for status in statuses)} of {len(statuses)} orders after a cut failed; the books "
-          f"add up with {completed} orders; messages: {messages}", flush=True)
+    print(f"{mode}: {sum(status >= 500 for status in statuses)} of {len(statuses)} orders after a cut failed; the "
+          f"books add up with {completed} orders; messages: {messages}", flush=True)
 
 
 def main():

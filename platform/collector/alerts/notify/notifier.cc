@@ -128,6 +128,8 @@ Task<> Notifier::deliver(Notification notification) {
   notification.contexts = co_await options_.contexts->of(notification.alerts, kMaxSearchesPerNotification);
   Backoff backoff(kDeliveryBackoff);
   for (int attempts = 1;; ++attempts) {
+    // What a host saw while it was cut off is no news once it is back.
+    if (options_.is_sender && !options_.is_sender() && notification.is_firing()) co_return;
     const Result<> sent = co_await attempt(&notification).result();
     delivered = sent.has_value();
     if (delivered) break;
