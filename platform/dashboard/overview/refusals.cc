@@ -8,6 +8,7 @@ namespace skerry::platform::dashboard {
 namespace {
 
 constexpr std::chrono::seconds kRefusalWindow{60};
+constexpr std::size_t kStepsPerWindow = 4;
 /// Refusals that last longer have become usual.
 constexpr std::chrono::seconds kRefusalPast{3600};
 constexpr double kMinRefused = 20;
@@ -22,6 +23,16 @@ constexpr std::string_view kServed = R"(gateway_requests_total{status=~"[123].."
 double refused_share(AnsweredRequests minute) { return minute.refused / std::max(minute.served + minute.refused, 1.0); }
 
 }  // namespace
+
+std::vector<AnsweredRequests> whole_minutes(const std::vector<AnsweredRequests>& overlapping) {
+  std::size_t at = 0;
+  while (at < kStepsPerWindow && at + 1 < overlapping.size() &&
+         refused_share(overlapping[at + 1]) < kMaxUsualRefusedShare)
+    ++at;
+  std::vector<AnsweredRequests> minutes;
+  for (; at < overlapping.size(); at += kStepsPerWindow) minutes.push_back(overlapping[at]);
+  return minutes;
+}
 
 std::optional<double> served_before_refusals(AnsweredRequests now, const std::vector<AnsweredRequests>& earlier) {
   std::vector<double> served;
@@ -47,13 +58,13 @@ Task<std::optional<Problem>> find_refusals(QueryProxy* query) {
   const std::vector<MetricSeries> present = co_await query_now(query, served);
   now.served = present.empty() ? 0 : present.front().last();
   if (present.empty() || refused_share(now) < kMinRefusedShare) co_return std::nullopt;
-  const MetricRange past = MetricRange::last(kRefusalPast, kRefusalWindow);
+  const MetricRange past = MetricRange::last(kRefusalPast, kRefusalWindow / int{kStepsPerWindow});
   const std::vector<MetricSeries> successes = co_await query_range(query, served, past);
   std::vector<MetricSeries> refusals = co_await query_range(query, fmt::format("sum({})", refused), past);
   if (successes.empty() || refusals.empty()) co_return std::nullopt;
   std::vector<AnsweredRequests> earlier;
   for (const auto& [time, count] : successes.front().values) earlier.push_back({count, refusals.front().values[time]});
-  const std::optional<double> usual = served_before_refusals(now, earlier);
+  const std::optional<double> usual = served_before_refusals(now, whole_minutes(earlier));
   if (!usual) co_return std::nullopt;
   const MetricSeries& commonest = *std::ranges::max_element(kinds, {}, &MetricSeries::last);
   const std::string route = commonest.label("route");

@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "platform/dashboard/api_group.h"
 #include "platform/dashboard/overview/metric_query.h"
 
 namespace skerry::platform::dashboard {
@@ -16,6 +17,10 @@ struct AnsweredRequests {
   double served = 0;
   double refused = 0;
 };
+
+/// Picks minutes that do not overlap from those that end every 15 s. The first of a series cover less than a minute, so
+/// it begins with a whole one, or with the longest that refusals have not reached. Pure.
+std::vector<AnsweredRequests> whole_minutes(const std::vector<AnsweredRequests>& overlapping);
 
 /// Returns how many were served in a usual minute, if refusals have now taken their place. `earlier` is oldest first.
 /// Pure.
