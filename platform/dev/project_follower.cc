@@ -237,7 +237,7 @@ Task<std::string> ProjectFollower::apply_last_good(std::string outage) {
 
 Task<> ProjectFollower::return_to_last_good(std::string outage) {
   Result<std::string> failed = co_await apply_last_good(outage).result();
-  if (!failed) co_await std::move(failed).error().annotate("cannot return to the last good version of the project");
+  if (!failed) co_await Error(failed.error()).annotate("cannot return to the last good version of the project");
   failed_version_ = *std::move(failed);
   outage_ = outage + "; correct the project, or run skerry ctl apply to try it again";
   has_fallen_back_ = true;

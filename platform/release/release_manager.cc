@@ -342,7 +342,7 @@ Task<std::map<std::string, std::string>> ReleaseManager::checksums() {
     } else {
       sum = release->sha256;
     }
-    if (!version.variables.empty()) sum = backup::sha256_of(sum + to_json(version.variables));
+    if (!version.variables.empty()) sum = backup::sha256_of(sum.append(to_json(version.variables)));
   }
   co_return found;
 }

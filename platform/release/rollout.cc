@@ -224,7 +224,7 @@ Task<> Rollout::test_smoke() {
   co_await check_instances();
   if (!ran && ran.error().code() == Code::kDeadlineExceeded)
     co_await Error::aborted("its smoke test did not end within {} ms; see --smoke-timeout", timeout.count());
-  if (!ran) co_await std::move(ran).error().annotate("its smoke test cannot run");
+  if (!ran) co_await Error(ran.error()).annotate("its smoke test cannot run");
   if (!ran->exit.clean()) {
     status().last_lines = last_of(ran->lines);
     co_await Error::aborted("its smoke test {}", ran->exit.to_string());
@@ -345,7 +345,7 @@ Task<> Rollout::promote() {
   promoted.status.rollout->notes.push_back({dashboard::format_time(system_now()), text});
   // Otherwise the next start would return to the old version unannounced. But a full disk must not keep a bad release.
   Result<> saved = co_await save_ledger(&context_, promoted).result();
-  if (!saved && !is_return()) co_await std::move(saved).error().annotate("cannot record the release");
+  if (!saved && !is_return()) co_await Error(saved.error()).annotate("cannot record the release");
   ledger_ = std::move(promoted);
   context_.terminal->note_change({"release", ledger_.status.service}, ledger_.status.service, text);
   is_unsaved_ = !saved;

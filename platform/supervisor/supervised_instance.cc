@@ -155,7 +155,7 @@ Task<std::shared_ptr<const void>> SupervisedInstance::wait_for_turn() {
   while (options_.runs_once && hooks_.claim && !stopping_.is_set()) {
     Result<std::shared_ptr<const void>> turn = co_await hooks_.claim("once/" + options_.service).result();
     if (turn) co_return *std::move(turn);
-    if (turn.error().code() == Code::kCancelled) co_await std::move(turn).error();
+    if (turn.error().code() == Code::kCancelled) co_await Error(turn.error());
     if (std::exchange(told, turn.error().message()) != turn.error().message())
       terminal_->note(options_.label, "waits for its turn: " + told);
     (void)co_await with_timeout(kTurnInterval, stopping_.wait()).result();
