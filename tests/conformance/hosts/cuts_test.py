@@ -142,7 +142,8 @@ def cut_once(hosts, orders, database, receiver):
     ip("link", "set", f"to-{victim.name}", "master", "hub")
     for one in hosts:
         wait_until("all are up", lambda one=one: {host["state"] for host in one.hosts()} == {"up"}, LIMIT, 1)
-    wait_until("the receiver hears of the return", lambda: heard("resolved"), LIMIT,
+    # The new sender has missed that host before, during its own cut, and a relapse is resolved only after five minutes.
+    wait_until("the receiver hears of the return", lambda: heard("resolved"), LIMIT + 300,
                details=lambda: survivor.ctl("status"))
     return [status for sent, status in orders.done if cut <= sent <= cut + 5], flowing, told
 
