@@ -357,6 +357,16 @@ TEST_F(QueryOnPostgres, a_timeout_can_be_longer_than_the_default) {
     const Query slow = Query("select pg_sleep(0.05)").timeout(1h);
     co_await db.query(slow);
     co_await db.execute(Query("do $$ begin perform pg_sleep(0.05); end $$").timeout(1h));
+    // The commit takes the time here.
+    co_await db.execute(Query(R"(do $$ begin
+        create temporary table late (id int) on commit drop;
+        create function pg_temp.nap() returns trigger language plpgsql
+          as 'begin perform pg_sleep(0.05); return new; end';
+        create constraint trigger nap after insert on late initially deferred
+          for each row execute function pg_temp.nap();
+        insert into late values (1);
+        end $$)")
+                            .timeout(1h));
     co_await expect_error_with("did not answer within 1 ms", db.transaction([&](Transaction& tx) -> Task<> {
       co_await expect_error_with("success", tx.query(slow));
       co_await tx.query("select pg_sleep(60)");

@@ -182,6 +182,7 @@ Task<> PostgresTurn::run_alone(const Call* call, RowCheck check, StatementResult
   // With the commit on its way, a timeout would leave the outcome unknown.
   const bool commits_later = check != nullptr || call->timeout;
   if (begun_ && !commits_later) add_commit();
+  commit_timeout_ = std::max(call->timeout, options_.statement_timeout);
   Result<> done = co_await exchange(&cached->text, call->timeout).result();
   if (done && begun_ && check != nullptr) done = check(result->rows);
   if (begun_ && (!done || commits_later)) co_await finish(done.has_value());
@@ -371,7 +372,7 @@ Task<> PostgresTurn::finish(bool succeeded) {
   if (succeeded) done = co_await prepare_session().result();
   if (succeeded && done && begun_) {
     add_commit();
-    done = co_await exchange(&session_.statement("commit").text).result();
+    done = co_await exchange(&session_.statement("commit").text, commit_timeout_).result();
   }
   // Waiting for the rollback releases the locks before the caller continues. In all other cases the pool recovers.
   if (!session_.busy() && session_.in_transaction() && session_.attach()) {

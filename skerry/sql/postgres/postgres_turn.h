@@ -55,6 +55,8 @@ class PostgresTurn final : public PooledTurn {
   Session& session_;
   Value lock_key_;
   std::atomic<std::uint64_t> cursors_{0};
+  // The commit of a call on its own is a part of that call.
+  CallTimeout commit_timeout_;
   bool begun_ = false;
   bool is_describing_ = false;
   // A CALL or DO on its own, which may turn out to control transactions.
