@@ -109,11 +109,13 @@ Result<std::optional<Handover>> receive_handover() {
   if (!handover->failure.empty()) ::prctl(PR_SET_NAME, std::filesystem::path(handover->program).filename().c_str());
   std::vector<UniqueFd> sockets;
   for (const int listener : handover->listeners) sockets.emplace_back(::fcntl(listener, F_DUPFD_CLOEXEC, 0));
+  net::set_listeners_shared(true);
   net::offer_listeners(std::move(sockets));
   return std::optional(*std::move(handover));
 }
 
 std::vector<UniqueFd> copy_listeners(const std::vector<std::uint16_t>& ports) {
+  net::set_listeners_shared(true);
   std::vector<int> found;
   for (const std::string& name : backup::names_in("/proc/self/fd").value_or(std::vector<std::string>())) {
     const int fd = parse_number<int>(name).value_or(-1);

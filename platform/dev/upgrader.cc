@@ -244,6 +244,7 @@ Task<> Upgrader::take_over() {
   co_await platform_->open_gateway_port();
   net::offer_listeners({});
   co_await stop_stand_in();
+  net::set_listeners_shared(false);
   supervisor_.set_frozen(false);
   std::string failure = status_.get()->failure;
   const UpgradePhase outcome = failure.empty() ? UpgradePhase::kDone : UpgradePhase::kFailed;

@@ -146,6 +146,7 @@ Task<> Server::Impl::serve_worker(std::shared_ptr<Impl> self, ServerWorker* work
   // A runtime that ends without a stop, as in a simulated crash, cancels this task but no shielded one.
   const Defer last([worker] { cut_off_writes(*worker); });
   (void)co_await self->accept_until_stopped(worker, listener->get()).result();
+  (*listener)->stop_queueing();
   while (auto stream = (*listener)->accept_waiting()) self->start_connection(worker, std::move(stream));
   listener->reset();
   co_await self->drain(worker);

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/net/listener.h"
 
+#include <linux/filter.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <array>
+#include <atomic>
 #include <cerrno>
 #include <map>
 #include <mutex>
@@ -77,6 +81,8 @@ class OfferedListeners {
   std::multimap<std::string, UniqueFd> by_address_;
 };
 
+std::atomic<bool> are_listeners_shared = false;
+
 bool is_out_of_descriptors(int error) {
   return error == EMFILE || error == ENFILE || error == ENOBUFS || error == ENOMEM;
 }
@@ -91,6 +97,7 @@ class SocketListener final : public Listener {
   Result<> start_watch();
   Task<std::unique_ptr<Stream>> accept() override;
   std::unique_ptr<Stream> accept_waiting() override;
+  void stop_queueing() override;
   const Address& address() const override { return address_; }
 
  private:
@@ -134,7 +141,21 @@ std::unique_ptr<Stream> SocketListener::accept_waiting() {
   }
 }
 
+// Linux has no call for this, so a filter drops the first segment of each handshake. It sees the TCP header.
+void SocketListener::stop_queueing() {
+  if (address_.is_unix() || are_listeners_shared) return;
+  constexpr std::uint32_t kFlagsOffset = 13;
+  std::array<sock_filter, 4> code{{BPF_STMT(BPF_LD | BPF_B | BPF_ABS, kFlagsOffset),
+                                   BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, TH_SYN, 0, 1), BPF_STMT(BPF_RET | BPF_K, 0),
+                                   BPF_STMT(BPF_RET | BPF_K, ~0U)}};
+  const sock_fprog filter{code.size(), code.data()};
+  // Where a sandbox forbids filters, a connection that arrives just before the close is reset.
+  ::setsockopt(fd_->get(), SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter);
+}
+
 }  // namespace
+
+void set_listeners_shared(bool are_shared) { are_listeners_shared = are_shared; }
 
 void offer_listeners(std::vector<UniqueFd> sockets) { OfferedListeners::of_process().replace(std::move(sockets)); }
 

@@ -48,6 +48,9 @@ class Listener {
   static constexpr std::chrono::milliseconds kAcceptRetry{50};
   /// Returns a queued connection without waiting, or null. Closing a listener resets the connections still queued.
   virtual std::unique_ptr<Stream> accept_waiting() = 0;
+  /// Lets no further connection into the queue, so that accept_waiting() can empty it for good. A client that connects
+  /// from now on tries again by itself, and is refused once the listener is closed.
+  virtual void stop_queueing() {}
 
   virtual const Address& address() const = 0;
 };

@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <linux/filter.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 
@@ -14,6 +15,8 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/net/internal/host_network.h"
+#include "skerry/net/internal/offered_listeners.h"
 #include "skerry/net/listener.h"
 #include "skerry/net/socket/tcp.h"
 
@@ -67,6 +70,71 @@ TEST(Listener, returns_only_pending_connections) {
     std::array<char, 16> buffer;
     const std::size_t size = co_await read_some(*accepted.front(), buffer);
     EXPECT_EQ(std::string_view(buffer.data(), size), "still heard");
+  });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
+TEST(Listener, a_client_that_comes_after_the_queue_was_emptied_is_refused_and_not_reset) {
+  const Result<> outcome = run_net([]() -> Task<> {
+    ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
+    std::unique_ptr<Listener> listener = co_await Listener::open(bound);
+    bound.holder.reset();
+    const auto early = co_await connect(bound.address);
+    listener->stop_queueing();
+    const std::unique_ptr<Stream> served = listener->accept_waiting();
+    if (served == nullptr) co_await Error::internal("the queued connection is lost");
+    co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&]() -> Task<> { EXPECT_FALSE(co_await connect(bound.address).result()); });
+      co_await sleep(20ms);
+      EXPECT_EQ(listener->accept_waiting(), nullptr);
+      listener.reset();
+    });
+    co_await write_all(*early, "x");
+    std::array<char, 1> buffer;
+    EXPECT_EQ(co_await read_some(*served, buffer), 1U);
+  });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
+TEST(Listener, a_socket_that_a_successor_shares_goes_on_queueing) {
+  const Result<> outcome = run_net([]() -> Task<> {
+    const ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
+    const std::unique_ptr<Listener> listener = co_await Listener::open(bound);
+    set_listeners_shared(true);
+    listener->stop_queueing();
+    set_listeners_shared(false);
+    const auto client = co_await with_timeout(10s, connect(bound.address));
+  });
+  EXPECT_TRUE(outcome) << outcome.error().to_string();
+}
+
+// One server goes deaf before the request, one after it, and one only does not read.
+TEST(Stream, among_several_hosts_a_silent_machine_ends_the_connection_but_a_busy_program_does_not) {
+  watch_other_hosts("127.0.0.2");
+  const Result<> outcome = run_net([]() -> Task<> {
+    const ListenAddress bound = co_await bind_listen_address(*Address::from_ip("127.0.0.1", 0));
+    EXPECT_EQ(::listen(bound.holder->get(), 3), 0);
+    std::vector<std::unique_ptr<Stream>> clients;
+    std::vector<UniqueFd> servers;
+    for (int i = 0; i < 3; ++i) {
+      clients.push_back(co_await connect(bound.address));
+      servers.emplace_back(::accept4(bound.holder->get(), nullptr, nullptr, SOCK_CLOEXEC));
+    }
+    sock_filter drop = BPF_STMT(BPF_RET | BPF_K, 0);
+    const sock_fprog deaf{1, &drop};
+    for (int i = 0; i < 2; ++i)
+      EXPECT_EQ(::setsockopt(servers[i].get(), SOL_SOCKET, SO_ATTACH_FILTER, &deaf, sizeof deaf), 0);
+    co_await write_all(*clients[0], "unacknowledged");
+    std::string bulk(1 << 20, 'x');
+    const std::array parts{iovec{bulk.data(), bulk.size()}};
+    while (clients[2]->try_write(parts).state == IoResult::State::kDone) co_await yield();
+    std::array<char, 1> buffer;
+    for (int i = 0; i < 2; ++i) {
+      const Result<std::size_t> read = co_await with_timeout(25s, read_some(*clients[i], buffer)).result();
+      EXPECT_TRUE(read ? *read == 0 : read.error().message().contains("Connection timed out")) << i;
+    }
+    EXPECT_EQ(::send(servers[2].get(), "y", 1, 0), 1);
+    EXPECT_EQ(co_await read_some(*clients[2], buffer), 1U);
   });
   EXPECT_TRUE(outcome) << outcome.error().to_string();
 }

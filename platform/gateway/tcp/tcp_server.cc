@@ -111,6 +111,7 @@ Task<> TcpServer::accept_on_worker(Running self, std::string listener, net::List
   if (!socket) co_return;
   TcpServer& server = *self.server;
   (void)co_await race(server.accept_all(self, socket->get(), listener), server.stopping_.wait()).result();
+  (*socket)->stop_queueing();
   while (auto stream = (*socket)->accept_waiting()) server.start(self, listener, arrived(std::move(stream)), nullptr);
 }
 

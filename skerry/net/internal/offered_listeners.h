@@ -14,4 +14,8 @@ namespace skerry::net {
 /// one listener per worker, so offer no more for an address: nobody would accept from the rest. Thread-safe.
 void offer_listeners(std::vector<UniqueFd> sockets);
 
+/// Says whether another process may serve on this one's listening sockets. While it may, Listener::stop_queueing() does
+/// nothing. Thread-safe.
+void set_listeners_shared(bool are_shared);
+
 }  // namespace skerry::net

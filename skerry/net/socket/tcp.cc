@@ -8,10 +8,15 @@
 
 #include <cerrno>
 #include <csignal>
+#include <mutex>
+#include <optional>
 #include <utility>
 
+#include "skerry/async/go.h"
 #include "skerry/async/internal/worker.h"
+#include "skerry/async/sleep.h"
 #include "skerry/net/happy_eyeballs.h"
+#include "skerry/net/internal/host_network.h"
 #include "skerry/net/network.h"
 
 namespace skerry::net {
@@ -37,12 +42,58 @@ IoResult failed_attempt(int error) {
 
 // A client that only waits for a reply would never notice that its server's host has vanished. With these probes, it
 // does within a minute. The calls fail harmlessly on a Unix domain socket.
-void probe_when_idle(int fd) {
+void probe_when_idle(int fd, int idle_seconds = 30, int interval_seconds = 10) {
   const auto set = [fd](int level, int option, int value) { ::setsockopt(fd, level, option, &value, sizeof value); };
-  set(IPPROTO_TCP, TCP_KEEPIDLE, 30);
-  set(IPPROTO_TCP, TCP_KEEPINTVL, 10);
+  set(IPPROTO_TCP, TCP_KEEPIDLE, idle_seconds);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, interval_seconds);
   set(IPPROTO_TCP, TCP_KEEPCNT, 3);
   set(SOL_SOCKET, SO_KEEPALIVE, 1);
+}
+
+// RFC 1918, the shared range of RFC 6598, and RFC 4193.
+bool is_private_address(const Address& address) {
+  if (address.family() == AF_INET6)
+    return (reinterpret_cast<const sockaddr_in6*>(address.data())->sin6_addr.s6_addr[0] & 0xfeU) == 0xfcU;
+  if (address.family() != AF_INET) return false;
+  const std::uint32_t ip = ntohl(reinterpret_cast<const sockaddr_in*>(address.data())->sin_addr.s_addr);
+  return ip >> 24U == 10 || ip >> 20U == 0xac1U || ip >> 16U == 0xc0a8U || ip >> 22U == 0x191U;
+}
+
+class OwnHost {
+ public:
+  static OwnHost& of_process() {
+    static OwnHost own;
+    return own;
+  }
+  void set(const Address& address) {
+    const std::lock_guard lock(mutex_);
+    address_ = address;
+  }
+  /// Hosts at loopback addresses are on one machine, for a trial.
+  bool has_neighbour(const Address& peer) {
+    const std::lock_guard lock(mutex_);
+    if (!address_ || peer.is_unix() || peer.ip() == address_->ip()) return false;
+    return address_->is_loopback() ? peer.is_loopback() : is_private_address(peer);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::optional<Address> address_;
+};
+
+// Probes are only sent while no data is unacknowledged. TCP_USER_TIMEOUT would also end a connection whose peer is
+// there but does not read.
+Task<> shut_when_unacknowledged(std::weak_ptr<int> watched) {
+  // With the usual first timeout of 200 ms, the fifth retransmission comes after 6.2 s.
+  constexpr std::uint8_t kMaxRetransmissions = 4;
+  for (;;) {
+    co_await sleep(std::chrono::seconds(1));
+    const std::shared_ptr<int> fd = watched.lock();
+    tcp_info info{};
+    socklen_t size = sizeof info;
+    if (fd == nullptr || ::getsockopt(*fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) co_return;
+    if (info.tcpi_retransmits > kMaxRetransmissions) ::shutdown(*fd, SHUT_RDWR);
+  }
 }
 
 Address name_of(int fd, int (*get)(int, sockaddr*, socklen_t*)) {
@@ -147,6 +198,16 @@ Result<> TcpStream::connect_outcome() const {
   return {};
 }
 
+void TcpStream::end_when_silent() {
+  probe_when_idle(fd_.get(), 3, 1);
+  watched_fd_ = std::make_shared<int>(fd_.get());
+  go_named("watch for a silent host", &shut_when_unacknowledged, std::weak_ptr(watched_fd_));
+}
+
+void watch_other_hosts(std::string_view own_ip) {
+  if (const Result<Address> own = Address::from_ip(std::string(own_ip), 0)) OwnHost::of_process().set(*own);
+}
+
 Task<std::unique_ptr<Stream>> connect(Address address) {
   if (Network* network = Network::current()) co_return co_await network->connect(address);
   UniqueFd fd(::socket(address.family(), SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
@@ -167,6 +228,7 @@ Task<std::unique_ptr<Stream>> connect(Address address) {
     Result<> outcome = stream->connect_outcome();
     if (!outcome) co_return std::move(outcome).error().annotate(address.to_string());
   }
+  if (OwnHost::of_process().has_neighbour(address)) stream->end_when_silent();
   co_return std::move(stream);
 }
 

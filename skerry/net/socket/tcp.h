@@ -31,6 +31,8 @@ class TcpStream final : public Stream {
   void expect_writable_edge(bool pending) { io_.writable = !pending; }
   /// The outcome of a non-blocking connect(2), once the socket is writable.
   Result<> connect_outcome() const;
+  /// See skerry/net/internal/host_network.h.
+  void end_when_silent();
 
  private:
   /// `flags` as in send(2).
@@ -39,6 +41,8 @@ class TcpStream final : public Stream {
   internal::IoWatch io_;
   UniqueFd fd_;
   internal::Reactor* reactor_ = nullptr;
+  /// The descriptor, for the task of end_when_silent().
+  std::shared_ptr<int> watched_fd_;
 };
 
 }  // namespace skerry::net

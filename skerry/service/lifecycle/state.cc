@@ -37,6 +37,7 @@
 #include "skerry/http/internal/screened_handler.h"
 #include "skerry/http/uri.h"
 #include "skerry/net/internal/certificate_watch.h"
+#include "skerry/net/internal/host_network.h"
 #include "skerry/net/internal/service_tls_client.h"
 #include "skerry/otlp/internal/settings.h"
 #include "skerry/process/internal/identity.h"
@@ -122,6 +123,7 @@ ServiceState::ServiceState(std::string service, const std::vector<std::string>& 
       admin_(service_token_in(variable(kServiceTokenVariable)), variable(kHostAddressVariable).has_value(),
              readiness_) {
   if (signals_ != nullptr && edition::has("service.unblocked_signals")) signals_->unblock();
+  net::watch_other_hosts(variable(kHostAddressVariable).value_or(""));
   read_options(arguments);
   read_message_limit();
   runtime_options_.workers = options_.workers;
