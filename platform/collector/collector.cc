@@ -265,6 +265,14 @@ Task<> Collector::merge_silences(std::string text) {
   co_await blocking([&] { return parts_->alerting->silences().merge(text, sample_time_now()); });
 }
 
+std::string Collector::notified() const { return parts_->alerting->notifier().record(); }
+
+std::uint64_t Collector::notified_revision() const { return parts_->alerting->notifier().record_revision(); }
+
+Result<> Collector::adopt_notified(std::string_view text) { return parts_->alerting->notifier().adopt(text); }
+
+bool Collector::fails_to_notify() const { return !parts_->alerting->notifier().failure().empty(); }
+
 void Collector::register_disk_metrics(telemetry::Metrics& metrics) {
   const auto failures = [&](std::string_view store, auto read) {
     metrics_.push_back(

@@ -111,6 +111,13 @@ class Collector {
   /// All silences as JSON. Of each silence in such a text, merge_silences() keeps the later version.
   std::string silences() const;
   Task<> merge_silences(std::string text);
+  /// What the receivers have been told, and a number that grows when that changes. A collector that adopts the text
+  /// sends the ends of those alerts. Thread-safe.
+  std::string notified() const;
+  std::uint64_t notified_revision() const;
+  Result<> adopt_notified(std::string_view text);
+  /// Whether the latest message to some receiver has failed. Thread-safe.
+  bool fails_to_notify() const;
 
   /// The trace store, for this module's tests. Valid for the collector's lifetime.
   const TraceStore& store() const { return *store_; }

@@ -71,10 +71,12 @@ struct Incident {
   std::optional<IncidentContext> context = {};
   /// Empty in lists.
   std::vector<Problem> problems = {};
+  /// Set while it is open and messages do not reach some receiver.
+  std::optional<bool> is_undelivered = {};
 };
 BOOST_DESCRIBE_STRUCT(Incident, (),
                       (id, key, severity, title, origin, origin_id, service, cause, is_wait, doubt, victims, trace_id,
-                       since, opened, alert_service, until, silenced, context, problems))
+                       since, opened, alert_service, until, silenced, context, problems, is_undelivered))
 
 struct IncidentList {
   /// The open ones, and then those that have ended, newest first.

@@ -10,7 +10,8 @@ skerry_library(platform_operations
        skerry::events skerry::grpc_services skerry::http skerry::kafka skerry::process skerry::queue skerry::saga
        skerry::schedule
   PRIVATE_DEPS skerry_re2
-  TESTS message_view_test.cc printable_text_test.cc saga_admin_test.cc events/broker_survey_test.cc
+  TESTS queues/backlog_watch_test.cc
+        message_view_test.cc printable_text_test.cc saga_admin_test.cc events/broker_survey_test.cc
         events/on_demand_test.cc gateway/gateway_routes_test.cc waiting/waiting_routes_test.cc
   TEST_DEPS skerry::disk skerry::platform_kafka)
 skerry_header_samples(platform_operations SRC header_samples.cc)

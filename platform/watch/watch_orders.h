@@ -27,7 +27,9 @@ struct WatchOrders {
   std::string url = {};
   std::map<std::string, std::string> labels = {};
   std::vector<std::string> ignore = {};
+  /// Which receiver takes no messages, and why.
+  std::string failure = {};
 };
-BOOST_DESCRIBE_STRUCT(WatchOrders, (), (enabled, interval_ms, for_ms, notice_for_ms, url, labels, ignore))
+BOOST_DESCRIBE_STRUCT(WatchOrders, (), (enabled, interval_ms, for_ms, notice_for_ms, url, labels, ignore, failure))
 
 }  // namespace skerry::platform

@@ -40,7 +40,10 @@ std::string incident_text(const dashboard::Incident& incident, std::string_view 
   if (!incident.doubt.empty()) text += fmt::format("  uncertain: {}\n", whole_line(incident.doubt));
   if (!incident.victims.empty())
     text += fmt::format("  only victims: {}\n", whole_line(fmt::format("{}", fmt::join(incident.victims, ", "))));
-  const std::string_view state = incident.silenced ? "silenced" : incident.opened ? "reported" : "incident";
+  const std::string_view state = incident.silenced         ? "silenced"
+                                 : incident.is_undelivered ? "maybe not delivered"
+                                 : incident.opened         ? "reported"
+                                                           : "incident";
   return text + fmt::format("  {}: problem={}  {}/#/incidents/{}\n", state, whole_line(incident.key), url,
                             whole_line(incident.id));
 }

@@ -41,7 +41,7 @@ Alerting::Alerting(AlertingOptions options, std::vector<Destination> destination
                    std::unique_ptr<SilenceStore> silences)
     : options_(std::move(options)),
       silences_(std::move(silences)),
-      watcher_api_(options_.settings),
+      watcher_api_(options_.settings, [this] { return notifier_.failure(); }),
       contexts_([this](ContextQuery query) { return find_context(std::move(query)); }),
       notifier_({options_.settings, std::move(destinations), alerting_file(options_.directory, "notifications.json"),
                  silences_.get(), &contexts_, options_.calls, [this] { return watcher_api_.dashboard_url(); },

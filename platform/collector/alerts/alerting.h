@@ -46,6 +46,7 @@ class Alerting {
   /// Runs until it is cancelled. Call save() afterwards.
   Task<> run();
   Task<> save() { return notifier_.save(); }
+  Notifier& notifier() { return notifier_; }
   SilenceStore& silences() { return *silences_; }
 
  private:

@@ -43,6 +43,12 @@ SpanPeer peer_of(const OtlpSpan& span) {
       }
     }
   }
+  // Some clients of caches and databases know only their socket. That of a balanced call names no service.
+  if (host.empty() && span.kind() == OtlpSpan::SPAN_KIND_CLIENT && peer.name.empty() &&
+      first_attribute(all, {"rpc.method", "rpc.service"}).empty()) {
+    host = first_attribute(all, {"network.peer.address", "net.sock.peer.addr"});
+    port = first_attribute(all, {"network.peer.port", "net.sock.peer.port"});
+  }
   if (!host.empty() && !port.empty())
     peer.address = host.contains(':') ? fmt::format("[{}]:{}", host, port) : fmt::format("{}:{}", host, port);
   if (!peer.name.empty()) return peer;

@@ -75,10 +75,10 @@ Task<Overview> IncidentRoutes::current() {
   if (gathered_at_ && steady_now() - *gathered_at_ > kMaxProblemGap) first_seen_.clear();
   co_await load();
   OverviewFacts facts = co_await finder_.gather();
-  if (!watch_error_.empty()) {
+  if (!watch_error_.empty() || !delivery_error_.empty()) {
     facts.problems.push_back({.id = "incidents/unsent",
                               .title = "Problems do not reach the receivers",
-                              .cause = watch_error_,
+                              .cause = watch_error_.empty() ? delivery_error_ : watch_error_,
                               .role = Role::kUnsent});
   }
   if (!file_.error().empty()) {
@@ -104,6 +104,7 @@ Task<Overview> IncidentRoutes::current() {
       (timing_.opens ? tracker_ : unwatched).look(latest_.problems, evidence, dependencies, timing_, now);
   for (Incident& incident : latest_.incidents) {
     incident.problems.clear();
+    if (incident.opened && !(watch_error_.empty() && delivery_error_.empty())) incident.is_undelivered = true;
     incident.silenced = std::ranges::any_of(latest_.alerts, [&](const FiringAlert& alert) {
       const auto key = alert.labels.find("problem");
       return alert.silenced && key != alert.labels.end() && key->second == incident.key;
@@ -191,6 +192,7 @@ Task<std::chrono::milliseconds> IncidentRoutes::take_turn(std::string url) {
                                                std::chrono::milliseconds(orders.notice_for_ms)};
     co_await load();
     ignored_ = std::move(orders.ignore);
+    delivery_error_ = std::move(orders.failure);
     std::vector<Problem> none;
     if (!orders.enabled) (void)tracker_.look(none, {}, {}, timing_, this_moment());
   }

@@ -62,6 +62,8 @@ class IncidentRoutes : public ApiGroup {
   std::string watch_error_;
   /// The incidents whose end the collector must still hear of.
   std::set<std::string> reported_;
+  /// See WatchOrders::failure.
+  std::string delivery_error_;
 };
 
 }  // namespace skerry::platform::dashboard

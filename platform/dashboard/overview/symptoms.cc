@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "platform/dashboard/overview/metric_query.h"
+#include "skerry/base/internal/text.h"
 
 namespace skerry::platform::dashboard {
 namespace {
@@ -186,6 +187,11 @@ std::string doubt_about(const Symptom& symptom, const SymptomCause& cause, const
   if (cause.kind == BlamedKind::kPeer && !origin.service.empty() && origin.name == origin.service)
     return fmt::format("{} has sent no spans for these requests, so the cause may lie in what it calls",
                        origin.service);
+  // Many drivers make a span for a statement, but none for connecting.
+  if (const std::string error = lower_case(cause.error);
+      cause.kind == BlamedKind::kService && (error.contains("connection refused") || error.contains("econnrefused") ||
+                                             error.contains("connect to") || error.contains("connection to")))
+    return fmt::format("{} cannot connect to something that no span shows, so the cause may lie there", cause.service);
   return {};
 }
 

@@ -74,6 +74,16 @@ TEST(Symptoms, tells_services_instances_databases_and_outside_apis_apart) {
             "database/db.test:5432: the database postgres of web at db.test:5432");
 }
 
+TEST(Symptoms, a_connection_that_fails_without_a_span_leaves_a_doubt) {
+  const auto doubt = [](std::string error) {
+    const OverviewFacts facts =
+        facts_of({failing("web", "GET /", 0, {.kind = BlamedKind::kService, .service = "web", .error = error})});
+    return facts.evidence.at(facts.problems.at(0).id).doubt;
+  };
+  EXPECT_TRUE(doubt("OperationalError: connection to server at 10.0.0.5 failed").contains("no span shows"));
+  EXPECT_EQ(doubt("KeyError: 7"), "");
+}
+
 TEST(Symptoms, a_few_requests_that_wake_a_service_are_no_problem) {
   Symptom symptom = failing("gateway", "GET /", 0, {.kind = BlamedKind::kPeer, .service = "gateway", .peer = "risk"});
   symptom.seconds = 2;

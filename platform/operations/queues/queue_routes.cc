@@ -6,6 +6,7 @@
 
 #include "platform/operations/printable_text.h"
 #include "platform/operations/selection.h"
+#include "skerry/base/clock.h"
 #include "skerry/queue/internal/layout.h"
 
 namespace skerry::platform {
@@ -84,8 +85,19 @@ Task<Problems> QueueRoutes::problems() {
   const std::shared_ptr<WorkQueues> queues = co_await queues_.get();
   const std::vector<QueueDepth> depths = co_await queues->depths();
   Problems found;
+  const auto behind = backlogs_.look(depths, steady_now());
   for (const QueueDepth& depth : depths) {
     const std::string link = page_link({"queues", depth.name});
+    // On Kafka, EventRoutes knows the age of the oldest task.
+    if (queues->system() == "rabbitmq" && behind.contains(depth.name)) {
+      found.push_back(
+          {.id = "queues/late/" + depth.name,
+           .title = fmt::format("The queue {} is behind", depth.name),
+           .cause = fmt::format("{} waiting, and no fewer for {}", counted(depth.waiting, "task"),
+                                dashboard::seconds_text(std::chrono::duration<double>(behind.at(depth.name)).count())),
+           .link = link,
+           .link_text = "Show the queue"});
+    }
     const std::string error = co_await first_error(*queues, depth);
     if (depth.failed > 0) {
       found.push_back({.id = "queues/failed/" + depth.name,

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "platform/operations/events/on_demand.h"
+#include "platform/operations/queues/backlog_watch.h"
 #include "platform/operations/replies.h"
 #include "platform/operations/work_queues.h"
 
@@ -37,6 +38,7 @@ class QueueRoutes final : public dashboard::ApiGroup {
   Task<std::string> first_error(WorkQueues& queues, QueueDepth depth);
 
   OnDemand<WorkQueues> queues_;
+  BacklogWatch backlogs_;
   Mutex reading_errors_;
   /// By queue: the number of failed tasks when the error was read, and that error.
   std::map<std::string, std::pair<std::int64_t, std::string>> first_errors_;

@@ -21,6 +21,7 @@ export interface Incident {
   opened?: string;
   until?: string;
   silenced: boolean;
+  is_undelivered?: boolean;
   context?: { changes: TimelineEntry[]; log: string; missing: string[] };
   problems: Problem[];
 }
@@ -54,8 +55,10 @@ export function rowsOf(problems: Problem[], incidents: Incident[]): ProblemRow[]
   });
 }
 
-export function stateOf({ until, silenced, opened }: Incident): "ended" | "silenced" | "reported" | "not reported" {
-  return until !== undefined ? "ended" : silenced ? "silenced" : opened !== undefined ? "reported" : "not reported";
+export function stateOf({ until, silenced, opened, is_undelivered }: Incident): "ended" | "silenced" | "maybe not delivered" | "reported" | "not reported" {
+  if (until !== undefined) return "ended";
+  if (silenced) return "silenced";
+  return opened === undefined ? "not reported" : is_undelivered ? "maybe not delivered" : "reported";
 }
 
 /** The nodes to mark. A warning has no victims yet, and a disk or the machine is not on the map. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { describe, expect, test } from "vitest";
 import { parseAddress } from "./address";
-import { floodingService, kAllLogs, keyedLines, kLogPageLines, logFilters, logQueryOf, logsHash, type LogLine } from "./logs";
+import { floodingService, kAllLogs, keyedLines, kLogPageLines, logFilters, logQueryOf, logsHash, previewOf, type LogLine } from "./logs";
 import { pairTerm, parseTerms, splitAtWords } from "./search_terms";
 
 describe("a search box", () => {
@@ -45,4 +45,11 @@ describe("logs", () => {
     const page = (stepMs: number) => Array.from({ length: kLogPageLines }, (_, at) => line(at % 4 ? "a" : "b", at * stepMs));
     expect([floodingService(page(1)), floodingService(page(100)), floodingService(page(1).slice(1))]).toEqual(["a", null, null]);
   });
+});
+
+test("a closed traceback shows its exception", () => {
+  const trace = 'Traceback (most recent call last):\n  File "app.py", line 3\n    pay()\nKeyError: 7\n';
+  expect(previewOf(trace)).toBe("KeyError: 7");
+  expect(previewOf(`cannot pay\n${trace}`)).toBe("cannot pay KeyError: 7");
+  expect(previewOf("one\ntwo")).toBe("one\ntwo");
 });

@@ -98,3 +98,10 @@ export function floodingService(lines: LogLine[]): string | null {
   for (const { service } of lines) counts.set(service, (counts.get(service) ?? 0) + 1);
   return [...counts].find(([, count]) => count > lines.length / 2)?.[0] ?? null;
 }
+
+/** What a closed line shows. A Python traceback has its exception at the end. */
+export function previewOf(message: string): string {
+  const [before, ...traces] = message.split("Traceback (most recent call last):");
+  const exception = traces.at(-1)?.split("\n").find((line) => /^\S/.test(line));
+  return exception === undefined ? message : `${before!.trim()} ${exception}`.trim();
+}

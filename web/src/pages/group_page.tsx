@@ -5,6 +5,7 @@ import { useApi } from "../hooks";
 import { hashOf } from "../model/address";
 import { plural } from "../model/format";
 import type { Group, GroupDetails, Replay } from "../model/messages";
+import type { Overview } from "../model/overview";
 import type { TimeRange } from "../model/time_range";
 import { ActionButton } from "../parts/action";
 import { DataTable } from "../parts/data_table";
@@ -12,6 +13,7 @@ import { apiPath, Count } from "../parts/entries";
 import { GroupError } from "../parts/group_error";
 import { Card, Live, PageHead } from "../parts/live";
 import { MetricChart } from "../parts/metric_chart";
+import { ProblemList } from "../parts/problem_list";
 import { RangePicker, useRange } from "../parts/range_picker";
 import { Status, Time } from "../parts/small";
 import { WithChanges } from "../parts/timeline";
@@ -56,6 +58,7 @@ export function GroupPage({ name }: { name: string }) {
       <Live loaded={loaded} what="the consumer group" part="event broker">
         {(group) => (
           <div class="stack">
+            <GroupProblems group={name} />
             <GroupError group={name} range={range} />
             <LagCharts group={name} range={range} />
             {group.replays.length > 0 && (
@@ -74,6 +77,13 @@ export function GroupPage({ name }: { name: string }) {
       </Live>
     </WithChanges>
   );
+}
+
+function GroupProblems({ group }: { group: string }) {
+  const overview = useApi<Overview>("/api/overview").data;
+  const ids = [`events/lag/${group}`, `events/no-member/${group}`];
+  const problems = overview?.problems.filter(({ id }) => ids.includes(id)) ?? [];
+  return problems.length === 0 ? null : <ProblemList problems={problems} incidents={overview?.incidents ?? []} />;
 }
 
 function LagCharts({ group, range }: { group: string; range: TimeRange }) {

@@ -3,7 +3,7 @@
 // Log lines, each of which opens to show all its fields. The arrow keys, Home and End move between lines.
 import { useMemo, useState } from "preact/hooks";
 import { formatClock, formatDay } from "../model/format";
-import { fieldText, keyedLines, logsHash, type LogLine, type LogPage, type LogQuery } from "../model/logs";
+import { fieldText, keyedLines, logsHash, previewOf, type LogLine, type LogPage, type LogQuery } from "../model/logs";
 import { traceHash } from "../model/route";
 import { pairTerm, parseTerms, splitAtWords } from "../model/search_terms";
 import { withRange } from "../model/time_range";
@@ -75,7 +75,7 @@ function LogRow({ line, color, words, query, asLabels }: { line: LogLine; color?
         </span>{" "}
         <span class="log-text">
           <span class="log-message">
-            <Marked text={line.message} words={words} />
+            <Marked text={previewOf(line.message)} words={words} />
           </span>{" "}
           <span class="muted">
             <Marked text={fields.map(([key, value]) => `${key}=${fieldText(value)}`).join(" ")} words={words} />

@@ -136,7 +136,7 @@ void GeneratedRuleSettings::declare(Fields& fields) {
   fields.add("min_bad_requests", min_bad_requests, "The failed or slow requests that it must hold.");
   fields.add("windows", windows, "The burn rates that fire alerts. The default suits a budget of 30 days.");
   fields.add("platform", platform, "Also alerts on the platform's troubles, such as expiring certificates.");
-  fields.add("max_outbox_age", max_outbox_age, "How long an event may wait in an outbox.");
+  fields.add("max_outbox_age", max_outbox_age, "How long an event may wait in an outbox, or for its consumer.");
   std::set<std::chrono::milliseconds> lengths;
   for (const BurnRateWindow& window : windows) {
     if (!lengths.insert(window.long_).second) fields.refuse("windows", "two have the same `long`");

@@ -17,10 +17,11 @@ constexpr int kMaxMissedLooks = 30;
 
 }  // namespace
 
-WatcherApi::WatcherApi(const AlertSettings& settings)
+WatcherApi::WatcherApi(const AlertSettings& settings, std::function<std::string()> failure)
     : settings_(settings.problems),
       labels_(settings.external_labels),
-      is_enabled_(settings_.enabled && !(settings.receivers.empty() && settings.alertmanagers.empty())) {}
+      is_enabled_(settings_.enabled && !(settings.receivers.empty() && settings.alertmanagers.empty())),
+      failure_(std::move(failure)) {}
 
 void WatcherApi::add_routes(http::Routes& routes) const {
   routes.post("/api/alerts/watcher", [this](http::Request request) { return take_call(std::move(request)); });
@@ -34,8 +35,9 @@ Task<http::Response> WatcherApi::take_call(http::Request request) const {
     reported_url_ = url.scheme + "://" + url.authority();
     called_at_ = steady_now();
   }
-  co_return http::json(to_json(WatchOrders{is_enabled_, settings_.interval.count(), settings_.for_.count(),
-                                           settings_.notice_for.count(), dashboard_url(), labels_, settings_.ignore}));
+  co_return http::json(
+      to_json(WatchOrders{is_enabled_, settings_.interval.count(), settings_.for_.count(), settings_.notice_for.count(),
+                          dashboard_url(), labels_, settings_.ignore, failure_()}));
 }
 
 std::string WatcherApi::dashboard_url() const {

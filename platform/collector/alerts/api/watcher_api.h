@@ -6,6 +6,7 @@
 #pragma once
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -20,7 +21,8 @@ namespace skerry::platform::collector::alerts {
 
 class WatcherApi {
  public:
-  explicit WatcherApi(const AlertSettings& settings);
+  /// `failure` is Notifier::failure().
+  WatcherApi(const AlertSettings& settings, std::function<std::string()> failure);
 
   /// This object must outlive the routes.
   void add_routes(http::Routes& routes) const;
@@ -37,6 +39,7 @@ class WatcherApi {
   const ProblemSettings settings_;
   const std::map<std::string, std::string> labels_;
   const bool is_enabled_;
+  const std::function<std::string()> failure_;
   mutable std::mutex mutex_;
   mutable std::string reported_url_;
   mutable std::chrono::steady_clock::time_point called_at_ = steady_now();

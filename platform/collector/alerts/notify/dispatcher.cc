@@ -334,7 +334,9 @@ Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const Report
                         .expires_at = std::max(now + timeout, read_time(field["expiresAt"])),
                         .generator_url = field["generatorURL"].text()};
       if (Result<> valid = document->check(); !valid) return valid;
-      if (put(alert, now)) alerts_.at(fingerprint_of(labels)).is_restored = true;
+      const auto known = alerts_.find(fingerprint_of(labels));
+      const bool fires_here = known != alerts_.end() && known->second.alert->is_firing();
+      if (!fires_here && put(alert, now)) alerts_.at(fingerprint_of(labels)).is_restored = true;
       // The routes and receivers may have changed.
       const auto group = groups_.find(record["group"].text());
       if (group == groups_.end() || !group->second.members.contains(fingerprint_of(alert.labels))) continue;

@@ -81,6 +81,7 @@ class Dispatcher {
   bool take_change();
   /// Returns what has been notified, as JSON for restore().
   std::string save() const;
+  /// Also takes the record of another dispatcher, whose destinations then hear the ends of its alerts from this one.
   Result<> restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of = nullptr);
 
  private:

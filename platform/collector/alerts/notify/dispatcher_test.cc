@@ -306,6 +306,14 @@ TEST_F(DispatcherTest, sends_each_problem_at_once_and_by_itself) {
   EXPECT_EQ(after(10s), "team: -Problemsearch");
 }
 
+TEST_F(DispatcherTest, a_late_group_explains_only_its_own_alert) {
+  start();
+  dispatcher_->put(problem_alert("payment", "", "events/lag/payment"), now_);
+  fire({{"alertname", "ConsumerStuck"}, {"service", "payment"}, {"group", "payment"}});
+  fire({{"alertname", "ConsumerStuck"}, {"service", "pay"}, {"group", "pay"}});
+  EXPECT_EQ(after(60s), "team: +Problempayment; team: +ConsumerStuckpay");
+}
+
 TEST_F(DispatcherTest, a_generated_rule_does_not_repeat_a_problem) {
   start();
   dispatcher_->put(problem_alert("payment", "gateway, order", "service/down/payment\nevents/outbox/order"), now_);

@@ -40,6 +40,10 @@ bool repeats_problem(const Labels& labels, const Alert& problem) {
              ids.contains(fmt::format("\nregistry/{}\n", service));
     return problem.labels.get("service") == service || victims.contains(fmt::format(", {}, ", service));
   }
+  if (labels.get(kAlertNameLabel) == "ConsumerStuck") {
+    return fmt::format("\n{}\n", problem.annotations.get(kProblemIdsAnnotation))
+        .contains(fmt::format("\nevents/lag/{}\n", labels.get("group")));
+  }
   const auto* repeated =
       std::ranges::find(kRepeatedProblems, labels.get(kAlertNameLabel), [](const auto& one) { return one.first; });
   return repeated != kRepeatedProblems.end() && fmt::format("\n{}", problem.annotations.get(kProblemIdsAnnotation))

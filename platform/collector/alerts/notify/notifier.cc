@@ -62,6 +62,7 @@ Task<> Notifier::save() {
     const std::lock_guard lock(mutex_);
     if (!dispatcher_.take_change() && !has_save_failed_) co_return;
   }
+  ++record_revision_;
   // A cancelled write counts as failed too.
   const bool is_retry = std::exchange(has_save_failed_, true);
   const Result<> saved = co_await blocking([this] {
@@ -132,7 +133,10 @@ Task<> Notifier::deliver(Notification notification) {
     if (options_.is_sender && !options_.is_sender() && notification.is_firing()) co_return;
     const Result<> sent = co_await attempt(&notification).result();
     delivered = sent.has_value();
-    if (delivered) break;
+    if (delivered) {
+      note_outcome(notification.destination, sent);
+      break;
+    }
     const Error& error = sent.error();
     const bool transient = error.code() == Code::kUnavailable || error.code() == Code::kDeadlineExceeded;
     if (!transient || attempts == kMaxDeliveryAttempts) {
@@ -141,6 +145,7 @@ Task<> Notifier::deliver(Notification notification) {
                   {"destination", destination.name},
                   {"attempts", attempts},
                   {"error", error.message()}});
+      note_outcome(notification.destination, sent);
       break;
     }
     co_await sleep(std::min(retry_after(error).value_or(backoff.next()), kDeliveryBackoff.max));
@@ -164,6 +169,33 @@ Task<> Notifier::attempt(const Notification* notification) {
 void Notifier::finish(const Notification& notification, bool delivered) {
   const std::lock_guard lock(mutex_);
   dispatcher_.finish(notification, delivered, current_timestamp());
+}
+
+void Notifier::note_outcome(std::size_t destination, const Result<>& sent) {
+  const std::lock_guard lock(mutex_);
+  failures_.erase(destination);
+  if (!sent) failures_[destination] = {sent.error().message(), steady_now()};
+}
+
+std::string Notifier::failure() const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [index, latest] : failures_) {
+    const Destination& destination = options_.destinations[index];
+    if (steady_now() - latest.second < kFailureMemory)
+      return fmt::format("{} of the receiver {}: {}", destination.name, destination.receiver, latest.first);
+  }
+  return {};
+}
+
+std::string Notifier::record() const {
+  const std::lock_guard lock(mutex_);
+  return dispatcher_.save();
+}
+
+Result<> Notifier::adopt(std::string_view record) {
+  const std::lock_guard lock(mutex_);
+  ++record_revision_;
+  return dispatcher_.restore(record, current_timestamp());
 }
 
 std::size_t Notifier::put(std::vector<Alert> alerts) {

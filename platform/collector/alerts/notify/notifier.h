@@ -4,8 +4,10 @@
 // been notified, so that a restart neither repeats a notification nor loses a resolution.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -26,6 +28,8 @@ inline constexpr int kMaxDeliveryAttempts = 5;
 inline constexpr std::chrono::seconds kDeliveryTimeout{15};
 inline constexpr BackoffPolicy kDeliveryBackoff{.first = std::chrono::milliseconds(500),
                                                 .max = std::chrono::minutes(1)};
+/// How long a destination counts as failing after its last failure.
+inline constexpr std::chrono::minutes kFailureMemory{10};
 /// The number of searches for contexts in one notification.
 inline constexpr std::size_t kMaxSearchesPerNotification = 10;
 
@@ -62,6 +66,13 @@ class Notifier {
   std::vector<SharedAlert> alerts() const;
   std::vector<SharedAlert> unrepeated_alerts();
   std::vector<AlertStatus> statuses();
+  /// Which destination fails, and why. Empty if none does.
+  std::string failure() const;
+
+  /// What has been notified, for another notifier's adopt(), and a number that grows when that changes.
+  std::string record() const;
+  std::uint64_t record_revision() const { return record_revision_; }
+  Result<> adopt(std::string_view record);
 
  private:
   /// Sends a destination's notifications one at a time, and within its rate limit.
@@ -77,6 +88,7 @@ class Notifier {
   Task<> deliver(Notification notification);
   Task<> attempt(const Notification* notification);
   void finish(const Notification& notification, bool delivered);
+  void note_outcome(std::size_t destination, const Result<>& sent);
 
   const NotifierOptions options_;
   std::vector<Lane> lanes_;
@@ -84,8 +96,11 @@ class Notifier {
   telemetry::Counter dropped_;
   std::chrono::steady_clock::time_point next_calls_refresh_;
   bool has_save_failed_ = false;
+  std::atomic<std::uint64_t> record_revision_ = 0;
   mutable std::mutex mutex_;
   Dispatcher dispatcher_;
+  /// By destination: its latest error, and when that was.
+  std::map<std::size_t, std::pair<std::string, std::chrono::steady_clock::time_point>> failures_;
   std::chrono::steady_clock::time_point next_drop_warning_;
 };
 

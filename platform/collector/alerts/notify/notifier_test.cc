@@ -49,5 +49,65 @@ TEST(Notifier, a_rule_with_a_thousand_groups_does_not_hold_up_another) {
   EXPECT_EQ(sent, (std::vector<std::string>{"Flood", "Outage"}));
 }
 
+// `send` gets each notification, until it sets `done`.
+struct TeamNotifier {
+  explicit TeamNotifier(std::function<Task<>(const Notification*)> send)
+      : notifier({.settings = {.evaluation_interval = std::chrono::milliseconds(1),
+                               .route = {.receiver = "team",
+                                         .group_wait = std::chrono::milliseconds(0),
+                                         .group_interval = std::chrono::milliseconds(1)}},
+                  .destinations = {{.receiver = "team", .name = "chat", .send = std::move(send)}},
+                  .file = file,
+                  .silences = &silences,
+                  .contexts = &contexts}) {}
+
+  void run_until(const std::function<bool()>& is_done) {
+    (void)Runtime({.workers = 1}).run([&] {
+      return with_scope([&](Scope& scope) -> Task<> {
+        scope.go([&] { return notifier.run(""); });
+        while (!is_done()) co_await sleep(std::chrono::milliseconds(1));
+        scope.cancel();
+      });
+    });
+  }
+
+  const disk::TemporaryDirectory directory;
+  const StateFile file{std::make_shared<disk::PosixDisk>(), directory.path(), "notified"};
+  const SilenceStore silences{file, {}};
+  ContextCache contexts{nullptr};
+  Notifier notifier;
+};
+
+Task<> end_as(Result<> outcome) { co_await std::move(outcome); }
+
+TEST(Notifier, a_destination_fails_until_it_takes_a_message) {
+  Result<> answer = fail(Error::not_found("no such hook"));
+  TeamNotifier team([&](const Notification*) { return end_as(answer); });
+  team.notifier.put({{.labels = {{"alertname", "Outage"}}, .starts_at = current_timestamp()}});
+  team.run_until([&] { return !team.notifier.failure().empty(); });
+  EXPECT_EQ(team.notifier.failure(), "chat of the receiver team: no such hook");
+  answer = {};
+  team.run_until([&] { return team.notifier.failure().empty(); });
+}
+
+TEST(Notifier, a_successor_sends_the_ends_of_what_its_predecessor_has_sent) {
+  std::vector<std::string> sent;
+  const auto send = [&](const Notification* one) {
+    sent.push_back((one->is_firing() ? "+" : "-") + one->rule());
+    return end_as({});
+  };
+  TeamNotifier first(send);
+  TeamNotifier second(send);
+  Alert outage{.labels = {{"alertname", "Outage"}}, .starts_at = current_timestamp()};
+  first.notifier.put({outage});
+  first.run_until([&] { return first.notifier.record_revision() > 0; });
+  second.notifier.put({outage});
+  ASSERT_TRUE(second.notifier.adopt(first.notifier.record()));
+  outage.resolved_at = current_timestamp();
+  second.notifier.put({outage});
+  second.run_until([&] { return sent.size() == 2; });
+  EXPECT_EQ(sent, (std::vector<std::string>{"+Outage", "-Outage"}));
+}
+
 }  // namespace
 }  // namespace skerry::platform::collector::alerts

@@ -80,6 +80,7 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_resource_stale", "ResourceStale"},
       {"skerry_config_bus_down", "ConfigurationBusDown"},
       {"skerry_queue_lost_tasks_total", "TasksLost"},
+      {"skerry_events_oldest_unhandled_seconds{group='payment'}", "ConsumerStuck"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
       {"skerry_queue_outbox_oldest_seconds", "TaskOutboxStuck"},
       {"tls_reload_failures_total{file='a.crt'}", "CertificateUnusable"}};
@@ -92,6 +93,12 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
   EXPECT_EQ(fired(certificate(constant(-86400), constant(0))), Names{"CertificateExpired"});
   EXPECT_TRUE(summaries_.contains("The collector cannot store metrics"));
   EXPECT_TRUE(summaries_.contains("Alerts do not reach team"));
+}
+
+TEST_F(PlatformRulesTest, a_consumer_that_is_paused_or_catches_up_is_not_stuck) {
+  const std::string oldest = "skerry_events_oldest_unhandled_seconds{group='payment'}";
+  EXPECT_EQ(fired({{oldest, growing}, {"skerry_events_paused{group='payment'}", constant(1)}}), Names());
+  EXPECT_EQ(fired({{oldest, [](double now) { return 86400 - 10 * now; }}}), Names());
 }
 
 TEST_F(PlatformRulesTest, damage_is_reported_even_if_it_was_found_before_the_first_scrape) {

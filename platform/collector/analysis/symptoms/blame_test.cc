@@ -53,6 +53,13 @@ TEST_F(BlameTest, follows_a_failure_past_retries_refusals_and_the_cleaning_up) {
   EXPECT_EQ(found.callers, std::vector<std::string>{"order"});
 }
 
+TEST_F(BlameTest, a_client_that_knows_only_its_socket_names_that) {
+  add("web", 0, kServer, "GET /", 0, 9, "Internal Server Error");
+  add("web", 1, kClient, "GET", 0, 9, "READONLY",
+      {{"db.system", "redis"}, {"network.peer.address", "10.0.0.7"}, {"network.peer.port", "6379"}});
+  EXPECT_EQ(blame(true).peer.address, "10.0.0.7:6379");
+}
+
 TEST_F(BlameTest, a_timeout_lies_with_what_took_the_time_and_not_with_the_call_that_it_ended) {
   add("order", 0, kServer, "POST /orders", 0, 2000, "deadline exceeded");
   add("order", 1, kClient, "UPDATE stock", 0, 1900, "", postgres_);
