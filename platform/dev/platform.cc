@@ -27,6 +27,7 @@
 #include "skerry/etcd/connect.h"
 #include "skerry/http/middleware.h"
 #include "skerry/net/internal/certificate_watch.h"
+#include "skerry/net/internal/host_network.h"
 #include "skerry/net/internal/port_in_use.h"
 #include "skerry/otlp/connect.h"
 #include "skerry/otlp/internal/settings.h"
@@ -148,6 +149,7 @@ void Platform::connect_broker() {
 }
 
 Task<> Platform::open() {
+  net::watch_other_hosts(options_.host_address);
   co_await choose_tokens();
   co_await naming("registry", open_registry());
   if (options_.stands_in_for) {
@@ -242,6 +244,7 @@ Task<> Platform::open_collector() {
   endpoints_.otlp_grpc = listening.otlp_grpc.to_string();
   endpoints_.otlp_http = url_of(listening.otlp_http);
   endpoints_.trace_query = url_of(listening.query);
+  if (!options_.otlp.empty()) endpoints_.exports_elsewhere = true;
 }
 
 Task<> Platform::open_gateway() {

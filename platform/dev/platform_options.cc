@@ -10,6 +10,7 @@
 #include "platform/operations/operation_groups.h"
 #include "platform/supervisor/host_mode.h"
 #include "platform/supervisor/port_credentials.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/process/internal/identity.h"
 
 namespace skerry::platform {
@@ -45,8 +46,9 @@ PlatformOptions platform_options_of(const DevSettings& settings, std::shared_ptr
   platform.page = dashboard::find_page(this_program());
   platform.listen = settings.options.listen;
   platform.host_address = settings.options.host_address;
-  platform.zone = settings.options.host_address.empty() ? variable_in(settings.inherited, "SKERRY_ZONE")
-                                                        : host_zone(settings.options);
+  platform.zone = host_zone(settings.options);
+  if (platform.zone.empty() && edition::has("platform.gateway_zone"))
+    platform.zone = variable_in(settings.inherited, "SKERRY_ZONE");
   platform.admin_listen = settings.options.admin;
   platform.requires_token = settings.options.is_production || !platform.service_token.empty();
   if (handover == nullptr) return platform;

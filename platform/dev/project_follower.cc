@@ -304,6 +304,8 @@ Task<> ProjectFollower::carry_out(const DevSettings* next, ProjectChanges* found
   if (!applies) co_return co_await with_gateway(next, found, {});
   co_await check_registry(found->changes);
   co_await blocking([next] { return backup::write_stores(*next); });
+  const Defer settled([this] { supervisor_.forget_expected(); });
+  if (edition::has("gateway.whole_reloads")) co_await supervisor_.expect(next);
   Result<> taken =
       co_await with_gateway(next, found, [&] { return supervisor_.apply(*next, std::move(plans)); }).result();
   // Backups must go on describing the services that run.

@@ -29,10 +29,12 @@ struct Endpoints {
   /// Set if that server is the embedded one and asks for a login.
   std::optional<bool> etcd_needs_login = {};
   std::optional<bool> kafka_needs_login = {};
+  /// Set if traces and logs go to `platform.otlp`, so that `trace_query` has no new ones.
+  std::optional<bool> exports_elsewhere = {};
 };
 BOOST_DESCRIBE_STRUCT(Endpoints, (),
                       (gateway, dashboard, etcd, kafka, otlp_grpc, otlp_http, trace_query, admin, registry, config,
-                       etcd_needs_login, kafka_needs_login))
+                       etcd_needs_login, kafka_needs_login, exports_elsewhere))
 
 /// Appears when startup is complete: scripts take it to mean that the healthy services are ready.
 inline constexpr const char* kEndpointsFile = "endpoints.json";

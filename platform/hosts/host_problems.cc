@@ -105,6 +105,11 @@ std::vector<Problem> problems_of(const std::vector<HostStatus>& hosts) {
       continue;
     }
     for (const Problem& own : host.report->problems) found.push_back(on_other_host(own, host.name));
+    if (!host.send_failure.empty()) {
+      found.push_back({.id = "host/refuses/" + host.name,
+                       .title = fmt::format("The host {} does not take silences or telemetry", host.name),
+                       .cause = host.send_failure + "; see its log"});
+    }
     if (host.missed_exports == 0) continue;
     found.push_back({.id = "host/missed/" + host.name,
                      .title = fmt::format("The host {} lacks some telemetry", host.name),

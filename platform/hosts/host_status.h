@@ -50,8 +50,11 @@ struct HostStatus {
   std::uint64_t missed_exports = 0;
   /// Set if it is up.
   std::optional<HostReport> report = {};
+  /// Why it does not take this host's silences, notifications or telemetry.
+  std::string send_failure = {};
 };
-BOOST_DESCRIBE_STRUCT(HostStatus, (), (name, address, state, reason, is_this, sends_alerts, missed_exports, report))
+BOOST_DESCRIBE_STRUCT(HostStatus, (),
+                      (name, address, state, reason, is_this, sends_alerts, missed_exports, report, send_failure))
 
 struct AllHosts {
   /// By name.

@@ -54,7 +54,7 @@ Task<> Hosts::leave() {
 Task<> Hosts::send_last_copies() {
   for (const auto known = membership_.hosts(); const auto& [name, host] : known) {
     const std::shared_ptr<Peer> peer = peer_named(name);
-    if (peer != nullptr && host.joined_at != 0) (void)co_await peer->send(host, collector_).result();
+    if (peer != nullptr && host.joined_at != 0) co_await peer->send(host, collector_);
   }
 }
 
@@ -63,19 +63,39 @@ Task<> Hosts::follow(Scope& scope) {
     const std::map<std::string, KnownHost> known = membership_.hosts();
     note_changes(known);
     const std::chrono::nanoseconds outside = membership_.time_outside();
-    if (outside.count() == 0) sends_alerts_ = membership_.eldest() == options_.name;
+    membership_.set_fails_to_notify(collector_->fails_to_notify());
+    if (outside.count() == 0) {
+      inherit_notified(known);
+      sends_alerts_ = membership_.is_sender(options_.name);
+    }
     if (outside >= kTimeUntilAllSend) sends_alerts_ = true;
     std::map<std::string, std::shared_ptr<Peer>> peers;
     for (const auto& [name, host] : known) {
       if (name == options_.name) continue;
       std::shared_ptr<Peer>& peer = peers[name] = peer_named(name);
       if (peer != nullptr) continue;
-      peer = std::make_shared<Peer>(options_.token);
+      peer = std::make_shared<Peer>(options_.token, options_.name);
       scope.go([this, named = name, peer] { return keep_sending(named, peer); });
     }
     const std::lock_guard lock(peers_mutex_);
     peers_.swap(peers);
   }
+}
+
+// The record of a host that has gone is soon outdated, so only the host that sends at that moment takes it.
+void Hosts::inherit_notified(const std::map<std::string, KnownHost>& known) {
+  const std::lock_guard lock(peers_mutex_);
+  std::erase_if(notified_, [&](const auto& record) {
+    const auto host = known.find(record.first);
+    if (host != known.end() && host->second.joined_at != 0) return false;
+    const Result<> taken =
+        membership_.is_sender(options_.name) ? collector_->adopt_notified(record.second) : Result<>();
+    if (!taken) {
+      options_.terminal->say(fmt::format("warning: the receivers may not hear the end of what {} has sent: {}",
+                                         record.first, taken.error().message()));
+    }
+    return true;
+  });
 }
 
 // The first sight of a host is no change.
@@ -104,8 +124,7 @@ Task<> Hosts::keep_sending(std::string name, std::shared_ptr<Peer> peer) {
     co_await sleep(kHostsInterval);
     if (peer_named(name) != peer) co_return;
     const KnownHost host = membership_.hosts()[name];
-    // A host that does not answer is a problem in its own right, and so are copies that get lost.
-    if (host.joined_at != 0) (void)co_await peer->send(host, collector_).result();
+    if (host.joined_at != 0) co_await peer->send(host, collector_);
   }
 }
 
@@ -147,6 +166,12 @@ void Hosts::serve_peers(http::Routes& routes, collector::Collector& collector) {
     co_await collector_->merge_silences(co_await request.body.read_all(kMaxPeerBodyBytes));
     co_return http::json("{}");
   });
+  group.post("/notified/{host}", [this](http::Request request) -> Task<http::Response> {
+    std::string record = co_await request.body.read_all(kMaxPeerBodyBytes);
+    const std::lock_guard lock(peers_mutex_);
+    notified_[request.param("host")] = std::move(record);
+    co_return http::json("{}");
+  });
   group.post("/v1/{signal}", [this](http::Request request) { return take_copy(std::move(request)); });
 }
 
@@ -170,7 +195,7 @@ Task<HostReport> Hosts::own_report(bool with_problems) {
 Task<HostStatus> Hosts::status_of(KnownHost host) {
   const std::string& name = host.record.name;
   HostStatus status{.name = name, .address = host.record.address, .is_this = name == options_.name};
-  status.sends_alerts = status.is_this ? sends_alerts() : membership_.eldest() == name;
+  status.sends_alerts = status.is_this ? sends_alerts() : membership_.is_sender(name);
   if (status.is_this) {
     status.report = co_await own_report(false);
     co_return std::move(status);
@@ -178,8 +203,9 @@ Task<HostStatus> Hosts::status_of(KnownHost host) {
   status.state = state_in_registry(host);
   if (status.state != HostState::kUp) co_return std::move(status);
   std::shared_ptr<Peer> peer = peer_named(name);
-  if (peer == nullptr) peer = std::make_shared<Peer>(options_.token);
+  if (peer == nullptr) peer = std::make_shared<Peer>(options_.token, options_.name);
   status.missed_exports = peer->missed();
+  status.send_failure = peer->lasting_failure();
   Result<HostReport> report = co_await peer->report(host.record.url).result();
   if (report) {
     status.report = *std::move(report);
@@ -229,6 +255,14 @@ Task<std::vector<dashboard::Problem>> Hosts::find_problems() {
     found.push_back({.id = "host/outside/" + options_.name,
                      .title = fmt::format("The host {} cannot join the others", options_.name),
                      .cause = trouble.error().message()});
+  }
+  for (const auto& [lock, holder] : membership_.lost_locks()) {
+    found.push_back({.id = fmt::format("host/lock/{}/{}", options_.name, lock),
+                     .severity = dashboard::Severity::kError,
+                     .title = fmt::format("The host {} goes on with {} without its lock", options_.name, lock),
+                     .cause = fmt::format("{} took the lock while this host was cut off; check that the two runs have "
+                                          "not disturbed each other",
+                                          holder)});
   }
   co_return std::move(found);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Hosts makes one `skerry run` part of a system of several (docs/operate/three-servers.md). Each host runs and judges
-// everything by itself. They share locks, telemetry and silences, and only the eldest tells the receivers.
+// everything by itself. They share locks, telemetry and silences, and only the eldest tells the receivers,
+// unless it cannot reach them.
 #pragma once
 
 #include <atomic>
@@ -59,6 +60,7 @@ class Hosts final : public dashboard::ApiGroup {
  private:
   Task<> follow(Scope& scope);
   void note_changes(const std::map<std::string, KnownHost>& known);
+  void inherit_notified(const std::map<std::string, KnownHost>& known);
   Task<> keep_sending(std::string name, std::shared_ptr<Peer> peer);
   Task<> send_last_copies();
   Task<> keep_checking_contact();
@@ -76,6 +78,8 @@ class Hosts final : public dashboard::ApiGroup {
   Membership membership_;
   std::mutex peers_mutex_;
   std::map<std::string, std::shared_ptr<Peer>> peers_;
+  /// By host, what it has told the receivers. Guarded by peers_mutex_.
+  std::map<std::string, std::string> notified_;
   /// What the log last said about each host.
   std::map<std::string, HostState> noted_;
   std::atomic<bool> sends_alerts_ = false;

@@ -94,13 +94,18 @@ Task<> Membership::attend(kv::LeaseId lease) {
   trouble_ = {};
   {
     const Mutex::Guard guard = co_await locking_.lock();
-    for (const auto& held : locks_) (void)co_await take_lock(held.first);
+    lost_locks_.clear();
+    for (const auto& held : locks_) {
+      std::string holder = co_await take_lock(held.first);
+      if (!holder.empty()) lost_locks_[held.first] = std::move(holder);
+    }
   }
   for (;;) {
-    co_await has_locks_.wait();
+    co_await has_work_.wait();
     co_await sleep(kLockInterval);
     // A failure ends the lease, which frees them too.
     co_await free_unused_locks();
+    if (std::exchange(is_record_outdated_, false)) co_await enter(lease);
   }
 }
 
@@ -126,12 +131,13 @@ Task<> Membership::free_unused_locks() {
       continue;
     }
     const std::string key = host_key("locks", held->first);
+    lost_locks_.erase(held->first);
     held = locks_.erase(held);
     kv::Txn txn;
     txn.when(kv::lease_of(key) == lease_).then(kv::Operation::remove(key));
     (void)co_await registry_->commit(std::move(txn));
   }
-  if (locks_.empty()) has_locks_.reset();
+  if (locks_.empty()) has_work_.reset();
 }
 
 Task<std::shared_ptr<const void>> Membership::claim(std::string name) {
@@ -143,7 +149,7 @@ Task<std::shared_ptr<const void>> Membership::claim(std::string name) {
     holder = own_.name;
     if (!locks_[name].expired()) continue;
     // Without a holder, it is freed again, also if the write fails after it has taken effect.
-    has_locks_.set();
+    has_work_.set();
     holder = co_await take_lock(name);
     if (!holder.empty()) continue;
     std::shared_ptr<const void> token = std::make_shared<bool>();
@@ -189,6 +195,22 @@ std::string Membership::eldest() const {
     if (host.joined_at != 0 && (first.joined_at == 0 || host.joined_at < first.joined_at)) first = host;
   }
   return first.record.name;
+}
+
+bool Membership::is_sender(const std::string& name) const {
+  const std::map<std::string, KnownHost> all = hosts();
+  const auto own = all.find(name);
+  if (own == all.end() || own->second.joined_at == 0) return false;
+  return std::ranges::all_of(all, [&](const auto& other) {
+    const KnownHost& host = other.second;
+    return host.joined_at == 0 || host.joined_at >= own->second.joined_at || host.record.fails_to_notify;
+  });
+}
+
+void Membership::set_fails_to_notify(bool fails) {
+  if (std::exchange(own_.fails_to_notify, fails) == fails) return;
+  is_record_outdated_ = true;
+  has_work_.set();
 }
 
 std::chrono::nanoseconds Membership::time_outside() const {

@@ -26,8 +26,10 @@ struct HostRecord {
   /// Of its admin listener.
   std::string url = {};
   bool has_stopped = false;
+  /// Whether its latest message to some receiver has failed.
+  bool fails_to_notify = false;
 };
-BOOST_DESCRIBE_STRUCT(HostRecord, (), (name, address, url, has_stopped))
+BOOST_DESCRIBE_STRUCT(HostRecord, (), (name, address, url, has_stopped, fails_to_notify))
 
 struct KnownHost {
   HostRecord record;
@@ -48,12 +50,17 @@ class Membership {
   std::map<std::string, KnownHost> hosts() const;
   /// The host that has been there longest. Empty if none is known to be.
   std::string eldest() const;
+  /// Whether it is the eldest, or all elder hosts fail to notify.
+  bool is_sender(const std::string& name) const;
+  void set_fails_to_notify(bool fails);
   /// Zero while this host is in the system; otherwise for how long it has not been, and why.
   std::chrono::nanoseconds time_outside() const;
   const Result<>& trouble() const { return trouble_; }
 
   /// See ClaimLock. A host that is cut off loses its locks with its lease, and takes them again if they are free.
   Task<std::shared_ptr<const void>> claim(std::string name);
+  /// The locks that are still in use here although another host has taken them meanwhile, and that host.
+  std::map<std::string, std::string> lost_locks() const { return lost_locks_; }
   /// Fails unless that host is known and away.
   Task<> forget(std::string name);
 
@@ -78,7 +85,10 @@ class Membership {
   /// Held while a lock's key changes.
   Mutex locking_;
   std::map<std::string, std::weak_ptr<const void>> locks_;
-  Event has_locks_;
+  std::map<std::string, std::string> lost_locks_;
+  bool is_record_outdated_ = false;
+  /// Set while there are locks to look after, or the record is outdated.
+  Event has_work_;
 };
 
 }  // namespace skerry::platform::hosts

@@ -14,6 +14,7 @@ namespace {
 constexpr std::chrono::seconds kReportTimeout{3};
 constexpr std::chrono::seconds kCopyTimeout{10};
 constexpr std::chrono::minutes kMissedMemory{10};
+constexpr std::chrono::seconds kLastingFailure{15};
 constexpr std::size_t kBytesPerCopy = 256;
 
 std::size_t size_of(const collector::ExportCopy& copy) { return copy.body.size() + kBytesPerCopy; }
@@ -55,11 +56,30 @@ Task<std::string> Peer::call(std::string url, std::string method, std::string bo
 
 Task<> Peer::send(KnownHost host, const collector::Collector* collector) {
   const Mutex::Guard guard = co_await sending_.lock();
+  Result<> sent = co_await send_states(host, collector).result();
+  Result<> copied = co_await send_copies(host.record.url + kPeerPrefix).result();
+  const bool is_back = std::exchange(lease_, host.lease) != host.lease;
+  if (last_send_ || is_back) failing_since_ = steady_now();
+  last_send_ = sent ? std::move(copied) : std::move(sent);
+}
+
+std::string Peer::lasting_failure() const {
+  return last_send_ || steady_now() - failing_since_ < kLastingFailure ? "" : last_send_.error().message();
+}
+
+Task<> Peer::send_states(KnownHost host, const collector::Collector* collector) {
   const std::string base = host.record.url + kPeerPrefix;
-  if (const std::pair now(host.lease, collector->silences_revision()); now != told_) {
+  if (const std::pair now(host.lease, collector->silences_revision()); now != told_silences_) {
     (void)co_await with_timeout(kCopyTimeout, call(base + "/silences", "POST", collector->silences()));
-    told_ = now;
+    told_silences_ = now;
   }
+  if (const std::pair now(host.lease, collector->notified_revision()); now != told_notified_) {
+    (void)co_await with_timeout(kCopyTimeout, call(base + "/notified/" + own_name_, "POST", collector->notified()));
+    told_notified_ = now;
+  }
+}
+
+Task<> Peer::send_copies(std::string base) {
   // Only what waits now, so that a steady stream does not hold up the silences.
   std::deque<std::shared_ptr<const collector::ExportCopy>> due;
   {

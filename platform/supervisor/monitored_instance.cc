@@ -460,6 +460,7 @@ void MonitoredInstance::record_exit(const std::string& cause) {
 
 std::string_view MonitoredInstance::awaited_step() const {
   if (step_ == Step::kProving) return "stay healthy for its min_healthy_time";
+  if (plan_.instance.runs_once) return "start";
   if (step_ != Step::kProbing) return "register";
   return plan_.registers_itself ? "report ready" : "pass its health check";
 }

@@ -51,6 +51,11 @@ SupervisedService::SupervisedService(SupervisorContext& context, const ServiceEn
   if (!entry.scale) gate_->set_capacity(kUnlimitedCapacity);
 }
 
+void SupervisedService::hold_first_requests() {
+  is_restarting_ = true;
+  gate_->set_capacity(0);
+}
+
 bool SupervisedService::uses_activator() const {
   return entry_.scale && policy_.min == 0 && entry_.health_check != kNoHealthCheck;
 }

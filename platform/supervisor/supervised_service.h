@@ -91,6 +91,8 @@ class SupervisedService {
   bool is_http1() const { return is_held_ ? speaks_http1(entry_) : plan_.speaks_http1; }
   /// How long an instance that stops may take to finish its requests.
   std::chrono::milliseconds drain_timeout() const;
+  /// Makes the gate hold requests until the first instance serves or has failed. Call it before run().
+  void hold_first_requests();
   /// Without a `scale`, it holds requests only while a restart leaves no instance to serve them.
   const std::shared_ptr<gateway::RequestGate>& gate() const { return gate_; }
   /// By number.

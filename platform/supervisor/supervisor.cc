@@ -95,7 +95,9 @@ SupervisedService* Supervisor::find(std::string_view name) const {
 
 gateway::SupervisedServices Supervisor::gateway_settings() const {
   gateway::SupervisedServices supervised;
-  for (const auto& service : services_) {
+  std::vector<ServicePtr> all = services_;
+  for (const auto& one : expected_) all.push_back(one.second);
+  for (const auto& service : all) {
     supervised.gates.emplace(service->entry().name, service->gate());
     if (service->is_http1()) supervised.http1.insert(service->entry().name);
   }
@@ -158,6 +160,19 @@ std::vector<ServiceChange> Supervisor::changes_for(const DevSettings& next) cons
   return changes;
 }
 
+Task<> Supervisor::expect(const DevSettings* next) {
+  for (const ServiceEntry& entry : next->project.services) {
+    if (find(entry.name) != nullptr || entry.once) continue;
+    (expected_[entry.name] = make_service(*next, entry))->hold_first_requests();
+  }
+  if (!expected_.empty() && scope_ != nullptr) co_await update_gateway();
+}
+
+void Supervisor::forget_expected() {
+  expected_.clear();
+  context_.changed.set();
+}
+
 Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans) {
   if (scope_ == nullptr || stopping_.is_set()) return fail(Error::unavailable("the platform is starting or stopping"));
   if (is_frozen_) return fail(Error::unavailable("skerry is being upgraded"));
@@ -174,7 +189,8 @@ Result<> Supervisor::apply(const DevSettings& next, std::map<std::string, Launch
     context_.terminal->note_change({replaces ? "restart" : "scaling", name}, {}, "applying: " + description);
     ServicePtr& service = by_name[name];
     std::erase(removed_, name);
-    if (action == ChangeAction::kStart)
+    if (action == ChangeAction::kStart && expected_.contains(name)) service = expected_.at(name);
+    if (action == ChangeAction::kStart && service == nullptr)
       service = make_service(next, *std::ranges::find(next.project.services, name, &ServiceEntry::name));
     if (action == ChangeAction::kRemove) {
       leaving_.push_back(service);

@@ -57,6 +57,10 @@ class Supervisor {
   std::vector<ServiceChange> changes_for(const DevSettings& next) const;
   /// The plans by service. NOT_FOUND says which program is missing. Blocks; any thread may call it after plan().
   Result<std::map<std::string, LaunchPlan>> plans_for(const DevSettings& next) const;
+  /// Tells the gateway of the services that `next` adds, so that their routes hold requests from the first moment. Call
+  /// forget_expected() after apply(), or in its place.
+  Task<> expect(const DevSettings* next);
+  void forget_expected();
   /// Begins to carry out changes_for(next), each when the service's dependencies are available. UNAVAILABLE unless the
   /// services are running.
   Result<> apply(const DevSettings& next, std::map<std::string, LaunchPlan> plans);
@@ -135,6 +139,8 @@ class Supervisor {
   SupervisorContext context_;
   /// Each after its dependencies.
   std::vector<ServicePtr> services_;
+  /// By name, those of expect().
+  std::map<std::string, ServicePtr> expected_;
   /// Removed from the project, but not ended yet.
   std::vector<ServicePtr> leaving_;
   std::vector<std::string> removed_;

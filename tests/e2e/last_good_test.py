@@ -52,6 +52,18 @@ class LastGood(Project):
             self.ctl("apply")
         self.assertEqual(self.variables()["MODE"], "new")
 
+    def test_one_save_renames_a_service_and_its_route(self):
+        def save(name):
+            routes = [{"path_prefix": "/web", "service": name}]
+            self.save(app(name), edition=2027, gateway={"routes": routes})
+
+        save("web")
+        self.start("run", data=self.data, SKERRY_ZONE="north")
+        with self.no_request_fails("/web"):
+            save("site")
+            wait_until("the new one serves", lambda: self.variables()["OTEL_SERVICE_NAME"] == "site")
+        self.assertEqual(self.service("gateway")["instances"][0]["registration"]["zone"], "north")
+
     def test_an_edit_that_takes_the_only_instance_down_is_undone_until_it_is_corrected(self):
         bystander = script("bystander", "exec sleep 600", env_file="web2.env", env=["A=1"])
         self.write("web2.env", "A=0\nB=2\n")

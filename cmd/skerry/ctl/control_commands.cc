@@ -113,12 +113,13 @@ CLI::App* ControlCommands::add_change(CLI::App& ctl, const char* name, const cha
 }
 
 Task<> ControlCommands::show_hosts(std::string* output) const {
-  const std::string path =
-      forgotten_host_ ? fmt::format("{}/{}/forget", kHostsPath, http::percent_encode(*forgotten_host_)) : kHostsPath;
-  Result<std::string> json =
-      co_await call_dashboard(arguments_, forgotten_host_ ? "POST" : "GET", path, forgotten_host_ ? "{}" : "").result();
-  if (!json && json.error().message().contains(kHostsPath))
+  Result<std::string> json = co_await call_dashboard(arguments_, "GET", kHostsPath).result();
+  if (!json && json.error().code() == Code::kNotFound && dashboard_of(arguments_, arguments_.dashboard))
     co_await Error::failed_precondition("this system has one host; several need skerry run --host-address");
+  if (json && forgotten_host_) {
+    const std::string path = fmt::format("{}/{}/forget", kHostsPath, http::percent_encode(*forgotten_host_));
+    json = co_await call_dashboard(arguments_, "POST", path, "{}");
+  }
   const platform::hosts::AllHosts all =
       co_await parse_project_response<platform::hosts::AllHosts>(co_await Result<std::string>(json));
   *output = arguments_.json ? *json + "\n" : hosts_table(all.hosts);

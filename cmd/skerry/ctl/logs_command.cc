@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <utility>
 
+#include "platform/hosting/endpoints_file.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/text.h"
@@ -105,6 +106,9 @@ Task<LogsResponse> get_logs(http::Client* client, std::string url) {
 
 Task<> run_logs_command(LogsArguments arguments) {
   const std::string collector = co_await collector_of(arguments, arguments.collector);
+  const auto local = platform::read_endpoints(data_directory_of(arguments).value_or(arguments.data));
+  if (local && local->exports_elsewhere && local->trace_query == collector)
+    print_to(stderr, "warning: new lines go to platform.otlp; pass that collector's query port as --collector\n");
   const std::string filters = "?" + log_filters(arguments).to_string();
   http::Client client(
       {.headers = collector_headers(arguments, arguments.collector), .total_timeout = kLogSearchTimeout});

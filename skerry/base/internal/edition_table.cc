@@ -222,6 +222,8 @@ constexpr Change kChanges[] = {
     {k2027, kPlatform, "platform.wake_when_due",
      "A program that scales to zero wakes for its sagas, scheduled events, retries and unsent rows. It runs once at "
      "the start to report them."},
+    {k2027, kPlatform, "platform.gateway_zone",
+     "The gateway of `skerry run` and `skerry dev` is in the zone that `SKERRY_ZONE` names, as the services are."},
     {k2027, kPlatform, "platform.describe",
      "A release asks a program for `--describe` instead of `--help`. A program that has the code for recurring jobs "
      "may sleep if it schedules none."},
