@@ -14,6 +14,8 @@ namespace {
 // 200,000 looks. A hint decides nothing by itself.
 constexpr double kProof = 12.2;
 constexpr double kHint = 2;
+// Passed by chance in fewer than one of 400 looks.
+constexpr double kSuspicion = 4;
 constexpr double kEnoughForBaseline = 100;
 // The first requests of a process open its connections and fill its caches.
 constexpr double kMinTimed = 10;
@@ -151,9 +153,9 @@ std::vector<Question> questions_about(const Operations& operations, const Tolera
 }
 
 // Bonferroni's correction.
-double proof_for(const Operations& operations) {
+double proof_for(const Operations& operations, double bar) {
   const auto active = std::ranges::count_if(operations, [](const auto& one) { return one.second.count > 0; });
-  return kProof + std::log(std::max(static_cast<double>(active), 1.0));
+  return bar + std::log(std::max(static_cast<double>(active), 1.0));
 }
 
 // The last seconds are the baseline if they say enough, or if the trouble had already begun in them.
@@ -174,7 +176,7 @@ bool counts_when_shared(Symptom symptom, const Evidence& evidence) {
 // A route that falls silent may have been renamed, and requests without a route may be a scanner's. Together they
 // show a lost route.
 std::optional<std::string> find_lost_route(const Operations& before, const Operations& after, std::string_view baseline,
-                                           std::optional<double> margin_at_same_time) {
+                                           std::optional<double> margin_at_same_time, double bar) {
   std::string_view missing;
   double usual = 0;
   for (const auto& [name, seen] : before) {
@@ -186,7 +188,7 @@ std::optional<std::string> find_lost_route(const Operations& before, const Opera
   const Share is{outcomes_of(after, kUnrouted).refusals, all_requests(after).count};
   const double routed_before = was.count - was.hits;
   const double routed_after = is.count - is.hits;
-  const double proof = proof_for(before);
+  const double proof = proof_for(before, bar);
   const bool is_lost =
       evidence_of_rise({routed_before - usual, routed_before}, {routed_after, routed_after}, 0) > proof &&
       evidence_of_rise(was, is, usual / was.count / 4) > kHint;
@@ -197,26 +199,24 @@ std::optional<std::string> find_lost_route(const Operations& before, const Opera
                      missing.empty() ? "" : fmt::format("; {} has vanished", missing));
 }
 
-std::optional<Regression> find_in_step(const Evidence& evidence, const Tolerances& tolerances) {
+std::optional<Regression> find_in_step(const Evidence& evidence, const Tolerances& tolerances, double bar) {
   const bool is_same_time = evidence.old_in_step.has_value();
   const Operations& before = is_same_time ? *evidence.old_in_step : evidence.old_version;
   const Operations& after = evidence.new_in_step;
-  const double proof = proof_for(after);
+  const double proof = proof_for(after, bar);
   for (const Question& asked : questions_about(after, tolerances)) {
     const Comparison found =
         compare_outcomes(asked.symptom, pick(before, asked.name, after), asked.seen, tolerances, is_same_time);
     if (found.evidence > proof) return Regression{found.text(asked.name, kBesideOld)};
   }
   const auto margin = is_same_time ? std::optional(refusal_margin(tolerances, true)) : std::nullopt;
-  if (auto lost = find_lost_route(before, after, kBesideOld, margin)) return Regression{*std::move(lost)};
+  if (auto lost = find_lost_route(before, after, kBesideOld, margin, bar)) return Regression{*std::move(lost)};
   return std::nullopt;
 }
 
-}  // namespace
-
-std::optional<Regression> find_regression(const Evidence& evidence, const Tolerances& tolerances) {
+std::optional<Regression> find_beyond(double bar, const Evidence& evidence, const Tolerances& tolerances) {
   const Operations& after = evidence.new_version;
-  const double proof = proof_for(after);
+  const double proof = proof_for(after, bar);
   for (const Question& asked : questions_about(after, tolerances)) {
     const Comparison found = compare_with_earlier(asked, after, evidence, tolerances);
     if (found.evidence <= proof) continue;
@@ -229,15 +229,26 @@ std::optional<Regression> find_regression(const Evidence& evidence, const Tolera
                                   of_old.after.count),
                       true};
   }
-  if (auto found = find_in_step(evidence, tolerances)) return found;
+  if (auto found = find_in_step(evidence, tolerances, bar)) return found;
   const bool is_recent = all_requests(evidence.recent).count >= kEnoughForBaseline;
-  if (auto lost = find_lost_route(is_recent ? evidence.recent : evidence.earlier, after, kBeforeRelease, std::nullopt))
+  if (auto lost =
+          find_lost_route(is_recent ? evidence.recent : evidence.earlier, after, kBeforeRelease, std::nullopt, bar))
     return Regression{*std::move(lost)};
   return std::nullopt;
 }
 
+}  // namespace
+
+std::optional<Regression> find_regression(const Evidence& evidence, const Tolerances& tolerances) {
+  return find_beyond(kProof, evidence, tolerances);
+}
+
+std::optional<std::string> find_suspicion(const Evidence& evidence, const Tolerances& tolerances) {
+  return find_beyond(kSuspicion, evidence, tolerances).transform([](const Regression& found) { return found.text; });
+}
+
 std::optional<std::string> find_damage(const Evidence& evidence, const Tolerances& tolerances) {
-  const double proof = proof_for(evidence.old_version);
+  const double proof = proof_for(evidence.old_version, kProof);
   for (const Question& asked : questions_about(evidence.old_version, tolerances)) {
     if (!counts_when_shared(asked.symptom, evidence)) continue;
     const Comparison found = compare_with_earlier(asked, evidence.old_version, evidence, tolerances);

@@ -36,6 +36,9 @@ struct Regression {
 
 std::optional<Regression> find_regression(const Evidence& evidence, const Tolerances& tolerances);
 
+/// A difference that is unlikely to be chance, and may be proved by watching longer.
+std::optional<std::string> find_suspicion(const Evidence& evidence, const Tolerances& tolerances);
+
 /// What has become worse for the old version since the migrations.
 std::optional<std::string> find_damage(const Evidence& evidence, const Tolerances& tolerances);
 

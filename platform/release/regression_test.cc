@@ -53,6 +53,13 @@ TEST(Regression, three_failures_in_a_row_are_enough_but_one_is_not) {
   EXPECT_EQ(verdict(requests(500), requests(1, 1)), "");
 }
 
+TEST(Regression, too_few_requests_for_a_verdict_may_be_enough_for_a_suspicion) {
+  const Evidence thin = side_by_side({{"GET /a", requests(60)}}, {{"GET /a", refused(60, 12)}});
+  EXPECT_EQ(verdict(thin), "");
+  EXPECT_TRUE(find_suspicion(thin, {}));
+  EXPECT_FALSE(find_suspicion(side_by_side({{"GET /a", refused(60, 2)}}, {{"GET /a", refused(60, 4)}}), {}));
+}
+
 TEST(Regression, a_small_rise_counts_only_beyond_the_tolerance) {
   EXPECT_NE(verdict(requests(100'000), requests(10'000, 200)), "");
   EXPECT_EQ(verdict(requests(100'000), requests(10'000, 90)), "");

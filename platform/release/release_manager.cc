@@ -335,7 +335,7 @@ Task<std::map<std::string, std::string>> ReleaseManager::checksums() {
     } else if (version.is_folder) {
       if (entry.folder_sha256.first != version.number) {
         const std::filesystem::path home = context_.data / backup::kReleasesFolder / listed.name;
-        std::string read = co_await blocking([&] { return folder_checksum(home, version.number); });
+        std::string read = co_await blocking([&] { return folder_checksum(home / std::to_string(version.number)); });
         entry.folder_sha256 = {version.number, std::move(read)};
       }
       sum = entry.folder_sha256.second;
@@ -429,7 +429,12 @@ Task<AllReleases> ReleaseManager::list() {
 }
 
 Task<ServiceReleases> ReleaseManager::show(std::string name) {
-  if (entries_.contains(name)) co_return entries_.at(name).ledger.status;
+  if (const auto found = entries_.find(name); found != entries_.end()) {
+    ServiceReleases status = found->second.ledger.status;
+    const SupervisedService* service = context_.supervisor.find(name);
+    if (!status.releases.empty() && (service == nullptr || service->version().number == 0)) status.is_unused = true;
+    co_return std::move(status);
+  }
   (void)co_await context_.supervisor.status_of(name);
   co_return ServiceReleases{.service = std::move(name)};
 }

@@ -100,8 +100,10 @@ struct ServiceReleases {
   std::vector<Release> releases = {};
   /// The latest one.
   std::optional<RolloutStatus> rollout = {};
+  /// Set if the service runs none of them. It is not stored.
+  std::optional<bool> is_unused = {};
 };
-BOOST_DESCRIBE_STRUCT(ServiceReleases, (), (service, releases, rollout))
+BOOST_DESCRIBE_STRUCT(ServiceReleases, (), (service, releases, rollout, is_unused))
 
 struct AllReleases {
   std::vector<ServiceReleases> services;

@@ -29,6 +29,7 @@ constexpr std::chrono::seconds kMaxWaitForDatabase{10};
 constexpr std::string_view kStillMigrating = "still migrating the database";
 constexpr std::size_t kMaxNamedOperations = 5;
 constexpr std::size_t kMaxDoubts = 5;
+constexpr int kMaxExtraSteps = 3;
 constexpr double kMinRequestsDue = 20;
 // What a program without --describe prints for --migrate-only if it has a database, but no migrations of its own.
 constexpr std::string_view kNoMigrations = "the service has no migrations";
@@ -285,6 +286,7 @@ Task<> Rollout::hold() {
     co_await watch_until([this] { return !observer_.is_undecided(); });
   }
   co_await measure();
+  co_await settle_suspicion();
   // Callers turn to the old version if they cannot reach the new one, so no request fails until the old one has gone.
   const Evidence seen = evidence();
   const double due = all_requests(seen.old_in_step.value_or(Operations())).count * status().percent / 100;
@@ -298,6 +300,21 @@ Task<> Rollout::hold() {
   status().notes.push_back({dashboard::format_time(system_now()), text});
   context_.terminal->note(ledger_.status.service, text);
   co_await check_conditions();
+}
+
+// Little traffic must not let a bad version pass.
+Task<> Rollout::settle_suspicion() {
+  for (int extra = 0;; ++extra) {
+    const std::optional<std::string> doubt =
+        co_await blocking([this, seen = evidence()] { return find_suspicion(seen, request_.tolerances); });
+    if (!doubt) co_return;
+    if (extra == kMaxExtraSteps) {
+      note(fmt::format("warning: {}, but that may be chance", *doubt), Tone::kWarning);
+      co_return;
+    }
+    if (extra == 0) note("watching longer, because " + *doubt);
+    co_await watch_until([end = steady_now() + request_.step_duration] { return steady_now() >= end; });
+  }
 }
 
 // The collector learns of a new instance late, so a condition gets the time of one more step.

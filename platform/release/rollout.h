@@ -45,6 +45,7 @@ class Rollout {
   Task<> take_share(std::uint32_t percent);
   Task<> take_over();
   Task<> hold();
+  Task<> settle_suspicion();
   Task<> check_conditions();
   Task<> wait_for_approval();
   Task<> promote();

@@ -44,11 +44,11 @@ Result<> set_mode_and_time(const Path& file, const backup::Entry& entry) {
 
 class FolderStager {
  public:
-  FolderStager(Path source, Path data, Path objects)
-      : source_(std::move(source)), data_(std::move(data)), objects_(std::move(objects)) {}
+  FolderStager(Path source, Path data, Path objects, bool is_sent)
+      : source_(std::move(source)), data_(std::move(data)), objects_(std::move(objects)), is_sent_(is_sent) {}
 
   Result<> copy_to(const Path& stage) {
-    Result<> done = add_children({});
+    Result<> done = is_sent_ ? take_listing() : add_children({});
     if (done && entries_.empty()) return fail(Error::failed_precondition("it is empty"));
     if (done) done = backup::make_private_folder(stage / kObjectsFolder);
     if (!done) return done;
@@ -74,6 +74,17 @@ class FolderStager {
   }
 
  private:
+  Result<> take_listing() {
+    Result<backup::Manifest> listing = backup::read_listing(source_);
+    if (!listing) return fail(listing.error());
+    entries_ = std::move(listing->entries);
+    const auto is_misplaced = [](const backup::Entry& one) {
+      return one.kind == Kind::kFile && one.target.contains('/');
+    };
+    if (std::ranges::any_of(entries_, is_misplaced)) return fail(Error::data_loss("its listing is damaged"));
+    return {};
+  }
+
   Result<> add_children(const Path& folder) {
     const Result<std::vector<std::string>> names = backup::names_in(source_ / folder);
     if (!names) return fail(names.error());
@@ -140,7 +151,8 @@ class FolderStager {
   }
 
   Result<> copy(const backup::Entry& entry, const Path& object) const {
-    const Result<backup::Content> content = backup::copy_unsynced(source_ / entry.path, object);
+    const Result<backup::Content> content =
+        backup::copy_unsynced(source_ / (is_sent_ ? entry.target : entry.path), object);
     if (!content) return fail(content.error());
     if (content->sha256 == entry.sha256) return set_mode_and_time(object, entry);
     return fail(Error::aborted("{} has changed meanwhile; wait until the build has ended", entry.path));
@@ -149,6 +161,7 @@ class FolderStager {
   const Path source_;
   const Path data_;
   const Path objects_;
+  const bool is_sent_;
   std::vector<backup::Entry> entries_;
 };
 
@@ -208,20 +221,34 @@ Result<> fill_folder(const Path& objects, const std::vector<backup::Entry>& entr
   return done ? backup::sync_file_system(folder) : done;
 }
 
-}  // namespace
-
-Result<StagedFolder> stage_folder(const Path& folder, const Path& data, const std::string& service) {
+Result<StagedFolder> stage_any_folder(const Path& folder, const Path& data, const std::string& service, bool is_sent) {
   StagedFolder staged{std::string(kStagedPrefix) + random_id(), lock_staging(data)};
   const Path stage = data / staged.name;
   FolderStager stager(backup::resolved(folder), backup::resolved(data),
-                      data / backup::kReleasesFolder / service / kObjectsFolder);
+                      data / backup::kReleasesFolder / service / kObjectsFolder, is_sent);
   Result<> done = stager.copy_to(stage);
   if (done) done = backup::adopt_owner(stage);
   // The platform would otherwise wait for the disk while the command waits for its answer.
   if (done) done = backup::sync_file_system(stage);
   if (done) return staged;
   (void)backup::remove_tree(stage);
-  return fail(std::move(done).error().annotate(folder.string() + " cannot be released"));
+  return fail(std::move(done).error().annotate((is_sent ? "the folder" : folder.string()) + " cannot be released"));
+}
+
+}  // namespace
+
+Result<StagedFolder> stage_folder(const Path& folder, const Path& data, const std::string& service) {
+  return stage_any_folder(folder, data, service, false);
+}
+
+Result<StagedFolder> stage_sent_folder(const Path& sent, const Path& data, const std::string& service) {
+  return stage_any_folder(sent, data, service, true);
+}
+
+Result<StagedFolder> make_staging_folder(const Path& data) {
+  StagedFolder staged{std::string(kStagedPrefix) + random_id(), lock_staging(data)};
+  if (Result<> made = backup::make_owned_folder(data / staged.name); !made) return fail(std::move(made));
+  return staged;
 }
 
 Path unpacked_folder(const Path& home, std::uint32_t number) {
@@ -255,12 +282,20 @@ Result<> unpack_folder(const Path& home, std::uint32_t number) {
   return fail(std::move(done).error().annotate(fmt::format("cannot unpack release {}", number)));
 }
 
-std::string folder_checksum(const Path& home, std::uint32_t number) {
+std::vector<std::string> intact_objects(const Path& home) {
+  std::vector<std::string> names = backup::names_in(home / kObjectsFolder).value_or(std::vector<std::string>());
+  std::erase_if(names, [&](const std::string& name) {
+    return !name.starts_with(checksum_or_nothing(home / kObjectsFolder / name) + "-");
+  });
+  return names;
+}
+
+std::string folder_checksum(const Path& folder) {
   std::string text;
-  for (const backup::Entry& entry :
-       backup::read_listing(home / std::to_string(number)).value_or(backup::Manifest()).entries) {
-    if (!entry.path.contains(kPythonCache))
-      text += to_json(std::vector{entry.path, entry.kind == Kind::kLink ? entry.target : entry.sha256});
+  for (const backup::Entry& entry : backup::read_listing(folder).value_or(backup::Manifest()).entries) {
+    if (entry.path.contains(kPythonCache)) continue;
+    text += to_json(std::vector{entry.path, entry.kind == Kind::kLink ? entry.target : entry.sha256});
+    if ((entry.mode & S_IXUSR) != 0) text += 'x';
   }
   return backup::sha256_of(text);
 }

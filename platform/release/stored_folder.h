@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "platform/release/release_status.h"
 #include "skerry/base/unique_fd.h"
@@ -28,6 +29,13 @@ struct StagedFolder {
 Result<StagedFolder> stage_folder(const std::filesystem::path& folder, const std::filesystem::path& data,
                                   const std::string& service);
 
+/// The same for a folder that another machine has staged. `sent` has its listing, and the objects that are missing
+/// here.
+Result<StagedFolder> stage_sent_folder(const std::filesystem::path& sent, const std::filesystem::path& data,
+                                       const std::string& service);
+/// An empty one, for files that are on their way.
+Result<StagedFolder> make_staging_folder(const std::filesystem::path& data);
+
 // `home` is DATA/releases/SERVICE.
 
 std::filesystem::path unpacked_folder(const std::filesystem::path& home, std::uint32_t number);
@@ -42,7 +50,10 @@ Result<> remove_unpacked_folder(const std::filesystem::path& home, std::uint32_t
 /// Removes the files that no listing names.
 void remove_unused_objects(const std::filesystem::path& home);
 
-/// Of the names and contents in a stored folder, but not of the times, which a copy to another host changes.
-std::string folder_checksum(const std::filesystem::path& home, std::uint32_t number);
+/// The stored files whose content is still what their name says.
+std::vector<std::string> intact_objects(const std::filesystem::path& home);
+
+/// Of the names and contents in the listing in `folder`, but not of the times, which a copy to another host changes.
+std::string folder_checksum(const std::filesystem::path& folder);
 
 }  // namespace skerry::platform::release

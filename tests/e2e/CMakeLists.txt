@@ -75,7 +75,7 @@ add_dependencies(e2e_programs programs e2e-clinic e2e-courier e2e-jobs e2e-lazy 
 
 # Real processes on free ports, seen from the outside.
 set(tests
-  backup_test.py restic_test.py identity_test.py migrate_test.py
+  backup_test.py restic_test.py identity_test.py migrate_test.py ssh_test.py
   accepted_test.py access_test.py alerts_test.py analysis_test.py browser_test.py calls_test.py certificates_test.py
   collector_memory_test.py configuration_test.py crash_test.py ctl_test.py dashboard_test.py dashboards_test.py
   database_test.py dev_test.py disk_space_test.py errors_test.py events_crash_test.py events_faults_test.py

@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 import sqlite3
+import subprocess
 import sys
 import threading
 
@@ -200,6 +201,19 @@ class Bad(Releases):
             wait_until("the new version works", lambda: self.rows("listener", "select 1 from seen where mood = 'new'"))
         wait_until("each event has taken effect once",
                    lambda: sorted(key for key, in self.rows("listener", "select key from seen")) == sorted(published))
+
+    def test_a_backup_from_the_middle_of_a_release_restores_the_old_version_and_its_balancing(self):
+        self.launch(MOODY)
+        self.ctl("release", "moody", self.version("good"), *ENDLESS, "--no-wait")
+        self.wait_for_share(10)
+        self.assertIn("weighted", self.ctl("services", "show", "moody", "--json"))
+        skerry = [EndToEnd.binaries / "skerry"]
+        subprocess.run([*skerry, "backup", self.folder / "saved", "--data", self.dev.data], check=True)
+        self.dev.stop()
+        subprocess.run([*skerry, "restore", self.folder / "saved", "--data", self.folder / "restored"], check=True)
+        self.start("run", data=self.folder / "restored")
+        self.assertEqual((self.states(), self.mood()), ({1: "current", 2: "rolled_back"}, "original"))
+        self.assert_registry_is_as_before()
 
     def test_a_crash_of_the_platform_returns_to_the_old_version(self):
         self.launch(MOODY)

@@ -6,6 +6,7 @@ skerry_library(cmd_ctl
        project_text.cc query_command.cc replay_command.cc saga_command.cc saga_text.cc schemas_command.cc
        status_text.cc targets.cc text_table.cc jobs_command.cc centre_command.cc config_input.cc group_command.cc
        catch_up_command.cc release_commands.cc profile_command.cc change_note.cc dead_task_command.cc
+       receive_command.cc release_client.cc
   DEPS skerry::platform_collector skerry::platform_dev skerry::platform_hosting skerry::platform_mcp
        skerry::platform_operations skerry::platform_settings skerry::platform_supervisor skerry::platform_terminal
        skerry::discovery skerry::etcd skerry::events skerry::http skerry::kafka skerry::saga CLI11::CLI11

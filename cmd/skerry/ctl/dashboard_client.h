@@ -15,6 +15,8 @@ namespace skerry::cmd {
 struct DashboardArguments : CtlOptions {
   /// The URL of the dashboard. If empty, SKERRY_DASHBOARD or else endpoints.json.
   std::string dashboard = {};
+  /// For the change log. If empty, the user of this process.
+  std::string actor = {};
 };
 
 /// Returns the response body. `target` is a percent-encoded path and query, and `json` the request body, if any. An

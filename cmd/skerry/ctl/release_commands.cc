@@ -7,36 +7,40 @@
 #include <csignal>
 #include <cstdio>
 
+#include "cmd/skerry/ctl/change_note.h"
 #include "cmd/skerry/ctl/console_commands.h"
 #include "cmd/skerry/ctl/conventions.h"
+#include "cmd/skerry/ctl/receive_command.h"
 #include "cmd/skerry/ctl/text_table.h"
 
 #include "platform/dev/upgrade_status.h"
+#include "platform/hosting/stop_signals.h"
 #include "platform/release/release_status.h"
-#include "platform/release/stored_folder.h"
 #include "skerry/async/blocking.h"
+#include "skerry/async/race.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/clock.h"
-#include "skerry/base/defer.h"
 #include "skerry/base/internal/quantity.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/http/uri.h"
 
 namespace skerry::cmd {
 namespace {
 
-using platform::release::Phase;
 using platform::release::ServiceReleases;
 
+// As in the systemd unit of the manual.
+constexpr const char* kServerDataDirectory = "/var/lib/skerry";
 constexpr const char* kUpgradePath = "/api/project/upgrade";
 constexpr std::chrono::milliseconds kProgressPollInterval{100};
 // The dashboard restarts during an upgrade.
 constexpr std::chrono::seconds kMaxUpgradeSilence{30};
 constexpr std::size_t kShownChecksumDigits = 12;
 
-std::string releases_path(const std::string& service, std::string_view last) {
-  return fmt::format("/api/project/services/{}/{}", http::percent_encode(service), last);
+Task<> fail_when_interrupted(SignalSet* signals) {
+  (void)co_await signals->next();
+  co_await Error::aborted(
+      "stopped by a signal; what has begun on a host goes on; run the same command again to finish");
 }
 
 template <class Duration>
@@ -78,20 +82,24 @@ ReleaseCommands::ReleaseCommands(CLI::App& app) {
   CLI::App* back = add(ctl, "rollback", "Return a service to its previous release, or abort the release under way");
   back->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   back->add_option("--to", rollback_.to, "The number of another release that is kept");
-  back->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  add_outcome_options(*back);
   CLI::App* on = add(ctl, "promote", "Let a release go on that was started with --manual and waits");
   on->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
-  on->add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  add_outcome_options(*on);
   add(ctl, "releases", "List the versions that have been released, newest first")
       ->add_option("SERVICE", service_, "Only those of this service");
   add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
+  add(ctl, "receive", "Carry out what --ssh sends; it is the only command that such a key needs");
 }
 
 CLI::App* ReleaseCommands::add(CLI::App& ctl, const char* name, const char* what) {
   CLI::App* command = ctl.add_subcommand(name, what);
   add_dashboard_options(*command, arguments_);
   command->add_flag("--json", arguments_.json, "Print JSON");
-  command->preparse_callback([this, name](std::size_t) { command_ = name; });
+  command->preparse_callback([this, name, command](std::size_t) {
+    command_ = name;
+    parsed_ = command;
+  });
   return command;
 }
 
@@ -128,7 +136,22 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
   command.add_flag_callback(
       "--no-migrate", [this] { request_.migrates = false; }, "Do not run the program with --migrate-only first");
   add_gates(command);
-  command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  add_outcome_options(command);
+}
+
+void ReleaseCommands::add_outcome_options(CLI::App& command) {
+  CLI::Option* no_wait = command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  CLI::Option* ssh =
+      command
+          .add_option("--ssh", ssh_.hosts, "Do it on these servers in turn, where --data defaults to /var/lib/skerry")
+          ->type_name("HOST,...")
+          ->delimiter(',')
+          ->allow_extra_args(false)
+          ->check(refuse_empty_name, "", "")
+          ->excludes(no_wait)
+          ->excludes("--dashboard");
+  command.add_option("--ssh-command", ssh_.command, "How to run ssh, such as 'ssh -i KEY'")->needs(ssh);
+  command.add_option("--remote-skerry", ssh_.skerry, "How to run skerry there, such as 'sudo -n skerry'")->needs(ssh);
 }
 
 void ReleaseCommands::add_settings(CLI::App& command) {
@@ -163,78 +186,59 @@ void ReleaseCommands::show_progress(const std::string& line) const {
   if (!arguments_.json && print_to(stdout, "{}\n", line)) (void)std::fflush(stdout);
 }
 
-Task<> ReleaseCommands::release(std::string* output) const {
+Task<NewVersion> ReleaseCommands::new_version(platform::release::ReleaseRequest* request) const {
   if (program_.empty() && settings_.empty())
     co_await Error::invalid_argument(
         "name a program or a folder, or change a setting with --env, --env-file or --unset");
-  const auto change = co_await blocking([this] { return platform::release::read_settings(settings_); });
-  // Without a platform, nothing is to be left in the directory.
-  (void)co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases"));
-  const std::filesystem::path data = co_await data_directory_of(arguments_);
-  platform::release::ReleaseRequest request = request_;
   std::error_code ignored;
-  if (!program_.empty()) request.source = std::filesystem::absolute(program_, ignored).lexically_normal();
+  if (!program_.empty()) request->source = std::filesystem::absolute(program_, ignored).lexically_normal();
+  NewVersion version{.program = program_, .smoke_test = smoke_test_};
+  version.settings = co_await blocking([this] { return platform::release::read_settings(settings_); });
+  co_return std::move(version);
+}
+
+Task<> ReleaseCommands::change(std::string* output) const {
+  using enum ReleaseClient::Following;
+  const ReleaseClient client{arguments_, service_, [this](const std::string& line) { show_progress(line); }};
   std::string json;
-  {
-    platform::release::StagedFolder folder;
-    const Defer unstage([&] {
-      for (const std::string& name : {request.staged, request.smoke_test.value_or(""), request.settings.value_or("")}) {
-        if (!name.empty()) std::filesystem::remove_all(data / name, ignored);
-      }
-    });
-    if (std::filesystem::is_directory(program_, ignored)) {
-      folder = co_await blocking([&] { return platform::release::stage_folder(program_, data, service_); });
-      request.staged = folder.name;
-    } else if (!program_.empty()) {
-      request.staged = co_await blocking([&] { return platform::release::stage_program(program_, data); });
-    }
-    if (!settings_.empty())
-      request.settings = co_await blocking([&] { return platform::release::stage_settings(change, data); });
-    if (smoke_test_)
-      request.smoke_test = co_await blocking([&] { return platform::release::stage_program(*smoke_test_, data); });
-    co_await request.validate();
-    json = co_await call_dashboard(arguments_, "POST", releases_path(service_, "releases"), to_json(request));
+  if (command_ == "release") {
+    platform::release::ReleaseRequest request = request_;
+    NewVersion version = co_await new_version(&request);
+    json = co_await client.release(std::move(request), std::move(version));
+  } else {
+    json = co_await client.decide(command_, rollback_);
   }
-  co_await follow(std::move(json), output);
-}
-
-// For `rollback` and `promote`, which sends an empty object.
-Task<> ReleaseCommands::decide(std::string* output) const {
-  std::string json = co_await call_dashboard(arguments_, "POST", releases_path(service_, command_), to_json(rollback_));
-  co_await follow(std::move(json), output);
-}
-
-Task<> ReleaseCommands::follow(std::string json, std::string* output) const {
-  const ServiceReleases first = co_await parse_json<ServiceReleases>(json);
-  if (!first.rollout) co_await Error::failed_precondition("the response is not that of skerry; check --dashboard");
-  platform::release::RolloutStatus rollout = *first.rollout;
-  // An abort or a promotion has nothing to do with what came before it.
-  std::size_t shown = command_ == "release" ? 0 : rollout.notes.size();
-  for (;; co_await sleep(kProgressPollInterval)) {
-    for (; shown < rollout.notes.size(); ++shown) show_progress(rollout.notes[shown].text);
-    if (no_wait_ || rollout.has_ended()) break;
-    Result<std::string> next = co_await call_dashboard(arguments_, "GET", releases_path(service_, "releases")).result();
-    if (!next) co_await Error(next.error()).annotate("the outcome is unknown; see skerry ctl releases");
-    json = *std::move(next);
-    const ServiceReleases now = co_await parse_json<ServiceReleases>(json);
-    if (!now.rollout || now.rollout->id != rollout.id)
-      co_await Error::aborted("another release has followed this one; see skerry ctl releases {}", service_);
-    rollout = *now.rollout;
-  }
-  if (arguments_.json) *output = json + "\n";
+  const auto what = command_ == "release" ? kRelease : command_ == "rollback" ? kRollback : kPromotion;
+  Result<> outcome = co_await client.follow(&json, what, !no_wait_).result();
+  if (arguments_.json && !json.empty()) *output = json + "\n";
   if (no_wait_ && !arguments_.json) *output = fmt::format("see skerry ctl releases {} for the outcome\n", service_);
-  const bool is_as_asked = rollout.phase != Phase::kRolledBack || (command_ == "rollback" && rollout.was_aborted);
-  if (is_as_asked && !rollout.rollback_failure) co_return;
-  if (!rollout.last_lines.empty()) show_progress("Its last lines:");
-  for (const std::string& line : rollout.last_lines) show_progress("    " + line);
-  co_await Error::aborted("release {} of {} {} rolled back: {}{}", rollout.to, service_,
-                          rollout.phase == Phase::kRolledBack ? "was" : "could not be", rollout.reason,
-                          rollout.rollback_failure ? "; " + *rollout.rollback_failure : "");
+  co_await std::move(outcome);
+}
+
+Task<> ReleaseCommands::change_fleet(platform::release::Fleet* fleet) const {
+  if (ssh_.hosts.empty()) co_await Error::invalid_argument("--ssh: must not be empty");
+  if (command_ == "rollback") co_return co_await fleet->roll_back(rollback_);
+  if (command_ == "promote") co_return co_await fleet->promote();
+  platform::release::ReleaseRequest request = request_;
+  NewVersion version = co_await new_version(&request);
+  co_await fleet->release(std::move(request), version.program, version.smoke_test.value_or(""), version.settings);
+}
+
+Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output) const {
+  const std::string data = parsed_->count("--data") > 0 ? std::string(arguments_.data) : kServerDataDirectory;
+  platform::release::Fleet fleet(ssh_, {.service = service_, .data = data, .actor = ctl_actor()},
+                                 [this](const std::string& line) { show_progress(line); });
+  Result<> outcome = co_await race(change_fleet(&fleet), fail_when_interrupted(signals)).result();
+  const std::vector<platform::release::FleetHost> states = fleet.states();
+  for (const platform::release::FleetHost& host : states) show_progress(fmt::format("{} {}", host.ssh, host.state));
+  if (arguments_.json) *output = to_json(states) + "\n";
+  co_await std::move(outcome);
 }
 
 Task<> ReleaseCommands::list(std::string* output) const {
-  const std::string path = service_.empty() ? "/api/project/releases" : releases_path(service_, "releases");
-  const std::string json = co_await call_dashboard(arguments_, "GET", path);
+  const ReleaseClient client{arguments_, service_, nullptr};
+  const std::string json =
+      co_await (service_.empty() ? call_dashboard(arguments_, "GET", "/api/project/releases") : client.get());
   platform::release::AllReleases all;
   if (service_.empty()) {
     all = co_await parse_json<platform::release::AllReleases>(json);
@@ -279,12 +283,18 @@ Task<> ReleaseCommands::upgrade(std::string* output) const {
 std::optional<int> ReleaseCommands::run() const {
   if (command_.empty()) return std::nullopt;
   std::signal(SIGPIPE, SIG_IGN);
-  Runtime runtime({.workers = 1});
   std::string output;
-  const Result<> outcome = runtime.run([&] {
-    if (command_ == "release") return release(&output);
-    if (command_ == "rollback" || command_ == "promote") return decide(&output);
-    return command_ == "upgrade" ? upgrade(&output) : list(&output);
+  if (parsed_->get_option_no_throw("--ssh") != nullptr && parsed_->count("--ssh") > 0) {
+    // If the parent left SIGCHLD ignored, the kernel would discard the exit status of ssh.
+    std::signal(SIGCHLD, SIG_DFL);
+    SignalSet signals = platform::stop_signals();
+    const Result<> outcome = Runtime({.workers = 1}).run([&] { return change_over_ssh(&signals, &output); });
+    return finish_ctl(command_, outcome, output);
+  }
+  const Result<> outcome = Runtime({.workers = 1}).run([&] {
+    if (command_ == "receive") return receive_order(arguments_, parsed_->count("--data") > 0);
+    if (command_ == "releases") return list(&output);
+    return command_ == "upgrade" ? upgrade(&output) : change(&output);
   });
   return finish_ctl(command_, outcome, output);
 }

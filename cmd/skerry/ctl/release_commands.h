@@ -3,16 +3,18 @@
 // The commands that change which programs run:
 //
 //   skerry ctl release SERVICE [PATH]      skerry ctl rollback SERVICE     skerry ctl releases [SERVICE]
-//   skerry ctl promote SERVICE             skerry ctl upgrade
+//   skerry ctl promote SERVICE             skerry ctl upgrade              skerry ctl receive
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "cmd/skerry/ctl/dashboard_client.h"
+#include "cmd/skerry/ctl/release_client.h"
 
 #include "platform/release/release_request.h"
 #include "platform/release/release_settings.h"
+#include "platform/release/remote/fleet.h"
+#include "skerry/async/signals.h"
 
 namespace CLI {
 class App;
@@ -36,10 +38,14 @@ class ReleaseCommands {
   void add_release(CLI::App& ctl);
   void add_settings(CLI::App& command);
   void add_gates(CLI::App& command);
+  /// For the commands that start or end a rollout.
+  void add_outcome_options(CLI::App& command);
+  /// `request` gets the source.
+  Task<NewVersion> new_version(platform::release::ReleaseRequest* request) const;
+  Task<> change_fleet(platform::release::Fleet* fleet) const;
   // These append to `output`, even if they fail.
-  Task<> release(std::string* output) const;
-  Task<> follow(std::string json, std::string* output) const;
-  Task<> decide(std::string* output) const;
+  Task<> change(std::string* output) const;
+  Task<> change_over_ssh(SignalSet* signals, std::string* output) const;
   Task<> list(std::string* output) const;
   Task<> upgrade(std::string* output) const;
   void show_progress(const std::string& line) const;
@@ -53,7 +59,10 @@ class ReleaseCommands {
   platform::release::SettingsFlags settings_;
   platform::release::ReleaseRequest request_;
   platform::release::RollbackRequest rollback_;
+  platform::release::SshOptions ssh_;
   bool no_wait_ = false;
+  /// The parsed command.
+  const CLI::App* parsed_ = nullptr;
 };
 
 }  // namespace skerry::cmd

@@ -5,3 +5,8 @@ if(NOT SKERRY_SANITIZE)
   set_tests_properties(conformance.hosts.cuts PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77 RUN_SERIAL ON
     ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN} SKERRY_NEEDS programs)
 endif()
+
+# The end-to-end tests again, with OpenSSH in the place of their stand-in.
+add_test(NAME conformance.hosts.sshd COMMAND sh -c [[test -n "$SKERRY_SSHD" || exit 77; exec "$@"]] sh
+  ${Python3_EXECUTABLE} -B ${PROJECT_SOURCE_DIR}/tests/e2e/ssh_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+set_tests_properties(conformance.hosts.sshd PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 SKERRY_NEEDS programs)

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What `skerry ctl release --ssh` and `skerry ctl receive` tell each other. An order is a line of JSON on standard
+// input, followed by the bytes of its files. So the server's shell sees none of the user's words. The answer is lines
+// that begin with the prefixes below; a login script may print others.
+#pragma once
+
+#include <cstdint>
+#include <cstdio>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/release/release_request.h"
+#include "platform/release/release_settings.h"
+
+namespace skerry::platform::release {
+
+/// A line of progress; a file of released folders that need not be sent; and the Reply, which comes last.
+inline constexpr std::string_view kNotePrefix = "skerry-note ";
+inline constexpr std::string_view kObjectPrefix = "skerry-has ";
+inline constexpr std::string_view kReplyPrefix = "skerry-reply ";
+
+enum class Errand : std::uint8_t { kLook, kRelease, kRollback, kPromote };
+BOOST_DESCRIBE_ENUM(Errand, kLook, kRelease, kRollback, kPromote)
+
+struct SentFile {
+  std::string name;
+  std::uint64_t bytes = 0;
+};
+BOOST_DESCRIBE_STRUCT(SentFile, (), (name, bytes))
+
+/// Repeating an order does no harm.
+struct Order {
+  Errand errand = Errand::kLook;
+  std::string service = {};
+  std::string data = {};
+  std::string actor = {};
+  /// Set for all errands of a release. Its `staged` and `smoke_test` name files of the order. A folder is sent as its
+  /// listing and its objects.
+  std::optional<ReleaseRequest> request = {};
+  bool is_folder = false;
+  /// The checksum of the program or folder. Empty if only settings change.
+  std::string content = {};
+  SettingsChange settings = {};
+  /// The host's newest release at the first look. If a later one is the wanted version and has failed, that stands.
+  std::optional<std::uint32_t> after = {};
+  /// A rollback leaves this release, and does nothing unless it is current or on trial.
+  std::uint32_t leaves = 0;
+  RollbackRequest rollback = {};
+  std::vector<SentFile> files = {};
+};
+BOOST_DESCRIBE_STRUCT(Order, (),
+                      (errand, service, data, actor, request, is_folder, content, settings, after, leaves, rollback,
+                       files))
+
+/// The service of an order on one host. A number is zero if there is no such release.
+struct Standing {
+  /// This host's name and those of all, if it is one of several.
+  std::string host = {};
+  std::vector<std::string> hosts = {};
+  std::uint32_t newest = 0;
+  std::uint32_t current = 0;
+  /// Of the current release. Equal versions have the same checksum on every host.
+  std::string checksum = {};
+  std::string time = {};
+  bool is_recent = false;
+  bool has_previous = false;
+  bool runs_wanted = false;
+  /// Where a rollout leads that is under way, and whether that is a rollback.
+  std::uint32_t on_trial = 0;
+  bool is_returning = false;
+  bool tries_wanted = false;
+  bool awaits_promotion = false;
+  /// Why the wanted version was rolled back; see Order::after.
+  std::string failure = {};
+};
+BOOST_DESCRIBE_STRUCT(Standing, (),
+                      (host, hosts, newest, current, checksum, time, is_recent, has_previous, runs_wanted, on_trial,
+                       is_returning, tries_wanted, awaits_promotion, failure))
+
+struct Reply {
+  /// Afterwards. Unset if the platform does not answer.
+  std::optional<Standing> standing = {};
+  std::string error = {};
+};
+BOOST_DESCRIBE_STRUCT(Reply, (), (standing, error))
+
+// These block.
+
+/// Writes the order with these files, under their last names, to `target`.
+Result<> write_order(Order order, const std::vector<std::filesystem::path>& files, const std::filesystem::path& target);
+Result<Order> read_order(std::FILE* input);
+/// Reads what follows the order into the folder.
+Result<> read_sent_files(const Order& order, std::FILE* input, const std::filesystem::path& folder);
+
+}  // namespace skerry::platform::release
