@@ -9,6 +9,7 @@
 #include <fstream>
 #include <optional>
 
+#include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/sync.h"
@@ -85,6 +86,8 @@ std::pair<Code, const char*> restic_advice(const ResticLines& lines) {
     return {Code::kNotFound, "correct the address or mount its disk, or create the repository with restic init"};
   if (said("could not be read") || said("failed to read all"))
     return {Code::kDataLoss, "make the backup's folder readable for this user, and try again"};
+  if (said("permission denied"))
+    return {Code::kPermissionDenied, "give all files of the repository to the user that skerry runs as, and try again"};
   if (said("no space left")) return {Code::kResourceExhausted, "free some space, and try again"};
   return {Code::kUnavailable, "check the repository's address, its credentials and the network, and try again"};
 }
@@ -98,7 +101,9 @@ ResticOptions restic_options(const DevSettings& settings) {
   Environment variables = std::move(entry.env);
   variables["RESTIC_REPOSITORY"] = entry.repository.value;
   if (!entry.password.value.empty()) {
-    variables["RESTIC_PASSWORD"] = entry.password.value;
+    // restic reads a file without the spaces around the password.
+    variables["RESTIC_PASSWORD"] =
+        entry.password.file.empty() ? entry.password.value : std::string(trim(entry.password.value, " \t\r\n\v\f"));
     // restic would prefer these.
     variables["RESTIC_PASSWORD_FILE"] = variables["RESTIC_PASSWORD_COMMAND"] = "";
   }
@@ -157,8 +162,20 @@ Task<ResticLines> Restic::run_once(std::vector<std::string> arguments, Path work
   if (!exit && exit.error().code() == Code::kCancelled) co_return exit.error();
   process->close_output();
   co_await read_restic_output(process.get(), &lines);
+  const Result<> given = co_await blocking([this] { return give_to_owner(); }).result();
   if (!exit || !exit->clean()) co_return explain(exit, lines);
+  if (!given) co_return given.error();
   co_return std::move(lines);
+}
+
+// A system that does not run as root cannot read what root has written into its repository.
+Result<> Restic::give_to_owner() const {
+  const Path repository = variable_in(options_.variables, "RESTIC_REPOSITORY");
+  if (::geteuid() != 0 || !repository.is_absolute()) return {};
+  for (const std::string& name : names_in(repository).value_or(std::vector<std::string>())) {
+    if (Result<> given = adopt_owner(repository / name); !given) return given;
+  }
+  return {};
 }
 
 Error Restic::explain(const Result<ProcessExit>& exit, const ResticLines& lines) const {

@@ -45,6 +45,7 @@ class Restic {
   Restic(std::string program, ResticOptions options) : program_(std::move(program)), options_(std::move(options)) {}
 
   Task<std::vector<std::string>> run_once(std::vector<std::string> arguments, Path working_directory) const;
+  Result<> give_to_owner() const;
   Error explain(const Result<ProcessExit>& exit, const std::vector<std::string>& lines) const;
   std::string without_credentials(std::string text) const;
 

@@ -108,6 +108,13 @@ class Snapshots(WithRepository):
         restic("restore", "latest", "--target", self.folder / "plain")
         self.assertIn("is intact", skerry("backup", "verify", self.folder / "plain"))
 
+    @unittest.skipUnless(os.geteuid() == 0, "only root can write for another user")
+    def test_what_root_sends_belongs_to_the_owner_of_the_repository(self):
+        dynamic_user.give(self.repository)
+        self.database("a.db")
+        self.take_and_send()
+        self.assertEqual({one.stat().st_uid for one in self.repository.rglob("*")}, {dynamic_user.USER})
+
     def test_other_data_and_other_hosts_neither_expire_nor_displace_a_backup(self):
         restic("backup", self.data)
         self.identify("real")
@@ -229,7 +236,7 @@ class Schedule(WithRepository):
             wait_until("the message", lambda: "wrong password" in str(receiver.posts))
             shown = self.status()
             self.assertIn("Sending the latest backup", shown)
-            (self.folder / "password").write_text(PASSWORD)
+            (self.folder / "password").write_text(PASSWORD + " \n")
             system.process.wait_for(r"removed the expired backup \S+ from the repository")
             wait_until("its end", lambda: "Sending the latest backup" not in self.status())
         for secret in (PASSWORD, LOGIN):
