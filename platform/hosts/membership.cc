@@ -18,7 +18,7 @@ constexpr std::chrono::seconds kHostTtl{5};
 constexpr std::chrono::milliseconds kRejoinInterval{500};
 constexpr std::chrono::milliseconds kLockInterval{200};
 // Enough for a lock that has just been given up, and for a host that has just started.
-constexpr int kLockAttempts = 6;
+constexpr int kLockAttempts = 15;
 
 std::string host_key(std::string_view kind, std::string_view name = "") {
   return fmt::format("/skerry/hosts/{}/{}", kind, name);

@@ -294,8 +294,8 @@ std::string folder_checksum(const Path& folder) {
   std::string text;
   for (const backup::Entry& entry : backup::read_listing(folder).value_or(backup::Manifest()).entries) {
     if (entry.path.contains(kPythonCache)) continue;
-    text += to_json(std::vector{entry.path, entry.kind == Kind::kLink ? entry.target : entry.sha256});
-    if ((entry.mode & S_IXUSR) != 0) text += 'x';
+    text += fmt::format("{1}{0}{2}{0}{3}{0}", '\0', entry.path, entry.kind == Kind::kLink ? entry.target : entry.sha256,
+                        entry.mode & S_IXUSR);
   }
   return backup::sha256_of(text);
 }

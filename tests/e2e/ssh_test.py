@@ -25,7 +25,7 @@ class OverSsh(SeveralHosts):
         self.logins = self.enterContext(Logins(self.folder / "logins"))
         self.hosts = {name: self.host(name) for name in "ab"}
         for name, host in self.hosts.items():
-            self.logins.install(name, "skerry", f"echo a login script; SKERRY_DASHBOARD_TOKEN={TOKEN[::-1]} "
+            self.logins.install(name, "skerry", f"printf a-title; SKERRY_DASHBOARD_TOKEN={TOKEN[::-1]} "
                                                 f'exec {binary("skerry")} "$@" --data {host.data}')
             self.logins.bring_up(name)
         self.code = self.folder / "code"
@@ -60,7 +60,7 @@ class OverSsh(SeveralHosts):
         said = self.run_ctl(*release)
         self.assertEqual(re.findall(r"(.): release 2 gets (\w+)", said),
                          [("a", "10"), ("a", "50"), ("a", "all"), ("b", "all")])
-        self.assertRegex(said, r"\na runs the new version \(release 2\)\nb runs the new version")
+        self.assertRegex(said, r"\na runs the new version \(release 2, checksum \w+\)\nb runs the new version")
         self.assertEqual(self.versions(), ["two", "two"])
         self.assertEqual(self.hosts["b"].request("GET", "/web/env").json["MOTTO"], "$(exit); 'x'")
         self.assertIn("deploy (skerry ctl)", self.hosts["b"].ctl("releases"))
@@ -134,6 +134,31 @@ class OverSsh(SeveralHosts):
         self.assertIn("has asked for a rollback", command.output())
         self.assertEqual((self.versions(), self.numbers("a"), self.numbers("b")), (["one", "one"], [2, 1], []))
 
+    def test_a_failure_returns_only_the_hosts_to_which_that_change_came_last(self):
+        self.run_ctl("release", "web", "--env", "SIZE=5", *AT_ONCE, hosts="a")
+        self.assertIn("different versions", self.run_ctl("release", "web", self.code, *AT_ONCE))
+        write_script(self.folder / "smoke", "exit 1")
+        self.run_ctl("release", "web", "--env", "SIZE=5", "--smoke-test", self.folder / "smoke", *AT_ONCE, code=1)
+        self.assertEqual(self.versions(), ["two", "two"])
+        self.assertRegex(self.run_ctl("releases", "web"), "(?s)a runs release 3.* current .*b runs .* rolled_back ")
+
+    def test_a_release_by_someone_else_in_between_is_no_success(self):
+        command = self.begin("release", "web", self.code, "--manual", *AT_ONCE)
+        command.wait_for("waits at 100%")
+        command.send_signal(signal.SIGSTOP)
+        self.hosts["a"].ctl("promote", "web")
+        self.hosts["b"].ctl("release", "web", "--env", "SIZE=5", *AT_ONCE)
+        command.send_signal(signal.SIGCONT)
+        self.assertEqual(command.wait(), 1)
+        self.assertIn("b: another release of web has come in between", command.output())
+        self.assertEqual(self.versions(), ["one", "one"])
+
+    def test_a_rollback_takes_a_version_on_trial_off_all_hosts(self):
+        self.run_ctl("release", "web", self.code, *AT_ONCE, hosts="a")
+        self.hosts["b"].ctl("release", "web", str(self.code), "--manual", "--no-wait", *AT_ONCE)
+        self.assertNotIn("different versions", self.run_ctl("rollback", "web"))
+        self.assertEqual(self.versions(), ["one", "one"])
+
     def test_mistakes_change_nothing(self):
         marker = self.folder / "marker"
         said = self.run_ctl("release", f"web; touch {marker} $(touch {marker})", self.code, code=1)
@@ -200,7 +225,7 @@ class Pages(Standalone):
         self.assertRegex(self.follow(rest.replace("http://todo.example:8080", server.endpoints["gateway"])),
                          "(?s)world.*healthy")
         self.build_again()
-        self.assertRegex(self.follow(release), r"(?s)runs the new version \(release 2\).*runs release 1")
+        self.assertRegex(self.follow(release), r"(?s)runs the new version \(release 2, checksum \w+\).*runs release 1")
 
     def test_three_servers(self):
         start, release, forget = blocks("three-servers.md", "sh")

@@ -11,6 +11,7 @@
 #include "cmd/skerry/ctl/release_client.h"
 
 #include "platform/backup/files.h"
+#include "platform/hosting/endpoints_file.h"
 #include "platform/hosts/host_status.h"
 #include "platform/release/ledger.h"
 #include "platform/release/remote/standing.h"
@@ -47,6 +48,8 @@ class OrderReceiver {
       co_await Error::failed_precondition("{}; {}", system_error(errno, "cannot write to " + data_.string()).message(),
                                           advice);
     }
+    if (const auto running = platform::read_endpoints(data_); !running && running.error().code() == Code::kNotFound)
+      co_await Error::not_found("no platform is running with {}; start skerry there, or pass --data", data_.string());
     const Standing standing = co_await look();
     if (order_.errand == Errand::kRelease && order_.request) co_return co_await release(standing);
     if (order_.errand == Errand::kRollback) co_return co_await roll_back(standing);
@@ -82,6 +85,8 @@ class OrderReceiver {
   Task<> release(Standing standing) {
     if (!standing.failure.empty()) co_await Error::aborted("{}", standing.failure);
     if (standing.runs_wanted && standing.on_trial == 0) co_return;
+    if (!standing.tries_wanted && order_.after != standing.newest)
+      co_await Error::aborted("another release of {} has come in between; release one version again", order_.service);
     if (!standing.tries_wanted) json_ = co_await hand_in();
     co_await client_.follow(&json_, Following::kRelease);
   }
@@ -120,6 +125,8 @@ class OrderReceiver {
 
 Task<> receive_order(DashboardArguments arguments, bool has_own_data) {
   if (::isatty(STDIN_FILENO) == 1) co_await Error::invalid_argument("this is for skerry ctl release --ssh to call");
+  // A login script may have left a line open.
+  answer_sender("", "");
   platform::release::Reply reply;
   Result<Order> order = co_await blocking([] { return platform::release::read_order(stdin); }).result();
   Result<> done = order ? Result<>() : fail(order.error());

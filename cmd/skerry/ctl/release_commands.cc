@@ -86,8 +86,8 @@ ReleaseCommands::ReleaseCommands(CLI::App& app) {
   CLI::App* on = add(ctl, "promote", "Let a release go on that was started with --manual and waits");
   on->add_option("SERVICE", service_, "A service of the project file")->required()->check(refuse_empty_name, "", "");
   add_outcome_options(*on);
-  add(ctl, "releases", "List the versions that have been released, newest first")
-      ->add_option("SERVICE", service_, "Only those of this service");
+  CLI::App* listing = add(ctl, "releases", "List the versions that have been released, newest first");
+  add_ssh_options(*listing)->needs(listing->add_option("SERVICE", service_, "Only those of this service"));
   add(ctl, "upgrade", "Replace the running skerry with the file at its path, while requests and services go on");
   add(ctl, "receive", "Carry out what --ssh sends; it is the only command that such a key needs");
 }
@@ -141,6 +141,10 @@ void ReleaseCommands::add_release(CLI::App& ctl) {
 
 void ReleaseCommands::add_outcome_options(CLI::App& command) {
   CLI::Option* no_wait = command.add_flag("--no-wait", no_wait_, "Do not wait for the outcome");
+  add_ssh_options(command)->excludes(no_wait);
+}
+
+CLI::Option* ReleaseCommands::add_ssh_options(CLI::App& command) {
   CLI::Option* ssh =
       command
           .add_option("--ssh", ssh_.hosts, "Do it on these servers in turn, where --data defaults to /var/lib/skerry")
@@ -148,10 +152,10 @@ void ReleaseCommands::add_outcome_options(CLI::App& command) {
           ->delimiter(',')
           ->allow_extra_args(false)
           ->check(refuse_empty_name, "", "")
-          ->excludes(no_wait)
           ->excludes("--dashboard");
   command.add_option("--ssh-command", ssh_.command, "How to run ssh, such as 'ssh -i KEY'")->needs(ssh);
   command.add_option("--remote-skerry", ssh_.skerry, "How to run skerry there, such as 'sudo -n skerry'")->needs(ssh);
+  return ssh;
 }
 
 void ReleaseCommands::add_settings(CLI::App& command) {
@@ -218,6 +222,7 @@ Task<> ReleaseCommands::change(std::string* output) const {
 Task<> ReleaseCommands::change_fleet(platform::release::Fleet* fleet) const {
   if (ssh_.hosts.empty()) co_await Error::invalid_argument("--ssh: must not be empty");
   if (command_ == "rollback") co_return co_await fleet->roll_back(rollback_);
+  if (command_ == "releases") co_return co_await fleet->look();
   if (command_ == "promote") co_return co_await fleet->promote();
   platform::release::ReleaseRequest request = request_;
   NewVersion version = co_await new_version(&request);
@@ -230,7 +235,10 @@ Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output)
                                  [this](const std::string& line) { show_progress(line); });
   Result<> outcome = co_await race(change_fleet(&fleet), fail_when_interrupted(signals)).result();
   const std::vector<platform::release::FleetHost> states = fleet.states();
-  for (const platform::release::FleetHost& host : states) show_progress(fmt::format("{} {}", host.ssh, host.state));
+  for (const platform::release::FleetHost& host : states) {
+    show_progress(fmt::format("{} {}", host.ssh, host.state));
+    if (command_ == "releases" && host.standing) show_progress(releases_table({{service_, host.standing->releases}}));
+  }
   if (arguments_.json) *output = to_json(states) + "\n";
   co_await std::move(outcome);
 }

@@ -18,7 +18,8 @@
 
 namespace CLI {
 class App;
-}
+class Option;
+}  // namespace CLI
 
 namespace skerry::cmd {
 
@@ -40,6 +41,7 @@ class ReleaseCommands {
   void add_gates(CLI::App& command);
   /// For the commands that start or end a rollout.
   void add_outcome_options(CLI::App& command);
+  CLI::Option* add_ssh_options(CLI::App& command);
   /// `request` gets the source.
   Task<NewVersion> new_version(platform::release::ReleaseRequest* request) const;
   Task<> change_fleet(platform::release::Fleet* fleet) const;

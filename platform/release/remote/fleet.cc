@@ -18,6 +18,8 @@
 namespace skerry::platform::release {
 namespace {
 
+constexpr std::size_t kShownFleetDigits = 8;
+
 std::filesystem::path new_scratch_folder() {
   std::error_code ignored;
   const std::filesystem::path folder = std::filesystem::temp_directory_path(ignored);
@@ -78,13 +80,17 @@ Task<> Fleet::send(SshHost* host, Order order, std::vector<std::filesystem::path
 
 Task<> Fleet::look_at(SshHost* host) { (void)co_await send(host, order_).result(); }
 
-Task<> Fleet::look() {
+Task<> Fleet::look_at_all() {
   co_await blocking([this] { return backup::make_private_folder(scratch_); });
   has_asked_ = true;
   co_await with_scope([this](Scope& scope) -> Task<> {
     for (SshHost& host : hosts_) scope.go([this, &host] { return look_at(&host); });
     co_return;
   });
+}
+
+Task<> Fleet::look() {
+  co_await look_at_all();
   if (errors_.empty()) co_return;
   co_await Error::unavailable(
       "no host has been changed, because of {}: {}; run the command again when that is corrected{}",
@@ -115,13 +121,28 @@ Task<> Fleet::release(ReleaseRequest request, std::filesystem::path program, std
     const Result<> done = co_await release_on(host, std::exchange(is_canary, false)).result();
     if (done) continue;
     if (!host->standing() || host->standing()->tries_wanted) {
-      co_await Error::unavailable("{}; a release that has begun there goes on; run the same command again to finish",
-                                  done.error().message());
+      co_await Error::unavailable(
+          "{}; a release that has begun there goes on unless its skerry has stopped; run the same command again to "
+          "finish",
+          done.error().message());
     }
     const Result<> returned = co_await return_others(host).result();
     co_await Error::aborted("{}{}", done.error().message(), returned ? "" : "; " + returned.error().message());
   }
-  name_the_unnamed();
+  if (!due.empty()) co_await confirm_release();
+  warn_of_differences();
+}
+
+// Someone else may have changed a host since its turn.
+Task<> Fleet::confirm_release() {
+  co_await look_at_all();
+  for (const SshHost& host : hosts_) {
+    if (!host.standing())
+      co_await Error::unavailable("{} does not confirm the release; run the same command again", host.name());
+    if (!host.standing()->runs_wanted)
+      co_await Error::aborted("another release or a rollback has changed {} meanwhile; release one version again",
+                              host.name());
+  }
 }
 
 // After the canary, a host replaces its instances at once, and watches them for one step.
@@ -156,7 +177,7 @@ Task<> Fleet::return_others(const SshHost* failed) {
   std::vector<std::string> left;
   for (SshHost& host : std::views::reverse(hosts_)) {
     const Standing standing = host.standing().value_or(Standing());
-    if (&host == failed || !standing.runs_wanted || !standing.is_recent || !standing.has_previous) continue;
+    if (&host == failed || !standing.has_brought_wanted || !standing.is_recent) continue;
     say_(host.name() + ": returning to the old version");
     if (!co_await leave(&host, standing.current).result()) left.push_back(host.name());
   }
@@ -171,27 +192,27 @@ Task<> Fleet::roll_back(RollbackRequest request) {
   order_.rollback = request;
   co_await look();
   Standing newest;
-  bool is_releasing = false;
+  std::optional<std::string> tried;
   for (const SshHost& host : hosts_) {
     const Standing& standing = *host.standing();
-    is_releasing = is_releasing || (standing.on_trial != 0 && !standing.is_returning);
+    if (standing.on_trial != 0 && !standing.is_returning) tried = standing.trial_checksum;
     if ((standing.has_previous || request.to) && standing.time > newest.time) newest = standing;
   }
-  if (!is_releasing && newest.current == 0)
+  if (!tried && newest.current == 0)
     co_await Error::failed_precondition("{} has no earlier release to return to", order_.service);
   Result<> outcome;
   for (SshHost& host : hosts_) {
     const Standing standing = *host.standing();
-    const bool is_due =
-        is_releasing ? standing.on_trial != 0 && !standing.is_returning : standing.checksum == newest.checksum;
-    if (!is_due) continue;
-    Result<> done = co_await leave(&host, is_releasing ? standing.on_trial : standing.current).result();
+    const bool is_trying = standing.on_trial != 0 && !standing.is_returning;
+    const bool has_it = standing.checksum == tried.value_or(newest.checksum) && (standing.has_previous || request.to);
+    if (!is_trying && (!has_it || (tried && !standing.is_recent))) continue;
+    Result<> done = co_await leave(&host, is_trying ? standing.on_trial : standing.current).result();
     if (outcome) outcome = std::move(done);
   }
   if (!outcome)
     co_await Error::aborted("{}; run the command again for the hosts that have not returned",
                             outcome.error().message());
-  name_the_unnamed();
+  warn_of_differences();
 }
 
 Task<> Fleet::promote() {
@@ -205,7 +226,12 @@ Task<> Fleet::promote() {
   co_await send(&*waiting, std::move(order));
 }
 
-void Fleet::name_the_unnamed() const {
+void Fleet::warn_of_differences() const {
+  const auto differs = [this](const SshHost& one) {
+    return one.standing()->checksum != hosts_.front().standing()->checksum;
+  };
+  if (std::ranges::any_of(hosts_, differs))
+    say_("warning: the hosts run different versions; release one on all of them");
   std::set<std::string> unnamed;
   for (const SshHost& host : hosts_) unnamed.insert(host.standing()->hosts.begin(), host.standing()->hosts.end());
   for (const SshHost& host : hosts_) unnamed.erase(host.standing()->host);
@@ -218,6 +244,7 @@ std::string Fleet::state_of(const SshHost& host) const {
     return "is in an unknown state" + (errors_.contains(host.name()) ? ": " + errors_.at(host.name()) : "");
   const Standing& standing = *host.standing();
   std::string text = standing.current == 0 ? "the project file's program" : fmt::format("release {}", standing.current);
+  if (!standing.checksum.empty()) text += ", checksum " + standing.checksum.substr(0, kShownFleetDigits);
   if (order_.request) text = fmt::format("the {} version ({})", standing.runs_wanted ? "new" : "old", text);
   if (standing.on_trial == 0) return "runs " + text;
   return fmt::format("runs {}, and {} release {}", text, standing.is_returning ? "returns to" : "tries",

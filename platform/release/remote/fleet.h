@@ -35,23 +35,26 @@ class Fleet {
   /// The paths may be empty.
   Task<> release(ReleaseRequest request, std::filesystem::path program, std::filesystem::path smoke_test,
                  SettingsChange settings);
-  /// Aborts a release that is under way. Otherwise it takes back the newest release, on the hosts that have it.
+  /// Takes back the version that is on trial, or else the newest, on the hosts that have it.
   Task<> roll_back(RollbackRequest request);
   Task<> promote();
+  /// Only asks what each host runs.
+  Task<> look();
 
   /// As last heard. Empty if no host was asked.
   std::vector<FleetHost> states() const;
 
  private:
   Result<> pack(const std::filesystem::path& program, const std::filesystem::path& smoke_test);
-  Task<> look();
+  Task<> look_at_all();
+  Task<> confirm_release();
   Task<> look_at(SshHost* host);
   Task<> release_on(SshHost* host, bool is_canary);
   Task<> return_others(const SshHost* failed);
   Task<> leave(SshHost* host, std::uint32_t release);
   Task<> send(SshHost* host, Order order, std::vector<std::filesystem::path> files = {});
   std::string state_of(const SshHost& host) const;
-  void name_the_unnamed() const;
+  void warn_of_differences() const;
 
   const std::filesystem::path scratch_;
   const Say say_;

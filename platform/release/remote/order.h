@@ -15,6 +15,7 @@
 
 #include "platform/release/release_request.h"
 #include "platform/release/release_settings.h"
+#include "platform/release/release_status.h"
 
 namespace skerry::platform::release {
 
@@ -46,6 +47,7 @@ struct Order {
   std::string content = {};
   SettingsChange settings = {};
   /// The host's newest release at the first look. If a later one is the wanted version and has failed, that stands.
+  /// If it is another version, the release is refused.
   std::optional<std::uint32_t> after = {};
   /// A rollback leaves this release, and does nothing unless it is current or on trial.
   std::uint32_t leaves = 0;
@@ -63,23 +65,28 @@ struct Standing {
   std::vector<std::string> hosts = {};
   std::uint32_t newest = 0;
   std::uint32_t current = 0;
-  /// Of the current release. Equal versions have the same checksum on every host.
+  /// Of the current release. Equal versions have the same checksum on every host; the project file's has none.
   std::string checksum = {};
   std::string time = {};
   bool is_recent = false;
   bool has_previous = false;
   bool runs_wanted = false;
+  /// Whether the current release is the wanted version, and the one before it is not.
+  bool has_brought_wanted = false;
   /// Where a rollout leads that is under way, and whether that is a rollback.
   std::uint32_t on_trial = 0;
+  std::string trial_checksum = {};
   bool is_returning = false;
   bool tries_wanted = false;
   bool awaits_promotion = false;
   /// Why the wanted version was rolled back; see Order::after.
   std::string failure = {};
+  std::vector<Release> releases = {};
 };
 BOOST_DESCRIBE_STRUCT(Standing, (),
-                      (host, hosts, newest, current, checksum, time, is_recent, has_previous, runs_wanted, on_trial,
-                       is_returning, tries_wanted, awaits_promotion, failure))
+                      (host, hosts, newest, current, checksum, time, is_recent, has_previous, runs_wanted,
+                       has_brought_wanted, on_trial, trial_checksum, is_returning, tries_wanted, awaits_promotion,
+                       failure, releases))
 
 struct Reply {
   /// Afterwards. Unset if the platform does not answer.

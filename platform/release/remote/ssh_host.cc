@@ -25,7 +25,7 @@ constexpr int kCommandNotFound = 127;
 constexpr std::size_t kKeptSshLines = 3;
 // ssh takes the first value of an option, so those in the user's command win. It has no terminal on which to ask.
 constexpr const char* kSshOptions =
-    "-T -o BatchMode=yes -o ConnectTimeout=15 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
+    "-T -o BatchMode=yes -o RemoteCommand=none -o ConnectTimeout=15 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
 
 using TakeLine = std::function<void(std::string)>;
 
