@@ -115,7 +115,7 @@ Task<hosts::HostReport> DevSession::describe_host() {
     const auto file = IdentityIssuer::identity_of(settings_.data, kPlatformIdentity) / internal::kIdentityAuthority;
     report.authority = (co_await blocking([&file] { return backup::read_content(file); })).sha256;
   }
-  report.releases = co_await releases_->checksums();
+  report.releases = releases_->checksums();
   report.services = supervisor_.status().services;
   co_return std::move(report);
 }

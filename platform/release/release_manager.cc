@@ -319,7 +319,11 @@ Task<std::string> ReleaseManager::own_checksum(Entry* entry) {
   co_return entry->own_sha256;
 }
 
-Task<std::map<std::string, std::string>> ReleaseManager::checksums() {
+Task<> ReleaseManager::follow_checksums() {
+  for (;; co_await sleep(kCleanUpInterval)) checksums_ = (co_await read_checksums().result()).value_or(checksums_);
+}
+
+Task<std::map<std::string, std::string>> ReleaseManager::read_checksums() {
   std::map<std::string, std::string> found;
   const std::shared_ptr<const DevSettings> settings = context_.supervisor.settings();
   for (const ServiceEntry& listed : settings->project.services) {
@@ -354,6 +358,7 @@ Task<> ReleaseManager::run() {
 Task<> ReleaseManager::serve(Scope& scope) {
   scope_ = &scope;
   const Defer ended([this] { scope_ = nullptr; });
+  if (context_.supervisor.claim()) scope.go([this] { return follow_checksums(); });
   for (;; co_await sleep(kCleanUpInterval)) {
     for (auto& [name, entry] : entries_) {
       // find_problems() reports what is left.
@@ -621,6 +626,7 @@ Task<std::vector<dashboard::Problem>> ReleaseManager::find_problems() {
   std::vector<dashboard::Problem> found;
   const std::string recent = dashboard::format_time(system_now() - kRollbackWarningTime);
   for (auto& [name, entry] : entries_) {
+    if (entry.ledger.current() == nullptr) continue;
     const std::string own = co_await own_checksum(&entry);
     std::vector<std::string> written =
         co_await blocking([this, owner = name] { return folders_with_data(context_.data, owner); });

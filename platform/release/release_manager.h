@@ -30,8 +30,9 @@ class ReleaseManager final : public dashboard::ApiGroup {
   bool owns(pid_t pid) const { return context_.side_runs.owns(pid); }
 
   /// By service, a checksum of the program or folder that it runs, with the release's variables. Equal versions have
-  /// the same on every host. Only on the supervisor's worker.
-  Task<std::map<std::string, std::string>> checksums();
+  /// the same on every host. Empty on a single host, and until the programs have been read. Only on the supervisor's
+  /// worker.
+  const std::map<std::string, std::string>& checksums() const { return checksums_; }
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the releases"; }
@@ -56,6 +57,8 @@ class ReleaseManager final : public dashboard::ApiGroup {
   };
 
   Task<> serve(Scope& scope);
+  Task<> follow_checksums();
+  Task<std::map<std::string, std::string>> read_checksums();
   Task<> look_into_folders(Entry* entry);
   Task<> clean_up(Entry* entry);
   Task<http::Response> answer_change(http::Request request, bool is_rollback);
@@ -81,6 +84,7 @@ class ReleaseManager final : public dashboard::ApiGroup {
   Worker& worker_;
   /// By service. None is ever removed.
   std::map<std::string, Entry> entries_;
+  std::map<std::string, std::string> checksums_;
   /// Set while run() runs.
   Scope* scope_ = nullptr;
 };
