@@ -7,7 +7,10 @@ if(NOT SKERRY_SANITIZE)
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} --skip-unless SKERRY_DRILL)
   add_test(NAME conformance.drill.quiet COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/quiet_test.py
     ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} --skip-unless SKERRY_DRILL)
-  set_tests_properties(conformance.drill.incidents conformance.drill.quiet PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
+  add_test(NAME conformance.drill.releases COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/releases_test.py
+    ${CMAKE_RUNTIME_OUTPUT_DIRECTORY} --skip-unless SKERRY_DRILL)
+  set_tests_properties(conformance.drill.incidents conformance.drill.quiet conformance.drill.releases
+    PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
     ENVIRONMENT SKERRY_POSTGRES_BIN=${SKERRY_POSTGRES_BIN}
     SKERRY_NEEDS "shop-payment-faulty;$<IF:$<TARGET_EXISTS:search_programs>,search_programs,skerry>")
   set_tests_properties(conformance.drill.incidents PROPERTIES RUN_SERIAL ON)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The drill's incidents. A fault is a generator: it does the damage, yields the truth about it, and then repairs it."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -51,7 +52,9 @@ def full_disk(system: System) -> Iterator[Truth]:
     filler = pathlib.Path(f"/proc/{system.dev.pid}/root{volume}/filler")
     room = os.statvfs(filler.parent)
     assert room.f_blocks * room.f_frsize <= 32 << 20, "this is not the small disk"
-    filler.write_bytes(bytes(room.f_bavail * room.f_frsize))
+    # The service may take some of that room first.
+    with contextlib.suppress(OSError):
+        filler.write_bytes(bytes(room.f_bavail * room.f_frsize))
     yield Truth(rf"\bdisk at {re.escape(str(volume))}", "order")
     filler.unlink()
 

@@ -64,11 +64,17 @@ class Releases(buyers.Buyers):
         program.write_text(f'#!/bin/sh\n{before}\nexec {binaries}/shop-{service} "$@"\n')
         return self.ctl("release", service, program, "--fast-enough", "1s", *options, code=code)
 
+    def project(self):
+        return on_events.project(self.folder)
+
+    def warm_up(self):
+        on_events.wait_for_copies(self.shop)
+
     def test_no_order_fails_and_the_books_add_up(self):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="skerry-e2e-")))
         self.reads = []
-        with running.Running(on_events.project(self.folder), self.binaries) as self.shop:
-            on_events.wait_for_copies(self.shop)
+        with running.Running(self.project(), self.binaries) as self.shop:
+            self.warm_up()
             with self.buying():
                 for number in range(RELEASES):
                     self.wait_for_purchases(3)
@@ -88,5 +94,30 @@ class Releases(buyers.Buyers):
             print(f"{self.purchases()} purchases and {len(self.reads)} reads")
 
 
+class SynchronousReleases(Releases):
+    """Here an order waits for payment, so it suffers from a bad version until that is found out."""
+
+    PLACED = "completed"
+    is_bad = False
+
+    def project(self):
+        return on_events.SHOP
+
+    def warm_up(self):
+        pass
+
+    def is_passing(self, answer):
+        return self.is_bad and answer.status >= 500
+
+    def release(self, service, before, *options, code=0):
+        self.is_bad = code != 0
+        said = super().release(service, before, *options, code=code)
+        self.wait_for_purchases(3)
+        self.is_bad = False
+        return said
+
+
 if __name__ == "__main__":
+    if RELEASES == 1:
+        del SynchronousReleases
     running.main()
