@@ -251,7 +251,15 @@ Task<std::vector<dashboard::Problem>> Hosts::problems() {
 Task<std::vector<dashboard::Problem>> Hosts::find_problems() {
   const AllHosts all = co_await list();
   std::vector<dashboard::Problem> found = problems_of(all.hosts);
-  if (const Result<>& trouble = membership_.trouble(); !trouble && membership_.time_outside() >= kTimeUntilAllSend) {
+  if (!*is_connected_.get()) {
+    // The fault is more likely here than with all the others.
+    std::erase_if(found, [](const dashboard::Problem& one) { return one.id.starts_with("host/away/"); });
+    found.push_back({.id = "host/cut-off/" + options_.name,
+                     .severity = dashboard::Severity::kCritical,
+                     .title = fmt::format("The host {} reaches neither the registry nor another host", options_.name),
+                     .cause = fmt::format("check the network of {}", options_.address)});
+  } else if (const Result<>& trouble = membership_.trouble();
+             !trouble && membership_.time_outside() >= kTimeUntilAllSend) {
     found.push_back({.id = "host/outside/" + options_.name,
                      .title = fmt::format("The host {} cannot join the others", options_.name),
                      .cause = trouble.error().message()});

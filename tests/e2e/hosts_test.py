@@ -199,6 +199,8 @@ class Hosts(SeveralHosts):
         self.assertEqual(a.request("GET", "/web").status, 200)
         a.kill()
         wait_until("b, all alone, is not ready", lambda: b.readiness() == 503)
+        b.wait_for_problem("The host b reaches neither the registry nor another host")
+        self.assertNotIn("The host a does not answer", b.ctl("status"))
 
     def test_an_upgrade_keeps_the_host_in_its_place(self):
         a, b = self.two()

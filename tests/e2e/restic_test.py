@@ -108,7 +108,6 @@ class Snapshots(WithRepository):
         restic("restore", "latest", "--target", self.folder / "plain")
         self.assertIn("is intact", skerry("backup", "verify", self.folder / "plain"))
 
-    @unittest.skipUnless(os.geteuid() == 0, "only root can write for another user")
     def test_what_root_sends_belongs_to_the_owner_of_the_repository(self):
         dynamic_user.give(self.repository)
         self.database("a.db")

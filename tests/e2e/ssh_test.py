@@ -101,7 +101,8 @@ class OverSsh(SeveralHosts):
         self.logins.take_down("b")
         self.run_ctl("promote", "web", hosts="a")
         self.assertEqual(waiting.wait(), 1)
-        self.assertRegex(waiting.output(), r"(?s)\na runs the new version.*\nb is in an unknown state: .*Connection refused")
+        self.assertRegex(waiting.output(),
+                         r"(?s)\na runs the new version.*\nb is in an unknown state: .*Connection refused")
         self.assertIn("run the same command again", waiting.output())
         self.logins.bring_up("b")
         self.run_ctl(*release)
@@ -171,7 +172,8 @@ class OverSsh(SeveralHosts):
         self.assertIn("no earlier release", self.run_ctl("rollback", "web", code=1))
         self.assertIn("a single host", self.run_ctl("rollback", "web", "--to", "1", code=2))
         self.hosts["b"].stop()
-        self.assertRegex(self.run_ctl("release", "web", self.code, code=1), "b is in an unknown state: no platform is running")
+        self.assertRegex(self.run_ctl("release", "web", self.code, code=1),
+                         "b is in an unknown state: no platform is running")
         self.assertEqual(self.numbers("a"), [])
         self.assert_nothing_is_left()
 

@@ -14,7 +14,7 @@
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosts/host_status.h"
 #include "platform/release/ledger.h"
-#include "platform/release/remote/standing.h"
+#include "platform/release/standing.h"
 #include "platform/release/stored_folder.h"
 #include "skerry/async/blocking.h"
 #include "skerry/base/defer.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `skerry ctl receive`: the server's end of --ssh. See platform/release/remote/order.h.
+// `skerry ctl receive`: the server's end of --ssh. See platform/release/order.h.
 #pragma once
 
 #include "cmd/skerry/ctl/dashboard_client.h"

@@ -11,9 +11,9 @@
 
 #include "cmd/skerry/ctl/release_client.h"
 
+#include "platform/release/fleet.h"
 #include "platform/release/release_request.h"
 #include "platform/release/release_settings.h"
-#include "platform/release/remote/fleet.h"
 #include "skerry/async/signals.h"
 
 namespace CLI {

@@ -11,5 +11,6 @@ namespace skerry::net {
 
 /// For the connections that this process makes from now on. Does nothing if `own_ip` is no IP address. Thread-safe.
 void watch_other_hosts(std::string_view own_ip);
+bool watches_other_hosts();
 
 }  // namespace skerry::net

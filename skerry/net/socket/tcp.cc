@@ -69,6 +69,10 @@ class OwnHost {
     const std::lock_guard lock(mutex_);
     address_ = address;
   }
+  bool is_set() {
+    const std::lock_guard lock(mutex_);
+    return address_.has_value();
+  }
   /// Hosts at loopback addresses are on one machine, for a trial.
   bool has_neighbour(const Address& peer) {
     const std::lock_guard lock(mutex_);
@@ -207,6 +211,8 @@ void TcpStream::end_when_silent() {
 void watch_other_hosts(std::string_view own_ip) {
   if (const Result<Address> own = Address::from_ip(std::string(own_ip), 0)) OwnHost::of_process().set(*own);
 }
+
+bool watches_other_hosts() { return OwnHost::of_process().is_set(); }
 
 Task<std::unique_ptr<Stream>> connect(Address address) {
   if (Network* network = Network::current()) co_return co_await network->connect(address);

@@ -12,6 +12,7 @@
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/net/internal/host_network.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
@@ -152,9 +153,13 @@ Task<> Session::configure(DatabaseOptions options) {
   // By default, the server keeps the session of a lost machine, and its locks, for over two hours. The catalog leaves
   // out what an operator has set, and what another server lacks.
   if (direct && edition::has("sql.server_keepalives")) {
-    add("select set_config(name, value, false) from pg_catalog.pg_settings join (values ('tcp_keepalives_idle', '15'), "
-        "('tcp_keepalives_interval', '5'), ('tcp_keepalives_count', '3')) "
-        "as wanted (name, value) using (name) where source = 'default'");
+    // The other hosts wait for those locks.
+    const auto [idle, interval] = net::watches_other_hosts() ? std::pair(4, 2) : std::pair(15, 5);
+    add(
+        fmt::format("select set_config(name, value, false) from pg_catalog.pg_settings join (values "
+                    "('tcp_keepalives_idle', '{}'), ('tcp_keepalives_interval', '{}'), ('tcp_keepalives_count', '3')) "
+                    "as wanted (name, value) using (name) where source = 'default'",
+                    idle, interval));
   }
   co_await exchange(options.postgres.connect_timeout);
   keeps_state_ = true;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Releases of examples/search under visits: good ones pass without a failed visit, and bad ones fail with their cause."""
+"""Releases of examples/search under visits: good ones fail no visit, and bad ones fail with their cause."""
 
 import argparse
 import pathlib
@@ -10,6 +10,8 @@ from systems import ROOT, System, parse_options, search
 
 GOOD_RELEASES = 20
 PAGE = (ROOT / "examples/search/web.py").read_text()
+SLOW_PAGE = ("__import__('time').sleep(3 * bool(text)); "  # tidy: allow(sleep) it is the fault of that version
+             "self.send_response(status)")
 # The service, what its version does first or has in its page, and what the rollback says.
 BAD = (("embed", "export SEARCH_MODEL=/nowhere", "exited"),
        ("embed", '[ "$SKERRY_INSTANCE" ] && { (sleep 8; kill -9 $$) & }', "signal 9"),
@@ -18,7 +20,7 @@ BAD = (("embed", "export SEARCH_MODEL=/nowhere", "exited"),
        ("catalogue", "export SKERRY_REGISTER_AS=shelf", "registers as shelf"),
        ("web", "self.send_response(500 if text else 200)", "failed"),
        ("web", "self.send_response(404 if text else 200)", "4xx"),
-       ("web", "__import__('time').sleep(3 * bool(text)); self.send_response(status)", "took more than"))
+       ("web", SLOW_PAGE, "took more than"))
 
 
 def release(system: System, service: str, change: str, *options: str) -> subprocess.CompletedProcess[str]:

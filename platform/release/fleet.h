@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/release/remote/ssh_host.h"
+#include "platform/release/ssh_host.h"
 
 namespace skerry::platform::release {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/release/remote/order.h"
+#include "platform/release/order.h"
 
 #include <algorithm>
 #include <cerrno>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/release/remote/standing.h"
+#include "platform/release/standing.h"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/release/remote/fleet.h"
+#include "platform/release/fleet.h"
 
 #include <fmt/ranges.h>
 

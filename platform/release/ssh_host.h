@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/release/remote/order.h"
+#include "platform/release/order.h"
 #include "skerry/async/task.h"
 
 namespace skerry::platform::release {

@@ -5,8 +5,8 @@
 
 #include <filesystem>
 
+#include "platform/release/order.h"
 #include "platform/release/release_status.h"
-#include "platform/release/remote/order.h"
 
 namespace skerry::platform::release {
 

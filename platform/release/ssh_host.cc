@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/release/remote/ssh_host.h"
+#include "platform/release/ssh_host.h"
 
 #include <fmt/ranges.h>
 
