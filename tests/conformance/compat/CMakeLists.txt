@@ -9,8 +9,11 @@ if(NOT SKERRY_SANITIZE)
     set_tests_properties(conformance.compat.${suite} PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
       ENVIRONMENT PYTHONPATH=${tests}/compat:${tests}/e2e:${tests}/install SKERRY_NEEDS skerry_installable)
   endforeach()
-  add_test(NAME conformance.compat.side_by_side
-    COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/side_by_side_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
-  set_tests_properties(conformance.compat.side_by_side PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
-    ENVIRONMENT PYTHONPATH=${tests}/compat:${tests}/e2e SKERRY_NEEDS programs)
+  foreach(script IN ITEMS side_by_side_test.py upgrade_test.py)
+    string(REPLACE _test.py "" suite ${script})
+    add_test(NAME conformance.compat.${suite}
+      COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
+    set_tests_properties(conformance.compat.${suite} PROPERTIES TIMEOUT 3600 SKIP_RETURN_CODE 77
+      ENVIRONMENT PYTHONPATH=${tests}/compat:${tests}/e2e SKERRY_NEEDS programs RESOURCE_LOCK older_shop)
+  endforeach()
 endif()

@@ -32,7 +32,7 @@ def build_old_shop():
         run("git", "-C", running.ROOT, "archive", "--output", OLD / "source.tar", THIRD.name)
         shutil.unpack_archive(OLD / "source.tar", OLD)
     run("cmake", "-S", OLD, "--preset", "quick", "-DSKERRY_BUILD_TESTS=OFF")
-    run("ninja", "-C", OLD / "build/quick", JOBS, "shop")
+    run("ninja", "-C", OLD / "build/quick", JOBS, "shop", "skerry")
 
 
 class OnSqlite(buyers.Buyers):
