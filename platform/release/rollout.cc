@@ -13,8 +13,10 @@
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
+#include "skerry/discovery/internal/activator_metadata.h"
 
 namespace skerry::platform::release {
 namespace {
@@ -29,6 +31,7 @@ constexpr std::chrono::seconds kMaxWaitForDatabase{10};
 constexpr std::string_view kStillMigrating = "still migrating the database";
 constexpr std::size_t kMaxNamedOperations = 5;
 constexpr std::size_t kMaxDoubts = 5;
+constexpr std::chrono::seconds kListingTimeout{2};
 constexpr int kMaxExtraSteps = 3;
 constexpr double kMinRequestsDue = 20;
 // What a program without --describe prints for --migrate-only if it has a database, but no migrations of its own.
@@ -272,8 +275,9 @@ Task<> Rollout::take_over() {
   co_await test_smoke();
   status().phase = Phase::kShifting;
   status().percent = 100;
-  note(fmt::format("release {} gets all requests and events, and release {} has stopped", target_.number,
-                   origin_.number));
+  const bool is_alone = context_.supervisor.settings()->options.host_address.empty();
+  note(fmt::format("release {} gets all requests and events{}, and release {} has stopped", target_.number,
+                   is_alone ? "" : " of this host", origin_.number));
   co_await (compares() ? race(observer_.watch_silence(), hold()) : hold());
 }
 
@@ -346,7 +350,25 @@ Task<> Rollout::wait_for_approval() {
   co_await check_conditions();
 }
 
+// Another skerry may share the registry without being a host of this system.
+Task<> Rollout::name_foreign_instances() {
+  if (is_return() || !context_.supervisor.settings()->options.host_address.empty()) co_return;
+  const auto listed =
+      co_await with_timeout(kListingTimeout, context_.supervisor.registry()->list(ledger_.status.service)).result();
+  if (!listed) co_return;
+  std::vector<std::string> foreign;
+  for (const discovery::Instance& instance : listed->instances) {
+    if (!own_ids_.contains(instance.id) && !instance.metadata.contains(kActivatorMetadata) && !instance.status.lost)
+      foreign.push_back(instance.id);
+  }
+  if (!foreign.empty())
+    note(fmt::format("warning: another supervisor runs {}, which this release leaves unchanged",
+                     fmt::join(foreign, ", ")),
+         Tone::kWarning);
+}
+
 Task<> Rollout::promote() {
+  co_await name_foreign_instances();
   Ledger promoted = ledger_;
   promoted.conclude("");
   std::string text = fmt::format("release {} is current", target_.number);
@@ -469,6 +491,7 @@ Task<> Rollout::watch_until(std::function<bool()> is_done) {
 Result<> Rollout::check_instances() {
   if (service_.is_stopped()) return fail(Error::aborted("the service was stopped"));
   for (const auto& instance : service_.instances()) {
+    own_ids_.insert(*instance->process().id().get());
     if (instance->version != target_.number || instance->is_retiring()) continue;
     if (instance->is_serving() && instance->registered_as() != ledger_.status.service) {
       return fail(Error::aborted("it registers as {}; is it another service's program?", instance->registered_as()));

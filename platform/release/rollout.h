@@ -9,6 +9,7 @@
 #include <chrono>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "platform/release/ledger.h"
@@ -46,6 +47,7 @@ class Rollout {
   Task<> take_over();
   Task<> hold();
   Task<> settle_suspicion();
+  Task<> name_foreign_instances();
   Task<> check_conditions();
   Task<> wait_for_approval();
   Task<> promote();
@@ -80,6 +82,8 @@ class Rollout {
   /// Set while the requests are divided.
   std::optional<TrafficShift> shift_;
   Observer observer_;
+  /// The IDs that the instances have had since the rollout began.
+  std::set<std::string> own_ids_;
   bool has_migrated_ = false;
   bool has_passed_smoke_test_ = false;
   bool has_reported_damage_ = false;

@@ -237,6 +237,12 @@ class Hosts(SeveralHosts):
         self.assertIn("its own SQLite database",
                       refusal(services=[{"name": "todo", "program": "todo"}], gateway={"routes": []}))
 
+    def test_a_release_names_the_instances_of_a_stranger_in_the_same_registry(self):
+        project = self.prepare("a", services=[RELAY], gateway={"routes": []}).project
+        with Running(project, EndToEnd.binaries) as own, Running(project, EndToEnd.binaries) as other:
+            said = ctl("release", "relay", "--env", "SIZE=5", *AT_ONCE, "--data", str(own.data))
+            self.assertIn(f"another supervisor runs {next(iter(other.pids('relay')))}, which", said)
+
     def test_a_single_host_says_that_it_is_one(self):
         with Running(self.prepare("a").project, EndToEnd.binaries) as dev:
             self.assertIn("this system has one host", ctl("hosts", "--data", str(dev.data), code=1))

@@ -166,6 +166,7 @@ constexpr Change kChanges[] = {
     {k2027, kTelemetry, "telemetry.alerts.problems.enabled",
      "The receivers get one message for each incident, which names its cause. Generated rules do not repeat it.",
      "true"},
+    {k2027, kTelemetry, "alerts.consumer_stuck", "The generated rules for the platform include `ConsumerStuck`."},
     {k2027, kTelemetry, "telemetry.local_peer_ports",
      "In the service graph, an outside server on this machine is named with its port, so that several do not merge."},
     {k2027, kTelemetry, "telemetry.bounded_eviction",

@@ -153,9 +153,15 @@ def drill(stack, options, mode):
     database, receiver = start_engines(stack, folder, options.binaries, mode)
     variables = running.clean_environment() | {"SKERRY_SERVICE_TOKEN": secrets.token_hex(16)}
     hosts = [Host(stack, name, folder, options.binaries, variables) for name in NAMES]
-    connections = database.rows("public", "select count(*) from pg_stat_activity where backend_type = 'client backend'")
-    print(f"{mode}: three idle shops have {connections[0][0] - 1} connections", flush=True)
-    assert connections[0][0] <= 100
+
+    def connections():
+        return database.rows("public", "select count(*) from pg_stat_activity "
+                                       "where backend_type = 'client backend'")[0][0] - 1
+
+    # The pools grow while the shops copy their seed data.
+    at_start = connections()
+    wait_until("three idle shops fit 100 connections", lambda: connections() < 100, 60, 1, lambda: str(connections()))
+    print(f"{mode}: three shops have {at_start} connections at their start, and {connections()} when idle", flush=True)
     orders = Orders()
     buyer = threading.Thread(target=orders.run)
     buyer.start()

@@ -12,6 +12,7 @@
 
 #include "platform/collector/alerts/rules/rule_group.h"
 #include "platform/collector/metrics/promql/memory_storage.h"
+#include "skerry/base/internal/edition.h"
 
 namespace skerry::platform::collector::alerts {
 namespace {
@@ -80,7 +81,6 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
       {"skerry_resource_stale", "ResourceStale"},
       {"skerry_config_bus_down", "ConfigurationBusDown"},
       {"skerry_queue_lost_tasks_total", "TasksLost"},
-      {"skerry_events_oldest_unhandled_seconds{group='payment'}", "ConsumerStuck"},
       {"skerry_outbox_oldest_seconds", "OutboxStuck"},
       {"skerry_queue_outbox_oldest_seconds", "TaskOutboxStuck"},
       {"tls_reload_failures_total{file='a.crt'}", "CertificateUnusable"}};
@@ -95,8 +95,11 @@ TEST_F(PlatformRulesTest, each_trouble_raises_its_alert) {
   EXPECT_TRUE(summaries_.contains("Alerts do not reach team"));
 }
 
-TEST_F(PlatformRulesTest, a_consumer_that_is_paused_or_catches_up_is_not_stuck) {
+TEST_F(PlatformRulesTest, in_the_edition_a_late_consumer_is_stuck_unless_it_is_paused_or_catches_up) {
   const std::string oldest = "skerry_events_oldest_unhandled_seconds{group='payment'}";
+  EXPECT_EQ(fired({{oldest, growing}}), Names());
+  const edition::Scoped edition;
+  EXPECT_EQ(fired({{oldest, growing}}), Names{"ConsumerStuck"});
   EXPECT_EQ(fired({{oldest, growing}, {"skerry_events_paused{group='payment'}", constant(1)}}), Names());
   EXPECT_EQ(fired({{oldest, [](double now) { return 86400 - 10 * now; }}}), Names());
 }
