@@ -21,7 +21,7 @@ Result<> take_order(std::string bytes, const std::filesystem::path& folder) {
 
 TEST(Order, arrives_whole_or_fails) {
   const disk::TemporaryDirectory here;
-  const std::filesystem::path folder = here.path();
+  const std::filesystem::path& folder = here.path();
   const std::string content("one\n\0two", 8);
   std::ofstream(folder / "program") << content;
   ASSERT_TRUE(write_order({.service = "a\nb"}, {folder / "program"}, folder / "order"));

@@ -27,10 +27,10 @@ constexpr std::size_t kKeptSshLines = 3;
 constexpr const char* kSshOptions =
     "-T -o BatchMode=yes -o RemoteCommand=none -o ConnectTimeout=15 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
 
-using TakeLine = std::function<void(std::string)>;
+using TakeLine = std::function<void(const std::string&)>;
 
 Task<> read_ssh_lines(Process* ssh, const TakeLine* take) {
-  while (std::optional<std::string> line = co_await ssh->read_line()) (*take)(*std::move(line));
+  while (std::optional<std::string> line = co_await ssh->read_line()) (*take)(*line);
 }
 
 // A ControlMaster or a ProxyCommand may hold the pipe open after ssh has exited.
@@ -73,7 +73,7 @@ Task<> SshHost::send(Order order, std::vector<std::filesystem::path> files) {
   }
   std::error_code ignored;
   std::filesystem::remove(file, ignored);
-  if (!reply) co_await std::move(reply).error();
+  if (!reply) co_await Error(reply.error());
   has_answered_ = true;
   standing_ = reply->standing;
   if (!reply->error.empty() || !standing_) co_await Error::aborted("{}", readable_line(reply->error));
@@ -88,7 +88,7 @@ Task<Reply> SshHost::connect(std::filesystem::path order) {
   co_await ssh->started();
   Result<Reply> reply = fail(Error::unavailable("no reply"));
   std::deque<std::string> others;
-  const TakeLine take = [&](std::string line) {
+  const TakeLine take = [&](const std::string& line) {
     if (line.starts_with(kReplyPrefix)) {
       reply = parse_json<Reply>(line.substr(kReplyPrefix.size()));
     } else if (line.starts_with(kObjectPrefix)) {

@@ -76,8 +76,8 @@ TEST(Symptoms, tells_services_instances_databases_and_outside_apis_apart) {
 
 TEST(Symptoms, a_connection_that_fails_without_a_span_leaves_a_doubt) {
   const auto doubt = [](std::string error) {
-    const OverviewFacts facts =
-        facts_of({failing("web", "GET /", 0, {.kind = BlamedKind::kService, .service = "web", .error = error})});
+    const OverviewFacts facts = facts_of(
+        {failing("web", "GET /", 0, {.kind = BlamedKind::kService, .service = "web", .error = std::move(error)})});
     return facts.evidence.at(facts.problems.at(0).id).doubt;
   };
   EXPECT_TRUE(doubt("OperationalError: connection to server at 10.0.0.5 failed").contains("no span shows"));
