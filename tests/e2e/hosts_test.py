@@ -86,18 +86,16 @@ class Hosts(SeveralHosts):
         self.assertIn("of the receiver team", a.wait_for_problem("Problems do not reach the receivers")["cause"])
         self.assertIn("maybe not delivered: problem=", a.ctl("status"))
 
-    def test_the_next_host_neither_repeats_an_alert_nor_drops_its_end(self):
-        self.project["telemetry"]["alerts"]["problems"]["notice_for"] = "1s"
+    def test_the_next_host_sends_the_end_of_an_alert_that_only_the_lost_one_had(self):
         a, _ = self.two()
-        (self.folder / "b/web.sick").touch()
-        wait_until("a sends it", lambda: self.heard("web"))
-        wait_until("a has recorded it", lambda: any("web" in one.read_text()
+        alert = {"labels": {"alertname": "Flood"}, "annotations": {"summary": "water in the cellar"}}
+        token = TOKEN[::-1]
+        posted = a.request("POST", "/api/v2/alerts", [alert], {"authorization": f"Bearer {token}"}, to="trace_query")
+        self.assertEqual(posted.status, 200)
+        wait_until("a has recorded it", lambda: any("Flood" in one.read_text()
                                                     for one in a.data.rglob("notifications.json")))
         a.stop()
-        wait_until("b sends", lambda: self.heard("The host a"), limit=3 * LIMIT_SECONDS)
-        (self.folder / "b/web.sick").unlink()
-        wait_until("its end is sent", lambda: self.heard("web", "resolved"), limit=3 * LIMIT_SECONDS)
-        self.assertEqual(len(self.heard("web")), 1)
+        wait_until("its end is sent", lambda: self.heard("water", "resolved"))
 
     def test_with_a_central_collector_logs_say_where_they_are_and_a_sleeper_can_be_scraped(self):
         self.project["platform"]["otlp"] = "http://" + free_address()

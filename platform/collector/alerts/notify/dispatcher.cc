@@ -320,6 +320,24 @@ std::string Dispatcher::save() const {
 }
 
 Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of) {
+  return read_record(saved, now, delay_of, false);
+}
+
+Result<> Dispatcher::adopt(std::string_view saved, Timestamp now) {
+  Result<> read = read_record(saved, now, nullptr, true);
+  repeat_all(now);
+  has_changed_ = true;
+  return read;
+}
+
+void Dispatcher::repeat_all(Timestamp now) {
+  for (auto& [key, group] : groups_) {
+    group.next_flush = now;
+    for (auto& element : group.sent) element.second.time = 0;
+  }
+}
+
+Result<> Dispatcher::read_record(std::string_view saved, Timestamp now, const ReportDelay& delay_of, bool is_foreign) {
   const Result<SettingsDocument> document = SettingsDocument::from_json(saved, kMaxStateFileBytes);
   if (!document) return fail(document.error());
   for (const SettingValue& record : document->root().elements()) {
@@ -331,7 +349,7 @@ Result<> Dispatcher::restore(std::string_view saved, Timestamp now, const Report
                         .annotations = read_labels(field["annotations"]),
                         .starts_at = read_time(field["startsAt"], now),
                         .resolved_at = read_time(field["endsAt"]),
-                        .expires_at = std::max(now + timeout, read_time(field["expiresAt"])),
+                        .expires_at = is_foreign ? now : std::max(now + timeout, read_time(field["expiresAt"])),
                         .generator_url = field["generatorURL"].text()};
       if (Result<> valid = document->check(); !valid) return valid;
       const auto known = alerts_.find(fingerprint_of(labels));

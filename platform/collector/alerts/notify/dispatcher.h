@@ -81,8 +81,11 @@ class Dispatcher {
   bool take_change();
   /// Returns what has been notified, as JSON for restore().
   std::string save() const;
-  /// Also takes the record of another dispatcher, whose destinations then hear the ends of its alerts from this one.
   Result<> restore(std::string_view saved, Timestamp now, const ReportDelay& delay_of = nullptr);
+  /// Takes the record of another dispatcher. Its alerts that do not fire here end now.
+  Result<> adopt(std::string_view saved, Timestamp now);
+  /// Makes all that fires due again, for when another dispatcher may have told the destinations something else.
+  void repeat_all(Timestamp now);
 
  private:
   struct Route {
@@ -125,6 +128,7 @@ class Dispatcher {
   };
 
   static Route make_route(const AlertRoute& settings, Route inherited);
+  Result<> read_record(std::string_view saved, Timestamp now, const ReportDelay& delay_of, bool is_foreign);
   bool has_room_for(const std::string& name) const;
   bool join_groups(const Route& route, const std::string& fingerprint, Entry& entry, Timestamp now);
   std::vector<std::string> muted_by(const Route& route, Timestamp now) const;

@@ -97,9 +97,11 @@ std::vector<Notification> Notifier::take_due() {
   const std::string dashboard = options_.dashboard_url ? options_.dashboard_url() : "";
   const Timestamp now = current_timestamp();
   std::shared_ptr<const Silences> silences = options_.silences->all();
-  if (options_.is_sender && !options_.is_sender())
+  const bool is_sender = !options_.is_sender || options_.is_sender();
+  if (!is_sender)
     silences = std::make_shared<const Silences>(1, Silence{.id = "all", .matchers = {}, .ends_at = now + 1});
   const std::lock_guard lock(mutex_);
+  if (!std::exchange(was_sender_, is_sender) && is_sender) dispatcher_.repeat_all(now);
   std::vector<Notification> due = dispatcher_.due(*silences, now);
   if (dashboard.empty()) return due;
   for (Notification& notification : due) {
@@ -194,8 +196,7 @@ std::string Notifier::record() const {
 
 Result<> Notifier::adopt(std::string_view record) {
   const std::lock_guard lock(mutex_);
-  ++record_revision_;
-  return dispatcher_.restore(record, current_timestamp());
+  return dispatcher_.adopt(record, current_timestamp());
 }
 
 std::size_t Notifier::put(std::vector<Alert> alerts) {

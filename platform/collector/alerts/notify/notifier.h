@@ -96,6 +96,7 @@ class Notifier {
   telemetry::Counter dropped_;
   std::chrono::steady_clock::time_point next_calls_refresh_;
   bool has_save_failed_ = false;
+  bool was_sender_ = true;
   std::atomic<std::uint64_t> record_revision_ = 0;
   mutable std::mutex mutex_;
   Dispatcher dispatcher_;

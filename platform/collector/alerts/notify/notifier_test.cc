@@ -98,15 +98,16 @@ TEST(Notifier, a_successor_sends_the_ends_of_what_its_predecessor_has_sent) {
   };
   TeamNotifier first(send);
   TeamNotifier second(send);
-  Alert outage{.labels = {{"alertname", "Outage"}}, .starts_at = current_timestamp()};
+  const Alert outage{.labels = {{"alertname", "Outage"}}, .starts_at = current_timestamp()};
   first.notifier.put({outage});
   first.run_until([&] { return first.notifier.record_revision() > 0; });
+  ASSERT_TRUE(second.notifier.adopt(first.notifier.record()));
+  second.run_until([&] { return sent.size() == 2; });
+  // A record never stands in for a message.
   second.notifier.put({outage});
   ASSERT_TRUE(second.notifier.adopt(first.notifier.record()));
-  outage.resolved_at = current_timestamp();
-  second.notifier.put({outage});
-  second.run_until([&] { return sent.size() == 2; });
-  EXPECT_EQ(sent, (std::vector<std::string>{"+Outage", "-Outage"}));
+  second.run_until([&] { return sent.size() == 3; });
+  EXPECT_EQ(sent, (std::vector<std::string>{"+Outage", "-Outage", "+Outage"}));
 }
 
 }  // namespace
