@@ -52,7 +52,7 @@ Task<std::string> ReleaseClient::release(platform::release::ReleaseRequest reque
   co_return co_await call_dashboard(dashboard, "POST", releases_path(service, "releases"), to_json(request));
 }
 
-Task<std::string> ReleaseClient::decide(std::string action, platform::release::RollbackRequest request) const {
+Task<std::string> ReleaseClient::decide(std::string_view action, platform::release::RollbackRequest request) const {
   return call_dashboard(dashboard, "POST", releases_path(service, action), to_json(request));
 }
 

@@ -35,7 +35,7 @@ struct ReleaseClient {
   Task<std::string> get() const;
   Task<std::string> release(platform::release::ReleaseRequest request, NewVersion version) const;
   /// `action` is "rollback" or "promote".
-  Task<std::string> decide(std::string action, platform::release::RollbackRequest request = {}) const;
+  Task<std::string> decide(std::string_view action, platform::release::RollbackRequest request = {}) const;
 
   enum class Following : std::uint8_t { kRelease, kRollback, kPromotion };
   /// Shows the notes of the rollout in `json`, and keeps that up to date. Fails unless it ends as was asked.
