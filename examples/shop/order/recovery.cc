@@ -17,6 +17,14 @@ using skerry::Task;
 namespace log = skerry::log;
 namespace telemetry = skerry::telemetry;
 
+namespace {
+
+bool is_young(const StoredOrder& order) {
+  return order.state == OrderState::kPending && skerry::system_now() < order.created_at + kPlacingTimeout;
+}
+
+}  // namespace
+
 Recovery::Recovery(std::shared_ptr<OrderStore> store, std::shared_ptr<Downstream> downstream)
     : store_(std::move(store)), downstream_(std::move(downstream)) {}
 
@@ -46,10 +54,7 @@ std::deque<Recovery::Unfinished> Recovery::take_abandoned() {
   return std::exchange(abandoned_, {});
 }
 
-bool Recovery::may_be_placed_elsewhere(const StoredOrder& order) const {
-  return has_peers() && order.state == OrderState::kPending &&
-         skerry::system_now() < order.created_at + kPlacingTimeout;
-}
+bool Recovery::may_be_placed_elsewhere(const StoredOrder& order) const { return has_peers() && is_young(order); }
 
 Task<> Recovery::settle(std::string order_id) {
   co_await store_->abandon(order_id);
@@ -113,7 +118,12 @@ Task<bool> Recovery::settle_stored() {
       // The row was read before this check and may be stale if its attempt just ended; settle rereads it.
       if (is_in_flight(order_id)) continue;
       const std::optional<StoredOrder> order = co_await store_->find(order_id);
-      if (!order || may_be_placed_elsewhere(*order)) continue;
+      if (!order) continue;
+      // Also on SQLite: during a release, the old version is still placing orders.
+      if (is_young(*order)) {
+        all_settled = false;
+        continue;
+      }
       Unfinished unfinished{.order_id = order_id, .request = {}};
       unfinished.request = co_await store_->find_request(order_id);
       const bool settled = co_await try_to_settle(std::move(unfinished));

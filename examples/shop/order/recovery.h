@@ -6,7 +6,7 @@
 // OrderStore records a step before it starts, so a crash at any point leaves one of these states:
 //
 //   stock reserved, order not stored   the reservation expires, because only Confirm makes it permanent
-//   stored as pending                  at the next start, all steps are compensated and the row is deleted
+//   stored as pending                  after kPlacingTimeout, all steps are compensated and the row is deleted
 //   stored as completed                the order is valid; a retry with its idempotency key returns it
 //   cancelled with steps begun         at the next start, the remaining steps are compensated
 //
@@ -15,8 +15,9 @@
 //
 // A rollback in the background has its own trace, with the order's id and a link to the interrupted request.
 //
-// On PostgreSQL, several instances may place orders. Each takes over the orders that have been pending for
-// kPlacingTimeout. It marks them as abandoned first, so an instance that was only slow cannot complete them.
+// On PostgreSQL, and during a release, several instances place orders. Each takes over the orders that have been
+// pending for kPlacingTimeout. It marks them as abandoned first, so an instance that was only slow cannot complete
+// them.
 #pragma once
 
 #include <cstddef>
@@ -71,7 +72,7 @@ class Recovery {
   /// remaining ones for a cancelled order, none for a completed order, and the reservation for an unknown order. If a
   /// service does not respond, the others are still called and its error is returned.
   skerry::Task<> settle(std::string order_id);
-  /// Whether another instance may still be placing the order.
+  /// Whether a retry of the order has to wait, because another instance may still be placing it.
   bool may_be_placed_elsewhere(const StoredOrder& order) const;
 
   /// Settles abandoned orders and those left by earlier processes, until cancelled.

@@ -38,6 +38,7 @@ class RecoveryTest : public OrdersFixture {
         shop.config.set(OrderConfig{});
         if (restarted) {
           shop = co_await open_shop();
+          co_await shop.store->database().execute("update orders set created_at_ms = created_at_ms - 10000");
           // Stock held for an order that was never stored is no longer tracked, so it has to expire.
           co_await shop.inventory_store->sweep(std::chrono::system_clock::now() + kReservationLife);
         }
@@ -186,6 +187,18 @@ TEST_F(RecoveryTest, cancelled_order_is_compensated_despite_outages_and_restart)
     EXPECT_EQ(found.state, OrderState::kCancelled);
     EXPECT_TRUE(found.begun.empty());
     EXPECT_EQ(restarted.logistics->cancel.calls, 0);
+  });
+}
+
+TEST_F(RecoveryTest, a_new_version_leaves_alone_the_order_that_the_old_one_is_placing) {
+  run([this]() -> Task<> {
+    const TestShop old = co_await open_shop();
+    const TestShop next = co_await open_shop();
+    old.inventory->confirm.before = [&next]() -> Task<> {  // tidy: allow(capture) the shop outlives the service
+      (void)co_await skerry::with_timeout(500ms, next.orders->recover()).result();
+    };
+    const StoredOrder placed = co_await old.orders->create(order_of_two(), "");
+    EXPECT_EQ(placed.state, OrderState::kCompleted);
   });
 }
 
