@@ -9,10 +9,10 @@
 #include <fstream>
 #include <optional>
 
+#include "platform/supervisor/process_output.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/sync.h"
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/text.h"
 
@@ -55,24 +55,6 @@ Task<ProcessExit> fail_on_stall(pid_t pid, std::chrono::milliseconds timeout) {
   co_return Error::deadline_exceeded("made no progress for {}", duration_setting_text(timeout));
 }
 
-Task<> read_restic_output(Process* process, ResticLines* lines) {
-  std::size_t bytes = 0;
-  while (std::optional<std::string> line = co_await process->read_line()) {
-    bytes += line->size() + sizeof(std::string);
-    if (bytes > kMaxResticOutputBytes)
-      co_await Error::resource_exhausted("printed more than {}", mebibytes(kMaxResticOutputBytes));
-    lines->push_back(*std::move(line));
-  }
-}
-
-// An ssh that restic has started may hold the pipe open after restic has exited.
-Task<ProcessExit> read_until_cancelled(Process* process, ResticLines* lines) {
-  co_await read_restic_output(process, lines);
-  Event never;
-  co_await never.wait();
-  co_return ProcessExit();
-}
-
 // Before 0.17, restic has one exit code for all of these, so only its words tell them apart.
 std::pair<Code, const char*> restic_advice(const ResticLines& lines) {
   const auto said = [&lines](std::string_view words) {
@@ -88,6 +70,11 @@ std::pair<Code, const char*> restic_advice(const ResticLines& lines) {
     return {Code::kDataLoss, "make the backup's folder readable for this user, and try again"};
   if (said("permission denied"))
     return {Code::kPermissionDenied, "give all files of the repository to the user that skerry runs as, and try again"};
+  if (said("403 Forbidden") && (said("remove") || said("Remove")))
+    return {Code::kPermissionDenied,
+            "if the repository is append-only, set keep to 0 and remove old backups on its server"};
+  if (said("There were ") && said("ignoring error"))
+    return {Code::kDataLoss, "the repository may be damaged; run restic check, or restore another backup"};
   if (said("no space left")) return {Code::kResourceExhausted, "free some space, and try again"};
   return {Code::kUnavailable, "check the repository's address, its credentials and the network, and try again"};
 }
@@ -156,12 +143,18 @@ Task<ResticLines> Restic::run_once(std::vector<std::string> arguments, Path work
   const std::unique_ptr<Process> process = co_await Process::start(command);
   co_await process->started();
   ResticLines lines;
-  const Result<ProcessExit> exit = co_await race(process->wait(), read_until_cancelled(process.get(), &lines),
-                                                 fail_on_stall(process->pid(), options_.stall_timeout))
-                                       .result();
+  std::size_t bytes = 0;
+  const TakeLine take = [&](const std::string& line) -> Result<> {
+    bytes += line.size() + sizeof(std::string);
+    if (bytes > kMaxResticOutputBytes)
+      return fail(Error::resource_exhausted("printed more than {}", mebibytes(kMaxResticOutputBytes)));
+    lines.push_back(line);
+    return {};
+  };
+  const Result<ProcessExit> exit =
+      co_await race(read_until_exit(process.get(), take), fail_on_stall(process->pid(), options_.stall_timeout))
+          .result();
   if (!exit && exit.error().code() == Code::kCancelled) co_return exit.error();
-  process->close_output();
-  co_await read_restic_output(process.get(), &lines);
   const Result<> given = co_await blocking([this] { return give_to_owner(); }).result();
   if (!exit || !exit->clean()) co_return explain(exit, lines);
   if (!given) co_return given.error();
@@ -205,7 +198,15 @@ std::string Restic::without_credentials(std::string text) const {
     take_until(password, ':');
     if (const std::size_t at = text.find(fmt::format(":{}@", password)); !password.empty() && at != std::string::npos)
       text.replace(at + 1, password.size(), "***");
-    // An error about the syntax of a URL quotes a part of it.
+    // An error about the syntax of a URL quotes a part of it: from its start, or a piece between two separators.
+    for (std::size_t size = password.size(); size > 0; --size) {
+      const std::string begun =
+          url.substr(start, static_cast<std::size_t>(password.data() - url.data()) + size - start);
+      const std::size_t at = text.find(begun + '"');
+      if (at != std::string::npos) text.replace(at + begun.size() - size, size, "***");
+      const std::size_t port = text.find(fmt::format("\":{}\"", password.substr(0, size)));
+      if (port != std::string::npos) text.replace(port + 2, size, "***");
+    }
     while (!password.empty()) {
       const std::size_t length = std::min(password.find_first_of("/?#"), password.size());
       hide(password.substr(0, length));

@@ -164,6 +164,8 @@ class Faults(WithRepository):
             patience = ("--stall-timeout", "5s") if "rest:" in changed.get("RESTIC_REPOSITORY", "") else ()
             with self.subTest(message), variables(**changed):
                 self.assertRegex(self.send(*patience, code=1), message)
+        with variables(RESTIC_REPOSITORY="rest:http://u:sEc/r3t#x@127.0.0.1:1/"):
+            self.assertNotRegex(self.send(code=1), "sEc|r3t")
         with variables(RESTIC_REPOSITORY=""):
             self.assertIn("set RESTIC_REPOSITORY", self.fetch(code=2))
         with variables(RESTIC_PASSWORD=LOGIN):
@@ -175,6 +177,12 @@ class Faults(WithRepository):
         damage(self.taken()[-1] / "data/stores.json", 0)
         self.assertIn("take another backup", self.send("--keep", "1", code=1))
         self.assertEqual(sent(), [self.taken()[0].name])
+
+    def test_a_repository_that_has_lost_data_is_called_damaged(self):
+        (self.service / "large").write_bytes(os.urandom(500_000))
+        self.take_and_send()
+        max(self.repository.glob("data/*/*"), key=lambda pack: pack.stat().st_size).unlink()
+        self.assertIn("run restic check", self.fetch(code=1))
 
     def test_an_incomplete_snapshot_does_not_count_and_a_slow_upload_is_no_stall(self):
         (self.service / "large").write_bytes(os.urandom(3_000_000))
