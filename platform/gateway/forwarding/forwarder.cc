@@ -365,13 +365,16 @@ http::Response Forwarder::respond(http::ResponseHead head) {
   }
   // An event stream would delay shutdown, and its client reconnects automatically.
   response.ends_with_server = is_event_stream(response.headers);
+  const auto meter = std::ranges::find(list_->meters, meter_, [](const auto& one) { return one.get(); });
   UpstreamBody::Parts parts{.keep = context_.shared_from_this(),
                             .attempt = std::move(*attempt_),
                             .exchange = std::move(exchange_),
                             .rest = std::move(rest),
                             .pump = std::move(pump_),
                             .max_silence = idle_timeout_,
-                            .timeouts = upstream_.timeouts().get()};
+                            .timeouts = upstream_.timeouts().get(),
+                            .meter = is_judged_by_its_body(response) ? *meter : nullptr,
+                            .route = &plan_.measured};
   response.body = http::Body(std::make_unique<UpstreamBody>(std::move(parts)),
                              number_in<std::uint64_t>(response.headers, "content-length"));
   return response;

@@ -12,6 +12,7 @@
 
 #include "platform/gateway/forwarding/request_pump.h"
 #include "platform/gateway/load_balancing/upstream_attempt.h"
+#include "platform/gateway/telemetry/attempt_metrics.h"
 #include "skerry/async/timeout.h"
 #include "skerry/http/body.h"
 #include "skerry/http/client.h"
@@ -33,6 +34,9 @@ class UpstreamBody final : public http::BodyReader {
     std::optional<std::chrono::nanoseconds> max_silence;
     /// Told when the idle timeout expires.
     Mechanism* timeouts;
+    /// Null for a stream that often ends by breaking.
+    std::shared_ptr<InstanceMeter> meter;
+    const MeasuredRoute* route;
   };
 
   explicit UpstreamBody(Parts parts) : parts_(std::move(parts)) {}
@@ -58,10 +62,16 @@ class UpstreamBody final : public http::BodyReader {
     Result<std::optional<std::string>> chunk = co_await with_timeout(*parts_.max_silence, std::move(next)).result();
     if (!chunk && chunk.error().code() == Code::kDeadlineExceeded) {
       parts_.timeouts->note("idle_timeout", parts_.attempt.instance()->name + " fell silent during a response");
+      count_broken();
     } else if (!chunk && chunk.error().code() != Code::kCancelled && !may_be_caused_by_upload()) {
       parts_.attempt.report_broken_body();
+      count_broken();
     }
     co_return co_await std::move(chunk);
+  }
+
+  void count_broken() {
+    if (const auto meter = std::exchange(parts_.meter, nullptr)) meter->count_broken_body(*parts_.route);
   }
 
   bool may_be_caused_by_upload() const {

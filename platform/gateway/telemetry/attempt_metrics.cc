@@ -34,7 +34,10 @@ AttemptMetrics::AttemptMetrics(telemetry::Metrics& metrics)
                                {"target", "route", kTargetInstanceLabel, "status"})),
       durations_(metrics.histograms("gateway_attempt_seconds",
                                     "Time until an attempt had the response headers, failed or was given up",
-                                    {"target", "route", kTargetInstanceLabel})) {}
+                                    {"target", "route", kTargetInstanceLabel})),
+      broken_bodies_(metrics.counters("gateway_broken_bodies_total",
+                                      "Responses of upstream instances that broke off or fell silent",
+                                      {"target", "route", kTargetInstanceLabel})) {}
 
 std::shared_ptr<InstanceMeter> AttemptMetrics::meter_of(const std::string& instance) {
   const std::lock_guard lock(mutex_);
@@ -93,6 +96,12 @@ void InstanceMeter::count(const MeasuredRoute& route, int status, std::chrono::n
   series.count.increment();
   // gateway_upstream_seconds has the exemplars.
   series.duration.observe(std::chrono::duration<double>(duration).count(), telemetry::SpanContext());
+}
+
+void InstanceMeter::count_broken_body(const MeasuredRoute& route) {
+  const std::lock_guard lock(owner_->mutex_);
+  const std::string_view name = routes_.contains(route.key) ? std::string_view(route.route) : "other";
+  owner_->broken_bodies_.with({route.upstream, name, instance_}).increment();
 }
 
 }  // namespace skerry::platform::gateway

@@ -62,6 +62,7 @@ class AttemptMetrics final : public Component, public std::enable_shared_from_th
   telemetry::Metrics& metrics_;
   const telemetry::CounterFamily counts_;
   const telemetry::HistogramFamily durations_;
+  const telemetry::CounterFamily broken_bodies_;
   std::mutex mutex_;
   // The rest is guarded by mutex_.
   std::map<std::string, Entry> instances_;
@@ -77,6 +78,8 @@ class InstanceMeter {
   InstanceMeter& operator=(const InstanceMeter&) = delete;
 
   void count(const MeasuredRoute& route, int status, std::chrono::nanoseconds duration);
+  /// For an attempt that has been counted, and whose response then breaks off or falls silent.
+  void count_broken_body(const MeasuredRoute& route);
 
  private:
   struct Series {
