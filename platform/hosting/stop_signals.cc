@@ -27,6 +27,11 @@ SignalSet stop_signals() {
   return SignalSet({SIGINT, SIGTERM, SIGHUP});
 }
 
+Task<> fail_on_signal(SignalSet* signals, std::string advice) {
+  (void)co_await signals->next();
+  co_await Error::aborted("stopped by a signal{}{}", advice.empty() ? "" : "; ", advice);
+}
+
 ServerSignals::ServerSignals() : had_terminal_(UniqueFd(::open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC))) {}
 
 Task<> ServerSignals::watch(std::function<void(int)> stop) {

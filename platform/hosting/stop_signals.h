@@ -5,6 +5,7 @@
 
 #include <csignal>
 #include <functional>
+#include <string>
 
 #include "skerry/async/signals.h"
 
@@ -13,6 +14,9 @@ namespace skerry::platform {
 /// For a command that ends by itself: SIGINT, SIGTERM and, unless nohup has set it to be ignored, SIGHUP. Call it
 /// before starting any thread.
 SignalSet stop_signals();
+
+/// ABORTED at the next signal, with the advice if there is any. Race it against the command's work.
+Task<> fail_on_signal(SignalSet* signals, std::string advice = {});
 
 /// The same for a server. Without a terminal, SIGHUP is a request to reload, which the edition does not take for a
 /// stop. Create it before starting any thread.

@@ -35,6 +35,17 @@ bool compares_as_bool(std::string_view expression) {
   return false;
 }
 
+// Without a filter, an expression has a result whenever there is data.
+bool has_filter(std::string_view expression) {
+  std::string outside_labels;
+  while (!expression.empty()) {
+    outside_labels += take_until(expression, '{');
+    take_until(expression, '}');
+  }
+  return outside_labels.find_first_of("<>=") != std::string::npos || outside_labels.contains("absent") ||
+         outside_labels.contains("unless");
+}
+
 Task<boost::json::value> ask_collector(const RolloutContext* context, std::string expression) {
   const telemetry::AttachTelemetry untraced(telemetry::Telemetry::none());
   http::ClientOptions options;
@@ -85,7 +96,7 @@ Task<bool> condition_holds(const RolloutContext* context, std::string expression
   if (const boost::json::value* error = answer.find_pointer("/error", missing); error != nullptr && error->is_string())
     co_return Error(Code::kInvalidArgument, std::string(error->get_string()));
   const boost::json::value* type = answer.find_pointer("/data/resultType", missing);
-  if (type == nullptr || *type != "vector")
+  if (type == nullptr || *type != "vector" || !has_filter(lower_case(expression)))
     co_return Error::invalid_argument("it must compare an instant vector, as in sum(rate(errors_total[1m])) < 1");
   co_return answer.find_pointer("/data/result/0", missing) != nullptr;
 }

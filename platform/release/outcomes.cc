@@ -166,11 +166,16 @@ Result<std::map<std::string, Operations>> read_attempts(std::string_view metrics
   std::map<std::string, Operations> instances;
   for (const collector::TextSample& sample : *parsed) {
     const bool is_count = sample.metric() == "gateway_attempts_total";
-    if (!is_count && sample.metric() != "gateway_attempt_seconds_bucket") continue;
+    const bool is_broken = sample.metric() == "gateway_broken_bodies_total";
+    if (!is_count && !is_broken && sample.metric() != "gateway_attempt_seconds_bucket") continue;
     const Subject subject{fmt::format("gateway route {}", sample.label("route")), !is_second_view, is_count,
                           ending_of_status(sample.label("status"))};
     Operations& operations = instances[std::string(sample.label("target_instance"))];
-    add_sample(operations, subject, sample);
+    if (is_broken) {
+      operations[subject.operation].errors += sample.value;
+    } else {
+      add_sample(operations, subject, sample);
+    }
     operations[subject.operation].is_second_view = is_second_view;
   }
   return instances;

@@ -173,6 +173,15 @@ Result<> check_replaces_program(const LaunchPlan& plan, const std::string& sourc
 // Refuses a folder whose code the command would not run. Blocks.
 Result<> check_runs_from(const std::filesystem::path& folder, const LaunchPlan& plan, const std::string& source) {
   const std::filesystem::path program = program_in(folder, plan.entry);
+  const std::vector<std::string>& words = plan.entry.command;
+  const auto script = std::find_if(words.begin() + (words.empty() ? 0 : 1), words.end(),
+                                   [](const std::string& word) { return !word.starts_with('-'); });
+  const std::string old_folder =
+      (std::filesystem::path(plan.instance.project_folder) / plan.entry.working_directory / "").lexically_normal();
+  if (std::error_code ignored; program.empty() && script != words.end() && script->starts_with(old_folder) &&
+                               std::filesystem::is_regular_file(folder / script->substr(old_folder.size()), ignored))
+    return fail(Error::failed_precondition(
+        "its command would still run {}; write that path relative to the working directory", *script));
   if (program.empty() && (plan.own_program.empty() || is_launcher(plan.own_program))) return {};
   if (program.empty()) {
     return fail(

@@ -70,11 +70,17 @@ std::vector<std::string> untried_operations(Evidence evidence) {
 }
 
 // What may tie a command to the project's working directory, which a released folder replaces. Blocks.
-std::vector<std::string> doubts_about_leaving(const DevSettings& settings, const ServiceEntry& service) {
+std::vector<std::string> doubts_about_leaving(const DevSettings& settings, const ServiceEntry& service,
+                                              const std::string& source) {
   std::vector<std::string> doubts;
   if (service.command.empty()) return doubts;
   const backup::ServiceStorage storage = backup::storage_of(settings, service);
   const std::string folder = backup::resolved(storage.working_directory / ".");
+  if (!source.empty() && backup::resolved(std::filesystem::path(source) / ".") == folder)
+    doubts.push_back(
+        fmt::format("{} is also where the old version runs, so a rollback to it undoes no edit; keep that folder, and "
+                    "build in another",
+                    folder));
   if (std::ranges::any_of(service.command, [&folder](const std::string& word) { return word.contains(folder); }))
     doubts.push_back(
         fmt::format("the command names {}, which is not the release; use a relative path for code", folder));
@@ -149,7 +155,8 @@ Task<> Rollout::describe_target() {
     const auto settings = context_.supervisor.settings();
     const ServiceEntry entry = service_.entry();
     if (!origin_.is_folder) {
-      const std::vector<std::string> doubts = co_await blocking([&] { return doubts_about_leaving(*settings, entry); });
+      const std::vector<std::string> doubts =
+          co_await blocking([&] { return doubts_about_leaving(*settings, entry, request_.source); });
       for (const std::string& doubt : doubts) note("warning: " + doubt, Tone::kWarning);
     }
   } else if (!request_.staged.empty() && !service_.entry().command.empty()) {

@@ -6,12 +6,10 @@
 #include <deque>
 #include <utility>
 
-#include "platform/supervisor/process.h"
+#include "platform/supervisor/process_output.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/blocking.h"
-#include "skerry/async/race.h"
 #include "skerry/async/sleep.h"
-#include "skerry/async/sync.h"
 #include "skerry/base/ids.h"
 
 namespace skerry::platform::release {
@@ -25,21 +23,8 @@ constexpr int kCommandNotFound = 127;
 constexpr std::size_t kKeptSshLines = 3;
 // ssh takes the first value of an option, so those in the user's command win. It has no terminal on which to ask.
 constexpr const char* kSshOptions =
-    "-T -o BatchMode=yes -o RemoteCommand=none -o ConnectTimeout=15 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
-
-using TakeLine = std::function<void(const std::string&)>;
-
-Task<> read_ssh_lines(Process* ssh, const TakeLine* take) {
-  while (std::optional<std::string> line = co_await ssh->read_line()) (*take)(*line);
-}
-
-// A ControlMaster or a ProxyCommand may hold the pipe open after ssh has exited.
-Task<ProcessExit> read_ssh_for_ever(Process* ssh, const TakeLine* take) {
-  co_await read_ssh_lines(ssh, take);
-  Event never;
-  co_await never.wait();
-  co_return ProcessExit();
-}
+    "-T -o BatchMode=yes -o RemoteCommand=none -o ClearAllForwardings=yes "
+    "-o ConnectTimeout=15 -o ServerAliveInterval=5 -o ServerAliveCountMax=3";
 
 Error why_no_reply(const ProcessExit& exit, const std::deque<std::string>& lines) {
   const std::string said = lines.empty() ? "ssh " + exit.to_string() : fmt::format("{}", fmt::join(lines, " "));
@@ -60,10 +45,10 @@ SshHost::SshHost(std::string name, const SshOptions& options, std::filesystem::p
       scratch_(std::move(scratch)),
       say_(std::move(say)) {}
 
-Task<> SshHost::send(Order order, std::vector<std::filesystem::path> files) {
-  const std::filesystem::path file = scratch_ / ("order-" + random_id());
-  co_await blocking([&] { return write_order(order, files, file); });
-  standing_.reset();
+Task<> SshHost::send(HostCommand command, std::vector<std::filesystem::path> files) {
+  const std::filesystem::path file = scratch_ / ("command-" + random_id());
+  co_await blocking([&] { return write_host_command(command, files, file); });
+  state_.reset();
   Result<Reply> reply = co_await connect(file).result();
   const auto is_broken = [&] { return !reply && has_answered_ && reply.error().code() == Code::kUnavailable; };
   for (int attempt = 1; attempt < kSshAttempts && is_broken(); ++attempt) {
@@ -75,20 +60,20 @@ Task<> SshHost::send(Order order, std::vector<std::filesystem::path> files) {
   std::filesystem::remove(file, ignored);
   if (!reply) co_await Error(reply.error());
   has_answered_ = true;
-  standing_ = reply->standing;
-  if (!reply->error.empty() || !standing_) co_await Error::aborted("{}", readable_line(reply->error));
+  state_ = reply->state;
+  if (!reply->error.empty() || !state_) co_await Error::aborted("{}", readable_line(reply->error));
 }
 
-Task<Reply> SshHost::connect(std::filesystem::path order) {
-  const ProcessOptions command{.program = "/bin/sh",
+Task<Reply> SshHost::connect(std::filesystem::path command) {
+  const ProcessOptions program{.program = "/bin/sh",
                                .arguments = {"-c", fmt::format(R"({} {} -- "$1" "$2" <"$3")", ssh_, kSshOptions), "sh",
-                                             name_, skerry_ + " ctl receive", order},
+                                             name_, skerry_ + " ctl receive", command},
                                .environment = {}};
-  const std::unique_ptr<Process> ssh = co_await Process::start(command);
+  const std::unique_ptr<Process> ssh = co_await Process::start(program);
   co_await ssh->started();
   Result<Reply> reply = fail(Error::unavailable("no reply"));
   std::deque<std::string> others;
-  const TakeLine take = [&](const std::string& line) {
+  const TakeLine take = [&](const std::string& line) -> Result<> {
     if (line.starts_with(kReplyPrefix)) {
       reply = parse_json<Reply>(line.substr(kReplyPrefix.size()));
     } else if (line.starts_with(kObjectPrefix)) {
@@ -99,10 +84,9 @@ Task<Reply> SshHost::connect(std::filesystem::path order) {
       others.push_back(readable_line(line));
       if (others.size() > kKeptSshLines) others.pop_front();
     }
+    return {};
   };
-  const ProcessExit exit = co_await race(ssh->wait(), read_ssh_for_ever(ssh.get(), &take));
-  ssh->close_output();
-  co_await read_ssh_lines(ssh.get(), &take);
+  const ProcessExit exit = co_await read_until_exit(ssh.get(), take);
   if (!reply) co_return why_no_reply(exit, others);
   co_return *std::move(reply);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SshHost gives orders to one server through the system's ssh, and remembers what it last heard.
+// SshHost gives commands to one server through the system's ssh, and remembers what it last heard.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "platform/release/order.h"
+#include "platform/release/host_protocol.h"
 #include "skerry/async/task.h"
 
 namespace skerry::platform::release {
@@ -27,29 +27,29 @@ using Say = std::function<void(const std::string&)>;
 
 class SshHost {
  public:
-  /// Orders are written into the folder `scratch`.
+  /// Commands are written into the folder `scratch`.
   SshHost(std::string name, const SshOptions& options, std::filesystem::path scratch, Say say);
 
-  /// Carries out the order. Once the host has answered, a broken connection is tried again a few times.
-  Task<> send(Order order, std::vector<std::filesystem::path> files = {});
+  /// Carries out the command. Once the host has answered, a broken connection is tried again a few times.
+  Task<> send(HostCommand command, std::vector<std::filesystem::path> files = {});
 
   const std::string& name() const { return name_; }
-  /// Unset during an order, and after one whose outcome is unknown.
-  const std::optional<Standing>& standing() const { return standing_; }
+  /// Unset during a command, and after one whose outcome is unknown.
+  const std::optional<HostState>& state() const { return state_; }
   bool has_object(const std::string& object) const { return objects_.contains(object); }
 
  private:
   /// UNAVAILABLE if the connection fails.
-  Task<Reply> connect(std::filesystem::path order);
+  Task<Reply> connect(std::filesystem::path command);
 
   std::string name_;
   std::string ssh_;
   std::string skerry_;
   std::filesystem::path scratch_;
   Say say_;
-  std::optional<Standing> standing_;
+  std::optional<HostState> state_;
   std::set<std::string> objects_;
-  /// An order that is sent again follows its release from the start.
+  /// A command that is sent again follows its release from the start.
   std::set<std::string> said_;
   bool has_answered_ = false;
 };

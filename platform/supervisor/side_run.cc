@@ -5,8 +5,7 @@
 #include <csignal>
 #include <utility>
 
-#include "skerry/async/race.h"
-#include "skerry/async/sync.h"
+#include "platform/supervisor/process_output.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/text.h"
@@ -19,29 +18,17 @@ constexpr std::size_t kMaxSideRunLines = 1'000;
 constexpr std::size_t kMaxSideRunLineBytes = 2'000;
 constexpr std::size_t kMaxDescriptionBytes = 16 << 20;
 
-Task<> collect_lines(Process* process, Terminal* terminal, std::string label, SideRunResult* result) {
-  std::vector<std::string>* lines = &result->lines;
-  while (std::optional<std::string> line = co_await process->read_line()) {
-    if (const std::size_t start = result->is_description_cut ? 0 : line->find(R"({"skerry_description":)");
-        start != std::string::npos) {
-      result->description += line->substr(start);
-      result->is_description_cut = line->size() >= Process::kMaxLineBytes && !line->ends_with("]}") &&
-                                   result->description.size() < kMaxDescriptionBytes;
-      // The program around a guest may go on for ever.
-      if (!result->is_description_cut) process->signal(SIGKILL);
-    }
-    if (!label.empty()) terminal->show(label, *line);
-    if (lines->size() == kMaxSideRunLines) lines->erase(lines->begin());
-    lines->emplace_back(utf8_prefix(readable_line(*line, local_utc_offset()), kMaxSideRunLineBytes));
+void collect_line(Process& process, const std::string& line, SideRunResult& result) {
+  if (const std::size_t start = result.is_description_cut ? 0 : line.find(R"({"skerry_description":)");
+      start != std::string::npos) {
+    result.description += line.substr(start);
+    result.is_description_cut = line.size() >= Process::kMaxLineBytes && !line.ends_with("]}") &&
+                                result.description.size() < kMaxDescriptionBytes;
+    // The program around a guest may go on for ever.
+    if (!result.is_description_cut) process.signal(SIGKILL);
   }
-}
-
-// The program's children may hold the pipe open after it has exited, and it may close the pipe before.
-Task<ProcessExit> keep_collecting(Process* process, Terminal* terminal, std::string label, SideRunResult* result) {
-  co_await collect_lines(process, terminal, std::move(label), result);
-  Event never;
-  co_await never.wait();
-  co_return ProcessExit();
+  if (result.lines.size() == kMaxSideRunLines) result.lines.erase(result.lines.begin());
+  result.lines.emplace_back(utf8_prefix(readable_line(line, local_utc_offset()), kMaxSideRunLineBytes));
 }
 
 }  // namespace
@@ -58,9 +45,11 @@ Task<SideRunResult> SideRuns::run(ProcessOptions program, std::string argument, 
   const Defer ended([this, pid] { running_.erase(pid); });
   co_await process->started();
   SideRunResult result;
-  result.exit = co_await race(process->wait(), keep_collecting(process.get(), terminal_.get(), label, &result));
-  process->close_output();
-  co_await collect_lines(process.get(), terminal_.get(), label, &result);
+  result.exit = co_await read_until_exit(process.get(), [&](const std::string& line) -> Result<> {
+    if (!label.empty()) terminal_->show(label, line);
+    collect_line(*process, line, result);
+    return {};
+  });
   co_return std::move(result);
 }
 

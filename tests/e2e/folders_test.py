@@ -130,6 +130,13 @@ class Folders(Versions):
         self.assertIn("would still run", self.ctl("release", "extra", self.folder / "good", code=1))
         self.assertEqual((self.stored(), self.pids("web")), (before, pids))
 
+    def test_code_that_stays_in_the_working_directory_is_refused_or_named(self):
+        app = self.build("app")
+        self.launch(INTERPRETED | {"working_directory": "app"},
+                    PLAIN | {"name": "extra", "command": ["python3", "-B", str(self.folder / "app.py")]})
+        self.assertIn(f"would still run {self.folder}/app.py", self.ctl("release", "extra", app, code=1))
+        self.assertIn("a rollback to it undoes no edit", self.ctl("release", "web", app, *AT_ONCE))
+
     def test_old_folders_expire_unless_a_program_has_written_there(self):
         self.launch(PLAIN | {"command": ["./server", f"{self.folder}/app.py"]})
         self.assertIn(f"warning: the command names {self.folder}",

@@ -71,6 +71,7 @@ class OverSsh(SeveralHosts):
         said = self.run_ctl("release", "web", self.code, *AT_ONCE, hosts="b")
         self.assertIn("b: sending 1 of 2 files", said)
         self.assertIn("the system also has a, which --ssh does not name", said)
+        self.assertIn("warning: the system also has a", self.run_ctl("release", "web", self.code, "--json", hosts="b"))
         self.assertEqual(self.versions(), ["two", "three"])
         self.run_ctl("rollback", "web")
         self.assertEqual(self.versions(), ["two", "two"])
@@ -137,11 +138,21 @@ class OverSsh(SeveralHosts):
 
     def test_a_failure_returns_only_the_hosts_to_which_that_change_came_last(self):
         self.run_ctl("release", "web", "--env", "SIZE=5", *AT_ONCE, hosts="a")
-        self.assertIn("different versions", self.run_ctl("release", "web", self.code, *AT_ONCE))
+        self.assertIn("add --env SIZE=VALUE or --unset SIZE", self.run_ctl("release", "web", self.code, code=1))
+        self.run_ctl("release", "web", self.code, *AT_ONCE, hosts="a")
+        self.assertIn("add the program or folder", self.run_ctl("release", "web", "--env", "SIZE=5", code=1))
+        self.run_ctl("release", "web", self.code, *AT_ONCE, hosts="b")
         write_script(self.folder / "smoke", "exit 1")
         self.run_ctl("release", "web", "--env", "SIZE=5", "--smoke-test", self.folder / "smoke", *AT_ONCE, code=1)
         self.assertEqual(self.versions(), ["two", "two"])
         self.assertRegex(self.run_ctl("releases", "web"), "(?s)a runs release 3.* current .*b runs .* rolled_back ")
+
+    def test_a_host_that_has_missed_a_setting_catches_up_and_returns_with_the_others(self):
+        self.run_ctl("release", "web", "--env", "SIZE=5", *AT_ONCE, hosts="a")
+        self.assertNotIn("different", self.run_ctl("release", "web", self.code, "--unset", "SIZE", *AT_ONCE))
+        self.assertEqual(self.versions(), ["two", "two"])
+        self.assertIn("different versions", self.run_ctl("rollback", "web"))
+        self.assertEqual(self.versions(), ["one", "one"])
 
     def test_a_release_by_someone_else_in_between_is_no_success(self):
         command = self.begin("release", "web", self.code, "--manual", *AT_ONCE)

@@ -5,6 +5,7 @@ tests/conformance/release/verdicts_test.py tries all of BAD.
 """
 
 import contextlib
+import http.client
 import itertools
 import json
 import shutil
@@ -91,6 +92,18 @@ class Trials(release_test.Releases):
 
 
 class Evidence(Trials):
+    def test_a_version_whose_answers_break_off_fails(self):
+        self.launch(PLAIN)
+
+        def ask():
+            with contextlib.suppress(http.client.IncompleteRead, ConnectionError):
+                self.dev.request("GET", "/web")
+            return 200
+
+        with self.repeating(ask, clients=3) as statuses:
+            wait_until("there is traffic", lambda: len(statuses) > 100)
+            self.assertIn("gateway route /web failed", self.release("web", "/web 206", *ENDLESS, code=1))
+
     def test_a_lost_route_fails_unless_it_was_dropped_on_purpose(self):
         self.launch(MOODY)
         self.assert_fails("lost route")
@@ -166,7 +179,8 @@ class Gates(Trials):
 
     def test_a_condition_must_hold_and_no_data_is_no_success(self):
         self.launch(MOODY, telemetry={"metrics": {"scrape": {"interval": "1s"}}})
-        for condition, cause in (("up ==", "parse error"), ("up == bool 1", "bool"), ("1", "instant vector")):
+        for condition, cause in (("up ==", "parse error"), ("up == bool 1", "bool"), ("1", "instant vector"),
+                                 ('up{job!="a>b"}', "must compare")):
             shown = self.release("moody", "", "--require", condition, code=1)
             self.assertRegex(shown, "moody is unchanged: cannot use the condition .*" + cause)
         holds = ("--require", 'up{job="moody", version="$version"} == 1')

@@ -20,18 +20,13 @@ Task<> await_targets(std::vector<std::string> targets) {
   }
 }
 
-// The first process of a container gets only the signals that it asks for.
-Task<> fail_on_signal(SignalSet* signals) {
-  co_await signals->next();
-  co_await Error::aborted("stopped by a signal");
-}
-
 }  // namespace
 
 int run_await(const std::vector<std::string>& targets) {
+  // The first process of a container gets only the signals that it asks for.
   SignalSet signals = platform::stop_signals();
   Runtime runtime({.workers = 1});
-  const Result<> done = runtime.run([&] { return race(await_targets(targets), fail_on_signal(&signals)); });
+  const Result<> done = runtime.run([&] { return race(await_targets(targets), platform::fail_on_signal(&signals)); });
   if (done) return 0;
   print_to(stderr, "skerry await: {}\n", done.error().message());
   return done.error().code() == Code::kInvalidArgument ? 2 : 1;

@@ -37,12 +37,6 @@ constexpr std::chrono::milliseconds kProgressPollInterval{100};
 constexpr std::chrono::seconds kMaxUpgradeSilence{30};
 constexpr std::size_t kShownChecksumDigits = 12;
 
-Task<> fail_when_interrupted(SignalSet* signals) {
-  (void)co_await signals->next();
-  co_await Error::aborted(
-      "stopped by a signal; what has begun on a host goes on; run the same command again to finish");
-}
-
 template <class Duration>
 void add_duration(CLI::App& command, const char* name, Duration& value, const char* what, const char* usual) {
   const auto take = [&value](const std::string& text) {
@@ -233,11 +227,13 @@ Task<> ReleaseCommands::change_over_ssh(SignalSet* signals, std::string* output)
   const std::string data = parsed_->count("--data") > 0 ? std::string(arguments_.data) : kServerDataDirectory;
   platform::release::Fleet fleet(ssh_, {.service = service_, .data = data, .actor = ctl_actor()},
                                  [this](const std::string& line) { show_progress(line); });
-  Result<> outcome = co_await race(change_fleet(&fleet), fail_when_interrupted(signals)).result();
+  const char* advice = "what has begun on a host goes on; run the same command again to finish";
+  Result<> outcome = co_await race(change_fleet(&fleet), platform::fail_on_signal(signals, advice)).result();
+  for (const std::string& warning : fleet.warnings()) print_to(stderr, "warning: {}\n", warning);
   const std::vector<platform::release::FleetHost> states = fleet.states();
   for (const platform::release::FleetHost& host : states) {
     show_progress(fmt::format("{} {}", host.ssh, host.state));
-    if (command_ == "releases" && host.standing) show_progress(releases_table({{service_, host.standing->releases}}));
+    if (command_ == "releases" && host.details) show_progress(releases_table({{service_, host.details->releases}}));
   }
   if (arguments_.json) *output = to_json(states) + "\n";
   co_await std::move(outcome);
@@ -300,7 +296,7 @@ std::optional<int> ReleaseCommands::run() const {
     return finish_ctl(command_, outcome, output);
   }
   const Result<> outcome = Runtime({.workers = 1}).run([&] {
-    if (command_ == "receive") return receive_order(arguments_, parsed_->count("--data") > 0);
+    if (command_ == "receive") return receive_host_command(arguments_, parsed_->count("--data") > 0);
     if (command_ == "releases") return list(&output);
     return command_ == "upgrade" ? upgrade(&output) : change(&output);
   });

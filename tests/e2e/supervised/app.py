@@ -4,7 +4,8 @@
 Files in its working directory, named after the service, change what it does: with NAME.crash it exits at its start,
 with NAME.crash-once it does so once, with NAME.hang it does not listen, with NAME.sick /health fails, and with
 NAME.hold requests to paths that end in /hold wait. It prints when such a request, or a POST, has arrived. A path that
-ends in /env returns its variables. With FAULT="/checkout 404", the paths that contain /checkout get that status.
+ends in /env returns its variables. With FAULT="/checkout 404", the paths that contain /checkout get that status; with
+the status 206, their answer also breaks off.
 """
 
 import http.server
@@ -39,7 +40,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             body = json.dumps(dict(os.environ)).encode()
         part, _, status = os.environ.get("FAULT", "").partition(" ")
         self.send_response(int(status) if part and part in self.path else 503 if sick else 200)
-        self.send_header("content-length", str(len(body)))
+        self.close_connection = self.close_connection or (status == "206" and part in self.path)
+        self.send_header("content-length", str(len(body) + (status == "206" and part in self.path)))
         self.end_headers()
         self.wfile.write(body)
 
