@@ -185,6 +185,19 @@ class Hosts(SeveralHosts):
             one.wait_for_line("ready")
         self.assertEqual((self.folder / "turns").read_text().split(), ["in", "out", "in", "out"])
 
+    def test_a_host_that_comes_back_to_a_taken_lock_says_so(self):
+        a, b = self.two()
+        release = ("ctl", "release", "web", "--env", "SIZE=5", "--manual", *AT_ONCE, "--data")
+        self.start(binary("skerry"), *release, str(a.data), **VARIABLES).wait_for("promote")
+        a.process.send_signal(signal.SIGSTOP)
+        try:
+            wait_until("a is lost", lambda: b.states()["a"] == "lost")
+            self.start(binary("skerry"), *release, str(b.data), **VARIABLES).wait_for("promote")
+        finally:
+            a.process.send_signal(signal.SIGCONT)
+        wait_until("b hears of it", lambda: "without its lock" in json.dumps(b.api("/api/overview")["problems"]),
+                   interval=0.3, details=lambda: a.output()[-3000:])
+
     def test_readiness_ends_before_the_gateway_and_outlasts_the_registry(self):
         a, b = self.host("a", "--drain-delay", "1h"), self.host("b")
         wait_until("both are up", lambda: b.states() == {"a": "up", "b": "up"})

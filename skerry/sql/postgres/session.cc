@@ -153,13 +153,14 @@ Task<> Session::configure(DatabaseOptions options) {
   // By default, the server keeps the session of a lost machine, and its locks, for over two hours. The catalog leaves
   // out what an operator has set, and what another server lacks.
   if (direct && edition::has("sql.server_keepalives")) {
-    // The other hosts wait for those locks.
+    // The other hosts wait for those locks. No probe is sent while a reply is unacknowledged, hence the user timeout.
     const auto [idle, interval] = net::watches_other_hosts() ? std::pair(4, 2) : std::pair(15, 5);
     add(
         fmt::format("select set_config(name, value, false) from pg_catalog.pg_settings join (values "
-                    "('tcp_keepalives_idle', '{}'), ('tcp_keepalives_interval', '{}'), ('tcp_keepalives_count', '3')) "
+                    "('tcp_keepalives_idle', '{}'), ('tcp_keepalives_interval', '{}'), ('tcp_keepalives_count', '3'), "
+                    "('tcp_user_timeout', '{}s')) "
                     "as wanted (name, value) using (name) where source = 'default'",
-                    idle, interval));
+                    idle, interval, idle + (3 * interval)));
   }
   co_await exchange(options.postgres.connect_timeout);
   keeps_state_ = true;

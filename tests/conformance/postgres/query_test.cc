@@ -783,6 +783,7 @@ TEST_F(Postgres, in_the_edition_the_server_probes_its_client_unless_told_otherwi
   EXPECT_EQ(await(open().one<std::string>(query)), "15 3");
   const std::string own = url_ + (url_.contains('?') ? "&" : "?") + "options=-c%20tcp_keepalives_idle%3D99";
   EXPECT_EQ(await(open({.url = own}).one<std::string>(query)), "99 3");
+  EXPECT_EQ(await(open().one<int>("select setting::int from pg_settings where name = 'tcp_user_timeout'")), 30'000);
 }
 
 TEST_F(Postgres, metrics_add_up_the_open_pools) {
