@@ -18,7 +18,8 @@ def processor_seconds() -> float:
     return usage.ru_utime + usage.ru_stime
 
 
-def measure(programs: Path, mode: str, seeds: int) -> list[Figure]:
+def search(programs: Path, mode: str, seeds: int) -> tuple[float, float, float]:
+    """The processor seconds of a run and of a simulated second, and the real time of a run."""
     command = [str(programs / "skerry"), "simulate", str(programs / "shop_simulation_test"), "--test", f"Shop.{mode}",
                "--seeds", str(seeds), "--jobs", str(JOBS), "--no-keep"]
     before, begun = processor_seconds(), time.monotonic()
@@ -27,8 +28,15 @@ def measure(programs: Path, mode: str, seeds: int) -> list[Figure]:
     totals = re.search(r"^(\d+) runs passed, (\d+) simulated seconds", done.stdout, re.MULTILINE)
     if done.returncode != 0 or totals is None:
         raise SystemExit(done.stdout)
-    return [figure(f"{mode}: 100 simulated seconds", "processor seconds", [100 * used / int(totals[2])], 1),
-            figure(f"{mode}: 1,000 seeds", "s", [1000 * lasted / int(totals[1])], 60)]
+    return used / int(totals[1]), used / int(totals[2]), lasted / int(totals[1])
+
+
+def measure(programs: Path, mode: str, seeds: int) -> list[Figure]:
+    per_run, per_second, lasted = search(programs, mode, seeds)
+    on_postgres = search(programs, f"{mode}_on_postgres", seeds)[0]
+    return [figure(f"{mode}: 100 simulated seconds", "processor seconds", [100 * per_second], 1),
+            figure(f"{mode}: 1,000 seeds", "s", [1000 * lasted], 60),
+            figure(f"{mode}: a run on PostgreSQL against one on SQLite", "times", [on_postgres / per_run], 3)]
 
 
 def main() -> None:

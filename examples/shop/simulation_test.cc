@@ -28,7 +28,7 @@ constexpr const char* kGoods =
     "select sum(stock) + (select coalesce(sum(quantity), 0) from reservation_items join reservations using (order_id) "
     "where state != 'released') from products where sku <= 'SKU-0003'";
 constexpr const char* kMoney =
-    "select sum(balance_cents) + (select coalesce(sum(amount_cents), 0) from payments where not refunded) from "
+    "select sum(balance_cents) + (select coalesce(sum(amount_cents), 0) from payments where refunded = 0) from "
     "accounts";
 
 /// What the shop had at the start, and what it has told its buyers.
@@ -66,23 +66,24 @@ void expect_whole_orders(World& world) {
   const Ids completed = ids("order", "orders where state = 'completed'");
   EXPECT_EQ(ids("inventory", "reservations where state != 'released'"), completed);
   EXPECT_EQ(ids("inventory", "reservations where state = 'held'"), Ids());
-  EXPECT_EQ(ids("payment", "payments where not refunded"), completed);
-  EXPECT_EQ(ids("points", "grants where not revoked"), completed);
-  EXPECT_EQ(ids("logistics", "shipments where not cancelled"), completed);
+  EXPECT_EQ(ids("payment", "payments where refunded = 0"), completed);
+  EXPECT_EQ(ids("points", "grants where revoked = 0"), completed);
+  EXPECT_EQ(ids("logistics", "shipments where cancelled = 0"), completed);
   EXPECT_EQ(ids("order", "orders where state = 'completed' and order_id in (select order_id from sent_mails)"),
             completed);
 }
 
-void explore_shop(std::string_view mode) {
+void explore_shop(std::string_view mode, const std::string& database = {}) {
   ::setenv("SHOP_DATA", SHOP_FOLDER "/data", 1);  // NOLINT(concurrency-mt-unsafe): the test has one thread
   Books books;
   skerry::sim::System system({.project_file = SHOP_FOLDER "/skerry.yaml"});
-  system.service("user", set_up_user);
-  system.service("inventory", set_up_inventory);
-  system.service("payment", set_up_payment);
-  system.service("points", set_up_points);
-  system.service("logistics", set_up_logistics);
-  system.service("order", set_up_order);
+  const skerry::sim::SimulatedServiceOptions options{.environment = {{"SKERRY_DATABASE", database}}};
+  system.service("user", set_up_user, options);
+  system.service("inventory", set_up_inventory, options);
+  system.service("payment", set_up_payment, options);
+  system.service("points", set_up_points, options);
+  system.service("logistics", set_up_logistics, options);
+  system.service("order", set_up_order, options);
   system.prepare([&](World& world) -> Task<> {
     co_await world.configure({.group = "shop", .data_id = "order"}, fmt::format(R"({{"mode":"{}"}})", mode));
     books.goods = world.number("inventory", kGoods);
@@ -108,11 +109,16 @@ void explore_shop(std::string_view mode) {
     EXPECT_EQ(world.number("order", "select count(*) - count(distinct user_id) from orders where state = 'completed'"),
               0);
   });
-  skerry::sim::explore(system, {.seeds = skerry::process_variable("SKERRY_LONG_TESTS") ? 40U : 10U});
+  const unsigned few = database.empty() ? 10 : 3;
+  skerry::sim::explore(system, {.seeds = skerry::process_variable("SKERRY_LONG_TESTS") ? 40 : few});
 }
 
 TEST(Shop, by_calls) { explore_shop("sync"); }
 TEST(Shop, by_events) { explore_shop("events"); }
+// A simulation never connects to these addresses.
+TEST(Shop, by_calls_on_postgres) { explore_shop("sync", "postgres://db.example/shop"); }
+TEST(Shop, by_events_on_postgres) { explore_shop("events", "postgres://db.example/shop"); }
+TEST(Shop, by_events_on_mysql) { explore_shop("events", "mysql://db.example"); }
 
 }  // namespace
 }  // namespace shop

@@ -16,20 +16,24 @@
 #include "skerry/sim/internal/seed_range.h"
 
 namespace skerry::sim {
-BOOST_DESCRIBE_STRUCT(Report, (), (broken, text, schedule, faults, trace_hash, runs, simulated_ms, reached))
+BOOST_DESCRIBE_STRUCT(Report, (),
+                      (broken, text, schedule, faults, trace_hash, runs, simulated_ms, reached, never_ran, remarks))
 }
 
 namespace skerry::platform::simulator {
 namespace {
 
 sim::Report report_of(const Outcome& outcome) {
-  return {.broken = outcome.broken, .text = outcome_text(outcome, false)};
+  sim::Report report{.broken = outcome.broken, .remarks = {outcome.remarks.begin(), outcome.remarks.end()}};
+  report.text = outcome_text(outcome, false) + limits_text(report, true);
+  return report;
 }
 sim::Report report_of(const Error& error) { return report_of(Outcome{kValidTest, std::string(error.message())}); }
 
 Result<> apply_command(SearchSettings& settings) {
   sim::SearchOptions& options = settings.options;
   const sim::SeedRange range = sim::seeds_to_run(options.seeds);
+  settings.is_shortened = range.end - range.first < options.seeds;
   options.seeds = range.end - range.first;
   if (process_variable("SKERRY_SEED")) options.first_seed = range.first;
   const std::optional<std::string> text = process_variable(kRequestVariable);
@@ -57,9 +61,7 @@ void stop_in_debugger(const Outcome& outcome) {
 
 [[noreturn]] void boot_and_search(const Blueprint& blueprint, const SearchSettings& settings,
                                   const std::function<void(const sim::Report&)>& deliver) {
-  // The settings of this machine's own network and broker do not apply to the simulated ones.
-  for (const char* name : {"http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY",
-                           "SKERRY_KAFKA_CONFIG", "SKERRY_KAFKA_PROPERTIES"})
+  for (const char* name : kMachineVariables)
     ::unsetenv(name);  // NOLINT(concurrency-mt-unsafe): the process has one thread
   RunningSystem system(blueprint);
   Stage::Listeners& listeners = system.stage().listeners();

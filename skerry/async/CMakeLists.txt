@@ -18,7 +18,8 @@ skerry_library(async
     internal/short_lock.cc diagnostics/signal_writer.cc signals.cc sleep.cc internal/symbol_name.cc sync.cc
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
     internal/processors.cc internal/foreign_awaiter.cc internal/other_workers.cc internal/spare_workers.cc live.cc
-    internal/running_workers.cc internal/code_modules.cc internal/module_places.cc diagnostics/thread_watch.cc
+    internal/running_workers.cc internal/code_modules.cc internal/module_places.cc
+       internal/program_variables.cc diagnostics/thread_watch.cc
     ${readers} ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}

@@ -5,6 +5,7 @@
 
 #include "skerry/async/panic.h"
 #include "skerry/base/check.h"
+#include "skerry/base/internal/simulated_work.h"
 #include "skerry/events/bus/memory_bus.h"
 #include "skerry/events/bus/missing_topics.h"
 #include "skerry/events/bus/state.h"
@@ -23,6 +24,7 @@ void ServiceBus::add(Subscription subscription) {
   if (running_) panic("subscribe() was called after the service had started; call it before run() or in on_start");
   std::optional<bool>& plain = subscription.options.accept_plain_records;
   plain = plain.value_or(true);
+  skerry::internal::offer_work("handler", subscription.handler.type);
   topics_.push_back(subscription.topic);
   subscriptions_.push_back(std::move(subscription));
 }

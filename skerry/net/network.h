@@ -28,6 +28,11 @@ class Network {
   virtual Result<ListenAddress> bind_listen_address(const Address& address) = 0;
   /// Called only for host names, never for IP literals.
   virtual Result<std::vector<Address>> resolve(const HostPort& target) = 0;
+  /// Whether the server stands in for one with TLS, and so gets no handshake.
+  virtual bool skips_tls(const Address& server) const {
+    (void)server;
+    return false;
+  }
 };
 
 }  // namespace skerry::net

@@ -99,6 +99,12 @@ void Service::prepare_config(std::optional<std::string>& file, std::vector<confi
                              config::Reporter& reporter) {
   file = state_->use_file_config();
   environment = config::process_environment();
+  if (const auto& embedding = state_->embedding(); embedding && embedding->take_main_task) {
+    std::erase_if(environment, [&](const auto& outer) { return embedding->environment.contains(outer.first); });
+    for (const auto& own : embedding->environment) {
+      if (own.first.starts_with(config::kEnvironmentPrefix)) environment.emplace_back(own);
+    }
+  }
   reporter = [telemetry = &state_->telemetry()](const config::Report& report) {
     using Severity = config::Report::Severity;
     // The message may quote a decrypted secret; follow_config() logs it without.

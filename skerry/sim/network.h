@@ -10,6 +10,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <set>
 #include <string>
@@ -65,6 +66,8 @@ class Network {
     std::string name;
     /// Null while the host is down.
     HostNetwork* up = nullptr;
+    /// The name of the outside server for which the host stands in, or empty.
+    std::string outside_name = {};
   };
 
   std::size_t add_host(std::string name);
@@ -86,6 +89,8 @@ class Network {
   /// Oldest first. Expired entries are removed when the size reaches `cleared_at_`.
   std::vector<std::weak_ptr<Connection>> connections_;
   std::size_t cleared_at_ = 0;
+  /// Gets each name or address that no host has.
+  std::function<void(const std::string&)> on_unknown_host_;
 };
 
 }  // namespace skerry::sim

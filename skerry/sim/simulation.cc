@@ -78,6 +78,7 @@ bool Simulation::step() {
   timeline_.trace(choice);
   std::size_t index = 0;
   while (choice >= choices_[index]) choice -= choices_[index++];
+  stepped_ = hosts_[index].get();
   hosts_[index]->process_->run(choice, hosts_[index]->clock());
   return true;
 }

@@ -101,6 +101,7 @@ class Simulation {
   Network network_;
   std::vector<std::unique_ptr<Host>> hosts_;
   std::vector<std::size_t> choices_;
+  const Host* stepped_ = nullptr;
   bool test_ended_ = false;
 };
 

@@ -22,6 +22,8 @@ struct SearchOptions {
   unsigned jobs = 1;
   /// Runs only this schedule, as Report::schedule has it.
   std::string replay = {};
+  /// Whether a failing schedule loses the faults and the users that it does not need, which takes many runs.
+  bool shrinks = true;
 };
 
 struct Report {
@@ -38,6 +40,10 @@ struct Report {
   std::int64_t simulated_ms = 0;
   /// For each fault and state, the number of runs that reached it.
   std::map<std::string, std::int64_t> reached = {};
+  /// After a search that has passed: the routes, methods, handlers, workers, saga steps and jobs that no run has run.
+  std::vector<std::string> never_ran = {};
+  /// What stood in for production, and what else limits the result.
+  std::vector<std::string> remarks = {};
 
   bool passed() const { return broken.empty(); }
 };

@@ -24,33 +24,48 @@
 namespace skerry::sim {
 
 enum class FaultKind : std::uint8_t {
-  kCrash,      ///< An instance is killed, and starts again later.
-  kPowerCut,   ///< All instances of a service stop, and their disk may lose what was not synced.
-  kPause,      ///< An instance freezes.
-  kPartition,  ///< An instance reaches nobody, and nobody reaches it.
-  kDelay,      ///< An instance's calls and answers arrive late; its events do not.
-  kReset,      ///< An instance's connections break.
-  kSlowDisk,   ///< Each disk access of an instance takes up to half a second.
-  kClockSkew,  ///< The wall clock of a service jumps forwards or backwards.
-  kRestart,    ///< An instance stops gracefully, and starts again later.
-  kRebalance,  ///< The consumer groups of a service reassign their partitions.
-  kDuplicate,  ///< The broker gets an event or a task a second time.
-  kLateEvent,  ///< One partition delivers late, so that others overtake it.
-  kRelease,    ///< A service is replaced by the version of System::release, one instance at a time.
-  kRollback,   ///< That release is taken back.
+  kCrash,          ///< An instance is killed, and starts again later.
+  kPowerCut,       ///< All instances of a service stop, and their disk may lose what was not synced.
+  kPause,          ///< An instance freezes.
+  kPartition,      ///< An instance reaches nobody, and nobody reaches it.
+  kDelay,          ///< An instance's calls and answers arrive late; its events do not.
+  kReset,          ///< An instance's connections break.
+  kSlowDisk,       ///< Each disk access of an instance takes up to half a second.
+  kClockSkew,      ///< The wall clock of a service jumps forwards or backwards.
+  kRestart,        ///< An instance stops gracefully, and starts again later.
+  kRebalance,      ///< The consumer groups of a service reassign their partitions.
+  kDuplicate,      ///< The broker gets an event or a task a second time.
+  kLateEvent,      ///< One partition delivers late, so that others overtake it.
+  kRelease,        ///< A service is replaced by the version of System::release, one instance at a time.
+  kRollback,       ///< That release is taken back.
+  kHold,           ///< One request arrives late, even if its caller has left.
+  kRepeat,         ///< One request arrives a second time.
+  kRefuse,         ///< One request is answered with 503, and has no effect.
+  kThrottle,       ///< One request of a service is answered with 429, and has no effect.
+  kLostAnswer,     ///< One request has its effect, and is answered with 502.
+  kCutLink,        ///< An instance does not reach one other service or server.
+  kInstanceSkew,   ///< The wall clock of one instance jumps.
+  kPoint,          ///< A fault_point() returns true.
+  kConflict,       ///< A database server rolls a transaction back at its commit, and the body runs again.
+  kLostCommit,     ///< The outcome of a commit is unknown, and it has failed.
+  kUnknownCommit,  ///< The outcome of a commit is unknown, and it has succeeded.
+  kSlowCommit,     ///< A commit waits, so that later ones overtake it.
+  kReplicaLag,     ///< Database::replica() shows no new commits.
 };
 
 /// The checks that need no code.
 enum class Check : std::uint8_t {
-  kEventsArrive,   ///< Each event that an outbox or the broker accepted reaches all of its subscribers.
-  kEventsActOnce,  ///< No handler makes the same change twice for one event or task.
-  kNoDeadLetters,  ///< No event or task uses up its attempts.
-  kSagasEnd,       ///< No saga stays open or gets stuck.
-  kNoTaskLeft,     ///< Each task that was started with go() after startup ends.
-  kNoPanic,        ///< No handler throws.
-  kNoExit,         ///< No instance exits by itself once it has served.
-  kValidSql,       ///< No statement fails for its syntax, or because it does not fit the schema.
-  kNoEscape,       ///< No code uses a thread, a system clock or a socket, or writes a real file.
+  kEventsArrive,    ///< Each event that an outbox or the broker accepted reaches all of its subscribers.
+  kEventsActOnce,   ///< No handler makes the same change twice for one event or task.
+  kNoDeadLetters,   ///< No event or task uses up its attempts.
+  kSagasEnd,        ///< No saga stays open or gets stuck.
+  kNoTaskLeft,      ///< Each task that was started with go() after startup ends.
+  kNoPanic,         ///< No handler throws.
+  kNoExit,          ///< No instance exits by itself once it has served.
+  kValidSql,        ///< No statement fails for its syntax, or because it does not fit the schema.
+  kNoEscape,        ///< No code uses a thread, a system clock or a socket, or writes a real file.
+  kUsersSucceed,    ///< Without faults, the services do some work, and some request of the users succeeds.
+  kNothingUnknown,  ///< Without faults, no call goes to a host or needs a feature that the simulation lacks.
 };
 
 struct SystemOptions {
@@ -73,13 +88,17 @@ struct SystemOptions {
   std::chrono::milliseconds max_lag{0};
   /// The real time after which a run counts as hanging.
   std::chrono::seconds run_timeout{300};
+  /// The date at which the system starts, a few seconds before its users. The default is 1 January 2026, in UTC.
+  std::optional<std::chrono::system_clock::time_point> start_time = {};
+  /// Whether kRepeat also picks calls that HTTP forbids a proxy to repeat: a POST or PATCH without an Idempotency-Key.
+  bool repeats_any_call = false;
 };
 
 struct SimulatedServiceOptions {
   /// They share one database. The default is that of the project file, or 1.
   std::optional<int> instances = {};
   std::vector<std::string> arguments = {};
-  /// The variables that options and flags see. The addresses of servers and databases are the simulation's.
+  /// The variables that options, flags and getenv() see. The addresses of servers and databases are the simulation's.
   std::map<std::string, std::string> environment = {};
   /// The service's configuration as JSON, in place of the `config` of the project file.
   std::string config = {};
@@ -105,6 +124,12 @@ struct SystemParts {
   std::vector<Step> users = {};
   std::vector<std::pair<std::string, std::function<void(World&)>>> always = {};
   std::vector<std::pair<std::string, Step>> eventually = {};
+  std::vector<std::pair<std::string, std::function<bool(World&)>>> sometimes = {};
+  /// How many users each call of System::users has added.
+  std::vector<int> user_groups = {};
+  /// Their names are URLs.
+  std::vector<Program> outside = {};
+  std::string issuer = {};
 };
 
 /// Only a description: nothing runs, and no mistake is reported, before explore().
@@ -119,12 +144,21 @@ class System {
   /// side on one database. Half of the runs roll it back at some step.
   void release(std::string service, SetUp next) { parts_.releases[std::move(service)] = std::move(next); }
 
+  /// Adds a service that stands in for a server outside the system, such as "https://api.pay.example". Its host name
+  /// is its name in queries and schedules. It meets faults like any service.
+  void outside(std::string url, SetUp set_up, SimulatedServiceOptions options = {}) {
+    parts_.outside.push_back({std::move(url), std::move(set_up), std::move(options)});
+  }
+  /// Stands in for the OpenID provider with this issuer URL, whose tokens World::sign_in gives out.
+  void identity_provider(std::string issuer) { parts_.issuer = std::move(issuer); }
+
   /// Runs once, without faults, when all services are ready. Use it to create data.
   void prepare(std::function<Task<>(World&)> step) { parts_.preparations.push_back(std::move(step)); }
   /// Adds users, numbered from 0, who run concurrently and meet the faults. An error of theirs fails the run.
   void users(int count, const std::function<Task<>(World&, int)>& act) {
     for (int user = 0; user < count; ++user)
       parts_.users.emplace_back([act, user](World& world) { return act(world, user); });
+    if (count > 0) parts_.user_groups.push_back(count);
   }
 
   /// Adds a rule that must hold after every commit. `rule` takes a World&, and uses EXPECT_EQ and the like.
@@ -133,8 +167,8 @@ class System {
     static_assert(std::is_void_v<std::invoke_result_t<F&, World&>>, "this rule returns nothing; use EXPECT_TRUE in it");
     parts_.always.emplace_back(std::move(name), std::move(rule));
   }
-  /// Adds a rule that must hold once the users and the faults have ended and the system is at rest. It is tried again
-  /// until `settle_timeout`. It may also return a Task<>, whose error breaks it.
+  /// Adds a rule that must hold once the users and the faults have ended and the system is at rest. It must become true
+  /// within `settle_timeout`, and stay true on every instance. It may also return a Task<>, whose error breaks it.
   template <class F>
   void eventually(std::string name, F rule) {
     using R = std::invoke_result_t<F&, World&>;
@@ -145,6 +179,13 @@ class System {
       parts_.eventually.emplace_back(std::move(name), std::move(rule));
     }
   }
+
+  /// Requires that `happens` returns true in some run. It is asked after every commit, and at the end.
+  void sometimes(std::string name, std::function<bool(World&)> happens) {
+    parts_.sometimes.emplace_back(std::move(name), std::move(happens));
+  }
+  /// Requires that some run reaches this state: the text of a World::note, or a state as the report lists it.
+  void sometimes(std::string state) { sometimes(std::move(state), nullptr); }
 
   const SystemParts& parts() const { return parts_; }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "skerry/async/sleep.h"
+#include "skerry/auth/identity.h"
 #include "skerry/service/service.h"
 #include "skerry/sql/row.h"
 #include "skerry/testing/http.h"
@@ -45,6 +46,11 @@ class World {
   virtual Task<> configure(config::ConfigKey key, std::string text) = 0;
   /// Adds a line to the run's story, and to the states that the search has reached.
   virtual void note(const std::string& text) = 0;
+
+  /// Has a job run now, as `skerry ctl jobs run` does, and waits for up to `settle_timeout` until that has ended.
+  Task<> run_job(std::string service, std::string job);
+  /// Returns an Authorization header with a token of System::identity_provider, which is valid for a day.
+  Headers sign_in(const auth::Identity& identity, std::string audience = {});
 
   /// Reads what a service has committed, even while it is down. No simulated time passes, so several queries see one
   /// moment of the whole system. An invalid query ends the run as a failure.

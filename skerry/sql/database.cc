@@ -5,6 +5,7 @@
 #include "skerry/sql/backend/error_marks.h"
 #include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/lists.h"
+#include "skerry/sql/backend/simulated_servers.h"
 #include "skerry/sql/backend/slow_query.h"
 #include "skerry/sql/migration/ledger.h"
 #include "skerry/sql/migration/migrator.h"
@@ -34,11 +35,24 @@ Task<> set_up(F work) {
   co_await internal::with_marks(work(), internal::marked_as_fault);
 }
 
+bool names_server(const DatabaseOptions& options) {
+  return engine_of(options.url) != Engine::kSqlite ||
+         (options.url == internal::kStandInUrl && internal::simulated_servers() != nullptr);
+}
+
+void settle_url(DatabaseOptions& options) {
+  if (options.url.empty()) options.url = options.path;
+  if (internal::SimulatedServers* servers = internal::simulated_servers(); servers != nullptr && names_server(options))
+    servers->redirect(options);
+}
+
 // Sets `replicas` unless it is null.
 Task<std::unique_ptr<internal::Backend>> open_backends(DatabaseOptions options,
                                                        std::unique_ptr<internal::Backend>* replicas) {
   const Engine engine = engine_of(options.url);
-  if (engine == Engine::kSqlite) co_return co_await internal::open_sqlite(std::move(options));
+  if (!names_server(options)) co_return co_await internal::open_sqlite(std::move(options));
+  if (engine == Engine::kSqlite)
+    co_return co_await internal::simulated_servers()->open_stand_in(std::move(options), replicas);
   auto open_primary = internal::postgres::open_primary;
   auto open_replicas = internal::postgres::open_replicas;
   if (engine == Engine::kMysql) {
@@ -57,9 +71,9 @@ Database::Database(DatabaseOptions options) : Executor(engine_of(options.url)), 
 Database::~Database() = default;
 
 std::unique_ptr<Database> Database::create(DatabaseOptions options) {
-  if (options.url.empty()) options.url = options.path;
+  settle_url(options);
   std::unique_ptr<Database> database(new Database(options));
-  if (database->engine() != Engine::kSqlite && !options.postgres.replica_url.empty()) {
+  if (names_server(options) && !options.postgres.replica_url.empty()) {
     database->replica_ = std::unique_ptr<Database>(new Database(std::move(options)));
   }
   return database;
@@ -74,8 +88,8 @@ Task<> Database::connect() {
 
 Task<> Database::reconfigure(DatabaseOptions options) {
   return set_up([this, options = std::move(options)]() mutable -> Task<> {
-    if (options.url.empty()) options.url = options.path;
-    const bool has_server = engine_of(options.url) != Engine::kSqlite;
+    settle_url(options);
+    const bool has_server = names_server(options);
     if (engine_of(options.url) != engine() || (has_server && options.postgres.replica_url.empty() != !replica_)) {
       co_await Error::invalid_argument("the engine and the use of replicas cannot change without a restart");
     }

@@ -6,6 +6,10 @@
 #include <algorithm>
 
 #include "platform/project/project_file.h"
+#include "platform/simulator/run/identity_provider.h"
+#include "platform/simulator/servers/databases.h"
+#include "platform/simulator/servers/redis_relay.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/config/yaml.h"
 
 namespace skerry::platform::simulator {
@@ -21,10 +25,68 @@ Result<> apply_project_file(Blueprint& system) {
   for (auto& [name, set_up, options] : system.services) {
     const auto entry = std::ranges::find(project->services, name, &ServiceEntry::name);
     if (entry == project->services.end()) continue;
+    if (!entry->command.empty())
+      system.remarks.push_back(fmt::format("A set_up stood in for the command of {}.", name));
     if (!options.instances) options.instances = std::max(static_cast<int>(entry->instances), 1);
     options.environment.insert(entry->env.begin(), entry->env.end());
+    const PlatformEntry& shared = project->platform;
+    for (const auto& [variable, url] :
+         {std::pair("SKERRY_DATABASE", shared.database), std::pair("SKERRY_REDIS", shared.redis),
+          std::pair("SKERRY_AMQP", shared.amqp)}) {
+      if (url) options.environment.emplace(variable, *url);
+    }
+    if (entry->database_connections)
+      options.environment.emplace("SKERRY_DATABASE_CONNECTIONS", std::to_string(*entry->database_connections));
     if (entry->slots > 0) options.environment.emplace("SKERRY_SLOTS", std::to_string(*options.instances));
     if (options.config.empty() && entry->config.is_object()) options.config = boost::json::serialize(entry->config);
+  }
+  for (const ServiceEntry& entry : project->services) {
+    if (!entry.once && std::ranges::count(system.services, entry.name, &Blueprint::Program::name) == 0)
+      system.remarks.push_back(fmt::format("The project's service {} took no part.", entry.name));
+  }
+  return {};
+}
+
+// No address of a real server, and no password, gets any further.
+Result<> replace_servers(Blueprint& system, std::map<std::string, std::string>& variables) {
+  const auto take = [&variables](const char* name) {
+    const auto found = variables.extract(name);
+    return found ? found.mapped() : "";
+  };
+  const sql::Engine engine = sql::engine_of(take("SKERRY_DATABASE"));
+  if (engine != sql::Engine::kSqlite) {
+    const char* url = engine == sql::Engine::kMysql ? "mysql://database" : "postgres://database";
+    variables.emplace("SKERRY_DATABASE", url);
+    system.has_postgres |= gets_real_postgres(url);
+  }
+  if (!take("SKERRY_AMQP").empty()) system.remarks.emplace_back("The model of Kafka stood in for RabbitMQ.");
+  if (take("SKERRY_REDIS").empty()) return {};
+  if (!find_redis_server().empty()) {
+    system.has_redis = true;
+    variables.emplace("SKERRY_REDIS", "");
+  } else if (edition::has("simulation.real_postgres")) {
+    return fail(Error::failed_precondition(
+        "the system uses Redis, so the simulation needs redis-server or valkey-server in PATH; "
+        "install it, as with apt-get install redis-server"));
+  } else {
+    system.lacks_redis = true;
+    system.remarks.emplace_back(
+        "Without redis-server in PATH, caches were in memory, and each rule was checked only once.");
+  }
+  return {};
+}
+
+Result<> add_outside_servers(Blueprint& system) {
+  if (!system.issuer.empty()) system.outside.push_back({system.issuer, identity_provider(system.issuer), {}});
+  for (Blueprint::Program program : system.outside) {
+    const Result<http::Uri> url = http::Uri::parse(program.name);
+    if (!url || !url->host.contains('.') || net::Address::from_ip(url->host, 0))
+      return fail(Error::invalid_argument("expected a URL with a host name, such as https://api.pay.example, got '{}'",
+                                          program.name));
+    system.remarks.push_back(fmt::format("A set_up stood in for {}, without TLS.", program.name));
+    program.name = url->host;
+    system.outside_urls.emplace(url->host, *url);
+    system.services.push_back(std::move(program));
   }
   return {};
 }
@@ -33,7 +95,10 @@ Result<> check_services(Blueprint& system) {
   std::set<std::string> names;
   std::int64_t instances = 0;
   for (auto& [name, set_up, options] : system.services) {
-    if (Result<> named = check_service_name("service()", name); !named) return named;
+    if (Result<> named = system.outside_urls.contains(name) ? Result<>() : check_service_name("service()", name);
+        !named)
+      return named;
+    if (Result<> replaced = replace_servers(system, options.environment); !replaced) return replaced;
     if (name.starts_with('_') || !names.insert(name).second)
       return fail(Error::invalid_argument("the name {} is taken; give each service its own", name));
     options.instances = options.instances.value_or(1);
@@ -65,6 +130,9 @@ Result<Blueprint> make_blueprint(const sim::SystemParts& parts) {
     if (!settings) return fail(std::move(settings).error().annotate("SystemOptions::gateway"));
     system.gateway = *std::move(settings);
   }
+  if (system.gateway.is_object() && system.gateway.get_object().erase("tls") > 0)
+    system.remarks.emplace_back("The gateway ran without its tls section.");
+  if (Result<> added = add_outside_servers(system); !added) return fail(std::move(added));
   if (Result<> checked = check_services(system); !checked) return fail(std::move(checked));
   if (system.users.empty()) return fail(Error::invalid_argument("the system has no workload; call users()"));
   const std::chrono::milliseconds run_timeout = options.run_timeout;
@@ -72,6 +140,8 @@ Result<Blueprint> make_blueprint(const sim::SystemParts& parts) {
       {options.call_timeout, options.workload_timeout, options.settle_timeout, options.max_fault_time, run_timeout});
   if (least.count() <= 0 || options.arrival_interval.count() < 0 || most > std::chrono::days(365))
     return fail(Error::invalid_argument("the times in SystemOptions must be positive, and at most a year"));
+  if (Result<> prepared = system.has_postgres ? prepare_postgres() : Result<>(); !prepared)
+    return fail(std::move(prepared));
   return system;
 }
 

@@ -5,20 +5,24 @@
 
 #include <boost/json/value.hpp>
 
+#include "skerry/http/uri.h"
 #include "skerry/simulator/system.h"
 
 namespace skerry::platform::simulator {
 
-/// The machines that every system has, or may have.
-inline constexpr const char* kRegistry = "_registry";
-inline constexpr const char* kBroker = "_broker";
-inline constexpr const char* kGateway = "_gateway";
-inline constexpr const char* kUsers = "_users";
-
-/// Each service has its `instances`.
+/// Each service has its `instances`, and the variables of its servers. Those outside are among them, by their hosts.
 struct Blueprint : sim::SystemParts {
   /// Null without a gateway.
   boost::json::value gateway = {};
+  /// By host.
+  std::map<std::string, http::Uri> outside_urls = {};
+  bool has_redis = false;
+  /// It has a service on a real PostgreSQL.
+  bool has_postgres = false;
+  /// A cache that Redis keeps coherent in production is in each instance's memory here.
+  bool lacks_redis = false;
+  /// For the report.
+  std::vector<std::string> remarks = {};
 };
 
 Result<Blueprint> make_blueprint(const sim::SystemParts& parts);

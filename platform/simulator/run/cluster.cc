@@ -66,6 +66,7 @@ void Cluster::start(Instance& instance) {
     launched = fail(Error::internal("panic: {}", panic_message(std::current_exception())));
   }
   if (!launched) stage_.end(kStarts, fmt::format("{} cannot start: {}", node.name, launched.error().message()));
+  if (stage_.listeners().on_step) stage_.listeners().on_step(&node);
   go_on(node.runtime->worker(0), "main", &Cluster::run_main, this, &instance);
 }
 
@@ -118,7 +119,7 @@ void Cluster::stop(Node& node, Millis outage) {
   Instance& instance = instance_of(node);
   if (!instance.launch || !instance.launch->app) return kill(node, outage);
   instance.start_at = std::max(instance.start_at, steady_now() + outage);
-  instance.is_stopping = true;
+  instance.is_stopping = node.is_stopping = true;
   instance.launch->app->stop();
 }
 

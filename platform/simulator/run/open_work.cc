@@ -21,13 +21,16 @@ constexpr const char* kOpenSagaQuery =
 constexpr const char* kBegunJobsQuery =
     "select name || json_extract(value, '$.view.id') from skerry_job, json_each(state, '$.runs') "
     "where json_extract(value, '$.view.attempt') > 0";
+constexpr const char* kBegunJobsOnPostgres =
+    "select name || (run #>> '{view,id}') from skerry_job, json_array_elements(state::json -> 'runs') as run "
+    "where (run #>> '{view,attempt}')::int > 0";
 constexpr Millis kJobLookDelay{500};
 constexpr const char* kLagAdvice = "\nIf the system never stops publishing, set SystemOptions::max_lag.";
 // The library's own detached tasks, which live as long as their connections or the program.
-constexpr auto kLibraryTasks =
-    std::to_array<std::string_view>({"main", "http server", "http connection", "http request", "http endpoints",
-                                     "http client connection", "cache invalidations", "redis connection",
-                                     "redis topology", "kafka producer", "kafka consumer", "amqp connection"});
+constexpr auto kLibraryTasks = std::to_array<std::string_view>(
+    {"main", "http server", "http connection", "http request", "http endpoints", "http client connection",
+     "cache invalidations", "redis connection", "redis topology", "kafka producer", "kafka consumer", "amqp connection",
+     "sql pool"});
 // A task for the next day must not keep a system from settling.
 constexpr std::array<std::string_view, 2> kDistantLanes{".delay-100s", ".delay-1000s"};
 
@@ -67,9 +70,15 @@ std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& b
   const Millis overdue =
       lag.count() > 0 ? std::chrono::floor<Millis>(system_now().time_since_epoch()) - lag : Millis::max();
   const std::vector<sql::Value> before{std::int64_t{overdue.count()}};
+  std::set<std::string_view> asked;
   for (const Instance& instance : cluster.instances()) {
     Machine& service = *instance.node->machine;
     if (!instance.launch || service.name.starts_with('_')) continue;
+    if (const std::optional<TaskInfo> task = task_left(instance); task && stage.checks(Check::kNoTaskLeft)) {
+      return OpenWork{std::string(name_of(Check::kNoTaskLeft)),
+                      fmt::format("in {}: {}", instance.node->name, stage.is_telling() ? task->text() : task->name)};
+    }
+    if (!asked.insert(service.name).second) continue;
     for (const char* query : kBacklogQueries) {
       const std::vector<std::string> backlog = reader.texts(service, query, before);
       if (!backlog.empty()) return OpenWork{kSettles, service.name + " " + backlog.front() + kLagAdvice};
@@ -77,10 +86,6 @@ std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& b
     const std::vector<std::string> sagas = reader.texts(service, kOpenSagaQuery, before);
     if (!sagas.empty() && stage.checks(Check::kSagasEnd))
       return OpenWork{std::string(name_of(Check::kSagasEnd)), fmt::format("in {}, {}", service.name, sagas.front())};
-    if (const std::optional<TaskInfo> task = task_left(instance); task && stage.checks(Check::kNoTaskLeft)) {
-      return OpenWork{std::string(name_of(Check::kNoTaskLeft)),
-                      fmt::format("in {}: {}", instance.node->name, stage.is_telling() ? task->text() : task->name)};
-    }
   }
   return std::nullopt;
 }
@@ -90,8 +95,9 @@ void await_begun_jobs(Stage& stage, DatabaseReader& reader, const std::vector<st
   const auto begun_runs = [&] {
     std::set<std::string> runs;
     for (const std::string& service : services) {
-      for (const std::string& run : reader.texts(*stage.machine(service), kBegunJobsQuery, {}))
-        runs.insert(service + run);
+      Machine& machine = *stage.machine(service);
+      const char* query = machine.store == Store::kPostgres ? kBegunJobsOnPostgres : kBegunJobsQuery;
+      for (const std::string& run : reader.texts(machine, query, {})) runs.insert(service + run);
     }
     return runs;
   };

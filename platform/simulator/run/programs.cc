@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/simulator/run/programs.h"
 
+#include <algorithm>
+
 #include "platform/etcd/server.h"
 #include "platform/gateway/live_gateway.h"
 #include "platform/hosting/gateway_events.h"
 #include "platform/hosting/gateway_registry.h"
 #include "platform/hosting/registry_access.h"
 #include "platform/simulator/broker/clients.h"
+#include "platform/simulator/run/call_faults.h"
+#include "platform/simulator/servers/redis_relay.h"
 #include "skerry/async/scope.h"
 #include "skerry/etcd/connect.h"
 #include "skerry/service/internal/embedding.h"
@@ -30,10 +34,11 @@ class KafkaModel final : public kafka::internal::Model {
   }
 };
 
-std::map<std::string, std::string> environment_of(const Node& node, const sim::SimulatedServiceOptions& options) {
+std::map<std::string, std::string> environment_of(const Node& node, const sim::SimulatedServiceOptions& options,
+                                                  std::uint16_t port) {
   std::map<std::string, std::string> variables{{"SKERRY_DATA", std::string(kDataDirectory)},
-                                               {"SKERRY_LISTEN", fmt::format("0.0.0.0:{}", kServicePort)},
-                                               {"SKERRY_ADVERTISE", node.host->address(kServicePort).to_string()},
+                                               {"SKERRY_LISTEN", fmt::format("0.0.0.0:{}", port)},
+                                               {"SKERRY_ADVERTISE", node.host->address(port).to_string()},
                                                {"SKERRY_INSTANCE", fmt::format("{}-{}", node.name, node.life)},
                                                {"SKERRY_ETCD", registry_url()},
                                                {"SKERRY_KAFKA", kBrokerAddress},
@@ -43,9 +48,12 @@ std::map<std::string, std::string> environment_of(const Node& node, const sim::S
   for (const auto& variable : options.environment) {
     if (!variable.first.starts_with("OTEL_")) variables.insert(variable);
   }
-  for (const char* name : {"SKERRY_DATABASE", "SKERRY_REDIS", "SKERRY_AMQP", "SKERRY_REGISTRY", "SKERRY_CONFIG",
-                           "SKERRY_ADMIN", "SKERRY_LOG_LEVEL"})
+  for (const char* name : {"SKERRY_REGISTRY", "SKERRY_CONFIG", "SKERRY_ADMIN", "SKERRY_LOG_LEVEL"})
     variables.erase(name);
+  for (const char* name : kMachineVariables) variables.erase(name);
+  if (const auto redis = variables.find("SKERRY_REDIS"); redis != variables.end())
+    redis->second =
+        "redis://" + Stage::current()->machine(kRedis)->nodes.front()->host->address(kRedisPort).to_string();
   return variables;
 }
 
@@ -83,22 +91,29 @@ std::string registry_url() {
   return "http://" + Stage::current()->machine(kRegistry)->nodes.front()->host->address(kRegistryPort).to_string();
 }
 
-Program service_program(sim::SystemParts::Program service, TelemetryWatch& watch) {
-  return [service = std::move(service), &watch](Node& node, Launch& launch) -> Result<> {
+Program service_program(sim::SystemParts::Program service, TelemetryWatch& watch, GlobalsWatch& globals,
+                        std::uint16_t port) {
+  if (port != 0) std::ranges::replace(service.name, '.', '-');
+  return [service = std::move(service), &watch, &globals, port](Node& node, Launch& launch) -> Result<> {
     Result<> started;
+    node.environment = environment_of(node, service.options, port != 0 ? port : kServicePort);
     // Only run() calls these.
-    skerry::internal::Embedding embedding{service.options.arguments, environment_of(node, service.options),
+    skerry::internal::Embedding embedding{service.options.arguments, node.environment,
                                           [&started](const Error& error) { started = fail(error); }};
     embedding.take_main_task = [&launch](std::function<Task<>()> main) { launch.main = std::move(main); };
     embedding.make_log_sink = make_silent_sink;
+    embedding.on_database = [&globals](const void* database) { globals.note_own(database); };
+    embedding.intercept = std::bind_front(intercept_call, std::ref(node));
     launch.app = std::make_unique<Service>(service.name, std::move(embedding));
     Service& app = *launch.app;
+    globals.note_own(&app);
     watch.watch(node, app.telemetry());
     service.set_up(app);
-    if (!app.database_options().url.empty())
+    const std::string& url = app.database_options().url;
+    if (!url.empty() && sql::engine_of(url) == sql::Engine::kSqlite)
       return fail(
-          Error::invalid_argument("a simulation runs each service on its own SQLite file; remove the database's URL"));
-    node.machine->database = app.database_options().path;
+          Error::invalid_argument("a simulation gives each service its own SQLite file; remove the database's URL"));
+    if (url.empty()) node.machine->database = app.database_options().path;
     app.background("simulation", [&launch] { return note_ready(&launch); });
     app.run();
     if (started && !launch.main) return fail(Error::invalid_argument("its arguments make it exit without serving"));
@@ -116,8 +131,6 @@ Program registry_program() {
 Program gateway_program(const Blueprint& system, TelemetryWatch& watch) {
   gateway::LiveGatewayOptions options{.file = system.options.project_file, .section = system.gateway};
   if (options.file.empty()) options.file = "skerry.yaml";
-  // Certificates expire by the real clock.
-  if (options.section.is_object()) options.section.get_object().erase("tls");
   return [options, &watch](Node& node, Launch& launch) -> Result<> {
     launch.telemetry = std::make_unique<telemetry::Telemetry>(telemetry::TelemetryOptions{
         .service = "gateway", .log = {.sink = make_silent_sink()}, .sampling_rule = telemetry::SamplingRule()});
@@ -127,10 +140,11 @@ Program gateway_program(const Blueprint& system, TelemetryWatch& watch) {
   };
 }
 
-Program broker_program() {
-  return [](Node&, Launch& launch) -> Result<> {
+Program plain_program(std::function<Task<>()> main) {
+  if (!main) main = []() -> Task<> { co_await Event().wait(); };
+  return [main = std::move(main)](Node&, Launch& launch) -> Result<> {
     launch.ready_since = steady_now();
-    launch.main = []() -> Task<> { co_await Event().wait(); };
+    launch.main = main;
     return {};
   };
 }

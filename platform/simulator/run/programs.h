@@ -3,16 +3,23 @@
 // The programs of the nodes: the user's services, and the real registry and gateway.
 #pragma once
 
+#include <array>
 #include <functional>
 #include <memory>
 
 #include "platform/simulator/run/blueprint.h"
+#include "platform/simulator/watch/globals_watch.h"
 #include "platform/simulator/watch/telemetry_watch.h"
 
 namespace skerry::platform::simulator {
 
 inline constexpr std::uint16_t kRegistryPort = 2379;
 inline constexpr std::uint16_t kServicePort = 8080;
+
+/// The settings of a real network and broker, which do not apply to the simulated ones.
+inline constexpr std::array kMachineVariables{
+    "http_proxy", "HTTP_PROXY", "https_proxy",         "HTTPS_PROXY",
+    "all_proxy",  "ALL_PROXY",  "SKERRY_KAFKA_CONFIG", "SKERRY_KAFKA_PROPERTIES"};
 
 /// One process of a node. It is never destroyed.
 struct Launch {
@@ -27,10 +34,12 @@ struct Launch {
 using Program = std::function<Result<>(Node&, Launch&)>;
 
 std::string registry_url();
-Program service_program(sim::SystemParts::Program service, TelemetryWatch& watch);
+/// `port` is that of an outside server, or 0.
+Program service_program(sim::SystemParts::Program service, TelemetryWatch& watch, GlobalsWatch& globals,
+                        std::uint16_t port = 0);
 Program registry_program();
 Program gateway_program(const Blueprint& system, TelemetryWatch& watch);
-/// The Broker needs only a node that is up.
-Program broker_program();
+/// For the servers that need only a node that is up, and maybe one task.
+Program plain_program(std::function<Task<>()> main = nullptr);
 
 }  // namespace skerry::platform::simulator

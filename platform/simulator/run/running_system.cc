@@ -2,6 +2,7 @@
 #include "platform/simulator/run/running_system.h"
 
 #include <algorithm>
+#include <array>
 
 #include "platform/simulator/stage/escapes.h"
 #include "platform/simulator/stage/sqlite_disk.h"
@@ -10,6 +11,8 @@
 #include "skerry/async/recover.h"
 #include "skerry/async/sleep.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/sim/internal/controls.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -19,6 +22,16 @@ constexpr Millis kTickInterval{20};
 constexpr Millis kWarmUpTime{3'000};
 constexpr Millis kFirstLookDelay{200};
 constexpr Millis kMaxLookDelay{5'000};
+// Between the looks at rules that have become true.
+constexpr std::array kSteadyDelays{Millis(50), Millis(250)};
+// A balancer that picks by a key never shows some instances to a rule.
+constexpr int kMaxLooksPerInstance = 12;
+constexpr Millis kRedisReconnectTime{1'000};
+constexpr const char* kForeignColumnsQuery =
+    "select 'select ' || quote(t.name || '.' || c.name || ' is ' || c.type) || ' from \"' || t.name || '\" where \"' "
+    "|| "
+    "c.name || '\" is null limit 1' from sqlite_master t, pragma_table_info(t.name) c where t.type = 'table' and "
+    "(c.type like '%serial%' or c.type like '%auto_increment%')";
 
 constinit thread_local RunningSystem* this_system = nullptr;
 
@@ -27,10 +40,21 @@ constinit thread_local RunningSystem* this_system = nullptr;
 RunningSystem::RunningSystem(Blueprint blueprint)
     : blueprint_(std::move(blueprint)),
       stage_(blueprint_.options),
-      broker_(stage_, *cluster_.add(stage_.add_node(kBroker, "broker"), broker_program()).node),
-      users_(cluster_.add(stage_.add_node(kUsers, "users"),
-                          service_program({"simulated-users", [](Service& app) { app.events(); }, {}}, telemetry_))) {
+      broker_(stage_, *cluster_.add(stage_.add_node(kBroker, "broker"), plain_program()).node),
+      sql_listeners_{&audit_,
+                     [this] {
+                       evidence_.note_commit();
+                       check_always();
+                     }},
+      database_(cluster_.add(stage_.add_node(kDatabase, "database"), plain_program())),
+      users_(cluster_.add(
+          stage_.add_node(kUsers, "users"),
+          service_program({"simulated-users", [](Service& app) { app.events(); }, {}}, telemetry_, globals_))) {
   this_system = this;
+  database_.is_wanted = false;
+  for (const std::string& remark : blueprint_.remarks) stage_.remark(remark);
+  if (blueprint_.has_redis)
+    cluster_.add(stage_.add_node(kRedis, "redis"), plain_program([this] { return redis_->serve(); }));
   cluster_.add(stage_.add_node(kRegistry, "registry"), registry_program());
   if (!blueprint_.gateway.is_null())
     cluster_.add(stage_.add_node(kGateway, "gateway"), gateway_program(blueprint_, telemetry_));
@@ -51,27 +75,44 @@ void RunningSystem::add_service(const sim::SystemParts::Program& service, bool i
     sim::SystemParts::Program own = service;
     if (own.options.environment.contains("SKERRY_SLOTS"))
       own.options.environment["SKERRY_SLOT"] = std::to_string(i - 1);
-    cluster_.add(node, service_program(own, telemetry_), is_next);
+    const auto outside = blueprint_.outside_urls.find(service.name);
+    const bool is_outside = outside != blueprint_.outside_urls.end();
+    if (is_outside) sim::Controls::stand_in(*node.host, service.name);
+    cluster_.add(node, service_program(own, telemetry_, globals_, is_outside ? outside->second.port : 0), is_next);
   }
 }
 
-Targets RunningSystem::targets() const {
-  Targets targets{.servers = {kRegistry, kBroker}, .users = static_cast<int>(blueprint_.users.size())};
+Targets RunningSystem::targets() {
+  Targets targets{.servers = {kRegistry, kBroker},
+                  .user_groups = blueprint_.user_groups,
+                  .has_finer_faults = edition::has("simulation.finer_faults")};
   if (!blueprint_.gateway.is_null()) targets.servers.emplace_back(kGateway);
-  for (const auto& service : blueprint_.services) targets.services.push_back(service.name);
+  if (databases_.is_used()) targets.servers.emplace_back(kDatabase);
+  if (redis_) targets.servers.emplace_back(kRedis);
+  for (const auto& service : blueprint_.services) {
+    const Machine& machine = *stage_.machine(service.name);
+    targets.services.push_back(service.name);
+    if (machine.has_replica) targets.with_replica.push_back(service.name);
+    // Those that share an SQLite file share a clock.
+    if (machine.nodes.size() > 1 && (machine.store != Store::kFile || machine.sqlite_files.empty()))
+      targets.spread.push_back(service.name);
+  }
   for (const auto& [service, next] : blueprint_.releases) targets.released.push_back(service);
   return targets;
 }
 
-Result<> RunningSystem::check(const Schedule& schedule) const {
+Result<> RunningSystem::check(const Schedule& schedule) {
   const Targets known = targets();
-  if (schedule.users && schedule.users->lower_bound(known.users) != schedule.users->end())
-    return fail(Error::invalid_argument("this system has only the users 0 to {}", known.users - 1));
+  const auto users = static_cast<int>(blueprint_.users.size());
+  if (schedule.users && schedule.users->lower_bound(users) != schedule.users->end())
+    return fail(Error::invalid_argument("this system has only the users 0 to {}", users - 1));
   for (const Fault& fault : schedule.faults) {
     const auto is_in = [&](const auto& names) { return std::ranges::count(names, fault.service) > 0; };
     bool fits = is_in(known.services) || is_in(known.servers);
     if (fault.kind == FaultKind::kDuplicate || fault.kind == FaultKind::kLateEvent) fits |= fault.service == kUsers;
     if (fault.kind == FaultKind::kRelease || fault.kind == FaultKind::kRollback) fits = is_in(known.released);
+    if (!fault.peer.empty() && stage_.machine(fault.peer) == nullptr)
+      return fail(Error::invalid_argument("this system has no {} to be cut off from", fault.peer));
     if (!fits)
       return fail(Error::invalid_argument("this system can have no {} of {}", name_of(fault.kind), fault.service));
   }
@@ -80,7 +121,11 @@ Result<> RunningSystem::check(const Schedule& schedule) const {
 
 void RunningSystem::tick() {
   if (faults_) faults_->tick();
+  database_.is_wanted = databases_.is_used();
   cluster_.supervise();
+  if (PostgresRelay* postgres = databases_.postgres()) postgres->tick();
+  if (redis_) redis_->tick();
+  if (owes_check_) check_always();
   for (const Instance& instance : cluster_.instances()) {
     if (!faults_ && !instance.failure.empty())
       stage_.end(kStarts, instance.node->name + " exited: " + instance.failure);
@@ -91,7 +136,11 @@ void RunningSystem::tick() {
 void RunningSystem::boot() {
   seed_secure_randomness(0);
   use_simulated_sqlite_disk();
-  watch_sql(audit_, [this] { check_always(); });
+  give_nodes_own_variables();
+  watch_sqlite(sql_listeners_);
+  stage_.listeners().before_end = [this](Outcome& outcome) { conclude(outcome); };
+  stage_.listeners().on_step = [this](const Node* node) { globals_.look(node); };
+  if (blueprint_.has_redis) redis_.emplace(stage_, *stage_.machine(kRedis)->nodes.front());
   tick();
   settle(false);
   stage_.run_for(kWarmUpTime);
@@ -102,14 +151,77 @@ void RunningSystem::boot() {
     settle(false);
   }
   audit_.check();
+  freeze();
+}
+
+void RunningSystem::freeze() {
+  if (PostgresRelay* postgres = databases_.postgres()) {
+    if (!stage_.run_until(blueprint_.options.settle_timeout, [&] { return postgres->is_quiet(); }))
+      stage_.end(kStarts,
+                 "A service keeps a transaction open all the time, so the database cannot be copied for the runs.");
+    postgres->freeze();
+  }
+  if (redis_) redis_->freeze();
+}
+
+void RunningSystem::thaw() {
+  if (PostgresRelay* postgres = databases_.postgres()) postgres->thaw();
+  if (!redis_) return;
+  redis_->thaw();
+  auto on_line = std::exchange(stage_.listeners().on_line, nullptr);
+  stage_.run_for(kRedisReconnectTime);
+  stage_.listeners().on_line = std::move(on_line);
+}
+
+void RunningSystem::conclude(Outcome& outcome) {
+  evidence_.conclude(outcome);
+  check_dialect(outcome);
+  if (!outcome.broken.empty() && outcome.experience.struck.empty() && !evidence_.lack().empty())
+    outcome.details += "\n" + evidence_.lack();
+  outcome.subjects = looks_.subjects_of(outcome.broken);
+  if (PostgresRelay* postgres = databases_.postgres()) postgres->stop();
+  if (redis_) redis_->stop();
+}
+
+void RunningSystem::check_dialect(Outcome& outcome) {
+  const bool is_refused =
+      (outcome.broken == kStarts || outcome.broken == name_of(Check::kValidSql)) &&
+      (outcome.details.contains("syntax error") || outcome.details.contains("no such function") ||
+       outcome.details.contains("unrecognized token") || outcome.details.contains("unknown table option"));
+  for (const auto& service : blueprint_.services) {
+    Machine& machine = *stage_.machine(service.name);
+    const std::string_view product = databases_.replaced_product(machine);
+    if (product.empty()) continue;
+    const std::string advice =
+        fmt::format("{} deploys on {}, for which SQLite stands in, so a simulation runs only SQL that both accept. {}",
+                    service.name, product,
+                    product == "MySQL" ? "Write that, or choose by Database::engine()."
+                                       : "In edition 2027, it runs a real PostgreSQL.");
+    if (is_refused && outcome.details.starts_with(service.name)) {
+      outcome.broken = kValidTest;
+      outcome.details += "\n" + advice;
+    }
+    // SQLite takes such a column for one of an unknown type, and leaves it empty.
+    const bool is_calm = outcome.experience.struck.empty() && faults_;
+    for (const std::string& query :
+         is_calm ? reader_.texts(machine, kForeignColumnsQuery, {}) : std::vector<std::string>()) {
+      for (const std::string& column : reader_.texts(machine, query, {}))
+        outcome.doubt = fmt::format("{}, and has got no value.\n{}", column, advice);
+    }
+  }
 }
 
 void RunningSystem::play(const Schedule& schedule) {
   const sim::SystemOptions& options = blueprint_.options;
+  // It costs time at every step.
+  if (!stage_.is_telling() && schedule != Schedule()) stage_.listeners().on_step = nullptr;
+  thaw();
+  evidence_.begin();
   stage_.begin(schedule.seed);
   seed_secure_randomness(random_u64());
   use_simulated_sqlite_disk();
-  faults_.emplace(stage_, cluster_, broker_, schedule.faults);
+  faults_.emplace(stage_, cluster_, broker_, databases_, schedule.faults);
+  stage_.listeners().on_trouble = std::bind_front(&FaultInjector::note_trouble, &*faults_);
   stage_.listeners().on_moment = [this](const Moment& moment) {
     const auto user = std::ranges::find(traces_of_users_, moment.trace);
     const bool is_known = moment.trace.valid() && user != traces_of_users_.end();
@@ -125,13 +237,14 @@ void RunningSystem::play(const Schedule& schedule) {
   }
   await_steps("user", kUsersFinish);
   settle(false);
-  stage_.outcome().busy_ms = stage_.elapsed_ms();
-  stage_.listeners().on_moment = nullptr;
+  stage_.outcome().experience.busy_ms = stage_.elapsed_ms();
+  stage_.listeners().on_moment = [this](const Moment& moment) { looks_.note(moment); };
   faults_->stop();
   await_begun_jobs(stage_, reader_, targets().services);
   // Younger work may stay open, so that of the users has to age.
   if (options.max_lag.count() > 0) stage_.run_for(options.max_lag);
   settle(true);
+  check_sometimes();
   stop_services();
   stage_.end();
 }
@@ -154,7 +267,10 @@ Task<> RunningSystem::run_step(sim::SystemParts::Step step, std::string name, in
   // All that one user does, retries included, is one trace.
   const telemetry::Span span = telemetry::Span::start(name);
   if (user >= 0) traces_of_users_[static_cast<std::size_t>(user)] = span.context().trace_id;
-  if (unmet_) stage_.leave_out_of_story(span.context().trace_id);
+  if (unmet_) {
+    stage_.leave_out_of_story(span.context().trace_id);
+    looks_.follow(span.context().trace_id);
+  }
   const auto ended = co_await recovered(step(world_)).result();
   if (!ended || !*ended) note_failed_expectation((ended ? ended->error().error() : ended.error()).to_string());
   --steps_running_;
@@ -172,8 +288,12 @@ void RunningSystem::note_failed_expectation(const std::string& text) {
 
 void RunningSystem::check_always() {
   if (!faults_) return;
+  owes_check_ = databases_.postgres() != nullptr && databases_.postgres()->is_changing_schema();
+  if (owes_check_) return;
+  const std::string looking = looks_.rule();
   for (const auto& [name, rule] : blueprint_.always) {
     const std::string outer = std::exchange(rule_, name);
+    looks_.begin(name);
     try {
       rule(world_);
     } catch (...) {
@@ -181,17 +301,51 @@ void RunningSystem::check_always() {
     }
     rule_ = outer;
   }
+  looks_.begin(looking);
+  check_sometimes();
 }
 
-std::optional<OpenWork> RunningSystem::find_broken_rule() {
+void RunningSystem::check_sometimes() {
+  for (const auto& [name, happens] : blueprint_.sometimes) {
+    if (!happens) continue;
+    std::string state = std::string(kNoteState) + name;
+    if (!stage_.outcome().reached.contains(state) && happens(world_)) stage_.reach(std::move(state));
+  }
+}
+
+std::optional<OpenWork> RunningSystem::find_broken_rule(bool only_unsure) {
   for (const auto& [name, rule] : blueprint_.eventually) {
+    if (only_unsure && looks_.has_met_all(name, cluster_)) continue;
     unmet_.emplace();
+    looks_.begin(name);
     start_step(rule, "rule");
     await_steps("rule", name);
+    looks_.begin("");
     if (std::string unmet = *std::exchange(unmet_, std::nullopt); !unmet.empty())
       return OpenWork{name, std::move(unmet)};
   }
   return std::nullopt;
+}
+
+std::optional<OpenWork> RunningSystem::find_unsteady_rule() {
+  looks_.start_over();
+  std::optional<OpenWork> open = find_broken_rule();
+  if (open || blueprint_.eventually.empty() || blueprint_.lacks_redis) return open;
+  if (const std::string acting = looks_.acting_rule(); !acting.empty()) {
+    stage_.remark(fmt::format("The rule \"{}\" may change data, so nothing shows that the rules stay true.", acting));
+    return std::nullopt;
+  }
+  for (const Millis delay : kSteadyDelays) {
+    if (!open) stage_.run_for(delay);
+    if (!open) open = find_broken_rule();
+  }
+  int most = 1;
+  for (const auto& service : blueprint_.services) most = std::max(most, *service.options.instances);
+  for (int look = 0; !open && look < most * kMaxLooksPerInstance; ++look) open = find_broken_rule(true);
+  if (open)
+    open->details +=
+        "\nThe rule had been true just before. Look for an instance with stale data, or for data that keeps changing.";
+  return open;
 }
 
 void RunningSystem::settle(bool with_rules) {
@@ -204,7 +358,7 @@ void RunningSystem::settle(bool with_rules) {
     std::optional<OpenWork> open = find_open_work(stage_, cluster_, broker_, reader_);
     if (!open && with_rules) {
       audit_.check();
-      open = find_broken_rule();
+      open = find_unsteady_rule();
     }
     if (!open) return;
     const Millis allowance = faults_ ? faults_->allowance() : Millis(0);

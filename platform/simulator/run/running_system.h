@@ -10,6 +10,7 @@
 #include "platform/simulator/run/fault_injector.h"
 #include "platform/simulator/run/open_work.h"
 #include "platform/simulator/run/users_world.h"
+#include "platform/simulator/servers/redis_relay.h"
 
 namespace skerry::platform::simulator {
 
@@ -24,10 +25,10 @@ class RunningSystem {
 
   /// Starts everything, runs the preparations, and waits until the system is at rest.
   void boot();
-  /// Without the moments, which a run supplies.
-  Targets targets() const;
+  const Blueprint& blueprint() const { return blueprint_; }
+  Targets targets();
   /// Fails if the schedule is of another system.
-  Result<> check(const Schedule& schedule) const;
+  Result<> check(const Schedule& schedule);
   [[noreturn]] void play(const Schedule& schedule);
 
   void note_failed_expectation(const std::string& text);
@@ -35,13 +36,24 @@ class RunningSystem {
  private:
   void add_service(const sim::SystemParts::Program& service, bool is_next);
   void tick();
+  /// Stops the real servers, so that each run can have its own.
+  void freeze();
+  void thaw();
+  /// Call it at the end of the run, or of a start that fails.
+  void conclude(Outcome& outcome);
+  /// Makes the test invalid if a service needs SQL that its stand-in lacks.
+  void check_dialect(Outcome& outcome);
   /// Starts a task on the users' node. `user` is -1 for preparations and rules.
   void start_step(const sim::SystemParts::Step& step, const char* name, int user = -1, Millis delay = {});
   Task<> run_step(sim::SystemParts::Step step, std::string name, int user, Millis delay);
   /// Breaks `rule` if the steps of this name take too long.
   void await_steps(const char* name, std::string_view rule);
   void check_always();
-  std::optional<OpenWork> find_broken_rule();
+  void check_sometimes();
+  /// With `only_unsure`, leaves out the rules that have met every instance.
+  std::optional<OpenWork> find_broken_rule(bool only_unsure = false);
+  /// The same, with as many looks as it takes to believe that the rules stay true.
+  std::optional<OpenWork> find_unsteady_rule();
   void settle(bool with_rules);
   void stop_services();
   std::string describe_tasks(const Node& node, std::string_view name) const;
@@ -52,13 +64,22 @@ class RunningSystem {
   Cluster cluster_{stage_, reader_};
   Broker broker_;
   EventAudit audit_{stage_, broker_};
-  TelemetryWatch telemetry_{stage_, audit_};
+  Evidence evidence_{stage_};
+  TelemetryWatch telemetry_{stage_, audit_, evidence_};
+  GlobalsWatch globals_{stage_};
+  const SqlListeners sql_listeners_;
+  Instance& database_;
+  Databases databases_{stage_, *database_.node, sql_listeners_};
+  std::optional<RedisRelay> redis_;
+  RuleLooks looks_;
   Instance& users_;
-  UsersWorld world_{stage_, users_, reader_};
+  UsersWorld world_{blueprint_, stage_, cluster_, users_, reader_, looks_};
   /// Set during a run.
   std::optional<FaultInjector> faults_;
   std::vector<telemetry::TraceId> traces_of_users_{blueprint_.users.size()};
   std::size_t steps_running_ = 0;
+  /// A change of the schema has kept the rules from being checked after a commit.
+  bool owes_check_ = false;
   /// What a failed expectation breaks. While `unmet_` is set, it is only recorded there.
   std::string rule_ = kStarts;
   std::optional<std::string> unmet_;

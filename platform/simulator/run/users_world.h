@@ -3,19 +3,24 @@
 // The World of a run.
 #pragma once
 
-#include "platform/simulator/run/cluster.h"
+#include "platform/simulator/run/rule_looks.h"
 
 namespace skerry::platform::simulator {
 
 class UsersWorld final : public sim::World {
  public:
-  UsersWorld(Stage& stage, Instance& users, DatabaseReader& reader) : stage_(stage), users_(users), reader_(reader) {}
+  UsersWorld(const Blueprint& system, Stage& stage, Cluster& cluster, Instance& users, DatabaseReader& reader,
+             RuleLooks& looks)
+      : system_(system), stage_(stage), cluster_(cluster), users_(users), reader_(reader), looks_(looks) {}
 
   Task<http::Response> send(std::string method, std::string url, std::string body,
                             testing::TestHeaders headers) override;
   Service& app() override { return *users_.launch->app; }
   Task<> configure(config::ConfigKey key, std::string text) override;
   void note(const std::string& text) override;
+  /// What World::run_job and World::sign_in do.
+  Task<> await_job(std::string service, std::string job);
+  sim::Headers bearer_of(const auth::Identity& identity, std::string audience);
 
  private:
   std::vector<sql::Row> rows(const std::string& service, const std::string& sql,
@@ -24,9 +29,12 @@ class UsersWorld final : public sim::World {
   Machine& service_named(const std::string& name);
   Task<http::Response> exchange(http::Request request, bool by_gateway);
 
+  const Blueprint& system_;
   Stage& stage_;
+  Cluster& cluster_;
   Instance& users_;
   DatabaseReader& reader_;
+  RuleLooks& looks_;
 };
 
 }  // namespace skerry::platform::simulator

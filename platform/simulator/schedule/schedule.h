@@ -9,6 +9,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,29 @@ using sim::FaultKind;
 /// The moment of a fault whose `count` is the milliseconds since the run began.
 inline constexpr std::string_view kAtTime = "time";
 inline constexpr std::string_view kPublishMoment = "publish";
+/// The code that passes one of these moments carries out the faults that need it; see KindTraits::verb.
+inline constexpr std::string_view kRequestMoment = "request";
+inline constexpr std::string_view kRepeatableMoment = "repeatable";
+inline constexpr std::string_view kCommittingMoment = "committing";
+inline constexpr std::string_view kPointMoment = "point";
+
+struct KindTraits {
+  std::string_view name;
+  /// Its share of the random faults.
+  int weight;
+  /// Without the edition, only a written schedule has it.
+  bool is_finer = false;
+  /// The only moments at which it can strike. Empty: any.
+  std::string_view verb = {};
+  /// It is over at once, whatever its `ms`.
+  bool is_instant = false;
+};
+/// Indexed by FaultKind.
+std::span<const KindTraits> kind_traits();
+inline const KindTraits& traits_of(FaultKind kind) { return kind_traits()[static_cast<std::size_t>(kind)]; }
+inline bool is_skew(FaultKind kind) { return kind == FaultKind::kClockSkew || kind == FaultKind::kInstanceSkew; }
+
+inline constexpr std::int64_t kLongestFaultMs = 86'400'000;
 
 struct Fault {
   FaultKind kind = FaultKind::kCrash;
@@ -32,6 +56,8 @@ struct Fault {
   std::int64_t count = 0;
   /// How long it lasts; for a clock, how far it jumps; for a release, how long two versions overlap.
   std::int64_t ms = 0;
+  /// The other end of a link that is cut.
+  std::string peer = {};
   friend bool operator==(const Fault&, const Fault&) = default;
 };
 
@@ -43,28 +69,13 @@ struct Schedule {
   friend bool operator==(const Schedule&, const Schedule&) = default;
 };
 
-std::string_view name_of(FaultKind kind);
+inline std::string_view name_of(FaultKind kind) { return traits_of(kind).name; }
 /// "commit/orders". It has only characters that need no quotes in a shell.
 std::string moment_name(std::string_view verb, std::string_view object);
 
 /// "17,power-cut:payment:commit/charges:2:3000,users:0:4".
 std::string to_string(const Schedule& schedule);
+std::string to_string(const Fault& fault);
 Result<Schedule> parse_schedule(std::string_view text);
-
-/// How often each service has passed each moment.
-using Moments = std::map<std::string, std::map<std::string, std::int64_t>>;
-
-/// Where faults can strike, as a run without faults has shown.
-struct Targets {
-  std::vector<std::string> services;
-  /// The registry, the broker and the gateway.
-  std::vector<std::string> servers;
-  std::vector<std::string> released;
-  Moments moments;
-  std::int64_t busy_ms = 0;
-  int users = 0;
-};
-
-Schedule random_schedule(std::uint64_t seed, const Targets& targets, const sim::SystemOptions& options);
 
 }  // namespace skerry::platform::simulator

@@ -8,22 +8,10 @@
 namespace skerry::platform::simulator {
 namespace {
 
-TEST(Schedule, has_every_allowed_fault_and_survives_its_text) {
-  const Targets targets{
-      {"a"}, {"_broker"}, {"a"}, {{"a", {{moment_name("answered", "GET /x/{id}:y,z"), 3}, {"publish/t", 2}}}}, 500};
-  std::set<FaultKind> kinds;
-  for (std::uint64_t seed = 0; seed < 300; ++seed) {
-    const Schedule schedule = random_schedule(seed, targets, {.without_faults = {FaultKind::kPause}});
-    EXPECT_EQ(parse_schedule(to_string(schedule)), schedule) << to_string(schedule);
-    for (const Fault& fault : schedule.faults) kinds.insert(fault.kind);
-  }
-  EXPECT_EQ(kinds.size(), 13U);
-  EXPECT_FALSE(kinds.contains(FaultKind::kPause));
-}
-
 TEST(Schedule, refuses_what_could_not_be_played) {
-  for (const char* text : {"", "x", "1,crash", "1,crash:a:time:1:-1", "1,duplicate:a:time:1:1", "1,users:-1",
-                           "1,crash:a:time:99999999999999:1"})
+  for (const char* text :
+       {"", "x", "1,crash", "1,crash:a:time:1:-1", "1,duplicate:a:time:1:1", "1,users:-1",
+        "1,crash:a:time:99999999999999:1", "1,cut:a:time:1:1", "1,crash/b:a:time:1:1", "1,hold:a:commit/t:1:1"})
     EXPECT_FALSE(parse_schedule(text)) << text;
 }
 

@@ -54,7 +54,9 @@ Failing shrink_faults(Failing failing, const FirstFailing& first_failing) {
 
 Failing shrink_users(Failing failing, int users, const FirstFailing& first_failing) {
   std::vector<int> present;
-  for (int user = 0; user < users; ++user) present.push_back(user);
+  for (int user = 0; user < users; ++user) {
+    if (!failing.schedule.users || failing.schedule.users->contains(user)) present.push_back(user);
+  }
   int trials = 0;
   for (std::size_t group = present.size(); group > 1;) {
     group = (group + 1) / 2;

@@ -13,6 +13,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "platform/simulator/servers/private_server.h"
 #include "skerry/base/internal/old_glibc.h"
 
 namespace skerry::platform::simulator {
@@ -75,7 +76,7 @@ Fork::Ended Fork::wait() {
   int status = 0;
   while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
   }
-  pid_ = -1;
+  remove_server_folders(std::exchange(pid_, -1));
   std::string how = fmt::format("exited with code {}", WEXITSTATUS(status));
   if (WIFSIGNALED(status)) {
     const int signal = WTERMSIG(status);

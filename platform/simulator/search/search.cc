@@ -22,6 +22,7 @@ constexpr std::size_t kMaxStates = 20'000;
 constexpr std::size_t kMaxRunsAhead = 1'024;
 // A change of the code shifts the timing of a kept schedule, so its faults also strike with the next seeds.
 constexpr std::uint64_t kSeedsPerRegression = 4;
+constexpr std::uint64_t kSeedsPerSubset = 3;
 constexpr char kStoryMark = 's';
 constexpr char kOutcomeMark = 'o';
 
@@ -118,6 +119,8 @@ bool Search::has_failed(const Outcome& outcome) {
   for (const std::string& state : outcome.reached) {
     if (report_.reached.size() < kMaxStates || report_.reached.contains(state)) ++report_.reached[state];
   }
+  for (const auto& [work, has_run] : outcome.work) work_[work] |= has_run;
+  remarks_.insert(outcome.remarks.begin(), outcome.remarks.end());
   if (settings_.shows_progress && real_now() >= shown_ + kProgressInterval) {
     shown_ = real_now();
     print_to(stdout, "{:5} s: {}\n", (shown_ - started_) / std::chrono::seconds(1), progress_text(report_));
@@ -149,20 +152,44 @@ Result<std::optional<Search::Played>> Search::play_regressions() {
   return std::nullopt;
 }
 
-std::optional<Search::Played> Search::play_seeds() {
-  std::optional<Played> calm = find_first(each_of({Schedule()}), [](const Outcome&) { return true; });
-  if (!calm || has_failed(calm->outcome)) return calm;
-  Targets targets = system_.targets();
-  targets.moments = calm->outcome.moments;
-  targets.busy_ms = calm->outcome.busy_ms;
+bool Search::fails_without_faults(std::uint64_t seed, const std::optional<std::set<int>>& users) {
+  const auto is_broken = [](const Outcome& outcome) { return !outcome.broken.empty(); };
+  return find_first(each_of({{seed, {}, users}}), is_broken).has_value();
+}
+
+std::optional<Search::Played> Search::explore(Explorer explorer, std::uint64_t& begun) {
   const sim::SearchOptions& options = settings_.options;
-  std::uint64_t begun = 0;
+  std::uint64_t planned = begun;
   const auto next = [&]() -> std::optional<Schedule> {
-    if (begun == options.seeds || (begun > 0 && options.time && real_now() >= started_ + *options.time))
+    if (planned == options.seeds || (planned > 0 && options.time && real_now() >= started_ + *options.time))
       return std::nullopt;
-    return random_schedule(options.first_seed + begun++, targets, system_.stage().options());
+    std::optional<Schedule> schedule = explorer.plan(options.first_seed + planned);
+    if (schedule) ++planned;
+    return schedule;
   };
-  return find_first(next, std::bind_front(&Search::has_failed, this));
+  return find_first(next, [&](const Outcome& outcome) {
+    explorer.learn(outcome.experience);
+    ++begun;
+    return has_failed(outcome);
+  });
+}
+
+// A rule or a user may count on the work of the others, and would then fail only because they are missing.
+std::optional<Search::Played> Search::play_seeds(const Experience& calm) {
+  Targets targets = system_.targets();
+  std::uint64_t begun = 0;
+  if (system_.blueprint().users.size() > 1 && !fails_without_faults(0, std::set<int>())) {
+    std::optional<Played> failing = explore(Explorer(targets, system_.stage().options(), calm), begun);
+    if (!failing || !failing->schedule.users) return failing;
+    for (std::uint64_t seed = 0; seed < kSeedsPerSubset; ++seed) {
+      if (!fails_without_faults(seed, failing->schedule.users)) return failing;
+    }
+    --begun;
+  }
+  if (system_.blueprint().users.size() > 1)
+    remarks_.insert("All users took part in each run, because the test fails without some of them.");
+  targets.user_groups.clear();
+  return explore(Explorer(targets, system_.stage().options(), calm), begun);
 }
 
 FirstFailing Search::failing_like(Played& failing) {
@@ -179,17 +206,14 @@ FirstFailing Search::failing_like(Played& failing) {
   };
 }
 
-// A rule or a user may count on the work of the others, and would then fail only because they are missing.
 Search::Played Search::with_fewer_users(const Played& failing) {
-  const auto fails_without_faults = [&](std::optional<std::set<int>> users) {
-    const auto is_broken = [](const Outcome& outcome) { return !outcome.broken.empty(); };
-    return find_first(each_of({{failing.schedule.seed, {}, std::move(users)}}), is_broken).has_value();
-  };
-  if (fails_without_faults(std::set<int>())) return failing;
+  const std::uint64_t seed = failing.schedule.seed;
+  if (fails_without_faults(seed, std::set<int>())) return failing;
   Played smaller = failing;
-  shrink_users({failing.schedule, failing.outcome.passages}, system_.targets().users, failing_like(smaller));
+  shrink_users({failing.schedule, failing.outcome.passages}, static_cast<int>(system_.blueprint().users.size()),
+               failing_like(smaller));
   const bool needed_faults = !failing.schedule.faults.empty();
-  return needed_faults && fails_without_faults(smaller.schedule.users) ? failing : smaller;
+  return needed_faults && fails_without_faults(seed, smaller.schedule.users) ? failing : smaller;
 }
 
 Result<sim::Report> Search::explain(const Schedule& schedule, const Outcome* expected) {
@@ -213,6 +237,8 @@ Result<sim::Report> Search::explain(const Schedule& schedule, const Outcome* exp
         "\nThe same schedule ran differently a second time. Look for code that depends on addresses, "
         "uninitialised memory or files that change.\n";
   }
+  report_.remarks.assign(told.remarks.begin(), told.remarks.end());
+  report_.text += limits_text(report_, true);
   if (!ended.printed.empty() && outcome.broken != kNoCrash) report_.text += "\nThe run printed:\n" + ended.printed;
   report_.text += fmt::format(
       "\nTrace hash {}. To repeat it, also with --verbose, --gdb or --dashboard:\n"
@@ -238,6 +264,11 @@ Result<sim::Report> Search::run() {
     if (settings_.request.is_debugged) system_.play(*schedule);
     return explain(*schedule, nullptr);
   }
+  const std::optional<Played> calm = find_first(each_of({Schedule()}), [](const Outcome&) { return true; });
+  if (!calm) return fail(*trouble_);
+  if (calm->outcome.broken.empty() && !calm->outcome.doubt.empty())
+    return fail(Error::invalid_argument("{}", calm->outcome.doubt));
+  if (has_failed(calm->outcome)) return explain_found(*calm);
   const Result<std::optional<Played>> regression = play_regressions();
   if (!regression) return fail(regression.error());
   if (*regression) {
@@ -246,23 +277,45 @@ Result<sim::Report> Search::run() {
     if (report) report->text += fmt::format("It comes from {}.\n", settings_.test.regressions_file);
     return report;
   }
-  if (std::optional<Played> failing = play_seeds()) {
-    if (settings_.shows_progress) {
-      print_to(stdout, "Seed {} breaks \"{}\"; looking for what matters in\n  {}={}\n", failing->schedule.seed,
-               failing->outcome.broken, settings_.test.name, to_string(failing->schedule));
-      std::fflush(stdout);
-    }
-    shrink_faults({failing->schedule}, failing_like(*failing));
-    const Played smallest = with_fewer_users(*failing);
-    Result<sim::Report> report = explain(smallest.schedule, &smallest.outcome);
-    if (report) report->text += keep(failing->schedule);
-    return report;
+  std::optional<Played> failing = play_seeds(calm->outcome.experience);
+  return failing ? explain_found(*std::move(failing)) : conclude();
+}
+
+Result<sim::Report> Search::explain_found(Played failing) {
+  if (settings_.shows_progress) {
+    print_to(stdout, "Seed {} breaks \"{}\"; looking for what matters in\n  {}={}\n", failing.schedule.seed,
+             failing.outcome.broken, settings_.test.name, to_string(failing.schedule));
+    std::fflush(stdout);
   }
+  if (settings_.options.shrinks) shrink_faults({failing.schedule}, failing_like(failing));
+  const Played smallest = settings_.options.shrinks ? with_fewer_users(failing) : failing;
+  Result<sim::Report> report = explain(smallest.schedule, &smallest.outcome);
+  if (report) report->text += keep(failing.schedule);
+  return report;
+}
+
+Result<sim::Report> Search::conclude() {
   if (trouble_) return fail(*trouble_);
+  for (const auto& [work, has_run] : work_) {
+    if (!has_run) report_.never_ran.push_back(work);
+  }
+  for (const auto& [name, happens] : system_.blueprint().sometimes) {
+    if (report_.reached.contains(name) || report_.reached.contains(std::string(kNoteState) + name)) continue;
+    remarks_.insert(fmt::format("\"{}\" never happened.", name));
+    if (settings_.is_shortened || !report_.broken.empty()) continue;
+    report_.broken = name;
+    report_.text = outcome_text({name,
+                                 "It should happen sometimes, and happened in no run. Change what the users do, or "
+                                 "search for longer."},
+                                false) +
+                   "\n";
+  }
+  report_.remarks.assign(remarks_.begin(), remarks_.end());
   report_.trace_hash = fmt::format("{:016x}", hash_of_all_);
-  report_.text =
-      fmt::format("{}; seeds from {}, trace hash {}\n{}", progress_text(report_), settings_.options.first_seed,
-                  report_.trace_hash, coverage_text(report_, settings_.request.is_verbose));
+  const bool whole = settings_.request.is_verbose;
+  report_.text +=
+      fmt::format("{}; seeds from {}, trace hash {}\n{}{}", progress_text(report_), settings_.options.first_seed,
+                  report_.trace_hash, coverage_text(report_, whole), limits_text(report_, whole));
   return report_;
 }
 

@@ -19,6 +19,8 @@ struct SearchSettings {
   skerry::internal::SimulatedTest test;
   Request request = {};
   bool shows_progress = false;
+  /// It has fewer seeds than the test asks for, so that what should happen sometimes may not.
+  bool is_shortened = false;
 };
 
 class Search {
@@ -41,7 +43,12 @@ class Search {
   /// Counts a run that has passed.
   bool has_failed(const Outcome& outcome);
   Result<std::optional<Played>> play_regressions();
-  std::optional<Played> play_seeds();
+  std::optional<Played> play_seeds(const Experience& calm);
+  /// Plays from the seed `begun` on, and counts that up.
+  std::optional<Played> explore(Explorer explorer, std::uint64_t& begun);
+  bool fails_without_faults(std::uint64_t seed, const std::optional<std::set<int>>& users);
+  Result<sim::Report> explain_found(Played failing);
+  Result<sim::Report> conclude();
   /// The function replaces `failing` with each schedule that it finds.
   FirstFailing failing_like(Played& failing);
   Played with_fewer_users(const Played& failing);
@@ -53,6 +60,9 @@ class Search {
   const SearchSettings settings_;
   sim::Report report_;
   std::uint64_t hash_of_all_ = 0;
+  /// Of all runs that have passed.
+  std::map<std::string, bool> work_;
+  std::set<std::string> remarks_;
   std::optional<Error> trouble_;
   Instant started_ = real_now();
   Instant shown_ = started_;

@@ -3,6 +3,7 @@
 
 #include "platform/simulator/search/regressions.h"
 #include "platform/simulator/testing/small_system.h"
+#include "skerry/async/timeout.h"
 #include "skerry/disk/temporary_directory.h"
 
 namespace skerry::platform::simulator {
@@ -38,6 +39,51 @@ TEST(Search, keeps_all_users_if_a_rule_counts_on_them) {
   const sim::Report found = sim::search(system, {.first_seed = 11});
   ASSERT_TRUE(breaks(found, "all", "with 1 fault"));
   EXPECT_EQ(parse_schedule(found.schedule)->users, std::nullopt);
+}
+
+TEST(Search, strikes_in_code_that_runs_only_after_a_failure) {
+  sim::System system({.settle_timeout = 5s});
+  system.service("b", [](Service& app) { app.post("/b", []() -> Task<> { co_return; }); });
+  system.service("a", [](Service& app) {
+    sql::Database& db = app.database({"create table u (n); create table v (n)"});
+    app.post("/a", [&]() -> Task<> {
+      if (co_await with_timeout(3s, app.http_client().post("http://b/b", "x", "text/plain")).result()) co_return;
+      co_await db.execute("insert into u values (1)");
+      co_await db.execute("insert into v values (1)");
+    });
+  });
+  system.users(3, [](World& world, int) -> Task<> { co_await world.post("http://a/a"); });
+  system.eventually("pairs", [](World& world) {
+    EXPECT_EQ(world.number("a", "select count(*) from u"), world.number("a", "select count(*) from v"));
+  });
+  const sim::Report found = sim::search(system, {.seeds = 60});
+  EXPECT_TRUE(breaks(found, "pairs", "committed: insert into u"));
+  EXPECT_EQ(sim::search(system, {.seeds = 60, .jobs = 5}).text, found.text);
+}
+
+TEST(Search, does_not_take_a_missing_user_for_a_failure) {
+  sim::System system = system_that(add_mark, nullptr, {.max_faults = 0});
+  system.users(1, [](World& world, int) -> Task<> {
+    co_await sleep(1s);
+    EXPECT_EQ(world.number("app", "select count(*) from marks"), 1);
+  });
+  const sim::Report report = sim::search(system, {.seeds = 20});
+  EXPECT_TRUE(breaks(report, "", "All users took part"));
+  EXPECT_EQ(report.runs, 21);
+}
+
+TEST(Search, tells_what_the_broken_rule_has_read_and_folds_the_rest) {
+  sim::System system = system_that(add_mark, [](Service& app) {
+    app.on_start([&app]() -> Task<> { co_await app.database().execute("create table if not exists beats (n)"); });
+    app.background("beats", [&app]() -> Task<> {
+      for (int beat = 0;; ++beat, co_await sleep(200ms))
+        co_await app.database().execute("insert into beats values (?)", beat);
+    });
+  });
+  system.eventually("no marks", [](World& world) { EXPECT_EQ(world.number("app", "select count(*) from marks"), 0); });
+  const sim::Report report = replay(system, "1,pause:app:commit/beats:20:10");
+  EXPECT_TRUE(breaks(report, "no marks", "committed: insert into marks"));
+  EXPECT_FALSE(report.text.contains("insert into beats")) << report.text;
 }
 
 TEST(Search, checks_a_rule_of_always_between_two_commits) {

@@ -33,6 +33,7 @@ Result<std::vector<sql::Row>> read_rows(sqlite3* connection, const std::string& 
 
 Result<std::vector<sql::Row>> DatabaseReader::read(Machine& machine, const std::string& sql,
                                                    const std::vector<sql::Value>& arguments) {
+  if (machine.store == Store::kPostgres) return machine.read(sql, arguments);
   if (!machine.sqlite_files.contains(machine.database))
     return fail(Error::not_found("the service {} has no database", machine.name));
   Reader& reader = readers_[machine.name];
@@ -49,7 +50,9 @@ Result<std::vector<sql::Row>> DatabaseReader::read(Machine& machine, const std::
 std::vector<std::string> DatabaseReader::texts(Machine& machine, const std::string& sql,
                                                const std::vector<sql::Value>& arguments) {
   const Result<std::vector<sql::Row>> rows = read(machine, sql, arguments);
-  if (!rows && (rows.error().code() == Code::kNotFound || rows.error().message().contains("no such table"))) return {};
+  if (!rows && (rows.error().code() == Code::kNotFound || rows.error().message().contains("no such table") ||
+                rows.error().detail("sqlstate") == "42P01"))
+    return {};
   if (!rows) Stage::current()->end(kSettles, fmt::format("cannot read {}: {}", machine.name, rows.error().message()));
   std::vector<std::string> found;
   for (const sql::Row& row : *rows) found.push_back(row.as<std::string>().value());

@@ -28,6 +28,8 @@ constexpr const char* kSocketAdvice = "used the real network; use skerry/net or 
 constexpr const char* kRandomAdvice = "used the system's randomness; use random_u64() of skerry/base/ids.h";
 constexpr const char* kProcessAdvice = "started a process";
 
+constinit bool has_own_variables = false;
+
 std::mt19937_64& secure_random() {
   static std::mt19937_64 random;  // NOLINT(bugprone-random-generator-seed): each run seeds it
   return random;
@@ -83,6 +85,8 @@ int open_checked(const char* path, int flags, va_list rest) {
 }
 
 }  // namespace
+
+void give_nodes_own_variables() { has_own_variables = true; }
 
 void seed_secure_randomness(std::uint64_t seed) {
   secure_random().seed(seed);
@@ -142,6 +146,21 @@ SKERRY_GUARD(int, usleep, (useconds_t span), (span), report_escape(kSleepAdvice)
 SKERRY_GUARD(unsigned, sleep, (unsigned seconds), (seconds), report_escape(kSleepAdvice))
 SKERRY_GUARD(int, system, (const char* command), (command), report_escape(kProcessAdvice))
 #endif
+
+// It runs before the sanitizers and the allocator are ready, so it calls nothing outside a simulation.
+char* guarded_getenv(const char* name) asm("getenv");
+__attribute__((no_sanitize("address", "thread", "undefined"))) char* guarded_getenv(const char* name) {
+  if (Node* node = has_own_variables ? Stage::current_node() : nullptr) {
+    const auto own = node->environment.find(name);
+    if (own != node->environment.end()) return own->second.data();
+  }
+  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+    std::size_t same = 0;
+    while (name[same] != '\0' && name[same] == (*entry)[same]) ++same;
+    if (name[same] == '\0' && (*entry)[same] == '=') return *entry + same + 1;
+  }
+  return nullptr;
+}
 
 int guarded_open(const char* path, int flags, ...) asm("open");
 int guarded_open(const char* path, int flags, ...) {

@@ -12,4 +12,7 @@ namespace skerry::platform::simulator {
 /// From now on, getrandom() and OpenSSL's random bytes in a node follow from the seed.
 void seed_secure_randomness(std::uint64_t seed);
 
+/// From now on, getenv() looks at Node::environment first.
+void give_nodes_own_variables();
+
 }  // namespace skerry::platform::simulator

@@ -192,7 +192,10 @@ constinit sqlite3_vfs simulated_vfs{
     .xGetLastError = [](sqlite3_vfs*, int, char*) { return 0; },
     .xCurrentTimeInt64 =
         [](sqlite3_vfs*, sqlite3_int64* now) {
-          *now = kUnixEpochInJulianMs + std::chrono::floor<Millis>(system_now().time_since_epoch()).count();
+          const Node* node = Stage::current_node();
+          const bool is_server = node != nullptr && node->machine->store == Store::kStandIn;
+          const auto time = is_server ? Stage::current()->true_time() : system_now();
+          *now = kUnixEpochInJulianMs + std::chrono::floor<Millis>(time.time_since_epoch()).count();
           return SQLITE_OK;
         },
 };
@@ -212,6 +215,19 @@ void release_sqlite_locks(const Node& node) {
   for (const auto& [path, file] : node.machine->sqlite_files) {
     std::erase_if(file->handles, [&](const SqliteHandle* handle) { return handle->node == &node; });
     drop_unused_memory(*file);
+  }
+}
+
+void copy_sqlite_database(Machine& machine, const std::string& from, const std::string& to) {
+  for (const char* ending : {"", "-wal"}) {
+    const auto found = machine.sqlite_files.find(from + ending);
+    if (found == machine.sqlite_files.end()) continue;
+    std::string bytes(found->second->content.size(), '\0');
+    found->second->content.read(0, bytes);
+    const auto copy = std::make_shared<SqliteFile>();
+    copy->content.write(0, bytes);
+    copy->content.sync();
+    machine.sqlite_files[to + ending] = copy;
   }
 }
 

@@ -15,4 +15,7 @@ void release_sqlite_locks(const Node& node);
 /// Precondition: none of the machine's files is open.
 void cut_power_of_disk(Machine& machine);
 
+/// Copies a database file with its log, as they are now.
+void copy_sqlite_database(Machine& machine, const std::string& from, const std::string& to);
+
 }  // namespace skerry::platform::simulator

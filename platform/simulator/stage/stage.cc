@@ -10,8 +10,10 @@
 #include "skerry/async/internal/blocking_pool.h"
 #include "skerry/async/internal/inspection.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/disk/internal/simulated_disk.h"
 #include "skerry/sim/internal/controls.h"
+#include "skerry/simulator/fault_point.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -28,15 +30,17 @@ constinit thread_local Stage* this_stage = nullptr;
 }  // namespace
 
 std::string_view name_of(Check check) {
-  constexpr std::array<std::string_view, 9> kNames{"no acknowledged event is lost",
-                                                   "no event takes effect twice",
-                                                   "nothing becomes a dead letter",
-                                                   "every saga ends",
-                                                   "no task is left",
-                                                   "no handler panics",
-                                                   "no service exits by itself",
-                                                   "every statement fits the schema",
-                                                   "no code escapes the simulation"};
+  constexpr std::array<std::string_view, 11> kNames{"no acknowledged event is lost",
+                                                    "no event takes effect twice",
+                                                    "nothing becomes a dead letter",
+                                                    "every saga ends",
+                                                    "no task is left",
+                                                    "no handler panics",
+                                                    "no service exits by itself",
+                                                    "every statement fits the schema",
+                                                    "no code escapes the simulation",
+                                                    kValidTest,
+                                                    kValidTest};
   return kNames.at(static_cast<std::size_t>(check));
 }
 
@@ -47,6 +51,14 @@ std::vector<TaskInfo> tasks_of(const Node& node) {
   return tasks;
 }
 
+bool reaches(const Node& from, const Node& to) {
+  return sim::Controls::is_running(*to.host) && !sim::Controls::is_cut(*from.host, *to.host);
+}
+
+std::string subject_of(std::string_view service, std::string_view object) {
+  return fmt::format("{}/{}", service, lower_case(object));
+}
+
 Stage::Acting::Acting(Node* node) : outer_(std::exchange(this_stage->acting_, node)) {}
 Stage::Acting::~Acting() { this_stage->acting_ = outer_; }
 
@@ -54,6 +66,7 @@ Stage::Stage(const sim::SystemOptions& options)
     : options_(options), simulation_({.time_limit = std::chrono::days(3650)}), begun_(steady_now()) {
   this_stage = this;
   simulation_.test_host().kill();
+  if (options.start_time) sim::Controls::timeline(simulation_).set_date(*options.start_time);
 }
 
 Stage* Stage::current() { return this_stage; }
@@ -87,12 +100,13 @@ Node& Stage::add_node(const std::string& machine, const std::string& name, unsig
 void Stage::start(Node& node) {
   node.host->start();
   node.runtime = &sim::Controls::runtime(*node.host);
-  node.is_doomed = false;
+  node.is_doomed = node.is_stopping = false;
 }
 
 void Stage::abandon(Node& node, bool told) {
   keep(sim::Controls::abandon(*node.host, told));
   node.runtime = nullptr;
+  if (!told) node.silent_end = node.life;
   ++node.life;
 }
 
@@ -104,6 +118,10 @@ void Stage::begin(std::uint64_t seed) {
 
 std::int64_t Stage::elapsed_ms() const { return std::chrono::floor<Millis>(steady_now() - begun_).count(); }
 
+std::chrono::system_clock::time_point Stage::true_time() { return sim::Controls::timeline(simulation_).clock().system; }
+
+void Stage::trace(std::string_view bytes) { sim::Controls::timeline(simulation_).trace(bytes); }
+
 void Stage::after(Millis delay, std::function<void()> what) {
   sim::Controls::timeline(simulation_).after(delay, [this, what = std::move(what)]() mutable {
     soon(std::move(what));
@@ -114,8 +132,15 @@ bool Stage::run_until(Millis limit, const std::function<bool()>& is_done) {
   const Instant deadline = steady_now() + limit;
   after(limit, [] {});
   const Result<> ran = sim::Controls::run_until(simulation_, [&] {
+    if (listeners_.on_step) {
+      const auto stepped = std::ranges::find(nodes_, sim::Controls::take_stepped(simulation_), &Node::host);
+      listeners_.on_step(stepped != nodes_.end() ? &*stepped : nullptr);
+    }
     count_step();
-    for (; !pending_.empty(); pending_.pop_front()) pending_.front()();
+    for (; !pending_.empty(); pending_.pop_front()) {
+      pending_.front()();
+      if (listeners_.on_step) listeners_.on_step(nullptr);
+    }
     return is_done() || steady_now() >= deadline;
   });
   if (!ran) end(kNoCrash, ran.error().message());
@@ -147,13 +172,15 @@ void Stage::run_for(Millis time) {
   run_until(time, [] { return false; });
 }
 
-void Stage::tell(Weight weight, const std::string& node, std::string_view text, const telemetry::TraceId& trace) {
+void Stage::tell(Weight weight, const std::string& node, std::string_view text, const telemetry::TraceId& trace,
+                 std::string subject) {
   if (!is_telling()) return;
   const Acting simulator(nullptr);
   if (trace.valid() && trace == quiet_trace_) weight = Weight::kDetail;
   std::string line = telemetry::bounded_text(text, kMaxStoryLineBytes);
   std::ranges::replace(line, '\n', ' ');
-  listeners_.on_line({elapsed_ms(), weight, node, std::move(line), trace.valid() ? trace.to_hex() : ""});
+  listeners_.on_line(
+      {elapsed_ms(), weight, node, std::move(line), trace.valid() ? trace.to_hex() : "", std::move(subject)});
 }
 
 void Stage::pass(const Moment& moment) {
@@ -175,6 +202,8 @@ void Stage::end(std::string_view broken, std::string_view details) {
   outcome_.details = telemetry::bounded_text(details, kMaxDetailBytes);
   outcome_.simulated_ms = elapsed_ms();
   outcome_.trace_hash = static_cast<std::int64_t>(simulation_.trace_hash() >> 16);
+  outcome_.remarks = remarks_;
+  if (listeners_.before_end) std::exchange(listeners_.before_end, nullptr)(outcome_);
   listeners_.on_end(outcome_);
   std::fflush(nullptr);
   ::_exit(0);
@@ -186,4 +215,13 @@ skerry::disk::Disk* skerry::disk::internal::linked_simulated_disk(const std::str
   using namespace platform::simulator;
   const Node* node = Stage::current_node();
   return node != nullptr && path.starts_with(kDataDirectory) ? &node->machine->disk : nullptr;
+}
+
+bool skerry::internal::linked_fault_point(std::string_view name) {
+  using namespace platform::simulator;
+  Node* node = Stage::current_node();
+  if (node == nullptr) return false;
+  std::optional<Fault> fault;
+  Stage::current()->pass({node, kPointMoment, name, "at the point", telemetry::current_span().trace_id, &fault});
+  return fault.has_value();
 }

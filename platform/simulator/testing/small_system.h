@@ -21,19 +21,22 @@ struct Ping {
 };
 BOOST_DESCRIBE_STRUCT(Ping, (), (number))
 
-inline constexpr const char* kMarks = "create table marks (mark)";
+inline constexpr const char* kMarks = "create table marks (mark int)";
 
 /// The service has the table `marks`. The user posts to /act at once, and `act` handles that.
 inline sim::System system_that(const std::function<Task<>(Service&)>& act, const sim::SetUp& more = nullptr,
-                               sim::SystemOptions options = {}) {
+                               sim::SystemOptions options = {}, sim::SimulatedServiceOptions service = {}) {
   options.arrival_interval = 0ms;
   options.settle_timeout = 30s;
   sim::System system(std::move(options));
-  system.service("app", [act, more](Service& app) {
-    app.database({kMarks});
-    app.post("/act", [&app, act] { return act(app); });
-    if (more) more(app);
-  });
+  system.service(
+      "app",
+      [act, more](Service& app) {
+        app.database({kMarks});
+        app.post("/act", [&app, act] { return act(app); });
+        if (more) more(app);
+      },
+      std::move(service));
   system.users(1, [](World& world, int) -> Task<> {
     const http::Response response = co_await world.post("http://app/act");
     world.note(fmt::format("status {}", response.status));
@@ -46,6 +49,10 @@ inline sim::System system_that(const std::function<Task<>(Service&)>& act, const
 
 inline Task<> add_mark(Service& app) { co_await app.database().execute("insert into marks values (1)"); }
 inline Task<> publish_ping(Service& app) { return app.publish("pings", Ping{1}); }
+
+inline sim::SimulatedServiceOptions deployed_on(const char* url, int instances = 1) {
+  return {.instances = instances, .environment = {{"SKERRY_DATABASE", url}}};
+}
 
 inline sim::Report replay(const sim::System& system, std::string schedule = "0") {
   return sim::search(system, {.replay = std::move(schedule)});

@@ -2,6 +2,7 @@
 #include "platform/simulator/watch/event_audit.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "skerry/async/internal/running_task.h"
 #include "skerry/events/stored_record.pb.h"
@@ -32,6 +33,7 @@ void EventAudit::note_published(const Node& node, const std::string& stored) {
 }
 
 void EventAudit::note_stored(const kafka::Record& record) {
+  if (!std::exchange(has_seen_record_, true)) stage_.remark("A model stood in for Kafka.");
   const std::string* error = record.header(record.topic.ends_with(".dead") ? "skerry-error" : "dlq_error");
   if (error != nullptr) stage_.violate(Check::kNoDeadLetters, fmt::format("{} got a letter: {}", record.topic, *error));
   const std::string* id = record.header(kIdHeader);

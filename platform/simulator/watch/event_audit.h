@@ -65,6 +65,7 @@ class EventAudit {
 
   Stage& stage_;
   Broker& broker_;
+  bool has_seen_record_ = false;
   /// By ID, the description and the time of the events that have not left their outbox.
   std::map<std::string, std::pair<std::string, std::chrono::system_clock::time_point>> unsent_;
   std::vector<const kafka::Record*> stored_;

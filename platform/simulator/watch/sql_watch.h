@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Watches the statements of all SQLite connections of the nodes. Reads and commits become moments and lines of the
-// story, and the audit learns what was published and what each event changed.
+// Gives each SQLite connection of the nodes a TransactionWatch.
 #pragma once
 
-#include <functional>
-
-#include "platform/simulator/watch/event_audit.h"
+#include "platform/simulator/watch/transaction_watch.h"
 
 namespace skerry::platform::simulator {
 
-/// Call it once. `on_commit` runs between two steps, after a commit has changed a table that is not Skerry's.
-void watch_sql(EventAudit& audit, std::function<void()> on_commit);
+/// Call it once. The listeners must never be destroyed.
+void watch_sqlite(const SqlListeners& listeners);
+
+/// The words of a statement that may be the names of tables.
+std::vector<std::string_view> words_of(std::string_view sql);
 
 }  // namespace skerry::platform::simulator

@@ -16,8 +16,9 @@ namespace {
 using telemetry::SpanKind;
 
 // How a Database reports a statement that is invalid, or was written for another schema.
-constexpr std::array<std::string_view, 3> kSchemaErrors{
-    "INTERNAL: prepare: ", "INTERNAL: execute: ", "execute: NOT NULL constraint failed"};
+constexpr auto kSchemaErrors = std::to_array<std::string_view>(
+    {"INTERNAL: prepare: ", "INTERNAL: execute: ", "execute: NOT NULL constraint failed", "(SQLSTATE 42",
+     "(SQLSTATE 23502)"});
 constexpr std::size_t kItemsPerRequest = 512;
 
 class SilentSink final : public telemetry::LogSink {
@@ -34,7 +35,7 @@ std::string attribute_of(const telemetry::SpanData& span, std::string_view key) 
 }
 
 bool is_http_call(const telemetry::SpanData& span) {
-  return span.kind == SpanKind::kClient && span.name == upper_case(span.name);
+  return span.kind == SpanKind::kClient && !attribute_of(span, "url.path").empty();
 }
 
 std::string result_of(const telemetry::SpanData& span) {
@@ -47,7 +48,7 @@ std::string result_of(const telemetry::SpanData& span) {
   return span.status.code == telemetry::SpanStatusCode::kError ? "failed" : "ok";
 }
 
-std::string subject_of(const telemetry::SpanData& span) {
+std::string name_of_work(const telemetry::SpanData& span) {
   if (std::string type = attribute_of(span, "cloudevents.event_type"); !type.empty()) return type;
   return is_http_call(span) ? std::string(trim(span.name + " " + attribute_of(span, "server.address"))) : span.name;
 }
@@ -87,22 +88,29 @@ void TelemetryWatch::drain(Source& source) {
 
 void TelemetryWatch::note_span(Node& node, const telemetry::SpanData& span) {
   const bool has_failed = span.status.code == telemetry::SpanStatusCode::kError;
-  const bool is_exchange = span.kind != SpanKind::kInternal && span.kind != SpanKind::kProducer;
-  if ((!is_exchange && !has_failed) || span.name.starts_with("etcdserverpb.") || span.name == "GET /health") return;
+  // The statements of SQL have moments of their own.
+  const bool is_exchange = span.kind != SpanKind::kInternal && span.kind != SpanKind::kProducer &&
+                           attribute_of(span, "db.system.name") != "postgresql";
+  if (span.name.starts_with("etcdserverpb.") || span.name == "GET /health") return;
+  note_evidence(node, span);
+  if (!is_exchange && !has_failed) return;
   std::string_view verb = "ran";
   if (span.kind == SpanKind::kServer) verb = "answered";
   if (span.kind == SpanKind::kClient) verb = "called";
   if (span.kind == SpanKind::kConsumer) verb = "received";
-  const std::string subject = subject_of(span);
+  const std::string subject = name_of_work(span);
   const std::string text = fmt::format("{} {}: {}", verb, subject, result_of(span));
   if (stage_.is_telling()) {
     const Weight usual = span.kind == SpanKind::kClient ? Weight::kDetail : Weight::kStep;
     std::string why = span.status.message;
     const std::string code = result_of(span);
     why = why.starts_with(code) ? why.substr(code.size()) : std::string(why.empty() ? "" : " ") + why;
-    stage_.tell(has_failed ? Weight::kTrouble : usual, node.name, text + why, span.context.trace_id);
+    stage_.tell(has_failed ? Weight::kTrouble : usual, node.name, text + why, span.context.trace_id,
+                span.kind == SpanKind::kServer ? subject_of(node.machine->name, subject) : "");
   }
   stage_.reach(node.machine->name + ": " + text);
+  if (has_failed || text.ends_with(": duplicate"))
+    note_trouble(span.context.trace_id, node.machine->name + ": " + text);
   check_error(node, span.status.message);
   if (span.kind == SpanKind::kConsumer && !attribute_of(span, "skerry.queue.attempt").empty()) {
     audit_.note_attempt(node, attribute_of(span, "messaging.message.id"),
@@ -115,12 +123,39 @@ void TelemetryWatch::note_span(Node& node, const telemetry::SpanData& span) {
   if (is_exchange) stage_.pass({&node, verb, subject, fmt::format("as it {}", verb), span.context.trace_id});
 }
 
+void TelemetryWatch::note_evidence(const Node& node, const telemetry::SpanData& span) {
+  const bool has_failed = span.status.code == telemetry::SpanStatusCode::kError;
+  const std::string result = result_of(span);
+  if (span.kind != SpanKind::kClient) {
+    if (result == "501") evidence_.note_missing_feature(node, span.name + " answered 501");
+    return evidence_.note_work(node, name_of_work(span), !has_failed && !result.starts_with('4'));
+  }
+  const bool is_rpc = !is_http_call(span) && span.name.contains('/');
+  const std::string host = attribute_of(span, "server.address");
+  const bool is_answered = !attribute_of(span, "http.response.status_code").empty();
+  if (has_failed && is_rpc) evidence_.note_failed_method(node, span.name);
+  // The network reports the hosts that are no services.
+  if (has_failed && is_http_call(span) && !is_answered && !host.contains('.')) evidence_.note_host(host);
+  if (node.machine->name != kUsers || (!is_rpc && !is_http_call(span))) return;
+  evidence_.note_users_call(
+      fmt::format("{} {}: {} {}", span.name, attribute_of(span, "url.full"), result, span.status.message),
+      !has_failed && result != "cancelled");
+}
+
+void TelemetryWatch::note_trouble(const telemetry::TraceId& trace, const std::string& state) {
+  if (trace.valid() && stage_.listeners().on_trouble) stage_.listeners().on_trouble(trace, state);
+}
+
 void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& record) {
   const bool is_trouble = record.level >= telemetry::LogLevel::kWarning;
   std::string text = record.message;
   for (const auto& attribute : record.attributes) text += fmt::format(" {}={}", attribute.key, text_of(attribute));
   stage_.tell(is_trouble ? Weight::kTrouble : Weight::kDetail, node.name, "logged: " + text, record.trace_id);
-  if (is_trouble) stage_.reach(fmt::format("{}: logged \"{}\"", node.machine->name, record.message));
+  if (is_trouble) {
+    const std::string state = fmt::format("{}: logged \"{}\"", node.machine->name, record.message);
+    stage_.reach(state);
+    note_trouble(record.trace_id, state);
+  }
   check_error(node, text);
   if (record.message == "panic") stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
 }
@@ -128,6 +163,7 @@ void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& reco
 void TelemetryWatch::check_error(const Node& node, std::string_view text) {
   // Its disk fails as it dies.
   if (node.is_doomed) return;
+  if (text.contains("UNIMPLEMENTED")) evidence_.note_missing_feature(node, text);
   if (text.contains("INTERNAL: panic: ") || text.contains("error=panic: "))
     stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
   if (std::ranges::any_of(kSchemaErrors, [&](std::string_view error) { return text.contains(error); }))

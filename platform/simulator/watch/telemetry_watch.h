@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "platform/simulator/watch/event_audit.h"
+#include "platform/simulator/watch/evidence.h"
 
 namespace skerry::platform::simulator {
 
@@ -18,7 +19,8 @@ std::unique_ptr<telemetry::LogSink> make_silent_sink();
 
 class TelemetryWatch {
  public:
-  TelemetryWatch(Stage& stage, EventAudit& audit) : stage_(stage), audit_(audit) {}
+  TelemetryWatch(Stage& stage, EventAudit& audit, Evidence& evidence)
+      : stage_(stage), audit_(audit), evidence_(evidence) {}
 
   /// The Telemetry must never be destroyed.
   void watch(Node& node, telemetry::Telemetry& telemetry);
@@ -39,11 +41,14 @@ class TelemetryWatch {
 
   void drain(Source& source);
   void note_span(Node& node, const telemetry::SpanData& span);
+  void note_evidence(const Node& node, const telemetry::SpanData& span);
+  void note_trouble(const telemetry::TraceId& trace, const std::string& state);
   void note_log(const Node& node, const telemetry::LogRecord& record);
   void check_error(const Node& node, std::string_view text);
 
   Stage& stage_;
   EventAudit& audit_;
+  Evidence& evidence_;
   std::deque<Source> sources_;
   bool is_keeping_ = false;
 };

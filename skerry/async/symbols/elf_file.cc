@@ -52,4 +52,21 @@ std::vector<std::string_view> ElfFile::symbols_at(std::span<const std::uint64_t>
   return found;
 }
 
+std::vector<ElfFile::Variable> ElfFile::variables() const {
+  std::vector<Variable> found;
+  const std::string_view names = section(".strtab");
+  bool is_in_c_file = false;
+  for (ByteReader in(section(".symtab")); !in.empty();) {
+    const auto symbol = in.read<Elf64_Sym>();
+    const auto type = ELF64_ST_TYPE(symbol.st_info);
+    if (type == STT_FILE) is_in_c_file = ByteReader(names, symbol.st_name).text().ends_with(".c");
+    if (type != STT_OBJECT || symbol.st_shndx >= sections_.size()) continue;
+    if (is_in_c_file && ELF64_ST_BIND(symbol.st_info) == STB_LOCAL) continue;
+    const std::string_view home = sections_[symbol.st_shndx].name;
+    if (home == ".data" || home == ".bss")
+      found.push_back({ByteReader(names, symbol.st_name).text(), symbol.st_value, symbol.st_size});
+  }
+  return found;
+}
+
 }  // namespace skerry::internal

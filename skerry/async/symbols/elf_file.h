@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// ElfFile finds the sections and function symbols in the bytes of a 64-bit ELF file. It accepts arbitrary bytes.
+// ElfFile finds the sections and symbols in the bytes of a 64-bit ELF file. It accepts arbitrary bytes.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,14 @@ class ElfFile {
   std::string_view section(std::string_view name) const;
   /// Returns the mangled name of the function at each of the sorted addresses, or an empty one.
   std::vector<std::string_view> symbols_at(std::span<const std::uint64_t> addresses) const;
+
+  struct Variable {
+    std::string_view name;
+    std::uint64_t address;
+    std::uint64_t size;
+  };
+  /// Those in .data and .bss, without the static ones of C files.
+  std::vector<Variable> variables() const;
 
  private:
   struct Section {

@@ -54,6 +54,14 @@ constexpr Change kChanges[] = {
     {k2027, kService, "sql.typed_select",
      "On PostgreSQL, `select ?` returns a number, bool or duration in its own type instead of as text."},
 
+    // Simulation.
+    {k2027, kService, "simulation.real_postgres",
+     "A service that deploys on PostgreSQL is simulated on a private PostgreSQL server instead of SQLite. The server's "
+     "programs must be installed, as must `redis-server` for a project with Redis."},
+    {k2027, kService, "simulation.finer_faults",
+     "A simulation also holds back, repeats and fails single calls, cuts single links and skews single clocks. It "
+     "repeats an `eventually` rule that sends a POST, unless the rule changes a table."},
+
     // HTTP and gRPC.
     {k2027, kService, "http.outside_errors",
      "When a handler passes on the HTTP or gRPC error of an outside host, its client gets a general 500 or 503, and "

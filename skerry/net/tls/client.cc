@@ -6,6 +6,7 @@
 #include <map>
 
 #include "skerry/base/check.h"
+#include "skerry/net/network.h"
 #include "skerry/net/tls.h"
 #include "skerry/net/tls/error.h"
 #include "skerry/net/tls/live.h"
@@ -88,6 +89,9 @@ class LiveTlsClient final : public TlsClient {
  public:
   Task<std::unique_ptr<Stream>> connect(std::unique_ptr<Stream> stream, std::string host,
                                         std::vector<std::string> protocols) override {
+    if (const Network* simulated = Network::current();
+        simulated != nullptr && simulated->skips_tls(stream->peer_address()))
+      co_return std::move(stream);
     auto peer = std::make_shared<Peer>();
     peer->context = context_->current();
     const TlsClientOptions& options = peer->context->options;

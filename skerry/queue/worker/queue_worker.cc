@@ -7,6 +7,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/simulated_work.h"
 #include "skerry/durable/internal/agenda.h"
 #include "skerry/queue/outbox/task_outbox.h"
 #include "skerry/queue/worker/decisions.h"
@@ -33,6 +34,7 @@ QueueWorker::QueueWorker(Storage& storage, TaskOutbox* outbox, UntypedHandler ha
       span_name_("process " + storage.queue()),
       subscription_(storage.subscribe(options)),
       slots_(options.concurrency) {
+  skerry::internal::offer_work("worker", span_name_);
   telemetry::Metrics& metrics = telemetry::current().metrics();
   const std::string_view name = storage.queue();
   const auto attempts =

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "skerry/base/ids.h"
+#include "skerry/base/internal/simulated_work.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::saga::internal {
@@ -25,6 +26,11 @@ SagaMetrics& RunnerState::metrics() {
 // NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace moves it.
 Result<> RunnerState::add(AnyDefinition definition) {
   if (Result<> valid = definition.plan.validate(); !valid) return valid;
+  for (const StepPlan& step : definition.plan.steps) {
+    const std::string name = fmt::format("saga {}/{}", definition.plan.name, step.name);
+    if (step.run != Mode::kNone) skerry::internal::offer_work("step", name);
+    if (step.compensate != Mode::kNone) skerry::internal::offer_work("step", name + " compensate");
+  }
   std::pair<std::string, int> key(definition.plan.name, definition.plan.version);
   const auto [place, added] = definitions_.try_emplace(std::move(key), std::move(definition));
   if (added) return {};

@@ -36,6 +36,11 @@ struct Embedding {
   std::function<std::unique_ptr<telemetry::LogSink>()> make_log_sink = nullptr;
   /// For a simulation: run() passes its main task to this function and returns, instead of starting a runtime.
   std::function<void(std::function<Task<>()>)> take_main_task = nullptr;
+  /// For a simulation: gets the address of the database when that is created.
+  std::function<void(const void*)> on_database = nullptr;
+  /// For a simulation: takes each request for a route or a unary method, with the name of its span, and may pass it on.
+  std::function<Task<http::Response>(http::Request&&, std::string name, const http::Handler& serve)> intercept =
+      nullptr;
 };
 
 }  // namespace skerry::internal

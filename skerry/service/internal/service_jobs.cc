@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/service/internal/service_jobs.h"
 
+#include "skerry/base/internal/simulated_work.h"
 #include "skerry/schedule/internal/job_routes.h"
 #include "skerry/service/lifecycle/state.h"
 
@@ -19,6 +20,7 @@ void ServiceJobs::add_to(Service& app, JobDefinition job) {
     app.state_->add_start_hook([&app] { return app.jobs_->open(); });
     app.background("jobs", [&app] { return app.jobs_->run(); });
   }
+  offer_work("job", "job " + job.name);
   app.state_->description().jobs.push_back(job.name);
   if (Result<> added = app.jobs_->add(std::move(job)); !added) app.refuse_to_start(std::move(added).error());
 }

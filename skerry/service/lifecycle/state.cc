@@ -20,6 +20,7 @@
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/old_glibc.h"
 #include "skerry/base/internal/quantity.h"
+#include "skerry/base/internal/simulated_work.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/discovery/internal/probes.h"
@@ -108,6 +109,20 @@ Task<http::Response> identified(Task<http::Response> handled, std::string servic
 /// Health checks and reflection, which the platform calls without a user's credentials.
 bool is_standard_method(std::string_view path) {
   return path.starts_with("/grpc.health.") || path.starts_with("/grpc.reflection.");
+}
+
+http::Handler intercepted(const Embedding& embedding, const http::Routes& routes, grpc::Server& grpc,
+                          http::Handler serve) {
+  return [&embedding, &routes, &grpc, serve = std::move(serve)](http::Request&& request) {
+    if (is_health_check(request) || request.headers.contains("upgrade")) return serve(std::move(request));
+    std::string name;
+    if (const auto* called = grpc.dispatcher()->find(request.path()).definition) {
+      if (called->method.kind == grpc::MethodKind::kUnary) name = called->method.path.substr(1);
+    } else if (const std::optional<std::size_t> index = routes.index_of(request)) {
+      name = request.method + " " + routes.names()[*index].pattern;
+    }
+    return name.empty() ? serve(std::move(request)) : embedding.intercept(std::move(request), std::move(name), serve);
+  };
 }
 
 }  // namespace
@@ -395,7 +410,9 @@ sql::Database& ServiceState::database(std::vector<sql::Migration> migrations, st
   } else if (database_ == nullptr || !migrations.empty() || files) {
     refuse(Error::failed_precondition("database() was called too late to open or migrate it; call it before run()"));
   }
-  if (database_ == nullptr) database_ = sql::Database::create(database_options_);
+  if (database_ != nullptr) return *database_;
+  database_ = sql::Database::create(database_options_);
+  if (embedding_ && embedding_->on_database) embedding_->on_database(database_.get());
   return *database_;
 }
 
@@ -679,6 +696,9 @@ int ServiceState::run() {
   if (migrations_.has_command()) return run_migration_command();
   apply_grpc_options();
   for (const http::RouteName& own : routes_.names()) description_.routes.push_back(own.method + " " + own.pattern);
+  for (const std::string& route : description_.routes) offer_work("route", route);
+  for (const auto& entry : grpc_->dispatcher()->methods())
+    offer_work("method", entry.definition->method.path.substr(1));
   description_.grpc_services = grpc_->dispatcher()->service_names();
   grpc_->add(grpc::health_definition(health_));
   grpc::add_reflection(*grpc_);
@@ -691,7 +711,8 @@ int ServiceState::run() {
   if (const Result<> checked = check_setup(); !checked) {
     return report_failure(checked.error(), 2, fmt::format("cannot start: {}", checked.error().message()));
   }
-  server_ = std::make_unique<http::Server>(server_handler(), server_options_);
+  server_ = std::make_unique<http::Server>(
+      is_simulated ? intercepted(*embedding_, routes_, *grpc_, server_handler()) : server_handler(), server_options_);
   if (is_simulated) {
     embedding_->take_main_task([this] { return serve(); });
     return 0;

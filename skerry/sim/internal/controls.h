@@ -5,6 +5,8 @@
 
 #include <functional>
 #include <memory>
+#include <string>
+#include <utility>
 
 #include "skerry/sim/simulation.h"
 
@@ -23,6 +25,15 @@ class Controls {
   static Runtime& runtime(Host& host) { return host.process_->runtime(); }
   static bool is_running(const Host& host) { return host.is_running(); }
   static bool is_cut(const Host& from, const Host& to) { return from.network_.is_cut(from.index(), to.index()); }
+  /// The host whose task has run since the last call, or null.
+  static const Host* take_stepped(Simulation& simulation) { return std::exchange(simulation.stepped_, nullptr); }
+  /// The name then resolves to the host, and its clients leave out TLS.
+  static void stand_in(const Host& host, std::string name) {
+    host.network_.hosts_[host.index()].outside_name = std::move(name);
+  }
+  static void on_unknown_host(Network& network, std::function<void(const std::string&)> tell) {
+    network.on_unknown_host_ = std::move(tell);
+  }
   /// Removes one cut, and delivers what it held back.
   static void heal(const Host& from, const Host& to);
   /// Ends the host's process as SIGKILL does: none of its tasks or destructors runs again. Its peers notice only if

@@ -101,6 +101,7 @@ net::Address HostNetwork::client_address(const net::Address& server) {
 Task<std::unique_ptr<net::Stream>> HostNetwork::connect(net::Address address) {
   if (is_down()) co_return system_error(ENETDOWN, "connect").annotate(address.to_string());
   const std::size_t to = network_.host_at(address, host_);
+  if (to == network_.hosts_.size() && network_.on_unknown_host_) network_.on_unknown_host_(address.ip());
   if (to == network_.hosts_.size()) co_return system_error(EHOSTUNREACH, "connect").annotate(address.to_string());
   auto connection = std::make_shared<Connection>(network_, Connection::Place{host_, client_address(address)},
                                                  Connection::Place{to, address});
@@ -145,9 +146,16 @@ Result<std::unique_ptr<net::Listener>> HostNetwork::open_listener(const net::Lis
 Result<std::vector<net::Address>> HostNetwork::resolve(const net::HostPort& target) {
   if (target.host == "localhost") return std::vector{*net::Address::from_ip("127.0.0.1", target.port)};
   for (std::size_t i = 0; i < network_.hosts_.size(); ++i) {
-    if (network_.hosts_[i].name == target.host) return std::vector{network_.address_of(i, target.port)};
+    if (network_.hosts_[i].name == target.host || network_.hosts_[i].outside_name == target.host)
+      return std::vector{network_.address_of(i, target.port)};
   }
+  if (network_.on_unknown_host_) network_.on_unknown_host_(target.host);
   return fail(Error::not_found("cannot resolve \"{}\": no simulated host has this name", target.host));
+}
+
+bool HostNetwork::skips_tls(const net::Address& server) const {
+  const std::size_t host = network_.host_at(server, host_);
+  return host < network_.hosts_.size() && !network_.hosts_[host].outside_name.empty();
 }
 
 bool HostNetwork::take_connection(const std::shared_ptr<Connection>& connection) {

@@ -27,6 +27,7 @@ class HostNetwork final : public net::Network {
   Result<std::unique_ptr<net::Listener>> open_listener(const net::ListenAddress& bound) override;
   Result<net::ListenAddress> bind_listen_address(const net::Address& address) override;
   Result<std::vector<net::Address>> resolve(const net::HostPort& target) override;
+  bool skips_tls(const net::Address& server) const override;
 
   /// Passes a new connection to one of the port's listeners; returns false if there is none.
   bool take_connection(const std::shared_ptr<Connection>& connection);

@@ -29,6 +29,7 @@ class Timeline {
   /// In whole milliseconds, the resolution of the runtime's timers.
   Time now() const { return clock_.steady; }
   const internal::SimulatedClock& clock() const { return clock_; }
+  void set_date(std::chrono::system_clock::time_point date) { clock_.system = date; }
 
   /// Schedules `what` to run after the delay. Callbacks due at the same time run in random order.
   void after(Delay delay, std::move_only_function<void()> what);

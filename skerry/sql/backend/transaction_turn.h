@@ -38,6 +38,11 @@ class TransactionTurn {
   /// Commits (and waits until durable) or rolls back. Called once, shielded from cancellation.
   virtual Task<> finish(bool succeeded) = 0;
 
+ protected:
+  /// For a turn that wraps that of another transaction.
+  static TransactionTurn& turn_of(Transaction& tx) { return tx.turn_; }
+  static void move_commit_calls(Transaction& from, Transaction& to) { to.on_commit_ = std::move(from.on_commit_); }
+
  private:
   const Engine engine_;
 };

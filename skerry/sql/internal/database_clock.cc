@@ -5,6 +5,7 @@
 
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/clock_shift.h"
+#include "skerry/sql/backend/simulated_servers.h"
 
 namespace skerry::sql::internal {
 namespace {
@@ -16,10 +17,15 @@ std::int64_t epoch_ms(TimePoint time) {
   return std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count();
 }
 
+std::int64_t local_ms() {
+  SimulatedServers* servers = simulated_servers();
+  return epoch_ms(servers != nullptr ? servers->time_of_stand_in().value_or(system_now()) : system_now());
+}
+
 }  // namespace
 
 Task<std::int64_t> DatabaseClock::read(Executor& executor) {
-  if (executor.engine() == Engine::kSqlite) co_return epoch_ms(system_now());
+  if (executor.engine() == Engine::kSqlite) co_return local_ms();
   const char* query = executor.engine() == Engine::kMysql
                           ? "select timestampdiff(microsecond, '1970-01-01', utc_timestamp(3)) div 1000"
                           : "select (extract(epoch from clock_timestamp()) * 1000)::bigint";
@@ -39,7 +45,7 @@ Task<std::int64_t> DatabaseClock::synchronize(Executor& executor) {
 }
 
 std::int64_t DatabaseClock::now_ms() const {
-  return fresh_until_ms_ == 0 ? epoch_ms(system_now()) : epoch_ms(skerry::internal::expiry_now()) + offset_ms_;
+  return fresh_until_ms_ == 0 ? local_ms() : epoch_ms(skerry::internal::expiry_now()) + offset_ms_;
 }
 
 }  // namespace skerry::sql::internal

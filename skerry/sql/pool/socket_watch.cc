@@ -38,6 +38,10 @@ Result<> SocketWatch::attach(int socket) {
   Worker* here = Worker::current();
   if (worker_ == here) return {};
   detach();
+  if (is_simulated_) {
+    worker_ = here;
+    return {};
+  }
   auto registration = std::make_unique<Registration>();
   registration->duplicate.reset(::fcntl(socket, F_DUPFD_CLOEXEC, 0));
   if (!registration->duplicate) return fail(system_error(errno, "watch a database connection"));
@@ -49,8 +53,15 @@ Result<> SocketWatch::attach(int socket) {
   return {};
 }
 
+IoWatch& SocketWatch::simulate() {
+  is_simulated_ = true;
+  registration_ = std::make_unique<Registration>();
+  return registration_->watch;
+}
+
 void SocketWatch::detach() {
   Worker* home = std::exchange(worker_, nullptr);
+  if (is_simulated_) return;
   if (home == nullptr || home == Worker::current()) return registration_.reset();
   // Only a reactor's own worker may change it. The task destroys its argument there.
   go_on(*home, "sql detach", [](std::unique_ptr<Registration>) -> Task<> { co_return; }, std::move(registration_));
@@ -61,6 +72,8 @@ bool SocketWatch::take_input() { return std::exchange(registration_->watch.reada
 ReadyWait SocketWatch::input() { return {registration_->watch, ReadyWait::Direction::kRead}; }
 
 bool SocketWatch::is_ready(short events) const {
+  if (const IoWatch& watch = registration_->watch; is_simulated_)
+    return watch.hung_up || (events & POLLOUT) != 0 || ((events & POLLIN) != 0 && watch.readable);
   pollfd request{.fd = registration_->watch.fd, .events = events, .revents = 0};
   int ready = 0;
   do {

@@ -20,6 +20,8 @@ class SocketWatch {
   Result<> attach(int socket);
   /// May be called on any thread, but must be called before the runtime of worker() stops.
   void detach();
+  /// From now on, a simulation reports the events to the returned object, and there is no socket.
+  skerry::internal::IoWatch& simulate();
   /// Null while detached.
   Worker* worker() const { return worker_; }
 
@@ -39,6 +41,7 @@ class SocketWatch {
   struct Registration;
   std::unique_ptr<Registration> registration_;
   Worker* worker_ = nullptr;
+  bool is_simulated_ = false;
 };
 
 }  // namespace skerry::sql::internal

@@ -14,6 +14,7 @@
 #include "skerry/base/internal/edition.h"
 #include "skerry/net/internal/host_network.h"
 #include "skerry/sql/backend/hazard.h"
+#include "skerry/sql/backend/simulated_servers.h"
 #include "skerry/sql/backend/text_format.h"
 #include "skerry/sql/backend/typed_value.h"
 #include "skerry/sql/postgres/cancel.h"
@@ -100,6 +101,10 @@ Task<std::unique_ptr<Session>> Session::open(Host host, DatabaseOptions options)
 // libpq's steps read password and certificate files and derive SCRAM keys, so they run on the blocking pool. The waits
 // for the network happen here.
 Task<> Session::log_in() {
+  if (SimulatedServers* servers = simulated_servers()) {
+    transport_ = co_await servers->connect(host_, &watch_.simulate());
+    co_return co_await attach();
+  }
   std::vector<const char*> names;
   std::vector<const char*> texts;
   for (const auto& [name, text] : host_.keywords) {
@@ -127,7 +132,8 @@ Task<> Session::log_in() {
 Task<> Session::configure(DatabaseOptions options) {
   is_strict_ = options.strict;
   StatementResult process;
-  add(statement("select pg_backend_pid()"), {}, &process);
+  // A simulated session has no handle, and its process would differ from run to run.
+  if (handle_ != nullptr) add(statement("select pg_backend_pid()"), {}, &process);
   // Poolers keep these two settings for each client.
   const std::vector<Value> zone = values(options.postgres.time_zone);
   if (!options.postgres.time_zone.empty()) add("select set_config('timezone', ?, false)", zone);
@@ -176,7 +182,7 @@ Result<> Session::attach() {
   return fail(lose());
 }
 
-std::string_view Session::database() const { return libpq().PQdb(handle_); }
+std::string_view Session::database() const { return handle_ != nullptr ? libpq().PQdb(handle_) : "simulated"; }
 
 Error Session::lose() {
   lost_ = true;
@@ -282,6 +288,7 @@ Task<> Session::exchange(Timeout timeout) {
 
 Task<> Session::cancel_statement() {
   retire();
+  if (transport_->cancel()) co_return;
   // The session may end during the wait.
   const bool is_first = !std::exchange(has_cancelled_, true);
   const std::string server = fmt::format("{}:{}", host_.name, host_.port);

@@ -32,6 +32,8 @@ class Transport {
   virtual Transfer read(std::span<char> space) = 0;
   /// The next call must start with the bytes that this one did not take. Those that it took have reached the socket.
   virtual Transfer write(std::string_view bytes) = 0;
+  /// Only a simulated transport does so by itself: asks the server to end the running statement, and returns true.
+  virtual bool cancel() { return false; }
 };
 
 }  // namespace skerry::sql::internal::postgres

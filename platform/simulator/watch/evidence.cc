@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "platform/simulator/watch/evidence.h"
+
+#include <algorithm>
+
+#include "skerry/base/internal/simulated_work.h"
+#include "skerry/sim/internal/controls.h"
+
+namespace skerry::platform::simulator {
+namespace {
+
+constinit thread_local Evidence* this_evidence = nullptr;
+
+}  // namespace
+
+Evidence::Evidence(Stage& stage) : stage_(stage) {
+  this_evidence = this;
+  sim::Controls::on_unknown_host(stage.network(), [this](const std::string& name) { note_host(name); });
+}
+
+Evidence* Evidence::current() { return this_evidence; }
+
+void Evidence::offer(const Node& node, std::string_view kind, std::string_view name) {
+  if (!node.machine->name.starts_with('_'))
+    work_.try_emplace({node.machine->name, std::string(name)}, std::string(kind));
+}
+
+void Evidence::note_work(const Node& node, const std::string& name, bool has_succeeded) {
+  auto found = work_.find({node.machine->name, name});
+  // A route for every method.
+  if (found == work_.end() && name.contains(" /"))
+    found = work_.find({node.machine->name, "*" + name.substr(name.find(' '))});
+  if (found == work_.end()) return;
+  found->second.has_run = true;
+  has_worked_ |= has_succeeded;
+}
+
+void Evidence::note_users_call(std::string text, bool has_succeeded) {
+  has_served_users_ |= has_succeeded;
+  if (!has_succeeded && failed_call_.empty()) failed_call_ = std::move(text);
+}
+
+void Evidence::note_lack(std::string text) {
+  if (lack_.empty() && stage_.checks(Check::kNothingUnknown)) lack_ = std::move(text);
+}
+
+void Evidence::note_host(const std::string& name) {
+  if (stage_.machine(name) != nullptr || name == "localhost") return;
+  if (name.contains('.')) {
+    note_lack(
+        fmt::format("A call went to {0}, which the system lacks. Give it a stand-in with outside(\"https://{0}\", "
+                    "set_up), or with identity_provider().",
+                    name));
+  } else {
+    note_lack(fmt::format(
+        "A call went to {0}, which the system lacks. Add it, or a stand-in, with service(\"{0}\", set_up).", name));
+  }
+}
+
+void Evidence::note_failed_method(const Node& node, const std::string& method) {
+  if (std::ranges::none_of(work_, [&](const auto& one) { return one.first.second == method; }) &&
+      !method.starts_with("grpc."))
+    note_lack(
+        fmt::format("{} called {}, which no service of the system has. Add it with service().", node.name, method));
+}
+
+void Evidence::note_missing_feature(const Node& node, std::string_view text) {
+  note_lack(fmt::format("{} met a feature that is not available here: {}", node.name, text));
+}
+
+void Evidence::begin() {
+  for (auto& [name, work] : work_) work.has_run = false;
+  has_worked_ = has_served_users_ = false;
+  failed_call_.clear();
+}
+
+void Evidence::conclude(Outcome& outcome) const {
+  for (const auto& [key, work] : work_) {
+    std::string_view name = key.second;
+    if (work.kind != "route" && name.contains(' ')) name.remove_prefix(name.find(' ') + 1);
+    const char* word = work.kind == "handler" || work.kind == "worker" ? " of" : "";
+    outcome.work[fmt::format("{}: the {}{} {}", key.first, work.kind, word, name)] = work.has_run;
+  }
+  if (!lack_.empty()) {
+    outcome.doubt = lack_ + "\nIf that is meant, turn off Check::kNothingUnknown.";
+  } else if (stage_.checks(Check::kUsersSucceed) && !has_served_users_ && (!has_worked_ || !failed_call_.empty())) {
+    outcome.doubt = failed_call_.empty() ? "The users gave the services no work."
+                                         : "No request of the users succeeded. The first was " + failed_call_;
+    outcome.doubt += "\nSo the rules prove nothing. If that is meant, turn off Check::kUsersSucceed.";
+  }
+}
+
+}  // namespace skerry::platform::simulator
+
+void skerry::internal::linked_offer_work(std::string_view kind, std::string_view name) {
+  using namespace platform::simulator;
+  if (const Node* node = Stage::current_node()) Evidence::current()->offer(*node, kind, name);
+}

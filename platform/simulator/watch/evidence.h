@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Evidence records whether a run has shown anything: which of the services' work has run, whether a request of the
+// users has succeeded, and whether a call needed something that the simulation lacks.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "platform/simulator/stage/stage.h"
+
+namespace skerry::platform::simulator {
+
+class Evidence {
+ public:
+  explicit Evidence(Stage& stage);
+  /// Null outside a simulated system.
+  static Evidence* current();
+
+  /// See skerry/base/internal/simulated_work.h.
+  void offer(const Node& node, std::string_view kind, std::string_view name);
+  /// A span of this name has ended in a service.
+  void note_work(const Node& node, const std::string& name, bool has_succeeded);
+  void note_commit() { has_worked_ = true; }
+  /// `text` is such as "POST /orders: 503".
+  void note_users_call(std::string text, bool has_succeeded);
+
+  void note_host(const std::string& name);
+  void note_failed_method(const Node& node, const std::string& method);
+  void note_missing_feature(const Node& node, std::string_view text);
+
+  /// Forgets the work so far, but not what was lacking.
+  void begin();
+  /// Fills in `work` and `doubt`.
+  void conclude(Outcome& outcome) const;
+  /// What the simulation lacked, or empty.
+  const std::string& lack() const { return lack_; }
+
+ private:
+  struct Work {
+    std::string kind;
+    bool has_run = false;
+  };
+  void note_lack(std::string text);
+
+  Stage& stage_;
+  /// By service and name.
+  std::map<std::pair<std::string, std::string>, Work> work_;
+  bool has_worked_ = false;
+  bool has_served_users_ = false;
+  std::string failed_call_;
+  std::string lack_;
+};
+
+}  // namespace skerry::platform::simulator
