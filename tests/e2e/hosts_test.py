@@ -195,7 +195,7 @@ class Hosts(SeveralHosts):
             self.start(binary("skerry"), *release, str(b.data), **VARIABLES).wait_for("promote")
         finally:
             a.process.send_signal(signal.SIGCONT)
-        wait_until("b hears of it", lambda: "without its lock" in json.dumps(b.api("/api/overview")["problems"]),
+        wait_until("a says so", lambda: "without its lock" in json.dumps(a.api("/api/overview")["problems"]),
                    interval=0.3, details=lambda: a.output()[-3000:])
 
     def test_readiness_ends_before_the_gateway_and_outlasts_the_registry(self):
