@@ -63,6 +63,12 @@ Task<> OrderStore::abandon(std::string order_id) {
   co_await database_.execute("update orders set abandoned = 1 where order_id = ? and state = 'pending'", order_id);
 }
 
+Task<bool> OrderStore::is_abandoned(std::string order_id) {
+  const std::vector<std::string> found = co_await database_.query<std::string>(
+      "select order_id from orders where order_id = ? and abandoned = 1", order_id);
+  co_return !found.empty();
+}
+
 Task<StoredOrder> OrderStore::cancel(std::string order_id, std::string reason) {
   co_return co_await database_.transaction([&](Transaction& transaction) -> Task<StoredOrder> {
     std::optional<StoredOrder> order = co_await find_order(transaction, order_id);

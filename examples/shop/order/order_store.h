@@ -48,6 +48,7 @@ class OrderStore {
   skerry::Task<> complete(std::string order_id);
   /// Makes begin() and complete() fail for a pending order from now on, whichever instance is placing it.
   skerry::Task<> abandon(std::string order_id);
+  skerry::Task<bool> is_abandoned(std::string order_id);
   /// Cancels a completed order with this reason and returns it; a no-op if already cancelled. Errors: NOT_FOUND if
   /// unknown, ABORTED if pending. Precondition: it is a sync order.
   skerry::Task<StoredOrder> cancel(std::string order_id, std::string reason);

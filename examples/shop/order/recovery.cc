@@ -120,7 +120,8 @@ Task<bool> Recovery::settle_stored() {
       const std::optional<StoredOrder> order = co_await store_->find(order_id);
       if (!order) continue;
       // Also on SQLite: during a release, the old version is still placing orders.
-      if (is_young(*order)) {
+      const bool is_abandoned = co_await store_->is_abandoned(order_id);
+      if (is_young(*order) && !is_abandoned) {
         all_settled = false;
         continue;
       }
