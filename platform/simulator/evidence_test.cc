@@ -64,8 +64,9 @@ TEST(Evidence, a_test_without_work_or_success_is_invalid) {
 
 TEST(Evidence, a_test_that_meets_an_unknown_host_or_feature_is_invalid) {
   const auto calling = [](const char* url, sim::SystemOptions options = {}) {
-    const auto call = [url](Service& app) -> Task<> { (void)co_await app.http_client().get(url).result(); };
-    return calm_search(system_that(call, nullptr, std::move(options)));
+    return calm_search(
+        system_that([url](Service& app) -> Task<> { (void)co_await app.http_client().get(url).result(); }, nullptr,
+                    std::move(options)));
   };
   EXPECT_TRUE(breaks(calling("https://api.pay.example/x"), kInvalid, "outside(\"https://api.pay.example\""));
   EXPECT_TRUE(breaks(calling("http://billing/x"), kInvalid, "service(\"billing\""));

@@ -16,6 +16,8 @@ constexpr std::int64_t kNewMomentWeight = 4'096;
 constexpr std::int64_t kOwnTroubleWeight = 512;
 constexpr std::int64_t kOtherTroubleWeight = 64;
 constexpr int kDrawsPerFault = 3;
+// Sweeps find the bugs of a single fault, and so come more often at first.
+constexpr std::size_t kEarlyPlans = 40;
 
 bool has(const std::vector<std::string>& names, const std::string& name) { return std::ranges::count(names, name) > 0; }
 
@@ -62,6 +64,8 @@ std::optional<Schedule> Explorer::plan(std::uint64_t seed) {
   }
   ++planned_;
   dice_.seed(seed);
+  const bool may_sweep = targets_.has_finer_faults && options_.max_faults > 1 && options_.max_sweep_faults > 0;
+  if (may_sweep && planned_ % (planned_ < kEarlyPlans ? 2 : 4) == 0) return awaited_.emplace_back(sweep(seed));
   const bool has_news =
       std::ranges::any_of(leads_, [](const Lead& lead) { return lead.weight == kNewMomentWeight && lead.tries < 2; });
   return awaited_.emplace_back(!leads_.empty() && one_in(has_news ? 2 : 4) ? extended() : fresh(seed));
@@ -221,6 +225,30 @@ Schedule Explorer::fresh(std::uint64_t seed) {
       schedule.faults.push_back(fault);
   }
   return schedule;
+}
+
+// Only the faults that affect a single call, commit or event, since those hide each other least.
+Schedule Explorer::sweep(std::uint64_t seed) {
+  std::multimap<std::pair<int, std::uint64_t>, Fault> by_tries;
+  const bool spares_skerry = !one_in(4);
+  for (const FaultKind kind : std::set(kinds_.begin(), kinds_.end())) {
+    if (traits_of(kind).verb.empty()) continue;
+    for (const auto& [service, counts] : known_) {
+      for (const auto& [moment, count] : counts) {
+        if (!fits(kind, service, moment) || (spares_skerry && is_skerrys(moment))) continue;
+        const Fault fault{kind, service, moment, up_to(count)};
+        by_tries.emplace(std::pair(tried_[key_of(fault)], dice_()), fault);
+      }
+    }
+  }
+  Schedule schedule{.seed = seed};
+  add_releases(schedule);
+  std::set<std::pair<std::string, std::string>> taken;
+  for (const auto& [order, fault] : by_tries) {
+    if (std::ssize(taken) == options_.max_sweep_faults) break;
+    if (taken.emplace(fault.service, fault.moment).second) schedule.faults.push_back(completed(fault));
+  }
+  return std::ssize(taken) < 2 ? fresh(seed) : schedule;
 }
 
 std::size_t Explorer::pick_lead(std::size_t first, std::size_t end) {

@@ -2,7 +2,7 @@
 //
 // Explorer plans the schedules of a search, and learns from their runs. A fresh schedule picks some of the users and
 // some kinds of faults, and aims at the moments that have met the fewest. Others repeat a run up to a moment that no
-// run had reached before, and strike there. Pure.
+// run had reached before, and strike there. A sweep strikes at many moments, once at each. Pure.
 #pragma once
 
 #include <deque>
@@ -87,6 +87,8 @@ class Explorer {
   Moments moments_of(const std::optional<std::set<int>>& users) const;
   void add_releases(Schedule& schedule);
   std::optional<Fault> place(FaultKind kind, const Moments& moments, std::int64_t span_ms);
+
+  Schedule sweep(std::uint64_t seed);
 
   Schedule extended();
   std::size_t pick_lead(std::size_t first, std::size_t end);

@@ -50,6 +50,27 @@ TEST(Explorer, waits_for_results_and_then_strikes_where_a_run_has_found_somethin
   EXPECT_TRUE(is_extended);
 }
 
+TEST(Explorer, sweeps_try_each_small_fault_at_each_of_many_moments_soon) {
+  Experience calm{.busy_ms = 500};
+  for (int table = 0; table < 25; ++table) calm.moments["a"][moment_name("committing", std::to_string(table))] = 4;
+  const auto unknown_commits = [&](const sim::SystemOptions& options) {
+    Explorer explorer({.services = {"a"}, .servers = {"_broker"}, .has_finer_faults = true}, options, calm);
+    std::set<std::string> moments;
+    for (std::uint64_t seed = 0; seed < 10; ++seed) {
+      const Schedule schedule = explorer.plan(seed).value();
+      explorer.learn({});
+      EXPECT_LE(std::ssize(schedule.faults), std::max(options.max_faults, options.max_sweep_faults));
+      for (const Fault& fault : schedule.faults) {
+        if (fault.kind == FaultKind::kUnknownCommit) moments.insert(fault.moment);
+      }
+    }
+    return moments.size();
+  };
+  EXPECT_EQ(unknown_commits({}), 25U);
+  EXPECT_LT(unknown_commits({.max_sweep_faults = 0}), 15U);
+  EXPECT_LT(unknown_commits({.max_sweep_faults = 8}), 25U);
+}
+
 TEST(Explorer, aims_only_at_the_moments_of_the_users_who_take_part) {
   Experience calm{.moments = {{"a", {{"commit/x", 1}, {"commit/y", 1}}}}, .busy_ms = 500};
   calm.of_users = {{{"a", {{"commit/x", 1}}}}, {{"a", {{"commit/y", 1}}}}};

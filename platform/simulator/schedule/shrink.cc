@@ -10,11 +10,16 @@ namespace {
 
 // Removing a fault shifts the timing of all that follows, so each smaller set is tried with several seeds.
 constexpr std::uint64_t kSeedsPerCandidate = 8;
+constexpr std::size_t kMaxFaultsWithoutHalving = 8;
 constexpr int kMaxUserTrials = 100;
 
-// Smallest first: no fault, each one alone, and all but one.
+// Smallest first: no fault, each one alone, and all but one. A sweep is halved before that.
 std::vector<std::vector<Fault>> smaller_sets(const std::vector<Fault>& faults) {
   std::vector<std::vector<Fault>> sets(1);
+  if (faults.size() > kMaxFaultsWithoutHalving) {
+    const auto middle = faults.begin() + (std::ssize(faults) / 2);
+    sets.insert(sets.end(), {{faults.begin(), middle}, {middle, faults.end()}});
+  }
   for (std::size_t i = 0; faults.size() > 1 && i < faults.size(); ++i) sets.push_back({faults[i]});
   for (std::size_t i = 0; faults.size() > 2 && i < faults.size(); ++i) {
     std::vector<Fault>& rest = sets.emplace_back(faults);

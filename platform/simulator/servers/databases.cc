@@ -11,6 +11,7 @@
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/simulated_servers.h"
+#include "skerry/sql/pool/host.h"
 #include "skerry/sql/postgres/libpq.h"
 
 namespace skerry::platform::simulator {

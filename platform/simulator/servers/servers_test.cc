@@ -67,10 +67,13 @@ TEST_P(OnServer, an_error_ends_its_transaction_unless_it_is_in_a_savepoint) {
     return system([in_savepoint](Service& app) -> Task<> {
       co_await app.database().execute("create unique index once on marks (mark)");
       co_await app.database().transaction([&](sql::Transaction& tx) -> Task<> {
-        const auto add = [&]() -> Task<> { co_await tx.execute("insert into marks values (1)"); };
-        co_await add();
-        Task<> again = in_savepoint ? tx.savepoint(add) : add();
-        (void)co_await again.result();
+        const char* add = "insert into marks values (1)";
+        co_await tx.execute(add);
+        if (in_savepoint) {
+          (void)co_await tx.savepoint([&]() -> Task<> { co_await tx.execute(add); }).result();
+        } else {
+          (void)co_await tx.execute(add).result();
+        }
       });
     });
   };

@@ -59,8 +59,8 @@ constexpr Change kChanges[] = {
      "A service that deploys on PostgreSQL is simulated on a private PostgreSQL server instead of SQLite. The server's "
      "programs must be installed, as must `redis-server` for a project with Redis."},
     {k2027, kService, "simulation.finer_faults",
-     "A simulation also holds back, repeats and fails single calls, cuts single links and skews single clocks. It "
-     "repeats an `eventually` rule that sends a POST, unless the rule changes a table."},
+     "A simulation also holds back, repeats and fails single calls, cuts single links and skews single clocks. Some "
+     "runs exceed `max_faults`. It repeats an `eventually` rule that sends a POST, unless the rule changes a table."},
 
     // HTTP and gRPC.
     {k2027, kService, "http.outside_errors",

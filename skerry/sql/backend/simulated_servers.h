@@ -10,10 +10,13 @@
 
 #include "skerry/async/internal/reactor.h"
 #include "skerry/sql/backend/backend.h"
-#include "skerry/sql/pool/host.h"
-#include "skerry/sql/postgres/transport.h"
 
 namespace skerry::sql::internal {
+
+struct Host;
+namespace postgres {
+class Transport;
+}
 
 /// The SQLite file that behaves like a server.
 inline constexpr std::string_view kStandInUrl = "/simulated/data/server.db";

@@ -123,7 +123,7 @@ inline skerry::Task<std::string> call(skerry::Service& app, std::string url, std
 /// Runs `round` again and again, also after it has failed.
 inline skerry::Task<> keep_doing(std::chrono::milliseconds interval, std::function<skerry::Task<>()> round) {
   while (true) {
-    co_await skerry::sleep(interval);
+    co_await skerry::sleep(interval);  // tidy: allow(sleep) a service's loop, in simulated time
     const skerry::Result<> done = co_await round().result();
     if (!done) skerry::log::warning("a round failed", {{"error", done.error().to_string()}});
   }
