@@ -82,7 +82,7 @@ TEST(Evidence, a_test_that_meets_an_unknown_host_or_feature_is_invalid) {
 void set_up_idle_work(Service& app) {
   app.get("/unused/{id}", []() -> Task<> { co_return; });
   app.subscribe<Ping>("pings", [](Ping) -> Task<> { co_return; });
-  app.schedule("nightly", "0 3 * * *", [&app](schedule::Run) { return add_mark(app); });
+  app.schedule("nightly", "0 3 * * *", [&app](const schedule::Run&) { return add_mark(app); });
   const auto sagas = std::make_shared<saga::Runner>(app.database());
   app.on_start([sagas]() -> Task<> {
     saga::Definition<Ping> trip("trip", 1);

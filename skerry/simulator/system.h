@@ -177,7 +177,8 @@ class System {
     using R = std::invoke_result_t<F&, World&>;
     static_assert(std::is_void_v<R> || std::is_same_v<R, Task<>>, "a rule returns nothing or Task<>; use EXPECT_TRUE");
     if constexpr (std::is_void_v<R>) {
-      parts_.eventually.emplace_back(std::move(name), [rule](World& world) -> Task<> { co_return rule(world); });
+      parts_.eventually.emplace_back(std::move(name),
+                                     [rule = std::move(rule)](World& world) -> Task<> { co_return rule(world); });
     } else {
       parts_.eventually.emplace_back(std::move(name), std::move(rule));
     }

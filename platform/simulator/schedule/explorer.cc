@@ -39,6 +39,7 @@ std::string key_of(const Fault& fault) {
 
 }  // namespace
 
+// NOLINTNEXTLINE(bugprone-random-generator-seed): each plan seeds it
 Explorer::Explorer(Targets targets, sim::SystemOptions options, Experience calm)
     : targets_(std::move(targets)), options_(std::move(options)), calm_(std::move(calm)), known_(calm_.moments) {
   for (const Passage& passage : calm_.firsts) seen_.insert(key_of(passage));
@@ -149,7 +150,8 @@ Moments Explorer::moments_of(const std::optional<std::set<int>>& users) const {
     if (users->contains(user++)) continue;
     for (const auto& [service, counts] : own) {
       for (const auto& [moment, count] : counts) {
-        if ((moments[service][moment] -= count) <= 0) moments[service].erase(moment);
+        moments[service][moment] -= count;
+        if (moments[service][moment] <= 0) moments[service].erase(moment);
       }
     }
   }

@@ -100,7 +100,7 @@ class Explorer {
   /// Each as often as its weight says.
   std::vector<FaultKind> kinds_;
   // The standard's distributions differ between libraries, so only the engine is used.
-  std::mt19937_64 dice_;  // NOLINT(bugprone-random-generator-seed): each plan seeds it
+  std::mt19937_64 dice_;
   std::size_t planned_ = 0;
   std::deque<Schedule> awaited_;
   std::deque<Experience> arrived_;

@@ -61,7 +61,7 @@ std::filesystem::path newest_in(const std::filesystem::path& folder, std::string
 }
 
 std::filesystem::path find_postgres_programs() {
-  if (const std::string chosen = process_variable("SKERRY_POSTGRES_BIN").value_or(""); !chosen.empty()) return chosen;
+  if (std::string chosen = process_variable("SKERRY_POSTGRES_BIN").value_or(""); !chosen.empty()) return chosen;
   std::error_code ignored;
   if (const std::filesystem::path found = find_in_path("initdb"); !found.empty())
     return std::filesystem::canonical(found, ignored).parent_path();

@@ -56,7 +56,7 @@ bool give_to_server(const std::filesystem::path& path) {
 // Each run copies the server's files, which is cheapest in memory.
 std::filesystem::path temporary_place() {
   std::error_code failed;
-  if (const std::string chosen = process_variable("TMPDIR").value_or(""); !chosen.empty()) return chosen;
+  if (std::string chosen = process_variable("TMPDIR").value_or(""); !chosen.empty()) return chosen;
   const bool has_room = std::filesystem::space("/dev/shm", failed).available >= kMinFreeMemoryBytes && !failed;
   return has_room && ::access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
 }
@@ -124,7 +124,7 @@ UniqueFd memory_file(std::string_view bytes) {
 
 Result<std::filesystem::path> make_server_folder(const std::string& name) {
   if (Result<> made = server_home().root.empty() ? make_home() : Result<>(); !made) return fail(std::move(made));
-  const std::filesystem::path folder = folder_of_process(::getpid()) / name;
+  std::filesystem::path folder = folder_of_process(::getpid()) / name;
   if (make_own_folder(folder.parent_path()) && make_own_folder(folder)) return folder;
   return fail(system_error(errno, "cannot make " + folder.string()));
 }

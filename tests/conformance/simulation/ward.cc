@@ -130,7 +130,7 @@ void set_up_ward(Service& app) {
        "create table notes (seq bigint generated always as identity primary key, patient integer not null unique)"}});
   app.post("/beds/take", [&db](http::FromJson<Patient> patient) { return take_bed(db, *patient); });
   app.post("/beds/free", [&db](http::FromJson<Patient> patient) { return free_bed(db, *patient); });
-  app.schedule("sweep", std::chrono::seconds(2), [&app, &db](schedule::Run) { return sweep_beds(app, db); });
+  app.schedule("sweep", std::chrono::seconds(2), [&app, &db](const schedule::Run&) { return sweep_beds(app, db); });
   app.post("/doses", [&db](http::FromJson<Patient> patient) { return give_doses(db, *patient); });
   keep_notes(app, db);
   keep_diets(app, db);
