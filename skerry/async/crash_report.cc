@@ -13,6 +13,7 @@
 #include <atomic>
 #include <csignal>
 #include <cstring>
+#include <ctime>
 
 #include "skerry/async/diagnostics/code_place.h"
 #include "skerry/async/diagnostics/signal_writer.h"
@@ -27,8 +28,10 @@ namespace {
 
 constexpr std::array kCrashSignals{SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT};
 constexpr std::array kCrashSignalNames{"SEGV", "BUS", "FPE", "ILL", "ABRT"};
-// The process is killed after this timeout even if the report hangs.
+// The process is killed if the report hangs for this long. On a busy machine, a report that advances may take longer,
+// but not much longer than kSlowReportSeconds.
 constexpr unsigned kReportSeconds = 10;
+constexpr std::time_t kSlowReportSeconds = 50;
 constexpr unsigned kOwnHandlerSeconds = 60;
 
 const char* signal_name(int signal) {
@@ -38,10 +41,20 @@ const char* signal_name(int signal) {
   return "?";
 }
 
+// Only the reporting thread calls it.
+void renew_alarm() {
+  static constinit std::time_t last_renewal = 0;
+  timespec now{};
+  ::clock_gettime(CLOCK_MONOTONIC, &now);  // tidy: allow(clock) a signal handler needs the real time
+  if (last_renewal == 0) last_renewal = now.tv_sec + kSlowReportSeconds;
+  if (now.tv_sec < last_renewal) ::alarm(kReportSeconds);
+}
+
 void write_stack(SignalWriter& out, const void* context) {
   std::array<const void*, kMaxStackFrames> stack;
   const std::size_t size = capture_interrupted_stack(context, stack);
   for (std::size_t i = 0; i < size; ++i) {
+    renew_alarm();
     out.write("    ");
     // All but the first are return addresses.
     write_code_place(out, i == 0 ? stack[i] : static_cast<const char*>(stack[i]) - 1);
@@ -64,7 +77,7 @@ void write_report(int signal, const siginfo_t* info, const void* context) {
   out.write(thread.data());
   out.write("\n");
   write_stack(out, context);
-  write_live_tasks(out);
+  write_live_tasks(out, renew_alarm);
   out.write("*** end of report\n");
 }
 
@@ -98,7 +111,7 @@ void on_crash(int signal, siginfo_t* info, void* context) {
   pid_t before = 0;
   if (reporter.compare_exchange_strong(before, kernel_thread_id())) {
     std::signal(SIGALRM, SIG_DFL);
-    ::alarm(kReportSeconds);
+    renew_alarm();
     write_report(signal, info, context);
     ::alarm(kOwnHandlerSeconds);
     call_own_handler(signal, info, context);

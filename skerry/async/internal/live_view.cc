@@ -223,7 +223,7 @@ void set_shown_runtime(Runtime* runtime) { shown_runtime = runtime; }
 
 void forget_shown_runtime(Runtime* runtime) { shown_runtime.compare_exchange_strong(runtime, nullptr); }
 
-void write_live_tasks(SignalWriter& out) noexcept {
+void write_live_tasks(SignalWriter& out, void (*before_each)()) noexcept {
   write_running_task(out);
   const Runtime* runtime = shown_runtime.load();
   if (runtime == nullptr) return;
@@ -235,6 +235,7 @@ void write_live_tasks(SignalWriter& out) noexcept {
       const Copy<Fiber> fiber(next);
       if (!fiber) break;
       const bool running = next == worker.fiber();
+      before_each();
       write_task(out, fiber, running, running ? nullptr : fiber->frame());
       next = fiber->next_live();
     }

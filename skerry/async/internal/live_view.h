@@ -23,6 +23,6 @@ void set_shown_runtime(Runtime* runtime);
 void forget_shown_runtime(Runtime* runtime);
 
 /// Writes the current task and all live tasks. Call from a signal handler, after prepare_live_view.
-void write_live_tasks(SignalWriter& out) noexcept;
+void write_live_tasks(SignalWriter& out, void (*before_each)()) noexcept;
 
 }  // namespace skerry::internal
