@@ -22,7 +22,7 @@ class Clients(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.folder = servers.make_files(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="clients-")))
-        cls.server = cls.enterClassContext(servers.Ours(PROGRAM, cls.folder))
+        cls.server = cls.enterClassContext(servers.Ours(PROGRAM, cls.folder, "patient"))
         cls.large = cls.folder / "files" / "large.bin"
         trust = ["--cacert", cls.folder / "server.crt"]
         # The ways to the server, each with the version that must come of it.

@@ -3,7 +3,7 @@
 // A small server for third-party clients. Listens on a plaintext port and a TLS port, prints "listening on PORT
 // TLS_PORT" to stdout, and exits on SIGTERM.
 //
-//   http_conformance_server FOLDER CERTIFICATE KEY
+//   http_conformance_server FOLDER CERTIFICATE KEY [patient]
 #include "skerry/http/server.h"
 
 #include <fmt/format.h>
@@ -43,9 +43,10 @@ Task<http::Response> count(http::Request) {
   });
 }
 
-Task<> serve(SignalSet* signals, const http::Routes* routes, std::shared_ptr<net::TlsServer> tls) {
+Task<> serve(SignalSet* signals, const http::Routes* routes, std::shared_ptr<net::TlsServer> tls, bool is_patient) {
   // Short timeouts, so that slow clients are disconnected during the test.
   http::ServerOptions options{.header_timeout = 3s, .body_timeout = 3s, .write_timeout = 3s};
+  if (is_patient) options = http::ServerOptions();
   http::Server plain(routes->handler(), options);
   options.tls = std::move(tls);
   http::Server encrypted(routes->handler(), options);
@@ -64,7 +65,7 @@ Task<> serve(SignalSet* signals, const http::Routes* routes, std::shared_ptr<net
 
 int main(int argc, char** argv) {
   using namespace skerry;
-  SKERRY_CHECK(argc == 4, "expected FOLDER CERTIFICATE KEY");
+  SKERRY_CHECK(argc == 4 || argc == 5, "expected FOLDER CERTIFICATE KEY [patient]");
   http::Routes routes;
   routes.use(http::cors({.origins = {"*"}, .exposed_headers = {"etag"}}));
   routes.use(http::compress());
@@ -79,7 +80,7 @@ int main(int argc, char** argv) {
   SKERRY_CHECK(tls, tls.error().message().c_str());
   SignalSet signals({SIGINT, SIGTERM});
   Runtime runtime({.workers = 2});
-  const Result<> served = runtime.run([&] { return serve(&signals, &routes, *std::move(tls)); });
+  const Result<> served = runtime.run([&] { return serve(&signals, &routes, *std::move(tls), argc == 5); });
   if (!served) fmt::print(stderr, "{}\n", served.error().to_string());
   return served ? 0 : 1;
 }

@@ -87,8 +87,8 @@ class Server(Process):
 class Ours(Server):
     name = "Skerry"
 
-    def __init__(self, program, folder):
-        super().__init__([program, folder / "files", folder / "server.crt", folder / "server.key"], stderr=None)
+    def __init__(self, program, folder, *words):
+        super().__init__([program, folder / "files", folder / "server.crt", folder / "server.key", *words], stderr=None)
         words = self.read_line().split()
         assert words[:2] == ["listening", "on"], words
         self.port, self.tls_port = map(int, words[2:])
