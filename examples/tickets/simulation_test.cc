@@ -60,12 +60,12 @@ TEST(Tickets, survive_a_release_and_new_prices) {
   sim::explore(whole_sale(), {.seeds = is_long_form() || planted != Mistake::kNone ? 100U : 20U});
 }
 
-/// The mistake must break one of the rules. The short form skips the seeds before `likely_seed`.
-void expect_found(Mistake mistake, const std::set<std::string>& rules, std::uint64_t likely_seed = 1) {
+/// The short form skips the seeds before `likely_seed`.
+void expect_found(Mistake mistake, std::string_view rule, std::uint64_t likely_seed = 1) {
   planted = mistake;
   const sim::Report found = sim::search(whole_sale(), {.seeds = 2'000, .first_seed = is_long_form() ? 1 : likely_seed});
   planted = Mistake::kNone;
-  ASSERT_TRUE(rules.contains(found.broken)) << found.text;
+  ASSERT_EQ(found.broken, rule) << found.text;
   fmt::print("After {} runs: {}\n", found.runs, found.schedule);
   EXPECT_LE(found.faults, 3);
   const sim::Report corrected = sim::search(whole_sale(), {.replay = found.schedule});
@@ -73,17 +73,17 @@ void expect_found(Mistake mistake, const std::set<std::string>& rules, std::uint
 }
 
 TEST(Mistake, publish_outside_the_transaction) {
-  expect_found(Mistake::kPublishOutsideTransaction, {"the board counts each order"});
+  expect_found(Mistake::kPublishOutsideTransaction, "the board counts each order");
 }
 TEST(Mistake, handler_not_idempotent) {
-  expect_found(Mistake::kHandlerNotIdempotent, {"no event takes effect twice", "the board counts each order"});
+  expect_found(Mistake::kHandlerNotIdempotent, "no event takes effect twice", 40);
 }
-TEST(Mistake, missing_compensation) { expect_found(Mistake::kMissingCompensation, {"each seat is paid once"}); }
-TEST(Mistake, charge_without_a_key) { expect_found(Mistake::kChargeWithoutKey, {"each seat is paid once"}); }
-TEST(Mistake, lost_update) { expect_found(Mistake::kLostUpdate, {"free plus reserved seats is constant"}); }
-TEST(Mistake, reliance_on_order) { expect_found(Mistake::kRelianceOnOrder, {"the board shows no order as open"}); }
-TEST(Mistake, stale_cache_fill) { expect_found(Mistake::kStaleCacheFill, {"the board shows the price"}, 170); }
-TEST(Mistake, breaking_migration) { expect_found(Mistake::kBreakingMigration, {"every statement fits the schema"}); }
+TEST(Mistake, missing_compensation) { expect_found(Mistake::kMissingCompensation, "each seat is paid once"); }
+TEST(Mistake, charge_without_a_key) { expect_found(Mistake::kChargeWithoutKey, "each seat is paid once"); }
+TEST(Mistake, lost_update) { expect_found(Mistake::kLostUpdate, "free plus reserved seats is constant"); }
+TEST(Mistake, reliance_on_order) { expect_found(Mistake::kRelianceOnOrder, "the board shows no order as open"); }
+TEST(Mistake, stale_cache_fill) { expect_found(Mistake::kStaleCacheFill, "the board shows the price", 170); }
+TEST(Mistake, breaking_migration) { expect_found(Mistake::kBreakingMigration, "every statement fits the schema"); }
 
 }  // namespace
 }  // namespace tickets
