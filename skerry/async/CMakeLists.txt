@@ -19,7 +19,7 @@ skerry_library(async
     task_info.cc ticker.cc internal/timer_wheel.cc wait_group.cc internal/running_task.cc internal/safe_memory.cc
     internal/processors.cc internal/foreign_awaiter.cc internal/other_workers.cc internal/spare_workers.cc live.cc
     internal/running_workers.cc internal/code_modules.cc internal/module_places.cc
-       internal/program_variables.cc diagnostics/thread_watch.cc
+    internal/program_variables.cc diagnostics/thread_watch.cc
     ${readers} ${debug_sources}
   DEPS skerry::base Threads::Threads
   PRIVATE_DEPS ${CMAKE_DL_LIBS}
