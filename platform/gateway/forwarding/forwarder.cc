@@ -71,7 +71,7 @@ Forwarder::Forwarder(const ForwardingPlan& plan, RequestContext& context)
 Forwarder::~Forwarder() {
   if (awaits_head_) {
     report_abandoned();
-    meter_->count(plan_.measured, kAttemptCancelled, steady_now() - now_);
+    (*meter_)->count(plan_.measured, kAttemptCancelled, steady_now() - now_);
   }
   if (pump_) pump_->stop();
   if (exchange_) exchange_->cancel();
@@ -165,7 +165,7 @@ Task<http::Response> Forwarder::forward() {
     if (!attempt) span.finish(&attempt.error(), 0);
     attempt_.emplace(co_await std::move(attempt));
     const auto picked = std::ranges::find(list_->instances, attempt_->instance()) - list_->instances.begin();
-    meter_ = list_->meters[static_cast<std::size_t>(picked)].get();
+    meter_ = &list_->meters[static_cast<std::size_t>(picked)];
     span.set_instance(attempt_->instance()->address.host, attempt_->instance()->address.port);
     awaits_head_ = true;
     Result<http::ResponseHead> head = co_await send(&request).result();
@@ -255,14 +255,14 @@ void Forwarder::report_abandoned() {
 }
 
 void Forwarder::measure(const AttemptOutcome& outcome, std::chrono::nanoseconds duration) const {
-  if (outcome.error == nullptr) return meter_->count(plan_.measured, outcome.status, duration);
+  if (outcome.error == nullptr) return (*meter_)->count(plan_.measured, outcome.status, duration);
   const Error& error = *outcome.error;
   // The gateway's own limits, and a stream that an orderly shutdown has refused.
   if (found_pool_full(error) || (http::is_retry_safe(error) && (exchange_ || error.code() != Code::kUnavailable)))
     return;
   int status = error.code() == Code::kDeadlineExceeded ? kAttemptTimedOut : kAttemptFailed;
   if (error.code() == Code::kCancelled || may_be_caused_by_client(outcome)) status = kAttemptCancelled;
-  meter_->count(plan_.measured, status, duration);
+  (*meter_)->count(plan_.measured, status, duration);
 }
 
 void Forwarder::report(const AttemptOutcome& outcome) {
@@ -365,7 +365,6 @@ http::Response Forwarder::respond(http::ResponseHead head) {
   }
   // An event stream would delay shutdown, and its client reconnects automatically.
   response.ends_with_server = is_event_stream(response.headers);
-  const auto meter = std::ranges::find(list_->meters, meter_, [](const auto& one) { return one.get(); });
   UpstreamBody::Parts parts{.keep = context_.shared_from_this(),
                             .attempt = std::move(*attempt_),
                             .exchange = std::move(exchange_),
@@ -373,7 +372,7 @@ http::Response Forwarder::respond(http::ResponseHead head) {
                             .pump = std::move(pump_),
                             .max_silence = idle_timeout_,
                             .timeouts = upstream_.timeouts().get(),
-                            .meter = is_judged_by_its_body(response) ? *meter : nullptr,
+                            .meter = is_judged_by_its_body(response) ? *meter_ : nullptr,
                             .route = &plan_.measured};
   response.body = http::Body(std::make_unique<UpstreamBody>(std::move(parts)),
                              number_in<std::uint64_t>(response.headers, "content-length"));

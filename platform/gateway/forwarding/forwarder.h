@@ -108,7 +108,7 @@ class Forwarder {
 
   /// Those of the latest attempt. The list keeps the meter alive.
   std::shared_ptr<const InstanceList> list_;
-  InstanceMeter* meter_ = nullptr;
+  const std::shared_ptr<InstanceMeter>* meter_ = nullptr;
   PickHistory history_;
   /// The attempts that no instance has seen, and the others.
   std::size_t unsent_ = 0;
