@@ -18,7 +18,6 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 #include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/sleep.h"
@@ -159,18 +158,6 @@ Environment this_environment() {
     if (equals != std::string_view::npos) variables.emplace(text.substr(0, equals), text.substr(equals + 1));
   }
   return variables;
-}
-
-Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder) {
-  std::istringstream directories(variables.contains("PATH") ? variables.at("PATH") : "/usr/bin:/bin");
-  if (name.contains('/')) directories.str(".");
-  for (std::string directory; std::getline(directories, directory, ':');) {
-    const std::filesystem::path path = std::filesystem::path(folder) / directory / name;
-    std::error_code ignored;
-    if (::access(path.c_str(), X_OK) == 0 && std::filesystem::is_regular_file(path, ignored)) return path.string();
-  }
-  return fail(Error::not_found("there is no executable \"{}\" in {}; install it, or correct the command", name,
-                               name.contains('/') ? folder : "PATH"));
 }
 
 char kernel_state_of(pid_t pid) {

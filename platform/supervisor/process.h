@@ -20,13 +20,12 @@
 #include <string>
 #include <vector>
 
+#include "platform/hosting/executable.h"
 #include "platform/supervisor/handed_over.h"
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 
 namespace skerry::platform {
-
-using Environment = std::map<std::string, std::string>;
 
 /// The environment variables of this process.
 Environment this_environment();
@@ -34,10 +33,6 @@ Environment this_environment();
 /// Reaps exited children of this process, which include adopted orphans. Stops at the first child for which `is_owned`
 /// returns true, leaving its exit status to its Process, so call it periodically.
 void reap_orphans(const std::function<bool(pid_t)>& is_owned);
-
-/// Finds an executable as a shell does: a name with a slash is a path from `folder`, and any other is looked up in the
-/// PATH of `variables`. NOT_FOUND says where it was looked for.
-Result<std::string> find_executable(const std::string& name, const Environment& variables, const std::string& folder);
 
 /// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
 char kernel_state_of(pid_t pid);

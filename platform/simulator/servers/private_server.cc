@@ -19,8 +19,8 @@
 #include <csignal>
 #include <utility>
 
+#include "platform/hosting/executable.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/text.h"
 #include "skerry/process/options.h"
 
 namespace skerry::platform::simulator {
@@ -157,13 +157,9 @@ Result<> copy_server_folder(const std::filesystem::path& from, const std::filesy
 }
 
 std::filesystem::path find_in_path(const std::string& program) {
-  const std::string path = process_variable("PATH").value_or("");
-  for (std::string_view rest = path; !rest.empty();) {
-    std::error_code ignored;
-    const std::filesystem::path file = std::filesystem::path(take_until(rest, ':')) / program;
-    if (::access(file.c_str(), X_OK) == 0) return std::filesystem::absolute(file, ignored);
-  }
-  return {};
+  std::error_code ignored;
+  const Environment variables{{"PATH", process_variable("PATH").value_or("")}};
+  return find_executable(program, variables, std::filesystem::current_path(ignored)).value_or("");
 }
 
 Result<std::unique_ptr<PrivateServer>> PrivateServer::start(const Options& options) {
