@@ -4,6 +4,7 @@
 #include "platform/simulator/testing/small_system.h"
 #include "skerry/async/timeout.h"
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/queue/queue.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -70,6 +71,28 @@ TEST(FinerFaults, one_instance_has_a_clock_of_its_own) {
   });
   EXPECT_TRUE(passes(replay(system, "1,instance-skew:app:time:1:7200000"), "note: 2 clocks"));
   EXPECT_TRUE(passes(replay(system, "1,clock-skew:app:time:1:7200000"), "note: 1 clocks"));
+}
+
+TEST(FinerFaults, a_clock_that_is_behind_does_not_use_up_the_attempts_of_a_task) {
+  std::optional<std::chrono::steady_clock::time_point> first;
+  const auto work = [&](Service& app) {
+    const auto tasks = app.queue<Ping>("tasks", {.partitions = 2});
+    app.post("/push", [tasks]() -> Task<> { co_await tasks.push(Ping()); });
+    const auto fail_at_first = [&](Ping) -> Task<> {
+      first = first.value_or(steady_now());
+      if (steady_now() < *first + 5s) co_await Error::unavailable("not yet");
+    };
+    app.work(tasks, fail_at_first, {.max_attempts = 10, .backoff = {.first = 4s, .max = 4s}});
+  };
+  sim::System system({.arrival_interval = 0ms});
+  system.service("app", work, {.instances = 2});
+  system.users(1, [](World& world, int) -> Task<> {
+    co_await sleep(1s);
+    for (int task = 0; task < 8; ++task) co_await world.post("http://app/push");
+  });
+  for (int seed = 1; seed <= 6; ++seed)
+    EXPECT_TRUE(
+        passes(replay(system, fmt::format("{},instance-skew:app:time:1:-15000", seed)), "fault: instance-skew"));
 }
 
 }  // namespace

@@ -95,6 +95,7 @@ class MemoryStorage final : public Storage {
   MemoryStorage(const std::string& name, MemoryLanes& lanes) : Storage(name), lanes_(lanes) {}
 
   std::string_view system() const override { return "memory"; }
+  bool spans_machines() const override { return false; }
   std::unique_ptr<Subscription> subscribe(const WorkOptions& options) override {
     return std::make_unique<MemorySubscription>(lanes_, options.concurrency);
   }

@@ -70,6 +70,8 @@ class Storage {
   std::string name_of(Lane lane) const { return queue_ + std::string(lane.suffix); }
   /// The value of the span attribute messaging.system.
   virtual std::string_view system() const = 0;
+  /// Whether its workers may have different clocks.
+  virtual bool spans_machines() const { return true; }
 
   /// Puts a new task into its first lane, and counts it.
   virtual Task<> add(Envelope task);

@@ -10,6 +10,7 @@ namespace skerry::queue::internal {
 namespace {
 
 constexpr std::size_t kMaxErrorBytes = 1024;
+constexpr std::chrono::milliseconds kLeastRetryHold = std::chrono::seconds(1);
 
 bool is_malformed_task(Code code) { return code == Code::kInvalidArgument || code == Code::kUnimplemented; }
 
@@ -27,6 +28,10 @@ FirstStep first_step(Lane lane, bool interrupted) {
 
 std::chrono::milliseconds remaining_hold(const Envelope& task, Lane lane, Time now) {
   return std::clamp(task.held_until - now, std::chrono::milliseconds(0), lane.hold);
+}
+
+std::chrono::milliseconds least_hold(const Envelope& task, Lane lane) {
+  return task.attempts > 0 && lane.hold >= kLeastRetryHold ? kLeastRetryHold : std::chrono::milliseconds(0);
 }
 
 Lane route_after_failure(Envelope& task, const FailedAttempt& failed, const WorkOptions& options, Time now,
