@@ -75,9 +75,7 @@ void expect_found(Mistake mistake, std::string_view rule, std::uint64_t likely_s
 TEST(Mistake, publish_outside_the_transaction) {
   expect_found(Mistake::kPublishOutsideTransaction, "the board counts each order");
 }
-TEST(Mistake, handler_not_idempotent) {
-  expect_found(Mistake::kHandlerNotIdempotent, "no event takes effect twice", 40);
-}
+TEST(Mistake, handler_not_idempotent) { expect_found(Mistake::kHandlerNotIdempotent, "no event takes effect twice"); }
 TEST(Mistake, missing_compensation) { expect_found(Mistake::kMissingCompensation, "each seat is paid once"); }
 TEST(Mistake, charge_without_a_key) { expect_found(Mistake::kChargeWithoutKey, "each seat is paid once"); }
 TEST(Mistake, lost_update) { expect_found(Mistake::kLostUpdate, "free plus reserved seats is constant"); }

@@ -74,6 +74,12 @@ TEST(Checks, only_a_repeat_that_changes_the_data_takes_effect_twice) {
   EXPECT_TRUE(passes(replay(system, "1,duplicate:app:publish/pings:1:100"), "app: received Ping: duplicate"));
 }
 
+TEST(Checks, a_commit_counts_if_it_survives_the_death_of_its_process) {
+  const sim::System system = system_that(publish_ping, handle_pings_with("update marks set mark = mark + 1"));
+  EXPECT_TRUE(breaks(replay(system, "1,crash:app:sync/marks:1:100"), "no event takes effect twice", "2 times"));
+  EXPECT_TRUE(passes(replay(system, "1,power-cut:app:sync/marks:1:100"), "fault: power-cut"));
+}
+
 TEST(Checks, repeats_that_cancel_out_take_effect_once) {
   const sim::System system = system_that(publish_ping, [](Service& app) {
     app.subscribe<Ping>("pings", [&app](Ping) -> Task<> {

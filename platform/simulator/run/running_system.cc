@@ -41,7 +41,7 @@ RunningSystem::RunningSystem(Blueprint blueprint)
     : blueprint_(std::move(blueprint)),
       stage_(blueprint_.options),
       broker_(stage_, *cluster_.add(stage_.add_node(kBroker, "broker"), plain_program()).node),
-      sql_listeners_{&audit_,
+      sql_listeners_{&audit_, &reader_,
                      [this] {
                        evidence_.note_commit();
                        check_always();

@@ -231,6 +231,10 @@ void copy_sqlite_database(Machine& machine, const std::string& from, const std::
   }
 }
 
+void sync_sqlite_files(Machine& machine) {
+  for (const auto& [path, file] : machine.sqlite_files) file->content.sync();
+}
+
 void cut_power_of_disk(Machine& machine) {
   for (const auto& [path, file] : machine.sqlite_files) file->content.lose_power();
   machine.disk.restart(static_cast<std::uint32_t>(random_u64()));

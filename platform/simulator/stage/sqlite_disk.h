@@ -12,6 +12,7 @@ namespace skerry::platform::simulator {
 void use_simulated_sqlite_disk();
 /// Does what the kernel does for the files of a process that has ended.
 void release_sqlite_locks(const Node& node);
+void sync_sqlite_files(Machine& machine);
 /// Precondition: none of the machine's files is open.
 void cut_power_of_disk(Machine& machine);
 

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "platform/simulator/stage/database_reader.h"
+#include "platform/simulator/stage/sqlite_disk.h"
 #include "skerry/base/defer.h"
 #include "skerry/base/internal/text.h"
 
@@ -46,6 +46,8 @@ std::string with_values(sqlite3_stmt* statement) {
   return text != nullptr ? text : sqlite3_sql(statement);
 }
 
+std::string all_rows_query(std::string_view table) { return fmt::format("select * from \"{}\"", table); }
+
 class ConnectionWatch {
  public:
   ConnectionWatch(Node& node, sqlite3* connection) : node_(node), connection_(connection) {}
@@ -72,7 +74,9 @@ class ConnectionWatch {
   void before(sqlite3_stmt* statement, std::string_view sql) {
     if (sql == "commit") {
       sqlite3_wal_autocheckpoint(connection_, kPagesPerCheckpoint);
-      return transaction_.pass_tables("sync", "during its commit to");
+      transaction_.pass_tables("sync", "during its commit to");
+      if (node_.is_doomed) follow_last_commit();
+      return;
     }
     // SQLite also reports the start of each trigger.
     if (effect_ || sqlite3_stmt_readonly(statement) != 0) return;
@@ -105,6 +109,23 @@ class ConnectionWatch {
     if (!node_.is_doomed && sqlite3_get_autocommit(connection_) != 0) transaction_.note_commit();
   }
 
+  // The process dies before it learns the outcome, so the tables have to show whether the commit has survived.
+  void follow_last_commit() {
+    std::map<std::string, RowChanges> tables;
+    for (const TransactionWatch::Write& write : transaction_.writes()) {
+      if (!tables.contains(write.table)) tables[write.table] = read_table(write.table);
+    }
+    stage_.soon([&machine = *node_.machine, tables = std::move(tables), transaction = transaction_]() mutable {
+      for (const auto& [table, content] : tables) {
+        const auto rows = sqlite_listeners->reader->read(machine, all_rows_query(table), {});
+        if (!rows || counted_rows(table, *rows) != content) return;
+      }
+      // A later power cut must not take back what the audit has counted.
+      if (!tables.empty()) sync_sqlite_files(machine);
+      transaction.note_commit(false);
+    });
+  }
+
   std::string last_outbox_record() {
     sqlite3_blob* blob = nullptr;
     sqlite3_blob_open(connection_, "main", "skerry_outbox", "record", sqlite3_last_insert_rowid(connection_), 0, &blob);
@@ -116,7 +137,7 @@ class ConnectionWatch {
 
   RowChanges read_table(std::string_view table) {
     is_reading_table_ = true;
-    const auto rows = read_rows(connection_, fmt::format("select * from \"{}\"", table));
+    const auto rows = read_rows(connection_, all_rows_query(table));
     is_reading_table_ = false;
     return counted_rows(table, rows.value_or(std::vector<sql::Row>()));
   }

@@ -7,6 +7,7 @@
 #include <functional>
 #include <optional>
 
+#include "platform/simulator/stage/database_reader.h"
 #include "platform/simulator/watch/event_audit.h"
 
 namespace skerry::platform::simulator {
@@ -20,6 +21,7 @@ void pass_commit(Moment moment, const std::vector<std::pair<std::string, telemet
 
 struct SqlListeners {
   EventAudit* audit = nullptr;
+  DatabaseReader* reader = nullptr;
   /// Runs between two steps, after a commit has changed a table that is not Skerry's.
   std::function<void()> on_commit;
 };
