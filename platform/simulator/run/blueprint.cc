@@ -61,18 +61,19 @@ Result<> replace_servers(Blueprint& system, std::map<std::string, std::string>& 
   }
   if (!take("SKERRY_AMQP").empty()) system.remarks.emplace_back("The model of Kafka stood in for RabbitMQ.");
   if (take("SKERRY_REDIS").empty()) return {};
-  if (!find_redis_server().empty()) {
-    system.has_redis = true;
-    variables.emplace("SKERRY_REDIS", "");
-  } else if (edition::has("simulation.real_postgres")) {
+  if (!edition::has("simulation.real_servers")) {
+    system.lacks_redis = true;
+    system.remarks.emplace_back(
+        "Caches were in memory, and each rule was checked only once. Edition 2027 runs a real Redis.");
+    return {};
+  }
+  if (find_redis_server().empty()) {
     return fail(Error::failed_precondition(
         "the system uses Redis, so the simulation needs redis-server or valkey-server in PATH; "
         "install it, as with apt-get install redis-server"));
-  } else {
-    system.lacks_redis = true;
-    system.remarks.emplace_back(
-        "Without redis-server in PATH, caches were in memory, and each rule was checked only once.");
   }
+  system.has_redis = true;
+  variables.emplace("SKERRY_REDIS", "");
   return {};
 }
 

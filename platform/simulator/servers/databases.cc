@@ -26,7 +26,7 @@ constinit thread_local sql::internal::SimulatedServers* these_servers = nullptr;
 }  // namespace
 
 bool gets_real_postgres(std::string_view url) {
-  return sql::engine_of(url) == sql::Engine::kPostgres && edition::has("simulation.real_postgres");
+  return sql::engine_of(url) == sql::Engine::kPostgres && edition::has("simulation.real_servers");
 }
 
 Result<> prepare_postgres() {

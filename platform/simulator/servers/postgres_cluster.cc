@@ -36,6 +36,7 @@ max_parallel_workers_per_gather = 0
 max_logical_replication_workers = 0
 synchronize_seqscans = off
 jit = off
+plan_cache_mode = force_generic_plan
 update_process_title = off
 log_min_messages = fatal
 max_files_per_process = 64

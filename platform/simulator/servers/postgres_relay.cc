@@ -59,6 +59,11 @@ bool PostgresRelay::is_quiet() const {
 
 void PostgresRelay::freeze() {
   for (Client& client : clients_) {
+    if (client.session.settings().size() > PostgresSession::kMaxSettings) {
+      stage_.end(kValidTest, fmt::format("Before the runs, {} changed one session of PostgreSQL more than {} times, "
+                                         "with SET, LISTEN or advisory locks. Let prepare() do less.",
+                                         client.link->client().name, PostgresSession::kMaxSettings));
+    }
     client.process.reset();
     client.session.detach();
   }

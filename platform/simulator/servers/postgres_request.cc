@@ -18,7 +18,6 @@ namespace skerry::platform::simulator {
 namespace {
 
 constexpr std::uint32_t kNullArgument = 0xffffffff;
-constexpr std::size_t kMaxSessionSettings = 1'000;
 constexpr auto kInexactNames = std::to_array<std::string_view>(
     {"pg_backend_pid", "pg_stat_", "pg_locks", "pg_blocking_pids", "pg_control_", "explain analyze", "uuid_generate_"});
 
@@ -162,7 +161,7 @@ void PostgresSession::note_parsed(const std::string& name) {
 
 void PostgresSession::note_done(const PostgresCall& call) {
   if (call.statement->text.sql == "deallocate all") prepared_.clear();
-  if (call.statement->sets_session && settings_.size() < kMaxSessionSettings) settings_.push_back(call);
+  if (call.statement->sets_session && settings_.size() <= kMaxSettings) settings_.push_back(call);
   concerns_others_ |= call.statement->concerns_others;
 }
 

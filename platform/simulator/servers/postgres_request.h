@@ -66,6 +66,8 @@ struct PostgresRequest {
 
 class PostgresSession {
  public:
+  static constexpr std::size_t kMaxSettings = 10'000;
+
   /// With `is_replica`, a transaction keeps one snapshot, whatever it asks for.
   explicit PostgresSession(bool is_replica) : is_replica_(is_replica) {}
 
@@ -78,7 +80,7 @@ class PostgresSession {
   /// Forgets what the server's process has, which has ended.
   void detach();
 
-  /// Those that have set something in the session, in their order.
+  /// Those that have set something in the session, in their order. More than kMaxSettings means that some are lost.
   const std::vector<PostgresCall>& settings() const { return settings_; }
   /// It listens, or holds a lock.
   bool concerns_others() const { return concerns_others_; }

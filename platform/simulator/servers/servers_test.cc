@@ -296,7 +296,14 @@ TEST_F(RealPostgres, says_how_to_get_the_programs) {
   EXPECT_TRUE(breaks(report, "the test is valid", "apt-get install postgresql"));
 }
 
+TEST(RealRedis, is_not_started_without_the_edition) {
+  const sim::System system = system_that(add_mark, nullptr, {}, {.environment = {{"SKERRY_REDIS", "redis://cache"}}});
+  EXPECT_TRUE(breaks(replay(system), "", "Edition 2027 runs a real Redis"));
+  EXPECT_TRUE(breaks(replay(system, "1,crash:_redis:time:1:1"), "the test is valid", "no crash of _redis"));
+}
+
 TEST(RealRedis, keeps_the_caches_of_two_instances_coherent_and_expires_in_simulated_time) {
+  const edition::Scoped edition;
   sim::System system;
   const sim::SetUp set_up = [](Service& app) {
     sql::Database& db = app.database({kMarks});

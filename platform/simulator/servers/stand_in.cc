@@ -198,7 +198,9 @@ class StandIn final : public Backend {
     return files_.empty() ? sql::DatabaseStats() : files_.begin()->second->stats();
   }
   Task<std::function<void()>> prepare_options(sql::DatabaseOptions) override {
-    co_return std::function<void()>([] {});
+    co_return std::function<void()>([] {
+      Stage::current()->remark("New options of a database had no effect on the SQLite that stood in for it.");
+    });
   }
 
  private:

@@ -55,9 +55,9 @@ constexpr Change kChanges[] = {
      "On PostgreSQL, `select ?` returns a number, bool or duration in its own type instead of as text."},
 
     // Simulation.
-    {k2027, kService, "simulation.real_postgres",
-     "A service that deploys on PostgreSQL is simulated on a private PostgreSQL server instead of SQLite. The server's "
-     "programs must be installed, as must `redis-server` for a project with Redis."},
+    {k2027, kService, "simulation.real_servers",
+     "A service that deploys on PostgreSQL is simulated on a private PostgreSQL server instead of SQLite, and one that "
+     "uses Redis gets a private Redis. The servers' programs must be installed."},
     {k2027, kService, "simulation.finer_faults",
      "A simulation also holds back, repeats and fails single calls, cuts single links and skews single clocks. Some "
      "runs exceed `max_faults`. It repeats an `eventually` rule that sends a POST, unless the rule changes a table."},
