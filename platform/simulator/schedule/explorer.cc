@@ -2,6 +2,7 @@
 #include "platform/simulator/schedule/explorer.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace skerry::platform::simulator {
@@ -17,12 +18,23 @@ constexpr std::int64_t kOwnTroubleWeight = 512;
 constexpr std::int64_t kOtherTroubleWeight = 64;
 constexpr int kDrawsPerFault = 3;
 // Sweeps find the bugs of a single fault, and so come more often at first.
-constexpr std::size_t kEarlyPlans = 40;
+// C sweeps the calls, commits and events, and I the instances.
+constexpr std::size_t kEarlyPlans = 48;
+constexpr std::string_view kEarlyTurns = "CIC-CIC-";
+constexpr std::string_view kLaterTurns = "C---I---";
+// The same code may work on several kinds of data, so a sweep strikes at some of the passages of a moment.
+constexpr std::int64_t kPassagesPerSweepFault = 3;
+constexpr std::int64_t kMaxSweepFaultsAtMoment = 3;
+constexpr int kSweepFaultsPerInstanceKind = 2;
 
 bool has(const std::vector<std::string>& names, const std::string& name) { return std::ranges::count(names, name) > 0; }
 
 // Skerry's own tables and topics have many moments, and get a smaller share.
 bool is_skerrys(std::string_view moment) { return moment.contains("skerry_"); }
+
+bool is_delay(FaultKind kind) {
+  return kind == FaultKind::kHold || kind == FaultKind::kSlowCommit || kind == FaultKind::kLateEvent;
+}
 
 // Elsewhere, these faults would seldom have an effect.
 std::string_view usual_verb(FaultKind kind) {
@@ -66,7 +78,9 @@ std::optional<Schedule> Explorer::plan(std::uint64_t seed) {
   ++planned_;
   dice_.seed(seed);
   const bool may_sweep = targets_.has_finer_faults && options_.max_faults > 1 && options_.max_sweep_faults > 0;
-  if (may_sweep && planned_ % (planned_ < kEarlyPlans ? 2 : 4) == 0) return awaited_.emplace_back(sweep(seed));
+  const std::string_view turns = planned_ <= kEarlyPlans ? kEarlyTurns : kLaterTurns;
+  const char turn = turns[(planned_ - 1) % turns.size()];
+  if (may_sweep && turn != '-') return awaited_.emplace_back(sweep(seed, turn == 'I'));
   const bool has_news =
       std::ranges::any_of(leads_, [](const Lead& lead) { return lead.weight == kNewMomentWeight && lead.tries < 2; });
   return awaited_.emplace_back(!leads_.empty() && one_in(has_news ? 2 : 4) ? extended() : fresh(seed));
@@ -77,9 +91,8 @@ void Explorer::absorb(Schedule schedule, const Experience& experience) {
   for (const Passage& passage : experience.firsts) {
     // What a run has shown with all its faults cannot be extended, so a later run may still bring it.
     if (passage.faults >= options_.max_faults || leads_.size() == kMaxLeads) continue;
-    const bool is_new =
-        !calm_.moments.contains(passage.service) || !calm_.moments.at(passage.service).contains(passage.moment);
-    const bool is_first = is_new && seen_.insert(passage.service + " " + passage.moment).second;
+    const bool is_first =
+        !is_usual(passage.service, passage.moment) && seen_.insert(passage.service + " " + passage.moment).second;
     if (!seen_.insert(key_of(passage)).second && !is_first) continue;
     const auto can_strike = [&](FaultKind kind) { return fits(kind, passage.service, passage.moment); };
     if (!std::ranges::any_of(kinds_, can_strike) || (!is_first && is_skerrys(passage.moment))) continue;
@@ -97,6 +110,10 @@ void Explorer::absorb(Schedule schedule, const Experience& experience) {
   parents_.push_back(std::move(schedule));
 }
 
+bool Explorer::is_usual(const std::string& service, const std::string& moment) const {
+  return calm_.moments.contains(service) && calm_.moments.at(service).contains(moment);
+}
+
 bool Explorer::fits(FaultKind kind, const std::string& service, const std::string& moment) const {
   const std::string_view verb = usual_verb(kind);
   if (verb.empty() ? moment.starts_with(kRepeatableMoment) : !moment.starts_with(verb)) return false;
@@ -106,12 +123,16 @@ bool Explorer::fits(FaultKind kind, const std::string& service, const std::strin
   return verb == kPublishMoment || has(targets_.services, service);
 }
 
+std::int64_t Explorer::longest_ms() const {
+  return std::min<std::int64_t>(options_.max_fault_time.count(), kLongestFaultMs);
+}
+
 Fault Explorer::completed(Fault fault) {
-  const std::int64_t longest = std::min<std::int64_t>(options_.max_fault_time.count(), kLongestFaultMs);
+  const std::int64_t longest = longest_ms();
   fault.ms = up_to(one_of(std::vector{longest / 64, longest / 8, longest}));
   // These matter once they outlast a timeout or a lease.
   const bool must_be_long = fault.kind == FaultKind::kHold || fault.kind == FaultKind::kPause || is_skew(fault.kind);
-  if (must_be_long && one_in(3)) fault.ms = longest + 1 - up_to(longest / 2);
+  if (must_be_long && one_in(3)) fault.ms = long_time();
   if (is_skew(fault.kind) && one_in(2)) fault.ms = -fault.ms;
   if (traits_of(fault.kind).is_instant && !traits_of(fault.kind).verb.empty()) fault.ms = 0;
   if (fault.kind == FaultKind::kCutLink) {
@@ -229,28 +250,93 @@ Schedule Explorer::fresh(std::uint64_t seed) {
   return schedule;
 }
 
-// Only the faults that affect a single call, commit or event, since those hide each other least.
-Schedule Explorer::sweep(std::uint64_t seed) {
+std::vector<Fault> Explorer::least_tried(const std::function<bool(FaultKind, const std::string&)>& is_wanted) {
   std::multimap<std::pair<int, std::uint64_t>, Fault> by_tries;
   const bool spares_skerry = !one_in(4);
+  // A wrong reaction to one fault does no harm if the next fault stops it.
+  const bool spares_recovery = !one_in(4);
   for (const FaultKind kind : std::set(kinds_.begin(), kinds_.end())) {
-    if (traits_of(kind).verb.empty()) continue;
     for (const auto& [service, counts] : known_) {
       for (const auto& [moment, count] : counts) {
-        if (!fits(kind, service, moment) || (spares_skerry && is_skerrys(moment))) continue;
-        const Fault fault{kind, service, moment, up_to(count)};
-        by_tries.emplace(std::pair(tried_[key_of(fault)], dice_()), fault);
+        if (!is_wanted(kind, moment) || !fits(kind, service, moment)) continue;
+        if ((spares_skerry && is_skerrys(moment)) || (spares_recovery && !is_usual(service, moment))) continue;
+        const Fault fault{kind, service, moment, count};
+        by_tries.emplace(std::pair(swept_[key_of(fault)], dice_()), fault);
       }
     }
   }
+  std::vector<Fault> faults;
+  for (auto& [order, fault] : by_tries) faults.push_back(std::move(fault));
+  return faults;
+}
+
+// These affect a single call, commit or event, and so hide each other least. A moment gets one kind of failure, and
+// may get a delay at its other passages, since a race needs several tries.
+void Explorer::add_call_faults(std::vector<Fault>& faults) {
+  const auto is_wanted = [](FaultKind kind, const std::string&) { return !traits_of(kind).verb.empty(); };
+  std::map<std::pair<std::string, std::string>, std::int64_t> firsts;
+  std::set<std::tuple<std::string, std::string, bool>> taken;
+  for (Fault fault : least_tried(is_wanted)) {
+    if (std::ssize(faults) >= options_.max_sweep_faults) return;
+    const std::int64_t passages = fault.count;
+    const bool is_extra = passages > 1 && is_delay(fault.kind);
+    if (!taken.emplace(fault.service, fault.moment, is_extra).second || (is_extra && one_in(2))) continue;
+    ++swept_[key_of(fault)];
+    const std::int64_t strikes = std::min(1 + ((passages - 1) / kPassagesPerSweepFault), kMaxSweepFaultsAtMoment);
+    const std::int64_t first = ++firsts.try_emplace({fault.service, fault.moment}, up_to(passages)).first->second;
+    for (std::int64_t strike = 0; strike < strikes; ++strike) {
+      fault.count = 1 + ((first + (strike * passages / strikes)) % passages);
+      // Long enough for others to overtake it, and mostly too short for a timeout.
+      fault.ms = one_in(3) ? up_to(longest_ms()) : (longest_ms() / 20) + up_to(longest_ms() / 20);
+      if (traits_of(fault.kind).is_instant) fault.ms = 0;
+      faults.push_back(fault);
+    }
+  }
+}
+
+// A crash cuts work in two, and a long pause makes stale what the code has just learnt.
+void Explorer::add_instance_faults(std::vector<Fault>& faults) {
+  const auto is_wanted = [](FaultKind kind, const std::string& moment) {
+    const bool has_acted = moment.starts_with("commit/") || moment.starts_with("called/");
+    return (kind == FaultKind::kCrash && has_acted) ||
+           (kind == FaultKind::kPause && (has_acted || moment.starts_with("read/")));
+  };
+  std::map<std::pair<std::string, FaultKind>, int> taken;
+  for (Fault fault : least_tried(is_wanted)) {
+    if (++taken[{fault.service, fault.kind}] > kSweepFaultsPerInstanceKind) continue;
+    fault.count = up_to(fault.count);
+    ++swept_[key_of(fault)];
+    fault.ms = fault.kind == FaultKind::kPause ? long_time() : up_to(longest_ms() / 16);
+    faults.push_back(std::move(fault));
+  }
+}
+
+// A wrong clock and a replica that lags stop nothing, so they can be there for most of a run.
+void Explorer::add_lasting_faults(std::vector<Fault>& faults) {
+  for (const auto& [kind, services] : {std::pair(FaultKind::kInstanceSkew, &targets_.spread),
+                                       std::pair(FaultKind::kReplicaLag, &targets_.with_replica)}) {
+    for (const std::string& service : *services) {
+      if (options_.without_faults.contains(kind) || one_in(2)) continue;
+      const std::int64_t sign = is_skew(kind) && one_in(2) ? -1 : 1;
+      faults.push_back({kind, service, std::string(kAtTime), up_to(calm_.busy_ms / 8), sign * long_time()});
+    }
+  }
+}
+
+Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
+  std::vector<Fault> faults;
+  if (strikes_instances) {
+    add_instance_faults(faults);
+  } else {
+    add_call_faults(faults);
+  }
+  if (faults.size() < 2) return fresh(seed);
+  add_lasting_faults(faults);
+  faults.resize(std::min(faults.size(), static_cast<std::size_t>(options_.max_sweep_faults)));
   Schedule schedule{.seed = seed};
   add_releases(schedule);
-  std::set<std::pair<std::string, std::string>> taken;
-  for (const auto& [order, fault] : by_tries) {
-    if (std::ssize(taken) == options_.max_sweep_faults) break;
-    if (taken.emplace(fault.service, fault.moment).second) schedule.faults.push_back(completed(fault));
-  }
-  return std::ssize(taken) < 2 ? fresh(seed) : schedule;
+  schedule.faults.insert(schedule.faults.end(), faults.begin(), faults.end());
+  return schedule;
 }
 
 std::size_t Explorer::pick_lead(std::size_t first, std::size_t end) {

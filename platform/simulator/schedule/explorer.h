@@ -2,10 +2,11 @@
 //
 // Explorer plans the schedules of a search, and learns from their runs. A fresh schedule picks some of the users and
 // some kinds of faults, and aims at the moments that have met the fewest. Others repeat a run up to a moment that no
-// run had reached before, and strike there. A sweep strikes at many moments, once at each. Pure.
+// run had reached before, and strike there. A sweep strikes at many moments in one run. Pure.
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <random>
 
 #include "platform/simulator/schedule/schedule.h"
@@ -79,7 +80,11 @@ class Explorer {
   T one_of(const std::vector<T>& choices) {
     return choices[dice_() % choices.size()];
   }
+  /// Whether the run without faults has passed it.
+  bool is_usual(const std::string& service, const std::string& moment) const;
   bool fits(FaultKind kind, const std::string& service, const std::string& moment) const;
+  std::int64_t longest_ms() const;
+  std::int64_t long_time() { return longest_ms() + 1 - up_to(longest_ms() / 2); }
   Fault completed(Fault fault);
 
   Schedule fresh(std::uint64_t seed);
@@ -88,7 +93,12 @@ class Explorer {
   void add_releases(Schedule& schedule);
   std::optional<Fault> place(FaultKind kind, const Moments& moments, std::int64_t span_ms);
 
-  Schedule sweep(std::uint64_t seed);
+  /// A fault of each kind at each moment that it fits, those first that have been tried least.
+  std::vector<Fault> least_tried(const std::function<bool(FaultKind, const std::string& moment)>& is_wanted);
+  void add_call_faults(std::vector<Fault>& faults);
+  void add_instance_faults(std::vector<Fault>& faults);
+  void add_lasting_faults(std::vector<Fault>& faults);
+  Schedule sweep(std::uint64_t seed, bool strikes_instances);
 
   Schedule extended();
   std::size_t pick_lead(std::size_t first, std::size_t end);
@@ -106,8 +116,9 @@ class Explorer {
   std::deque<Experience> arrived_;
   Moments known_;
   std::set<std::string> seen_;
-  /// The faults so far, by kind and moment.
+  /// The faults so far, by kind and moment: of the other schedules, and of the sweeps.
   std::map<std::string, int> tried_;
+  std::map<std::string, int> swept_;
   std::vector<Schedule> parents_;
   /// Those of one parent are adjacent, in the order of its run.
   std::vector<Lead> leads_;

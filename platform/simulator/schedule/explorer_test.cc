@@ -17,7 +17,7 @@ Experience calm_experience() {
 
 std::set<FaultKind> kinds_planned(bool has_finer_faults) {
   const Targets targets{{"a"}, {"_broker"}, {"a"}, {"a"}, {"a"}, {2, 3}, has_finer_faults};
-  Explorer explorer(targets, {.without_faults = {FaultKind::kPause}}, calm_experience());
+  Explorer explorer(targets, {.without_faults = {FaultKind::kPause}, .max_sweep_faults = 6}, calm_experience());
   std::set<FaultKind> kinds;
   for (std::uint64_t seed = 0; seed < 400; ++seed) {
     const Schedule schedule = explorer.plan(seed).value();
@@ -69,6 +69,24 @@ TEST(Explorer, sweeps_try_each_small_fault_at_each_of_many_moments_soon) {
   EXPECT_EQ(unknown_commits({}), 25U);
   EXPECT_LT(unknown_commits({.max_sweep_faults = 0}), 15U);
   EXPECT_LT(unknown_commits({.max_sweep_faults = 8}), 25U);
+}
+
+TEST(Explorer, sweeps_kill_and_freeze_each_service_right_after_its_actions) {
+  Experience calm{.busy_ms = 500};
+  for (const char* service : {"a", "b", "c"})
+    calm.moments[service] = {{"commit/x", 4}, {"commit/y", 4}, {"called/z", 4}, {"answered/w", 4}};
+  Explorer explorer({.services = {"a", "b", "c"}, .servers = {"_broker"}, .has_finer_faults = true}, {}, calm);
+  std::set<std::string> struck;
+  for (std::uint64_t seed = 0; seed < 6; ++seed) {
+    const Schedule schedule = explorer.plan(seed).value();
+    for (const Fault& fault : schedule.faults) {
+      const bool is_wanted = fault.kind == FaultKind::kCrash || (fault.kind == FaultKind::kPause && fault.ms >= 10'000);
+      if (is_wanted && (fault.moment.starts_with("commit/") || fault.moment == "called/z"))
+        struck.insert(fmt::format("{} {} {}", name_of(fault.kind), fault.service, fault.moment));
+    }
+    explorer.learn({});
+  }
+  EXPECT_GE(struck.size(), 16U) << "of 18";
 }
 
 TEST(Explorer, aims_only_at_the_moments_of_the_users_who_take_part) {

@@ -10,15 +10,23 @@ namespace {
 
 // Removing a fault shifts the timing of all that follows, so each smaller set is tried with several seeds.
 constexpr std::uint64_t kSeedsPerCandidate = 8;
-constexpr std::size_t kMaxFaultsWithoutHalving = 8;
+constexpr std::size_t kMaxFaultsOneByOne = 8;
+constexpr std::size_t kMaxParts = 16;
 constexpr int kMaxUserTrials = 100;
 
-// Smallest first: no fault, each one alone, and all but one. A sweep is halved before that.
+// Smallest first: no fault, each one alone, and all but one. Many faults lose a half instead, a quarter and so on.
 std::vector<std::vector<Fault>> smaller_sets(const std::vector<Fault>& faults) {
   std::vector<std::vector<Fault>> sets(1);
-  if (faults.size() > kMaxFaultsWithoutHalving) {
-    const auto middle = faults.begin() + (std::ssize(faults) / 2);
-    sets.insert(sets.end(), {{faults.begin(), middle}, {middle, faults.end()}});
+  if (faults.size() > kMaxFaultsOneByOne) {
+    for (std::size_t parts = 2; parts <= kMaxParts; parts *= 2) {
+      const auto start_of = [&](std::size_t part) { return static_cast<std::ptrdiff_t>(part * faults.size() / parts); };
+      for (std::size_t part = 0; part < parts; ++part) {
+        if (start_of(part) == start_of(part + 1)) continue;
+        std::vector<Fault>& rest = sets.emplace_back(faults);
+        rest.erase(rest.begin() + start_of(part), rest.begin() + start_of(part + 1));
+      }
+    }
+    return sets;
   }
   for (std::size_t i = 0; faults.size() > 1 && i < faults.size(); ++i) sets.push_back({faults[i]});
   for (std::size_t i = 0; faults.size() > 2 && i < faults.size(); ++i) {

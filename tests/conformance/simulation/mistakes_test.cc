@@ -34,6 +34,8 @@ void expect_found(Mistake mistake, const char* name) {
   (void)std::fflush(stdout);
   EXPECT_FALSE(found.passed()) << name;
   EXPECT_NE(found.broken, "the test is valid") << found.text;
+  const sim::Report corrected = sim::search(whole_clinic(), {.replay = found.schedule});
+  EXPECT_TRUE(corrected.passed()) << name << " was a false alarm:\n" << corrected.text;
 }
 
 // MISTAKE=WriteSkew looks for that one, and the long form for all.
