@@ -78,11 +78,14 @@ TEST(FinerFaults, a_clock_that_is_behind_does_not_use_up_the_attempts_of_a_task)
   const auto work = [&](Service& app) {
     const auto tasks = app.queue<Ping>("tasks", {.partitions = 2});
     app.post("/push", [tasks]() -> Task<> { co_await tasks.push(Ping()); });
-    const auto fail_at_first = [&](Ping) -> Task<> {
-      first = first.value_or(steady_now());
-      if (steady_now() < *first + 5s) co_await Error::unavailable("not yet");
-    };
-    app.work(tasks, fail_at_first, {.max_attempts = 10, .backoff = {.first = 4s, .max = 4s}});
+    const queue::Queue<Ping>::WorkOptions options{.max_attempts = 10, .backoff = {.first = 4s, .max = 4s}};
+    app.work(
+        tasks,
+        [&](Ping) -> Task<> {
+          first = first.value_or(steady_now());
+          if (steady_now() < *first + 5s) co_await Error::unavailable("not yet");
+        },
+        options);
   };
   sim::System system({.arrival_interval = 0ms});
   system.service("app", work, {.instances = 2});
