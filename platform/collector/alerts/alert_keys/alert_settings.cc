@@ -347,7 +347,7 @@ void AlertSettings::declare(Fields& fields) {
   fields.add("receivers", receivers, "Where notifications go.");
   fields.add("templates", templates, "Files that define templates for messages, as paths or shell patterns.");
   fields.add("time_intervals", time_intervals, "Named times at which routes are muted or active.");
-  fields.add("alertmanagers", alertmanagers, "External Alertmanagers, which get every alert.");
+  fields.add("alertmanagers", alertmanagers, "External Alertmanagers, which get the alerts too.");
   fields.add("max_alerts", max_alerts, "The most firing and recently resolved alerts.");
   fields.add("max_concurrent_groups", max_concurrent_groups,
              "The groups of the rule files that are evaluated at once.");
