@@ -52,6 +52,16 @@ TEST(Evidence, a_rule_must_stay_true_unless_it_changes_data_itself) {
   EXPECT_TRUE(breaks(replay(system), "", "\"one more\" may change data"));
 }
 
+TEST(Evidence, a_server_error_without_a_fault_is_reported_although_a_retry_succeeds) {
+  int calls = 0;
+  sim::System system = system_that([&](Service&) -> Task<> {
+    if (++calls == 1) co_await Error::internal("cold");
+  });
+  system.users(1, [](World& world, int) -> Task<> { co_await world.post("http://app/act"); });
+  EXPECT_TRUE(breaks(calm_search(system), "", "Even without a fault, app answered POST /act: 500."));
+  EXPECT_FALSE(replay(system, "1,crash:_broker:time:0:10").text.contains("Even without a fault"));
+}
+
 TEST(Evidence, a_test_without_work_or_success_is_invalid) {
   const auto refuse = [](Service&) -> Task<> { co_await Error::permission_denied("no"); };
   EXPECT_TRUE(breaks(calm_search(system_that(refuse)), kInvalid, "POST http://app/act: 403"));

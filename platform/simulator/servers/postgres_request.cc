@@ -125,13 +125,12 @@ void PostgresSession::read_message(const pg::Reply& message, std::deque<Postgres
       pg::append_parse(bytes, name, sql, {});
     }
     split_before(*(prepared_[name] = {bytes, statement_of(sql)}).statement, requests);
-    open_.parses.emplace_back(name, true);
   } else if (type == 'B') {
     take_until(rest, '\0');
     const std::string name(take_until(rest, '\0'));
     const std::shared_ptr<const PostgresStatement> statement = prepared_.at(name).statement;
     split_before(*statement, requests);
-    open_.calls.push_back({statement, arguments_of_bind(rest), name});
+    open_.calls.push_back({statement, arguments_of_bind(rest)});
   } else if (type == 'Q') {
     open_.calls.push_back({statement_of(take_until(rest, '\0'))});
   }
@@ -140,15 +139,26 @@ void PostgresSession::read_message(const pg::Reply& message, std::deque<Postgres
   if (std::string_view("SQcf").contains(type)) requests.push_back(std::exchange(open_, {}));
 }
 
+// A Parse takes the transaction's snapshot, so it must not move in front of a BEGIN or a LOCK.
 void PostgresSession::complete(PostgresRequest& request, bool with_all) {
+  const std::string sent = std::exchange(request.messages, {});
   const auto add = [&request](const std::string& name, const Prepared& prepared) {
     if (name.empty() || !prepared.is_valid || prepared.is_in_process) return;
     if (std::ranges::any_of(request.parses, [&](const auto& parse) { return parse.first == name; })) return;
-    request.messages.insert(0, prepared.message);
-    request.parses.emplace_front(name, false);
+    request.messages += prepared.message;
+    request.parses.emplace_back(name, false);
   };
-  for (const PostgresCall& call : request.calls) {
-    if (const auto found = prepared_.find(call.name); found != prepared_.end()) add(call.name, found->second);
+  for (std::string_view rest = sent; !rest.empty();) {
+    std::string_view body = rest.substr(1);
+    const std::string_view message = rest.substr(0, 1 + take_big_endian<std::uint32_t>(body));
+    rest.remove_prefix(message.size());
+    if (message.front() == 'P') request.parses.emplace_back(take_until(body, '\0'), true);
+    if (message.front() == 'B') {
+      take_until(body, '\0');
+      const auto found = prepared_.find(take_until(body, '\0'));
+      if (found != prepared_.end()) add(found->first, found->second);
+    }
+    request.messages += message;
   }
   if (!with_all) return;
   for (const auto& [name, prepared] : prepared_) add(name, prepared);

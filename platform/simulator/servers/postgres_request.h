@@ -45,8 +45,6 @@ std::shared_ptr<const PostgresStatement> statement_of(std::string_view sql);
 struct PostgresCall {
   std::shared_ptr<const PostgresStatement> statement;
   std::vector<sql::Value> arguments = {};
-  /// Of the prepared statement.
-  std::string name = {};
 
   std::string with_values() const;
 };
@@ -73,7 +71,7 @@ class PostgresSession {
 
   /// Appends the requests that these bytes complete. A commit begins a request of its own.
   void read(std::string_view bytes, const Sender& sender, std::deque<PostgresRequest>& requests);
-  /// Puts the Parse messages in front that the server's process lacks for the request, or for any request.
+  /// Adds the Parse messages that the server's process lacks for the request, or for any request, and lists all.
   void complete(PostgresRequest& request, bool with_all = false);
   void note_parsed(const std::string& name);
   void note_done(const PostgresCall& call);

@@ -160,6 +160,17 @@ TEST_F(RealPostgres, finds_a_deadlock_itself_in_simulated_time) {
   EXPECT_TRUE(passes(report, "app: waited in the database"));
 }
 
+TEST_F(RealPostgres, runs_a_transaction_whose_statements_were_prepared_before_the_runs) {
+  sim::System made = system([](Service& app) {
+    return app.database().transaction(
+        [](sql::Transaction& tx) -> Task<> { co_await tx.execute("insert into marks values (1)"); });
+  });
+  made.prepare([](World& world) -> Task<> {
+    for (int i = 0; i < 20; ++i) co_await world.post("http://app/act");
+  });
+  EXPECT_TRUE(passes(replay(made), "note: 21 marks"));
+}
+
 TEST_F(RealPostgres, has_the_simulated_clock_and_its_timeouts) {
   const sim::Report report = replay(system([](Service& app) -> Task<> {
     sql::Database& db = app.database();

@@ -40,6 +40,10 @@ void Evidence::note_users_call(std::string text, bool has_succeeded) {
   if (!has_succeeded && failed_call_.empty()) failed_call_ = std::move(text);
 }
 
+void Evidence::note_server_error(std::string text) {
+  if (server_error_.empty()) server_error_ = std::move(text);
+}
+
 void Evidence::note_lack(std::string text) {
   if (lack_.empty() && stage_.checks(Check::kNothingUnknown)) lack_ = std::move(text);
 }
@@ -72,6 +76,7 @@ void Evidence::begin() {
   for (auto& [name, work] : work_) work.has_run = false;
   has_worked_ = has_served_users_ = false;
   failed_call_.clear();
+  server_error_.clear();
 }
 
 void Evidence::conclude(Outcome& outcome) const {
@@ -81,6 +86,9 @@ void Evidence::conclude(Outcome& outcome) const {
     const char* word = work.kind == "handler" || work.kind == "worker" ? " of" : "";
     outcome.work[fmt::format("{}: the {}{} {}", key.first, work.kind, word, name)] = work.has_run;
   }
+  // Retries would hide it.
+  if (!server_error_.empty() && outcome.experience.struck.empty())
+    outcome.remarks.insert(fmt::format("Even without a fault, {}.", server_error_));
   if (!lack_.empty()) {
     outcome.doubt = lack_ + "\nIf that is meant, turn off Check::kNothingUnknown.";
   } else if (stage_.checks(Check::kUsersSucceed) && !has_served_users_ && (!has_worked_ || !failed_call_.empty())) {

@@ -24,6 +24,8 @@ class Evidence {
   void note_commit() { has_worked_ = true; }
   /// `text` is such as "POST /orders: 503".
   void note_users_call(std::string text, bool has_succeeded);
+  /// `text` is such as "order answered POST /orders: 500".
+  void note_server_error(std::string text);
 
   void note_host(const std::string& name);
   void note_failed_method(const Node& node, const std::string& method);
@@ -31,7 +33,7 @@ class Evidence {
 
   /// Forgets the work so far, but not what was lacking.
   void begin();
-  /// Fills in `work` and `doubt`.
+  /// Fills in `work` and `doubt`, and may add a remark.
   void conclude(Outcome& outcome) const;
   /// What the simulation lacked, or empty.
   const std::string& lack() const { return lack_; }
@@ -49,6 +51,7 @@ class Evidence {
   bool has_worked_ = false;
   bool has_served_users_ = false;
   std::string failed_call_;
+  std::string server_error_;
   std::string lack_;
 };
 

@@ -128,6 +128,8 @@ void TelemetryWatch::note_evidence(const Node& node, const telemetry::SpanData& 
   const std::string result = result_of(span);
   if (span.kind != SpanKind::kClient) {
     if (result == "501") evidence_.note_missing_feature(node, span.name + " answered 501");
+    if (has_failed && span.kind == SpanKind::kServer)
+      evidence_.note_server_error(fmt::format("{} answered {}: {}", node.machine->name, span.name, result));
     return evidence_.note_work(node, name_of_work(span), !has_failed && !result.starts_with('4'));
   }
   const bool is_rpc = !is_http_call(span) && span.name.contains('/');
