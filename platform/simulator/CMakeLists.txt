@@ -20,7 +20,7 @@ skerry_library(simulator
        watch/evidence.cc watch/globals_watch.cc watch/transaction_watch.cc
        servers/databases.cc servers/postgres_cluster.cc servers/postgres_link.cc servers/postgres_process.cc
        servers/postgres_relay.cc servers/postgres_request.cc servers/private_server.cc servers/redis_relay.cc
-       servers/stand_in.cc ${shim}
+       servers/hidden_writes.cc servers/stand_in.cc ${shim}
        run/blueprint.cc run/cluster.cc run/fault_injector.cc run/open_work.cc run/programs.cc run/running_system.cc
        run/call_faults.cc run/identity_provider.cc run/rule_looks.cc run/users_world.cc
        search/fork.cc search/regressions.cc search/search.cc search/story.cc entry.cc
@@ -41,7 +41,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(simulator_test TIMEOUT 600
     SRCS checks_test.cc services_test.cc broker/contract_test.cc schedule/schedule_test.cc search/search_test.cc
          stage/paged_file_test.cc schedule/explorer_test.cc evidence_test.cc finer_faults_test.cc
-         servers/servers_test.cc
+         servers/server_habits_test.cc servers/servers_test.cc
     DEPS skerry::cache skerry::platform_kafka skerry::saga skerry::service_queue skerry::sim skerry::simulator
          skerry_grpc_testing)
   skerry_keep_lines_for_tests(simulator_test)

@@ -62,6 +62,30 @@ TEST(Evidence, a_server_error_without_a_fault_is_reported_although_a_retry_succe
   EXPECT_FALSE(replay(system, "1,crash:_broker:time:0:10").text.contains("Even without a fault"));
 }
 
+TEST(Evidence, the_requests_of_a_rule_and_of_prepare_are_not_those_of_the_users) {
+  const auto refuse = [](Service&) -> Task<> { co_await Error::permission_denied("no"); };
+  sim::System system =
+      system_that(refuse, [](Service& app) { app.get("/ping", []() -> Task<Ping> { co_return Ping(); }); });
+  system.eventually("it answers", [](World& world) -> Task<> { co_await world.get("http://app/ping"); });
+  EXPECT_TRUE(breaks(calm_search(system), kInvalid, "POST http://app/act: 403"));
+  system = system_that(add_mark);
+  system.prepare([](World& world) -> Task<> { co_await world.post("http://app/typo"); });
+  EXPECT_TRUE(breaks(calm_search(system), "", "A request of prepare() failed: POST http://app/typo: 404"));
+}
+
+TEST(Evidence, idle_users_are_reported_although_a_service_works) {
+  sim::System system;
+  system.service("app", [](Service& app) {
+    app.database({kMarks});
+    app.background("ticker", [&app]() -> Task<> {
+      for (;; co_await sleep(50ms)) co_await add_mark(app);
+    });
+  });
+  system.users(2, [](World&, int) -> Task<> { co_return; });
+  EXPECT_TRUE(breaks(calm_search(system), "", "The users did nothing."));
+  EXPECT_FALSE(calm_search(system_that(add_mark)).text.contains("The users did nothing."));
+}
+
 TEST(Evidence, a_test_without_work_or_success_is_invalid) {
   const auto refuse = [](Service&) -> Task<> { co_await Error::permission_denied("no"); };
   EXPECT_TRUE(breaks(calm_search(system_that(refuse)), kInvalid, "POST http://app/act: 403"));

@@ -95,6 +95,9 @@ struct SystemOptions {
   /// From edition 2027 on, and if max_faults is above 1, some runs are sweeps, which have up to this many faults, at
   /// many places in the code. Zero turns them off.
   int max_sweep_faults = 100;
+  /// What an administrator has done on the real PostgreSQL, such as "create role reporting". It runs before the
+  /// services start. They log in as the superuser `simulated`.
+  std::string postgres_setup = {};
 };
 
 struct SimulatedServiceOptions {

@@ -24,7 +24,10 @@ Result<> apply_project_file(Blueprint& system) {
   system.gateway = project->gateway;
   for (auto& [name, set_up, options] : system.services) {
     const auto entry = std::ranges::find(project->services, name, &ServiceEntry::name);
-    if (entry == project->services.end()) continue;
+    if (entry == project->services.end()) {
+      system.remarks.push_back(fmt::format("The project has no service {}, so that got none of its settings.", name));
+      continue;
+    }
     if (!entry->command.empty())
       system.remarks.push_back(fmt::format("A set_up stood in for the command of {}.", name));
     if (!options.instances) options.instances = std::max(static_cast<int>(entry->instances), 1);

@@ -176,6 +176,10 @@ void RunningSystem::thaw() {
 void RunningSystem::conclude(Outcome& outcome) {
   evidence_.conclude(outcome);
   check_dialect(outcome);
+  if (outcome.details.contains("role \"") && outcome.details.contains("(SQLSTATE 42704)")) {
+    outcome.broken = kValidTest;
+    outcome.details += "\nIf an administrator creates that role, do the same in SystemOptions::postgres_setup.";
+  }
   if (!outcome.broken.empty() && outcome.experience.struck.empty() && !evidence_.lack().empty())
     outcome.details += "\n" + evidence_.lack();
   outcome.subjects = looks_.subjects_of(outcome.broken);
@@ -237,6 +241,8 @@ void RunningSystem::play(const Schedule& schedule) {
   }
   await_steps("user", kUsersFinish);
   settle(false);
+  evidence_.end_users();
+  if (!have_users_acted_ && !schedule.users) stage_.remark("The users did nothing.");
   stage_.outcome().experience.busy_ms = stage_.elapsed_ms();
   stage_.listeners().on_moment = [this](const Moment& moment) { looks_.note(moment); };
   faults_->stop();
@@ -271,7 +277,9 @@ Task<> RunningSystem::run_step(sim::SystemParts::Step step, std::string name, in
     stage_.leave_out_of_story(span.context().trace_id);
     looks_.follow(span.context().trace_id);
   }
+  const Instant begun = steady_now();
   const auto ended = co_await recovered(step(world_)).result();
+  have_users_acted_ |= user >= 0 && steady_now() > begun;
   if (!ended || !*ended) note_failed_expectation((ended ? ended->error().error() : ended.error()).to_string());
   --steps_running_;
 }
@@ -288,14 +296,16 @@ void RunningSystem::note_failed_expectation(const std::string& text) {
 
 void RunningSystem::check_always() {
   if (!faults_) return;
-  owes_check_ = databases_.postgres() != nullptr && databases_.postgres()->is_changing_schema();
-  if (owes_check_) return;
+  owes_check_ = false;
   const std::string looking = looks_.rule();
   for (const auto& [name, rule] : blueprint_.always) {
     const std::string outer = std::exchange(rule_, name);
     looks_.begin(name);
     try {
       rule(world_);
+    } catch (const TableIsLocked&) {
+      owes_check_ = true;
+      stage_.remark(fmt::format("After some commits, the rule \"{}\" had to wait for a service's lock.", name));
     } catch (...) {
       stage_.end(name, "The rule threw an exception: " + panic_message(std::current_exception()));
     }
@@ -309,7 +319,11 @@ void RunningSystem::check_sometimes() {
   for (const auto& [name, happens] : blueprint_.sometimes) {
     if (!happens) continue;
     std::string state = std::string(kNoteState) + name;
-    if (!stage_.outcome().reached.contains(state) && happens(world_)) stage_.reach(std::move(state));
+    try {
+      if (!stage_.outcome().reached.contains(state) && happens(world_)) stage_.reach(std::move(state));
+    } catch (const TableIsLocked&) {
+      owes_check_ = true;
+    }
   }
 }
 

@@ -78,8 +78,9 @@ class RunningSystem {
   std::optional<FaultInjector> faults_;
   std::vector<telemetry::TraceId> traces_of_users_{blueprint_.users.size()};
   std::size_t steps_running_ = 0;
-  /// A change of the schema has kept the rules from being checked after a commit.
+  /// A lock has kept a rule from being checked after a commit.
   bool owes_check_ = false;
+  bool have_users_acted_ = false;
   /// What a failed expectation breaks. While `unmet_` is set, it is only recorded there.
   std::string rule_ = kStarts;
   std::optional<std::string> unmet_;

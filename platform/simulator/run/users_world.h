@@ -3,9 +3,16 @@
 // The World of a run.
 #pragma once
 
+#include <stdexcept>
+
 #include "platform/simulator/run/rule_looks.h"
 
 namespace skerry::platform::simulator {
+
+/// A rule's query cannot wait for a service's lock, and has no way to return an error, so it leaves the rule with this.
+struct TableIsLocked : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 class UsersWorld final : public sim::World {
  public:

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <clocale>
 #include <csignal>
 #include <fstream>
 
@@ -76,10 +77,15 @@ std::filesystem::path find_postgres_programs() {
 Result<std::filesystem::path> run_initdb(const std::filesystem::path& programs) {
   Result<std::filesystem::path> files = make_server_folder("empty");
   if (!files) return files;
-  const auto initdb = PrivateServer::start({{programs / "initdb", "--no-sync", "--no-locale", "--encoding=UTF8",
-                                             "--wal-segsize=1", "--auth=trust", "--username=postgres", "."},
-                                            *files,
-                                            SIGKILL});
+  // With the plain C locale, lower() and ILIKE would know only ASCII.
+  const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  const char* characters = unicode != nullptr ? "--lc-ctype=C.UTF-8" : "--lc-ctype=C";
+  if (unicode != nullptr) ::freelocale(unicode);
+  const auto initdb =
+      PrivateServer::start({{programs / "initdb", "--no-sync", "--locale=C", characters, "--encoding=UTF8",
+                             "--wal-segsize=1", "--auth=trust", "--username=postgres", "."},
+                            *files,
+                            SIGKILL});
   if (!initdb) return fail(initdb.error());
   if (Result<> ended = (*initdb)->stop(0); !ended) return fail(std::move(ended));
   // Only the database "postgres" is used, which is the last one.

@@ -37,16 +37,18 @@ std::string postgres_message(char type, std::string_view body) {
   return message += body;
 }
 
-Result<std::unique_ptr<PostgresProcess>> PostgresProcess::open(const PrivateServer& server, bool is_read_only) {
+Result<std::unique_ptr<PostgresProcess>> PostgresProcess::open(const PrivateServer& server, bool is_read_only,
+                                                               std::string_view user) {
   Result<UniqueFd> socket = server.connect(kPostgresSocket);
   if (!socket) return fail(std::move(socket));
   std::unique_ptr<PostgresProcess> process(new PostgresProcess(*std::move(socket)));
-  std::string login("\0\3\0\0user\0postgres\0client_encoding\0UTF8\0"sv);
+  std::string login("\0\3\0\0database\0postgres\0client_encoding\0UTF8\0user\0"sv);
+  login.append(user) += '\0';
   if (is_read_only) login += "default_transaction_read_only\0on\0"sv;
   // This first message has no type.
   process->submit(postgres_message(' ', login + '\0').substr(1));
   Error refusal = Error::unavailable("PostgreSQL has closed the connection");
-  const Progress progress = process->run(nullptr, [&](const pg::Reply& reply) {
+  const Progress progress = process->run([&](const pg::Reply& reply) {
     std::string_view body = reply.body;
     if (reply.type == pg::ReplyType{'K'})
       process->pid_ = static_cast<pid_t>(std::byteswap(take_integer<std::uint32_t>(body)));
@@ -99,15 +101,15 @@ bool PostgresProcess::is_asleep() const {
   return ::pread(status_.get(), text.data(), text.size() - 1, 0) > 0 && std::string_view(text.data()).contains(") S ");
 }
 
-bool PostgresProcess::waits_for_others(PostgresProcess& monitor) const {
-  const auto found = monitor.query(
+bool PostgresProcess::waits_for_others() const {
+  const auto found = monitor_().query(
       "select 1 from pg_catalog.pg_stat_get_activity($1) where wait_event_type = 'Lock' or "
       "wait_event in ('PgSleep', 'SafeSnapshot', 'BufferPin')",
       {std::int64_t{pid_}});
   return found && !found->empty();
 }
 
-PostgresProcess::Progress PostgresProcess::run(PostgresProcess* monitor, const Take& take) {
+PostgresProcess::Progress PostgresProcess::run(const Take& take) {
   const bool was_stopped = std::exchange(is_stopped_, false);
   if (was_stopped) signal(SIGCONT);
   const auto patience = was_stopped || !is_busy_ ? kSignalPatience : kAnswerPatience;
@@ -123,7 +125,7 @@ PostgresProcess::Progress PostgresProcess::run(PostgresProcess* monitor, const T
     // It is asleep first and silent afterwards, so it has not fallen asleep after its answer.
     if (transfer(patience) || !is_asleep() || transfer({})) continue;
     if (!is_busy_) return Progress::kDone;
-    if (monitor != nullptr ? !waits_for_others(*monitor) : ++sleeps < kMaxSleepsWithoutMonitor) continue;
+    if (monitor_ ? !waits_for_others() : ++sleeps < kMaxSleepsWithoutMonitor) continue;
     signal(SIGSTOP);
     is_stopped_ = true;
     return Progress::kWaiting;
@@ -151,15 +153,20 @@ Result<std::vector<sql::Row>> PostgresProcess::query(const std::string& sql, con
   std::optional<pg::ResultShape> shape;
   std::vector<sql::Row> rows;
   std::optional<Error> error;
-  const Progress progress = run(nullptr, [&](const pg::Reply& reply) {
+  const Progress progress = run([&](const pg::Reply& reply) {
     if (reply.type == pg::ReplyType::kRowDescription) shape = pg::read_row_description(reply.body);
     if (reply.type == pg::ReplyType::kError) error = pg::statement_error(reply.body);
     std::vector<sql::Value> values;
     if (reply.type == pg::ReplyType::kDataRow && shape && pg::read_data_row(reply.body, *shape, false, values))
       rows.emplace_back(shape->names, std::move(values));
   });
+  if (progress == Progress::kWaiting) {
+    do {
+      signal(SIGINT);
+    } while (run([](const pg::Reply&) {}) == Progress::kWaiting);
+    return fail(Error::aborted("{}: it waits for a lock of a service", sql));
+  }
   if (error) return fail(std::move(*error).annotate(sql));
-  if (progress == Progress::kWaiting) return fail(Error::aborted("{}: it waits for a lock of a service", sql));
   if (progress == Progress::kEnded) return fail(Error::unavailable("{}: PostgreSQL has ended", sql));
   if (!name.empty()) names_.try_emplace({schema, sql}, name);
   if (!schema.empty()) schema_ = schema;

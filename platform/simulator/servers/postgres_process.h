@@ -24,7 +24,8 @@ class PostgresProcess {
   enum class Progress : std::uint8_t { kDone, kWaiting, kEnded };
   using Take = std::function<void(const pg::Reply&)>;
 
-  static Result<std::unique_ptr<PostgresProcess>> open(const PrivateServer& server, bool is_read_only);
+  static Result<std::unique_ptr<PostgresProcess>> open(const PrivateServer& server, bool is_read_only,
+                                                       std::string_view user = "postgres");
   /// Waits until the process has released its locks.
   ~PostgresProcess();
   PostgresProcess(const PostgresProcess&) = delete;
@@ -34,11 +35,13 @@ class PostgresProcess {
   void submit(std::string_view messages);
   /// SIGALRM has it look at its timeouts, and SIGINT cancels its statement. Call run() next.
   void signal(int number) const;
-  /// `monitor` is another connection, which tells why this one sleeps. Without one, that takes a guess and seconds.
-  Progress run(PostgresProcess* monitor, const Take& take);
+  Progress run(const Take& take);
+  /// `monitor` gives another connection, which tells why this one sleeps. Without one, that takes a guess and seconds.
+  void set_monitor(std::function<PostgresProcess&()> monitor) { monitor_ = std::move(monitor); }
+  pid_t pid() const { return pid_; }
 
-  /// For the simulator's own statements, which must not wait. The text has $1, $2 and so on. With
-  /// a schema, it is prepared once, until forget_statements().
+  /// For the simulator's own statements. One that would wait for a lock fails with ABORTED. The text has $1, $2 and so
+  /// on. With a schema, it is prepared once, until forget_statements().
   Result<std::vector<sql::Row>> query(const std::string& sql, const std::vector<sql::Value>& arguments = {},
                                       const std::string& schema = {});
   void forget_statements() { names_.clear(); }
@@ -48,9 +51,10 @@ class PostgresProcess {
   /// Returns whether anything has moved.
   bool transfer(std::chrono::microseconds patience);
   bool is_asleep() const;
-  bool waits_for_others(PostgresProcess& monitor) const;
+  bool waits_for_others() const;
 
   UniqueFd socket_;
+  std::function<PostgresProcess&()> monitor_;
   pid_t pid_ = 0;
   UniqueFd status_;
   std::string unsent_;

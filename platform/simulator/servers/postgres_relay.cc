@@ -10,6 +10,8 @@
 
 #include "skerry/base/ids.h"
 #include "skerry/sim/internal/controls.h"
+#include "skerry/sql/backend/text_format.h"
+#include "skerry/sql/postgres/error.h"
 
 namespace skerry::platform::simulator {
 namespace {
@@ -17,21 +19,36 @@ namespace {
 using namespace std::string_view_literals;
 using Progress = PostgresProcess::Progress;
 
-// How often a process that waits, or is idle in a transaction, looks at its timeouts.
+// How often a process that waits, or is idle in a transaction, looks at its timeouts. A short wait has more looks.
 constexpr Millis kAlarmInterval{250};
 constexpr std::size_t kConnectionsPerNode = 12;
 constexpr std::size_t kUsualMaxConnections = 100;
+constexpr const char* kServicesRole = "simulated";
+constexpr const char* kBypassedPolicyQuery =
+    "select relname::text from pg_catalog.pg_class, pg_catalog.pg_roles "
+    "where relforcerowsecurity and rolname = $1 and rolsuper order by 1 limit 1";
 constexpr std::string_view kConflictFields =
     "SERROR\0C40001\0Mcould not serialize access due to read/write dependencies among transactions\0\0"sv;
 
 std::string ready_message(char status) { return postgres_message('Z', {&status, 1}); }
 
-// Runs a script whose answer nobody gets.
-void run_unseen(PostgresProcess& process, PostgresProcess& monitor, std::string_view script) {
+// Runs a script whose answer no service gets.
+Result<> run_unseen(PostgresProcess& process, std::string_view script) {
   std::string messages;
   pg::append_query(messages, script);
   process.submit(messages);
-  process.run(&monitor, [](const pg::Reply&) {});
+  Result<> done;
+  process.run([&](const pg::Reply& reply) {
+    if (reply.type == pg::ReplyType::kError) done = fail(pg::statement_error(reply.body));
+  });
+  return done;
+}
+
+// The name has lost its quotes.
+std::optional<RowChanges> read_table(const Machine& service, const std::string& table) {
+  Result<std::vector<sql::Row>> rows = service.read("select * from " + table, {});
+  if (!rows) rows = service.read("select * from " + sql::internal::quote_identifier(table), {});
+  return rows ? std::optional(counted_rows(table, *rows)) : std::nullopt;
 }
 
 }  // namespace
@@ -39,6 +56,7 @@ void run_unseen(PostgresProcess& process, PostgresProcess& monitor, std::string_
 PostgresRelay::PostgresRelay(Stage& stage, Node& node, const SqlListeners& listeners)
     : stage_(stage), node_(node), listeners_(listeners) {
   start(must(empty_postgres_files()));
+  set_up_as_administrator();
   stage_.remark(fmt::format("The database is a private PostgreSQL {}.", cluster_.version));
 }
 
@@ -47,8 +65,21 @@ void PostgresRelay::start(const std::filesystem::path& files) {
   cluster_ = must(start_postgres(files, connections, stage_.true_time()));
 }
 
+void PostgresRelay::set_up_as_administrator() {
+  const std::unique_ptr<PostgresProcess> process = must(PostgresProcess::open(*cluster_.server, false));
+  must(run_unseen(*process,
+                  fmt::format("create role {0} login superuser; alter database postgres owner to {0}", kServicesRole)));
+  if (const Result<> done = run_unseen(*process, stage_.options().postgres_setup); !done)
+    stage_.end(kValidTest, "SystemOptions::postgres_setup has failed: " + done.error().message());
+}
+
 PostgresProcess& PostgresRelay::monitor() {
-  if (!monitor_) monitor_ = must(PostgresProcess::open(*cluster_.server, true));
+  if (monitor_) return *monitor_;
+  monitor_ = must(PostgresProcess::open(*cluster_.server, true));
+  monitor_->set_monitor([this]() -> PostgresProcess& {
+    if (!second_monitor_) second_monitor_ = must(PostgresProcess::open(*cluster_.server, true));
+    return *second_monitor_;
+  });
   return *monitor_;
 }
 
@@ -67,7 +98,15 @@ void PostgresRelay::freeze() {
     client.process.reset();
     client.session.detach();
   }
+  for (const sql::Row& table : must(monitor().query(kBypassedPolicyQuery, {std::string(kServicesRole)}))) {
+    stage_.remark(
+        fmt::format("As superusers, the services bypassed the row-level security of {}. Put \"alter role {} "
+                    "nosuperuser\" into postgres_setup.",
+                    table.as<std::string>().value(), kServicesRole));
+  }
+  must(hidden_writes_.learn_functions(monitor()));
   monitor_.reset();
+  second_monitor_.reset();
   // A clean shutdown spares each copy the recovery.
   if (const Result<> stopped = cluster_.server->stop(SIGINT); !stopped)
     stage_.end(kValidTest, stopped.error().message());
@@ -91,8 +130,6 @@ void PostgresRelay::stop() {
   if (cluster_.server) (void)cluster_.server->stop(SIGQUIT);
 }
 
-bool PostgresRelay::is_changing_schema() const { return std::ranges::any_of(clients_, &Client::changes_schema); }
-
 Result<std::vector<sql::Row>> PostgresRelay::read(const std::string& schema, const std::string& sql,
                                                   const std::vector<sql::Value>& arguments) {
   const pg::StatementText& text = scanned_.contains(sql) ? scanned_.at(sql) : scanned_[sql] = pg::scan_statement(sql);
@@ -105,12 +142,6 @@ Result<std::vector<sql::Row>> PostgresRelay::read(const std::string& schema, con
   Result<std::vector<sql::Row>> rows = monitor().query(text.sql, arguments, schema);
   if (!rows && rows.error().detail("sqlstate") == "42P01") missing_.emplace(std::pair(schema, sql), rows.error());
   return rows;
-}
-
-RowChanges PostgresRelay::read_table(const Client& client, const std::string& table) {
-  Result<std::vector<sql::Row>> rows = std::vector<sql::Row>();
-  if (!is_changing_schema()) rows = client.link->client().machine->read("select * from " + table, {});
-  return counted_rows(table, rows.value_or(std::vector<sql::Row>()));
 }
 
 void PostgresRelay::begin_lag(const Machine& service) {
@@ -131,7 +162,8 @@ std::unique_ptr<pg::Transport> PostgresRelay::connect(Node& client, bool is_repl
 bool PostgresRelay::attach(Client& client) {
   if (client.process) return true;
   cluster_.server->set_time(stage_.true_time());
-  Result<std::unique_ptr<PostgresProcess>> opened = PostgresProcess::open(*cluster_.server, client.is_replica);
+  Result<std::unique_ptr<PostgresProcess>> opened =
+      PostgresProcess::open(*cluster_.server, client.is_replica, kServicesRole);
   // Only the lack of connections is the system's own trouble.
   if (!opened && opened.error().code() == Code::kResourceExhausted) {
     stage_.tell(Weight::kTrouble, node_.name, opened.error().message());
@@ -139,9 +171,10 @@ bool PostgresRelay::attach(Client& client) {
     return false;
   }
   client.process = must(std::move(opened));
+  client.process->set_monitor([this]() -> PostgresProcess& { return monitor(); });
   for (const PostgresCall& call : client.session.settings()) {
     if (call.arguments.empty()) {
-      run_unseen(*client.process, monitor(), call.statement->text.sql);
+      (void)run_unseen(*client.process, call.statement->text.sql);
     } else {
       must(client.process->query(call.statement->text.sql, call.arguments));
     }
@@ -157,7 +190,7 @@ void PostgresRelay::prepare_all() {
     if (request.parses.empty() || client.has_ended || client.is_waiting || !attach(client)) continue;
     pg::append_sync(request.messages);
     client.process->submit(request.messages);
-    client.process->run(&monitor(), [&](const pg::Reply& reply) {
+    client.process->run([&](const pg::Reply& reply) {
       if (reply.type == pg::ReplyType::kNotification) take_reply(client, reply);
       if (reply.type != pg::ReplyType::kParseComplete) return;
       client.session.note_parsed(request.parses.front().first);
@@ -170,8 +203,9 @@ void PostgresRelay::tick() {
   for (Client& client : clients_) {
     if (!client.has_ended) client.link->tick();
     if (client.has_ended || !sim::Controls::is_running(*node_.host)) continue;
-    if (client.process && (client.is_waiting || client.status != 'I') &&
-        steady_now() >= client.looked_at + kAlarmInterval) {
+    const Millis waited = std::chrono::floor<Millis>(client.looked_at - client.submitted_at);
+    const Millis interval = client.is_waiting ? std::min(waited / 2, kAlarmInterval) : kAlarmInterval;
+    if (client.process && (client.is_waiting || client.status != 'I') && steady_now() >= client.looked_at + interval) {
       cluster_.server->set_time(stage_.true_time());
       client.process->signal(SIGALRM);
       run(client);
@@ -212,7 +246,9 @@ void PostgresRelay::work(Client& client) {
 }
 
 bool PostgresRelay::approach_commit(Client& client) {
+  const Machine& service = *client.link->client().machine;
   if (!client.commits_at) {
+    must(HiddenWrites::name_tables(client.transaction.writes(), service, client.process->pid()));
     if (client.link->is_client_alive())
       client.transaction.pass_tables(kCommittingMoment, "as it committed to", &client.commit_fault);
     const bool is_slow = client.commit_fault && client.commit_fault->kind == FaultKind::kSlowCommit;
@@ -228,7 +264,7 @@ bool PostgresRelay::approach_commit(Client& client) {
     return false;
   }
   if (fault == FaultKind::kConflict) {
-    run_unseen(*client.process, monitor(), "rollback");
+    (void)run_unseen(*client.process, "rollback");
     client.answer += postgres_message('E', kConflictFields);
     client.status = 'I';
     end_request(client);
@@ -239,8 +275,10 @@ bool PostgresRelay::approach_commit(Client& client) {
       return other.table == write.table &&
              !(other.effect && listeners_.audit->is_repeat(client.link->client(), *other.effect));
     };
-    if (!client.before_commit.contains(write.table) && std::ranges::none_of(client.transaction.writes(), is_new))
-      client.before_commit[write.table] = read_table(client, write.table);
+    if (client.before_commit.contains(write.table) || std::ranges::any_of(client.transaction.writes(), is_new))
+      continue;
+    if (std::optional<RowChanges> rows = read_table(service, write.table))
+      client.before_commit[write.table] = *std::move(rows);
   }
   return true;
 }
@@ -254,11 +292,12 @@ void PostgresRelay::submit(Client& client) {
     prepare_all();
     client.changes_schema = true;
   }
+  must(hidden_writes_.learn_functions(monitor()));
   cluster_.server->set_time(stage_.true_time());
   const auto lag = lags_.find(client.link->client().machine->name);
   if (client.is_replica && lag != lags_.end() && client.status == 'I' && !request.calls.empty()) {
-    run_unseen(
-        *client.process, monitor(),
+    (void)run_unseen(
+        *client.process,
         fmt::format("begin isolation level repeatable read; set transaction snapshot '{}'", lag->second.snapshot));
     client.is_wrapped = request.calls.front().statement->text.operation != "BEGIN";
   }
@@ -266,13 +305,14 @@ void PostgresRelay::submit(Client& client) {
   if (!client.copies.empty()) request.calls = std::exchange(client.copies, {});
   client.session.complete(request);
   client.process->submit(std::exchange(request.messages, {}));
+  client.submitted_at = steady_now();
   client.has_failed = false;
   client.is_waiting = true;
   run(client);
 }
 
 void PostgresRelay::run(Client& client) {
-  const Progress progress = client.process->run(&monitor(), [&](const pg::Reply& reply) { take_reply(client, reply); });
+  const Progress progress = client.process->run([&](const pg::Reply& reply) { take_reply(client, reply); });
   client.looked_at = steady_now();
   if (progress == Progress::kEnded) {
     client.link->send_to_client(std::exchange(client.answer, {}));
@@ -298,6 +338,9 @@ void PostgresRelay::take_reply(Client& client, const pg::Reply& reply) {
                          client.requests.front().calls.front().statement->is_outbox_watch;
   if (!is_hidden) stage_.trace(reply.type == Type::kError ? pg::read_error_field(body, 'C') : body);
   client.has_failed |= reply.type == Type::kError;
+  // Outside a trace, no span tells of it.
+  if (reply.type == Type::kError && client.is_waiting && !client.requests.front().sender.trace.valid())
+    stage_.tell(Weight::kTrouble, client.link->client().name, "was refused: " + pg::statement_error(body).message());
   if (reply.type == Type::kReadyForQuery) {
     client.status = body.at(0);
     return;
@@ -325,28 +368,36 @@ void PostgresRelay::note_call(Client& client, const PostgresCall& call, std::str
   Node& node = client.link->client();
   client.session.note_done(call);
   may_have_unlocked_ |= statement.concerns_others || text.operation == "ROLLBACK";
-  client.may_notify |= statement.writes || text.sql.contains("notify") || text.operation == "NOTIFY";
+  const bool may_hide_writes = hidden_writes_.are_possible_in(statement);
+  client.may_notify |= statement.writes || may_hide_writes || text.sql.contains("notify") || text.operation == "NOTIFY";
   if (!statement.inexact.empty())
     stage_.remark(
         fmt::format("{} uses {}, whose answers a replay does not repeat.", node.machine->name, statement.inexact));
   if (client.transaction.follow_savepoint(text.sql)) return;
   if (tag.starts_with("COMMIT")) client.has_committed = true;
-  if (!statement.writes) {
-    if (is_users_table(text.table) && text.operation == "SELECT" && client.link->is_client_alive())
-      client.transaction.note_read(text.table, sender.trace, stage_.is_telling() ? call.with_values() : "");
-    return;
+  if (may_hide_writes) note_write(client, call, "", false);
+  if (statement.writes) {
+    note_write(client, call, text.table, pg::read_changed_rows(tag) == 0);
+  } else if (is_users_table(text.table) && text.operation == "SELECT" && client.link->is_client_alive()) {
+    client.transaction.note_read(text.table, sender.trace, stage_.is_telling() ? call.with_values() : "");
   }
-  const bool counts_rows = text.kind == pg::StatementKind::kWrite && text.operation != "SELECT";
+}
+
+void PostgresRelay::note_write(Client& client, const PostgresCall& call, std::string table, bool is_fruitless) {
+  const pg::StatementText& text = call.statement->text;
+  const Sender& sender = client.requests.front().sender;
+  const Node& node = client.link->client();
   std::optional<Effect> effect;
-  if (counts_rows && !sender.event.empty() && is_users_table(text.table))
+  // The text of a COPY lacks its values.
+  if (text.operation != "COPY" && !sender.event.empty() && (table.empty() || is_users_table(table)))
     effect = listeners_.audit->effect_of(node, sender.event, call.with_values());
-  if (counts_rows && pg::read_changed_rows(tag) == 0) {
+  if (is_fruitless) {
     if (effect) listeners_.audit->note_fruitless(node, *effect);
     return;
   }
-  TransactionWatch::Write write{text.table.empty() ? text.operation : text.table, sender.trace,
-                                stage_.is_telling() ? call.with_values() : "", std::move(effect)};
-  if (text.sql.starts_with("insert into skerry_outbox "))
+  TransactionWatch::Write write{std::move(table), sender.trace, stage_.is_telling() ? call.with_values() : "",
+                                std::move(effect)};
+  if (write.table == "skerry_outbox" && text.sql.starts_with("insert into skerry_outbox "))
     write.published = std::get<sql::Blob>(call.arguments.at(1)).bytes;
   client.transaction.writes().push_back(std::move(write));
 }
@@ -359,7 +410,7 @@ void PostgresRelay::end_request(Client& client) {
   if (client.is_copying) client.copies = std::move(unfinished);
   if (std::exchange(client.is_copying, false)) return client.link->send_to_client(std::exchange(client.answer, {}));
   if (std::exchange(client.is_wrapped, false)) {
-    run_unseen(*client.process, monitor(), "commit");
+    (void)run_unseen(*client.process, "commit");
     client.status = 'I';
   }
   if (is_first_part && !client.has_failed) return;
@@ -374,15 +425,22 @@ void PostgresRelay::end_request(Client& client) {
 
 void PostgresRelay::end_transaction(Client& client) {
   if (std::exchange(client.changes_schema, false)) monitor().forget_statements();
-  if (std::exchange(client.has_utility, false)) missing_.clear();
+  if (std::exchange(client.has_utility, false)) {
+    missing_.clear();
+    hidden_writes_.forget_functions();
+  }
   client.commit_fault.reset();
   may_have_notified_ |= std::exchange(client.may_notify, false);
   std::map<std::string, RowChanges> before = std::exchange(client.before_commit, {});
+  // Outside a transaction block, the locks are gone before they can tell which tables were written.
+  if (std::erase_if(client.transaction.writes(), [](const auto& write) { return write.table.empty(); }) > 0)
+    stage_.soon(listeners_.on_commit);
   if (!std::exchange(client.has_committed, false)) return client.transaction.end_transaction();
   // Nothing else has happened in the server since the tables were read.
   for (TransactionWatch::Write& write : client.transaction.writes()) {
-    if (const auto rows = before.extract(write.table))
-      write.effect->changes = difference(read_table(client, write.table), rows.mapped());
+    const auto rows = before.extract(write.table);
+    if (const auto after = rows ? read_table(*client.link->client().machine, write.table) : std::nullopt)
+      write.effect->changes = difference(*after, rows.mapped());
   }
   client.transaction.note_commit(client.link->is_client_alive());
 }

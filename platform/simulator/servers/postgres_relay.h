@@ -8,6 +8,7 @@
 #include <list>
 #include <map>
 
+#include "platform/simulator/servers/hidden_writes.h"
 #include "platform/simulator/servers/postgres_cluster.h"
 #include "platform/simulator/servers/postgres_link.h"
 #include "platform/simulator/watch/transaction_watch.h"
@@ -31,9 +32,7 @@ class PostgresRelay {
   void thaw();
   void stop();
 
-  /// Whether read() may have to wait, which it cannot.
-  bool is_changing_schema() const;
-  /// `sql` has the library's placeholders.
+  /// `sql` has the library's placeholders. ABORTED while a service's lock keeps readers out.
   Result<std::vector<sql::Row>> read(const std::string& schema, const std::string& sql,
                                      const std::vector<sql::Value>& arguments);
   /// Until end_lag(), the service's replica shows only what has been committed by now.
@@ -77,6 +76,7 @@ class PostgresRelay {
     std::optional<Fault> commit_fault;
     /// The content of the tables that the commit changes with a repeated statement.
     std::map<std::string, RowChanges> before_commit;
+    Instant submitted_at = steady_now();
     Instant looked_at = steady_now();
   };
   struct Lag {
@@ -90,6 +90,7 @@ class PostgresRelay {
     return *std::move(result);
   }
   void start(const std::filesystem::path& files);
+  void set_up_as_administrator();
   PostgresProcess& monitor();
   bool attach(Client& client);
   void prepare_all();
@@ -102,19 +103,22 @@ class PostgresRelay {
   /// Lets the client's process run, and ends its request if it answers.
   void run(Client& client);
   void take_reply(Client& client, const pg::Reply& reply);
+  void note_write(Client& client, const PostgresCall& call, std::string table, bool is_fruitless);
   void note_call(Client& client, const PostgresCall& call, std::string_view tag);
   void end_request(Client& client);
   void end_transaction(Client& client);
   void end(Client& client);
   /// Lets those go on who were waiting for what has just happened.
   void wake_others();
-  RowChanges read_table(const Client& client, const std::string& table);
 
   Stage& stage_;
   Node& node_;
   const SqlListeners& listeners_;
   PostgresCluster cluster_;
+  /// It reads for the simulator, and watches the services' processes. The second only watches the first.
   std::unique_ptr<PostgresProcess> monitor_;
+  std::unique_ptr<PostgresProcess> second_monitor_;
+  HiddenWrites hidden_writes_;
   std::map<std::string, pg::StatementText> scanned_;
   /// By schema, the reads of tables that do not exist, as most services lack most of Skerry's.
   std::map<std::pair<std::string, std::string>, Error> missing_;

@@ -58,12 +58,15 @@ PostgresStatement::PostgresStatement(std::string_view sql) : text(pg::scan_state
     return std::ranges::count(operations, text.operation) > 0;
   };
   const auto has = [&lower](std::string_view part) { return lower.contains(part); };
+  const std::vector<sql::internal::Token> tokens = sql::internal::tokenize(sql, sql::Engine::kPostgres);
+  const bool is_write = text.kind == pg::StatementKind::kWrite;
   // A SELECT is of that kind with FOR UPDATE too.
-  writes =
-      is({"CALL", "DO", "TRUNCATE"}) || (is({"COPY"}) && has("stdin")) ||
-      (text.kind == pg::StatementKind::kWrite && (!is({"SELECT"}) || trim_start(lower, " \n").starts_with("with")));
-  changes_schema = text.kind == pg::StatementKind::kUtility &&
-                   std::ranges::any_of(sql::internal::tokenize(sql, sql::Engine::kPostgres), [](const auto& token) {
+  writes = (is_write && !is({"SELECT"}) && !text.table.empty()) || (is({"COPY"}) && has("stdin"));
+  hides_tables = is({"CALL", "DO", "TRUNCATE", "REFRESH"}) || (is_write && tokens.front().is({"WITH"}));
+  for (std::size_t i = 1; i < tokens.size() && (is_write || text.kind == pg::StatementKind::kRead); ++i) {
+    if (tokens[i].text == "(" && tokens[i - 1].is_name()) functions.push_back(lower_case(tokens[i - 1].name()));
+  }
+  changes_schema = text.kind == pg::StatementKind::kUtility && std::ranges::any_of(tokens, [](const auto& token) {
                      return token.is({"ALTER", "DROP", "TRUNCATE", "LOCK", "REINDEX", "REFRESH", "CLUSTER"});
                    });
   concerns_others = is({"LISTEN"}) || has("advisory_lock") || has("advisory_unlock");

@@ -27,9 +27,12 @@ struct PostgresStatement {
   explicit PostgresStatement(std::string_view sql);
 
   pg::StatementText text;
-  /// It may change rows.
+  /// It may change rows of the table that `text` names; and of tables that its form does not show.
   bool writes;
-  /// It may take locks that keep even a reader waiting, or change what a prepared statement returns.
+  bool hides_tables;
+  /// In lower case, each name in front of a parenthesis.
+  std::vector<std::string> functions;
+  /// It may take locks that keep a Parse waiting, or change what a prepared statement returns.
   bool changes_schema;
   /// Its effect lasts as long as the session; and that effect concerns other sessions.
   bool sets_session;

@@ -14,6 +14,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
@@ -53,10 +54,22 @@ bool give_to_server(const std::filesystem::path& path) {
   return ::geteuid() != 0 || ::chown(path.c_str(), kNobody, kNobody) == 0;
 }
 
+bool is_open_to_server(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  std::filesystem::path part;
+  return ::geteuid() != 0 ||
+         std::ranges::all_of(std::filesystem::weakly_canonical(folder, ignored), [&](const auto& name) {
+           struct stat status{};
+           return ::stat((part /= name).c_str(), &status) != 0 || (status.st_mode & S_IXOTH) != 0 ||
+                  status.st_uid == kNobody;
+         });
+}
+
 // Each run copies the server's files, which is cheapest in memory.
 std::filesystem::path temporary_place() {
   std::error_code failed;
-  if (std::string chosen = process_variable("TMPDIR").value_or(""); !chosen.empty()) return chosen;
+  if (std::string chosen = process_variable("TMPDIR").value_or(""); !chosen.empty() && is_open_to_server(chosen))
+    return chosen;
   const bool has_room = std::filesystem::space("/dev/shm", failed).available >= kMinFreeMemoryBytes && !failed;
   return has_room && ::access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp";
 }
@@ -222,7 +235,9 @@ Result<UniqueFd> PrivateServer::connect(const std::string& socket) const {
 }
 
 void PrivateServer::set_time(std::chrono::system_clock::time_point now) {
-  clock_->now_us = std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
+  // Simulated time may stand still between two transactions, which a real clock never does.
+  const std::int64_t next_us = clock_->now_us + 1;
+  clock_->now_us = std::max(next_us, std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count());
   clock_->seed = random_u64();
 }
 

@@ -15,6 +15,7 @@
 #include "skerry/async/go.h"
 #include "skerry/async/race.h"
 #include "skerry/base/defer.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/net/listener.h"
 
 namespace skerry::platform::simulator {
@@ -22,10 +23,14 @@ namespace {
 
 constexpr const char* kRedisSocket = "redis.sock";
 constexpr std::size_t kRedisPieceBytes = 16 * 1024;
-// How often a blocked command may time out.
+constexpr std::size_t kRecentBytes = 32;
+// How often a blocked command may time out, and a key's expiry is announced.
 constexpr Millis kRedisLookInterval{100};
-constexpr auto kInexactCommands = std::to_array<std::string_view>(
-    {"\nSPOP\r", "\nSRANDMEMBER\r", "\nHRANDFIELD\r", "\nZRANDMEMBER\r", "\nRANDOMKEY\r", "\nINFO\r"});
+constexpr auto kRandomCommands =
+    std::to_array<std::string_view>({"spop", "srandmember", "hrandfield", "zrandmember", "randomkey"});
+// A look at a key removes it if it has expired.
+constexpr std::string_view kExpireKeys =
+    R"(EVAL "for db = 0, 15 do redis.call('select', db); redis.call('scan', 0, 'count', 1000000) end" 0)";
 
 }  // namespace
 
@@ -45,19 +50,29 @@ void RedisRelay::start(const std::filesystem::path& data) {
     if (!folder) return fail(folder.error());
     if (Result<> copied = data.empty() ? Result<>() : copy_server_folder(data, *folder); !copied) return copied;
     folder_ = *folder;
-    auto server =
-        PrivateServer::start({{find_redis_server(), "--port", "0", "--unixsocket", kRedisSocket, "--save", ""},
-                              folder_,
-                              SIGKILL,
-                              stage_.true_time()});
-    if (!server) return fail(std::move(server));
-    server_ = *std::move(server);
-    return server_->wait_until(
-        [this] { return static_cast<bool>(control_ = server_->connect(kRedisSocket).value_or(UniqueFd())); });
+    PrivateServer::Options options{{find_redis_server(), "--port", "0", "--unixsocket", kRedisSocket, "--save", "",
+                                    "--enable-debug-command", "yes"},
+                                   folder_,
+                                   SIGKILL,
+                                   stage_.true_time()};
+    const auto launch = [&]() -> Result<> {
+      auto server = PrivateServer::start(options);
+      if (!server) return fail(std::move(server));
+      server_ = *std::move(server);
+      return server_->wait_until(
+          [this] { return static_cast<bool>(control_ = server_->connect(kRedisSocket).value_or(UniqueFd())); });
+    };
+    if (launch()) return {};
+    // Before version 7, Redis neither knows nor needs the last option.
+    options.command.resize(options.command.size() - 2);
+    return launch();
   }();
   if (!started) stage_.end(kValidTest, started.error().message());
   // While it loads its data, it answers with an error.
   while (!command("PING").starts_with('+')) ::poll(nullptr, 0, 1);
+  // That work follows the real time.
+  command("DEBUG SET-ACTIVE-EXPIRE 0");
+  announces_keys_ = false;
 }
 
 void RedisRelay::freeze() {
@@ -87,7 +102,7 @@ void RedisRelay::catch_up() {
   looked_at_ = steady_now();
   for (bool has_moved = true; std::exchange(has_moved, false);) {
     command("PING");
-    command("PING");
+    has_blocked_ = !command("INFO clients").contains("\nblocked_clients:0");
     for (Client& client : clients_) {
       std::array<char, kRedisPieceBytes> piece;  // NOLINT(cppcoreguidelines-pro-type-member-init)
       std::size_t sum = 0;
@@ -95,9 +110,9 @@ void RedisRelay::catch_up() {
            sum += static_cast<std::size_t>(got))
         client.answer.append(piece.data(), static_cast<std::size_t>(got));
       int unread = 0;
-      if (client.is_waiting) ::ioctl(client.socket.get(), SIOCOUTQ, &unread);
+      if (client.is_sending) ::ioctl(client.socket.get(), SIOCOUTQ, &unread);
       has_moved |= unread > 0 || sum >= kRedisPieceBytes;
-      if (sum > 0 && unread == 0) client.is_waiting = false;
+      if (sum > 0 && unread == 0) client.is_sending = false;
     }
   }
   for (Client& client : clients_) {
@@ -105,18 +120,31 @@ void RedisRelay::catch_up() {
   }
 }
 
+void RedisRelay::look_into(std::string_view lower) {
+  const auto remark = [this](std::string_view name) {
+    stage_.remark(fmt::format("A service uses Redis's command {}, whose answers a replay does not repeat.", name));
+  };
+  if (lower.contains("*1\r\n$4\r\ninfo\r") || lower.contains("*2\r\n$4\r\ninfo\r")) remark("info");
+  for (const std::string_view name : kRandomCommands) {
+    // A script has it in quotes.
+    for (std::size_t at = lower.find(name); at != std::string::npos; at = lower.find(name, at + 1)) {
+      if (at > 0 && std::string_view("\n'\"").contains(lower[at - 1])) remark(name);
+    }
+  }
+  if (!lower.contains("subscribe\r") || !lower.contains("\n__key") || std::exchange(announces_keys_, true)) return;
+  command("CONFIG SET notify-keyspace-events KEA");
+  stage_.remark("Redis announced all events of keys, which a real one does only with notify-keyspace-events.");
+}
+
 void RedisRelay::send(Client& client, std::string_view bytes) {
   const Stage::Acting simulator(nullptr);
-  for (const std::string_view name : kInexactCommands) {
-    if (bytes.contains(name))
-      stage_.remark(fmt::format("A service sends {} to Redis, whose answers a replay does not repeat.",
-                                name.substr(1, name.size() - 2)));
-  }
   if (!client.socket) return;
+  look_into(client.recent += lower_case(bytes));
+  client.recent.erase(0, client.recent.size() - std::min(client.recent.size(), kRecentBytes));
   server_->set_time(stage_.true_time());
   // A timeout that is due comes first.
-  if (std::ranges::any_of(clients_, &Client::is_waiting)) catch_up();
-  client.is_waiting = true;
+  if (has_blocked_) catch_up();
+  client.is_sending = true;
   // It fits, because the server has read everything before it.
   ::send(client.socket.get(), bytes.data(), bytes.size(), MSG_NOSIGNAL);
   catch_up();
@@ -124,8 +152,9 @@ void RedisRelay::send(Client& client, std::string_view bytes) {
 
 void RedisRelay::tick() {
   std::erase_if(clients_, [this](const Client& client) { return client.life != node_.life; });
-  if (steady_now() < looked_at_ + kRedisLookInterval || std::ranges::none_of(clients_, &Client::is_waiting)) return;
+  if (steady_now() < looked_at_ + kRedisLookInterval || (!has_blocked_ && !announces_keys_)) return;
   server_->set_time(stage_.true_time());
+  if (announces_keys_) command(kExpireKeys);
   catch_up();
 }
 

@@ -43,15 +43,18 @@ class RedisRelay {
     std::string answer = {};
     Event has_answer = {};
     /// It has sent something since the last answer.
-    bool is_waiting = false;
+    bool is_sending = false;
+    /// In lower case, the end of what it has sent, since a word may arrive in pieces.
+    std::string recent = {};
   };
 
   void start(const std::filesystem::path& data);
   Task<> converse(std::unique_ptr<net::Stream> stream);
   Task<> pass_requests(net::Stream* stream, Client* client);
   static Task<> pass_answers(net::Stream* stream, Client* client);
+  void look_into(std::string_view lower);
   void send(Client& client, std::string_view bytes);
-  /// Sends an inline command whose answer is one short line.
+  /// Sends an inline command whose answer is short.
   std::string command(std::string_view line);
   /// Returns when the server has read and answered all that it can.
   void catch_up();
@@ -62,6 +65,10 @@ class RedisRelay {
   std::unique_ptr<PrivateServer> server_;
   UniqueFd control_;
   std::list<Client> clients_;
+  /// A command waits, as BLPOP does.
+  bool has_blocked_ = false;
+  /// A service has subscribed to the events of keys.
+  bool announces_keys_ = false;
   Instant looked_at_ = steady_now();
 };
 

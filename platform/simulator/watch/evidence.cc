@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/base/internal/simulated_work.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/sim/internal/controls.h"
 
 namespace skerry::platform::simulator {
@@ -36,6 +37,7 @@ void Evidence::note_work(const Node& node, const std::string& name, bool has_suc
 }
 
 void Evidence::note_users_call(std::string text, bool has_succeeded) {
+  if (have_users_ended_) return;
   has_served_users_ |= has_succeeded;
   if (!has_succeeded && failed_call_.empty()) failed_call_ = std::move(text);
 }
@@ -73,6 +75,7 @@ void Evidence::note_missing_feature(const Node& node, std::string_view text) {
 }
 
 void Evidence::begin() {
+  if (!failed_call_.empty()) stage_.remark("A request of prepare() failed: " + std::string(trim(failed_call_)));
   for (auto& [name, work] : work_) work.has_run = false;
   has_worked_ = has_served_users_ = false;
   failed_call_.clear();

@@ -33,6 +33,8 @@ class Evidence {
 
   /// Forgets the work so far, but not what was lacking.
   void begin();
+  /// Later calls are those of the rules.
+  void end_users() { have_users_ended_ = true; }
   /// Fills in `work` and `doubt`, and may add a remark.
   void conclude(Outcome& outcome) const;
   /// What the simulation lacked, or empty.
@@ -50,6 +52,7 @@ class Evidence {
   std::map<std::pair<std::string, std::string>, Work> work_;
   bool has_worked_ = false;
   bool has_served_users_ = false;
+  bool have_users_ended_ = false;
   std::string failed_call_;
   std::string server_error_;
   std::string lack_;
