@@ -193,6 +193,54 @@ TEST(Evidence, each_instance_has_its_own_environment) {
   EXPECT_TRUE(passes(replay(system)));
 }
 
+TEST(Evidence, an_outside_server_calls_back_through_the_gateway) {
+  const auto search = [](const char* partner) {
+    sim::System system(
+        {.gateway = "routes: [{path_prefix: /, service: app}]", .gateway_url = "https://api.shop.example"});
+    system.outside(partner, [](Service& app) {
+      app.post("/pay", [&app] { return app.http_client().post("https://api.shop.example/hook", "", "text/plain"); });
+    });
+    system.service("app", [](Service& app) {
+      app.post("/pay", [&app] { return app.http_client().post("https://pay.example/pay", "", "text/plain"); });
+      app.post("/hook", []() -> Task<> { co_return; });
+    });
+    system.users(1, [](World& world, int) -> Task<> { co_await world.post("/pay"); });
+    return calm_search(system);
+  };
+  EXPECT_TRUE(passes(search("https://pay.example"), "app: answered POST /hook: 204"));
+  EXPECT_TRUE(breaks(search("https://pay.example:8443"), kInvalid, "Give outside() the scheme and port"));
+}
+
+TEST(Evidence, two_identity_providers_have_their_own_keys_and_algorithms) {
+  sim::System system(
+      {.gateway = "routes: [{path: /act, service: app, auth: staff}]\n"
+                  "auth: {staff: {jwt: {issuer: 'https://staff.example', audience: shop, algorithms: [RS256]}}}"});
+  system.identity_provider("https://login.example");
+  system.identity_provider("https://staff.example", "RS256");
+  system.service("app", [](Service& app) { app.post("/act", []() -> Task<> { co_return; }); });
+  system.users(1, [](World& world, int) -> Task<> {
+    const http::Response buyer = co_await world.post("/act", "", world.sign_in({.subject = "u1"}, "shop"));
+    const http::Response clerk =
+        co_await world.post("/act", "", world.sign_in({.subject = "u1"}, "shop", "https://staff.example"));
+    world.note(fmt::format("{} {}", buyer.status, clerk.status));
+  });
+  const sim::Report report = replay(system);
+  EXPECT_TRUE(passes(report, "note: 401 204"));
+  EXPECT_EQ(replay(system).trace_hash, report.trace_hash);
+}
+
+TEST(Evidence, names_a_handler_whose_event_went_elsewhere_a_failing_job_and_the_faults_that_no_run_had) {
+  sim::System system = system_that(publish_ping, [](Service& app) {
+    app.subscribe<Ping>("other-pings", [](Ping) -> Task<> { co_return; });
+    app.schedule("nightly", "0 3 * * *", [](schedule::Run) -> Task<> { co_await Error::internal("broken"); });
+  });
+  system.users(1, [](World& world, int) { return world.run_job("app", "nightly"); });
+  const sim::Report report = sim::search(system, {.seeds = 1});
+  EXPECT_TRUE(breaks(report, "", "app: the handler of Ping"));
+  EXPECT_TRUE(breaks(report, "", "Even without a fault, app logged"));
+  EXPECT_TRUE(breaks(report, "", "No run had these faults: "));
+}
+
 TEST(Evidence, an_outside_server_and_an_identity_provider_have_stand_ins) {
   sim::System system({.gateway = "routes: [{path: /pay, service: app, auth: main}]\n"
                                  "auth: {main: {jwt: {issuer: 'https://login.example', audience: shop}}}"});

@@ -73,6 +73,22 @@ TEST(FinerFaults, one_instance_has_a_clock_of_its_own) {
   EXPECT_TRUE(passes(replay(system, "1,clock-skew:app:time:1:7200000"), "note: 1 clocks"));
 }
 
+TEST(FinerFaults, a_call_that_keeps_the_system_from_settling_is_named) {
+  sim::System system({.arrival_interval = 0ms, .settle_timeout = 30s});
+  system.outside("https://sms.example",
+                 [](Service& app) { app.post("/send", []() -> Task<> { co_await sleep(1h); }); });
+  system.service("app", [](Service& app) {
+    const auto tasks = app.queue<Ping>("tasks");
+    app.post("/push", [tasks]() -> Task<> { co_await tasks.push(Ping()); });
+    app.work(tasks,
+             [&app](Ping) -> Task<> { co_await app.http_client().post("https://sms.example/send", "", "text/plain"); });
+  });
+  system.users(1, [](World& world, int) -> Task<> { co_await world.post("http://app/push"); });
+  const sim::Report report = replay(system);
+  EXPECT_TRUE(breaks(report, "the system settles", "Give them a timeout, or raise settle_timeout.\n  In app: "));
+  EXPECT_TRUE(report.text.contains("http::Client::post") && !report.text.contains("grpc::")) << report.text;
+}
+
 TEST(FinerFaults, a_clock_that_is_behind_does_not_use_up_the_attempts_of_a_task) {
   std::optional<std::chrono::steady_clock::time_point> first;
   const auto work = [&](Service& app) {

@@ -98,6 +98,8 @@ struct SystemOptions {
   /// What an administrator has done on the real PostgreSQL, such as "create role reporting". It runs before the
   /// services start. They log in as the superuser `simulated`.
   std::string postgres_setup = {};
+  /// The gateway's public address, such as "https://api.shop.example", for an outside server that calls back.
+  std::string gateway_url = {};
 };
 
 struct SimulatedServiceOptions {
@@ -135,7 +137,11 @@ struct SystemParts {
   std::vector<int> user_groups = {};
   /// Their names are URLs.
   std::vector<Program> outside = {};
-  std::string issuer = {};
+  struct Provider {
+    std::string issuer;
+    std::string algorithm;
+  };
+  std::vector<Provider> providers = {};
 };
 
 /// Only a description: nothing runs, and no mistake is reported, before explore().
@@ -156,7 +162,9 @@ class System {
     parts_.outside.push_back({std::move(url), std::move(set_up), std::move(options)});
   }
   /// Stands in for the OpenID provider with this issuer URL, whose tokens World::sign_in gives out.
-  void identity_provider(std::string issuer) { parts_.issuer = std::move(issuer); }
+  void identity_provider(std::string issuer, std::string algorithm = "ES256") {
+    parts_.providers.push_back({std::move(issuer), std::move(algorithm)});
+  }
 
   /// Runs once, without faults, when all services are ready. Use it to create data.
   void prepare(std::function<Task<>(World&)> step) { parts_.preparations.push_back(std::move(step)); }

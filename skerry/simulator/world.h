@@ -49,8 +49,9 @@ class World {
 
   /// Has a job run now, as `skerry ctl jobs run` does, and waits for up to `settle_timeout` until that has ended.
   Task<> run_job(std::string service, std::string job);
-  /// Returns an Authorization header with a token of System::identity_provider, which is valid for a day.
-  Headers sign_in(const auth::Identity& identity, std::string audience = {});
+  /// Returns an Authorization header with a token of System::identity_provider, which is valid for a day. The default
+  /// issuer is the first.
+  Headers sign_in(const auth::Identity& identity, std::string audience = {}, const std::string& issuer = {});
 
   /// Reads what a service has committed, even while it is down. No simulated time passes, so several queries see one
   /// moment of the whole system. An invalid query ends the run as a failure.

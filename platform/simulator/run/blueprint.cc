@@ -80,13 +80,29 @@ Result<> replace_servers(Blueprint& system, std::map<std::string, std::string>& 
   return {};
 }
 
+Result<http::Uri> public_url(const std::string& text) {
+  Result<http::Uri> url = http::Uri::parse(text);
+  if (url && url->host.contains('.') && !net::Address::from_ip(url->host, 0)) return url;
+  return fail(
+      Error::invalid_argument("expected a URL with a host name, such as https://api.pay.example, got '{}'", text));
+}
+
 Result<> add_outside_servers(Blueprint& system) {
-  if (!system.issuer.empty()) system.outside.push_back({system.issuer, identity_provider(system.issuer), {}});
+  if (!system.options.gateway_url.empty()) {
+    if (system.gateway.is_null())
+      return fail(Error::invalid_argument("gateway_url needs a gateway; set one in SystemOptions"));
+    const Result<http::Uri> url = public_url(system.options.gateway_url);
+    if (!url) return fail(Error(url.error()).annotate("gateway_url"));
+    system.gateway_url = *url;
+  }
+  for (const sim::SystemParts::Provider& provider : system.providers) {
+    Result<sim::SetUp> set_up = identity_provider(provider);
+    if (!set_up) return fail(std::move(set_up));
+    system.outside.push_back({provider.issuer, *std::move(set_up), {}});
+  }
   for (Blueprint::Program program : system.outside) {
-    const Result<http::Uri> url = http::Uri::parse(program.name);
-    if (!url || !url->host.contains('.') || net::Address::from_ip(url->host, 0))
-      return fail(Error::invalid_argument("expected a URL with a host name, such as https://api.pay.example, got '{}'",
-                                          program.name));
+    const Result<http::Uri> url = public_url(program.name);
+    if (!url) return fail(url.error());
     system.remarks.push_back(fmt::format("A set_up stood in for {}, without TLS.", program.name));
     program.name = url->host;
     system.outside_urls.emplace(url->host, *url);

@@ -16,6 +16,7 @@ struct Blueprint : sim::SystemParts {
   boost::json::value gateway = {};
   /// By host.
   std::map<std::string, http::Uri> outside_urls = {};
+  std::optional<http::Uri> gateway_url = {};
   bool has_redis = false;
   /// It has a service on a real PostgreSQL.
   bool has_postgres = false;

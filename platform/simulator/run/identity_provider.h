@@ -9,8 +9,9 @@
 
 namespace skerry::platform::simulator {
 
-sim::SetUp identity_provider(std::string issuer);
+Result<sim::SetUp> identity_provider(const sim::SystemParts::Provider& provider);
 /// Call it in a simulated system.
-Result<std::string> token_of(const std::string& issuer, const auth::Identity& identity, std::string audience);
+Result<std::string> token_of(const sim::SystemParts::Provider& provider, const auth::Identity& identity,
+                             std::string audience);
 
 }  // namespace skerry::platform::simulator

@@ -25,6 +25,7 @@ constexpr const char* kBegunJobsOnPostgres =
     "select name || (run #>> '{view,id}') from skerry_job, json_array_elements(state::json -> 'runs') as run "
     "where (run #>> '{view,attempt}')::int > 0";
 constexpr Millis kJobLookDelay{500};
+constexpr std::size_t kMaxSlowTasks = 3;
 constexpr const char* kLagAdvice = "\nIf the system never stops publishing, set SystemOptions::max_lag.";
 // The library's own detached tasks, which live as long as their connections or the program.
 constexpr auto kLibraryTasks = std::to_array<std::string_view>(
@@ -62,6 +63,22 @@ std::optional<TaskInfo> task_left(const Instance& instance) {
 }
 
 }  // namespace
+
+std::string describe_slow_tasks(const Stage& stage, Cluster& cluster) {
+  std::string text;
+  std::size_t count = 0;
+  for (const Instance& instance : cluster.instances()) {
+    if (!stage.is_telling() || !instance.is_ready() || instance.node->machine->name.starts_with('_')) continue;
+    for (const TaskInfo& task : tasks_of(*instance.node)) {
+      if (task.age < stage.options().settle_timeout / 2) continue;
+      const std::string stack = task.text();
+      if (stack.contains("ClientExchange::head") && count++ < kMaxSlowTasks)
+        text += fmt::format("\nIn {}: {}", instance.node->name, stack);
+    }
+  }
+  if (text.empty()) return text;
+  return "\nThese calls have had no answer for long. Give them a timeout, or raise settle_timeout." + text;
+}
 
 std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& broker, DatabaseReader& reader) {
   if (std::string what = cluster.unsettled(); !what.empty()) return OpenWork{kSettles, std::move(what)};

@@ -23,4 +23,7 @@ std::optional<OpenWork> find_open_work(Stage& stage, Cluster& cluster, Broker& b
 /// so it is no failure if settle_timeout passes first.
 void await_begun_jobs(Stage& stage, DatabaseReader& reader, const std::vector<std::string>& services);
 
+/// Lines on the calls that keep a system from settling. Empty without a story.
+std::string describe_slow_tasks(const Stage& stage, Cluster& cluster);
+
 }  // namespace skerry::platform::simulator

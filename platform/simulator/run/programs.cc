@@ -68,7 +68,7 @@ Task<> serve_registry(Node* node, Launch* launch) {
   co_await server->run();
 }
 
-Task<> serve_gateway(Node* node, Launch* launch, gateway::LiveGatewayOptions options) {
+Task<> serve_gateway(Node* node, Launch* launch, gateway::LiveGatewayOptions options, std::uint16_t public_port) {
   const telemetry::AttachTelemetry attached(*launch->telemetry);
   options.base.registry = co_await skerry::etcd::connect({.endpoints = {registry_url()}});
   options.base.settings.set(make_event_sink(Live(kafka::ConnectionOptions{kBrokerAddress, "gateway"})));
@@ -77,6 +77,7 @@ Task<> serve_gateway(Node* node, Launch* launch, gateway::LiveGatewayOptions opt
   options.directory = registry.directory();
   const std::shared_ptr<gateway::LiveGateway> live = co_await gateway::LiveGateway::make(std::move(options));
   co_await live->gateway().listen(node->host->address(kServicePort));
+  if (public_port != kServicePort) co_await live->gateway().listen(node->host->address(public_port));
   co_await with_scope([&](Scope& scope) -> Task<> {
     scope.go([&] { return live->run(); });
     scope.go([&] { return registry.run(); });
@@ -131,11 +132,12 @@ Program registry_program() {
 Program gateway_program(const Blueprint& system, TelemetryWatch& watch) {
   gateway::LiveGatewayOptions options{.file = system.options.project_file, .section = system.gateway};
   if (options.file.empty()) options.file = "skerry.yaml";
-  return [options, &watch](Node& node, Launch& launch) -> Result<> {
+  const std::uint16_t port = system.gateway_url ? system.gateway_url->port : kServicePort;
+  return [options, port, &watch](Node& node, Launch& launch) -> Result<> {
     launch.telemetry = std::make_unique<telemetry::Telemetry>(telemetry::TelemetryOptions{
         .service = "gateway", .log = {.sink = make_silent_sink()}, .sampling_rule = telemetry::SamplingRule()});
     watch.watch(node, *launch.telemetry);
-    launch.main = [&node, &launch, options] { return serve_gateway(&node, &launch, options); };
+    launch.main = [&node, &launch, options, port] { return serve_gateway(&node, &launch, options, port); };
     return {};
   };
 }

@@ -56,8 +56,11 @@ RunningSystem::RunningSystem(Blueprint blueprint)
   if (blueprint_.has_redis)
     cluster_.add(stage_.add_node(kRedis, "redis"), plain_program([this] { return redis_->serve(); }));
   cluster_.add(stage_.add_node(kRegistry, "registry"), registry_program());
-  if (!blueprint_.gateway.is_null())
-    cluster_.add(stage_.add_node(kGateway, "gateway"), gateway_program(blueprint_, telemetry_));
+  if (!blueprint_.gateway.is_null()) {
+    Node& gateway = stage_.add_node(kGateway, "gateway");
+    if (blueprint_.gateway_url) sim::Controls::stand_in(*gateway.host, blueprint_.gateway_url->host);
+    cluster_.add(gateway, gateway_program(blueprint_, telemetry_));
+  }
   for (const auto& service : blueprint_.services) {
     add_service(service, false);
     const auto next = blueprint_.releases.find(service.name);
@@ -197,7 +200,7 @@ void RunningSystem::check_dialect(Outcome& outcome) {
     const std::string_view product = databases_.replaced_product(machine);
     if (product.empty()) continue;
     const std::string advice =
-        fmt::format("{} deploys on {}, for which SQLite stands in, so a simulation runs only SQL that both accept. {}",
+        fmt::format("{} deploys on {}, for which SQLite stands in, so its SQL must also be valid on SQLite. {}",
                     service.name, product,
                     product == "MySQL" ? "Write that, or choose by Database::engine()."
                                        : "In edition 2027, it runs a real PostgreSQL.");
@@ -377,7 +380,7 @@ void RunningSystem::settle(bool with_rules) {
     if (!open) return;
     const Millis allowance = faults_ ? faults_->allowance() : Millis(0);
     if (steady_now() >= calm + allowance + blueprint_.options.settle_timeout)
-      stage_.end(faults_ ? open->check : kStarts, open->details);
+      stage_.end(faults_ ? open->check : kStarts, open->details + describe_slow_tasks(stage_, cluster_));
   }
 }
 

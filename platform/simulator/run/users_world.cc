@@ -118,8 +118,12 @@ Task<> UsersWorld::await_job(std::string service, std::string job) {
   while (steady_now() < deadline && !reader_.texts(machine, query, {job}).empty()) co_await sleep(kJobPollDelay);
 }
 
-sim::Headers UsersWorld::bearer_of(const auth::Identity& identity, std::string audience) {
-  const Result<std::string> token = token_of(system_.issuer, identity, std::move(audience));
+sim::Headers UsersWorld::bearer_of(const auth::Identity& identity, std::string audience, const std::string& issuer) {
+  const auto provider =
+      std::ranges::find_if(system_.providers, [&](const auto& one) { return issuer.empty() || one.issuer == issuer; });
+  if (provider == system_.providers.end())
+    give_up(Error::failed_precondition("sign_in() needs System::identity_provider({})", issuer));
+  const Result<std::string> token = token_of(*provider, identity, std::move(audience));
   if (!token) give_up(token.error());
   return sim::Headers().with("authorization", "Bearer " + *token);
 }
@@ -143,8 +147,8 @@ Task<> World::run_job(std::string service, std::string job) {
   return dynamic_cast<platform::simulator::UsersWorld&>(*this).await_job(std::move(service), std::move(job));
 }
 
-Headers World::sign_in(const auth::Identity& identity, std::string audience) {
-  return dynamic_cast<platform::simulator::UsersWorld&>(*this).bearer_of(identity, std::move(audience));
+Headers World::sign_in(const auth::Identity& identity, std::string audience, const std::string& issuer) {
+  return dynamic_cast<platform::simulator::UsersWorld&>(*this).bearer_of(identity, std::move(audience), issuer);
 }
 
 }  // namespace skerry::sim

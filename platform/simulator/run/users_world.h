@@ -27,7 +27,7 @@ class UsersWorld final : public sim::World {
   void note(const std::string& text) override;
   /// What World::run_job and World::sign_in do.
   Task<> await_job(std::string service, std::string job);
-  sim::Headers bearer_of(const auth::Identity& identity, std::string audience);
+  sim::Headers bearer_of(const auth::Identity& identity, std::string audience, const std::string& issuer);
 
  private:
   std::vector<sql::Row> rows(const std::string& service, const std::string& sql,

@@ -18,10 +18,10 @@ constexpr std::int64_t kOwnTroubleWeight = 512;
 constexpr std::int64_t kOtherTroubleWeight = 64;
 constexpr int kDrawsPerFault = 3;
 // Sweeps find the bugs of a single fault, and so come more often at first.
-// C sweeps the calls, commits and events, and I the instances.
+// C sweeps the calls, commits and events, and I the instances. K takes the general kinds of faults in turn.
 constexpr std::size_t kEarlyPlans = 48;
-constexpr std::string_view kEarlyTurns = "CIC-CIC-";
-constexpr std::string_view kLaterTurns = "C---I---";
+constexpr std::string_view kEarlyTurns = "CICKCIC-";
+constexpr std::string_view kLaterTurns = "C-K-I---";
 // The same code may work on several kinds of data, so a sweep strikes at some of the passages of a moment.
 constexpr std::int64_t kPassagesPerSweepFault = 3;
 constexpr std::int64_t kMaxSweepFaultsAtMoment = 3;
@@ -50,6 +50,19 @@ std::string key_of(const Fault& fault) {
 }
 
 }  // namespace
+
+std::vector<FaultKind> general_kinds(const Targets& targets, const sim::SystemOptions& options) {
+  std::vector<FaultKind> kinds;
+  for (int index = 0; const KindTraits& traits : kind_traits()) {
+    const auto kind = static_cast<FaultKind>(index++);
+    const bool needs_more =
+        kind == FaultKind::kInstanceSkew || kind == FaultKind::kReplicaLag || kind == FaultKind::kRebalance;
+    const bool is_allowed = options.max_faults > 0 && !options.without_faults.contains(kind) &&
+                            (!traits.is_finer || targets.has_finer_faults);
+    if (is_allowed && !needs_more && traits.verb.empty() && traits.weight > 0) kinds.push_back(kind);
+  }
+  return kinds;
+}
 
 // NOLINTNEXTLINE(bugprone-random-generator-seed): each plan seeds it
 Explorer::Explorer(Targets targets, sim::SystemOptions options, Experience calm)
@@ -80,6 +93,7 @@ std::optional<Schedule> Explorer::plan(std::uint64_t seed) {
   const bool may_sweep = targets_.has_finer_faults && options_.max_faults > 1 && options_.max_sweep_faults > 0;
   const std::string_view turns = planned_ <= kEarlyPlans ? kEarlyTurns : kLaterTurns;
   const char turn = turns[(planned_ - 1) % turns.size()];
+  if (may_sweep && turn == 'K') return awaited_.emplace_back(next_kinds(seed));
   if (may_sweep && turn != '-') return awaited_.emplace_back(sweep(seed, turn == 'I'));
   const bool has_news =
       std::ranges::any_of(leads_, [](const Lead& lead) { return lead.weight == kNewMomentWeight && lead.tries < 2; });
@@ -336,6 +350,18 @@ Schedule Explorer::sweep(std::uint64_t seed, bool strikes_instances) {
   Schedule schedule{.seed = seed};
   add_releases(schedule);
   schedule.faults.insert(schedule.faults.end(), faults.begin(), faults.end());
+  return schedule;
+}
+
+// The sweeps leave few runs to chance, which might then miss a whole kind.
+Schedule Explorer::next_kinds(std::uint64_t seed) {
+  const std::vector<FaultKind> kinds = general_kinds(targets_, options_);
+  Schedule schedule{.seed = seed};
+  add_releases(schedule);
+  for (int count = 0; count < options_.max_faults && !kinds.empty(); ++count) {
+    if (const std::optional<Fault> placed = place(kinds[rotated_++ % kinds.size()], calm_.moments, calm_.busy_ms))
+      schedule.faults.push_back(completed(*placed));
+  }
   return schedule;
 }
 

@@ -53,6 +53,9 @@ struct Targets {
   bool has_finer_faults = false;
 };
 
+/// The allowed faults that need no special moment, and that every system can have.
+std::vector<FaultKind> general_kinds(const Targets& targets, const sim::SystemOptions& options);
+
 class Explorer {
  public:
   /// `calm` is of a run without faults.
@@ -99,6 +102,7 @@ class Explorer {
   void add_instance_faults(std::vector<Fault>& faults);
   void add_lasting_faults(std::vector<Fault>& faults);
   Schedule sweep(std::uint64_t seed, bool strikes_instances);
+  Schedule next_kinds(std::uint64_t seed);
 
   Schedule extended();
   std::size_t pick_lead(std::size_t first, std::size_t end);
@@ -119,6 +123,8 @@ class Explorer {
   /// The faults so far, by kind and moment: of the other schedules, and of the sweeps.
   std::map<std::string, int> tried_;
   std::map<std::string, int> swept_;
+  /// How many faults next_kinds() has planned.
+  std::size_t rotated_ = 0;
   std::vector<Schedule> parents_;
   /// Those of one parent are adjacent, in the order of its run.
   std::vector<Lead> leads_;

@@ -89,6 +89,20 @@ TEST(Explorer, sweeps_kill_and_freeze_each_service_right_after_its_actions) {
   EXPECT_GE(struck.size(), 16U) << "of 18";
 }
 
+TEST(Explorer, the_first_runs_have_each_general_kind_of_fault_twice) {
+  const Targets targets{.services = {"a"}, .servers = {"_broker"}, .has_finer_faults = true};
+  Explorer explorer(targets, {}, calm_experience());
+  std::multiset<FaultKind> kinds;
+  for (std::uint64_t seed = 0; seed < 24; ++seed) {
+    const Schedule schedule = explorer.plan(seed).value();
+    for (const Fault& fault : schedule.faults) kinds.insert(fault.kind);
+    explorer.learn({});
+  }
+  for (const FaultKind kind : {FaultKind::kPowerCut, FaultKind::kPartition, FaultKind::kDelay, FaultKind::kReset,
+                               FaultKind::kSlowDisk, FaultKind::kClockSkew, FaultKind::kRestart})
+    EXPECT_GE(kinds.count(kind), 2U) << name_of(kind);
+}
+
 TEST(Explorer, aims_only_at_the_moments_of_the_users_who_take_part) {
   Experience calm{.moments = {{"a", {{"commit/x", 1}, {"commit/y", 1}}}}, .busy_ms = 500};
   calm.of_users = {{{"a", {{"commit/x", 1}}}}, {{"a", {{"commit/y", 1}}}}};

@@ -267,7 +267,8 @@ Result<sim::Report> Search::run() {
   const std::optional<Played> calm = find_first(each_of({Schedule()}), [](const Outcome&) { return true; });
   if (!calm) return fail(*trouble_);
   if (calm->outcome.broken.empty() && !calm->outcome.doubt.empty())
-    return fail(Error::invalid_argument("{}", calm->outcome.doubt));
+    return fail(Error::invalid_argument("{}\nTo see that run: {} --replay {}=0", calm->outcome.doubt,
+                                        settings_.request.command, settings_.test.name));
   if (has_failed(calm->outcome)) return explain_found(*calm);
   const Result<std::optional<Played>> regression = play_regressions();
   if (!regression) return fail(regression.error());
@@ -310,6 +311,13 @@ Result<sim::Report> Search::conclude() {
                                 false) +
                    "\n";
   }
+  std::string untried;
+  for (const FaultKind kind : general_kinds(system_.targets(), system_.stage().options())) {
+    if (!report_.reached.contains(fmt::format("{}{}", kFaultState, name_of(kind))))
+      untried += fmt::format("{}{}", untried.empty() ? "" : ", ", name_of(kind));
+  }
+  if (!untried.empty() && settings_.options.seeds > 0)
+    remarks_.insert(fmt::format("No run had these faults: {}.", untried));
   report_.remarks.assign(remarks_.begin(), remarks_.end());
   report_.trace_hash = fmt::format("{:016x}", hash_of_all_);
   const bool whole = settings_.request.is_verbose;

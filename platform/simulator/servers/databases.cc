@@ -49,7 +49,8 @@ class Databases::Servers final : public sql::internal::SimulatedServers {
     const bool is_mysql = sql::engine_of(options.url) == sql::Engine::kMysql;
     products_[service.name] = is_mysql ? "MySQL" : "PostgreSQL";
     stage_.remark(
-        fmt::format("SQLite stood in for {}, with a server's faults but not its dialect, locks or isolation levels.{}",
+        fmt::format("SQLite stood in for {}, with a server's faults, but with SQLite's dialect and one writer at a "
+                    "time. Code for the real engine alone did not run.{}",
                     products_[service.name], is_mysql ? "" : " Edition 2027 runs a real one."));
     service.store = Store::kStandIn;
     options.url = service.database = sql::internal::kStandInUrl;

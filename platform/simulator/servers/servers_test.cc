@@ -127,6 +127,15 @@ TEST(StandIn, refuses_a_dialect_that_sqlite_lacks_and_says_that_it_stood_in) {
   EXPECT_TRUE(breaks(running(kProduction, "insert into marks values (1)"), "", "SQLite stood in for PostgreSQL"));
 }
 
+TEST(StandIn, takes_a_replace_and_a_quoted_table_for_a_commit) {
+  for (const char* statement : {"replace into marks values (1)", "insert into `marks` values (1)"}) {
+    const sim::System system =
+        system_that([statement](Service& app) -> Task<> { co_await app.database().execute(statement); }, nullptr, {},
+                    deployed_on("mysql://db"));
+    EXPECT_TRUE(passes(replay(system, "1,unknown-commit:app:committing/marks:1:0"), "note: status 500")) << statement;
+  }
+}
+
 class RealPostgres : public ::testing::Test {
  protected:
   static sim::System system(const std::function<Task<>(Service&)>& act, const sim::SetUp& more = nullptr,

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "platform/simulator/servers/postgres_request.h"
-#include "platform/simulator/watch/transaction_watch.h"
+#include "platform/simulator/watch/sql_watch.h"
 #include "skerry/async/sleep.h"
 #include "skerry/sim/internal/controls.h"
 #include "skerry/sql/pool/pooled_turn.h"
@@ -38,7 +38,8 @@ Error lost_connection() {
 
 void note_written_table(std::string_view sql, WrittenTables& tables) {
   const pg::StatementText& text = statement_of(sql)->text;
-  if (text.kind == pg::StatementKind::kWrite) tables.emplace_back(text.table, telemetry::current_span().trace_id);
+  if (text.kind == pg::StatementKind::kWrite || text.operation == "REPLACE")
+    tables.emplace_back(table_of(sql, true), telemetry::current_span().trace_id);
 }
 
 /// Returns the fault that is left to carry out.

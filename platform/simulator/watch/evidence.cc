@@ -10,6 +10,8 @@
 namespace skerry::platform::simulator {
 namespace {
 
+constexpr std::size_t kMaxErrors = 5;
+
 constinit thread_local Evidence* this_evidence = nullptr;
 
 }  // namespace
@@ -42,8 +44,8 @@ void Evidence::note_users_call(std::string text, bool has_succeeded) {
   if (!has_succeeded && failed_call_.empty()) failed_call_ = std::move(text);
 }
 
-void Evidence::note_server_error(std::string text) {
-  if (server_error_.empty()) server_error_ = std::move(text);
+void Evidence::note_error(std::string text) {
+  if (errors_.size() < kMaxErrors) errors_.insert(std::move(text));
 }
 
 void Evidence::note_lack(std::string text) {
@@ -52,15 +54,26 @@ void Evidence::note_lack(std::string text) {
 
 void Evidence::note_host(const std::string& name) {
   if (stage_.machine(name) != nullptr || name == "localhost") return;
-  if (name.contains('.')) {
+  if (name == "gateway") {
+    note_lack(
+        "A call went to the host gateway. Give the gateway a public address in SystemOptions::gateway_url, and call "
+        "that.");
+  } else if (name.contains('.')) {
     note_lack(
         fmt::format("A call went to {0}, which the system lacks. Give it a stand-in with outside(\"https://{0}\", "
-                    "set_up), or with identity_provider().",
+                    "set_up) or identity_provider(), or make it the gateway_url.",
                     name));
   } else {
     note_lack(fmt::format(
         "A call went to {0}, which the system lacks. Add it, or a stand-in, with service(\"{0}\", set_up).", name));
   }
+}
+
+void Evidence::note_refused_call(const std::string& host, const std::string& url) {
+  // A service may call its stand-in while both are starting.
+  if (has_begun_ && stage_.machine(host) != nullptr)
+    note_lack(fmt::format(
+        "The stand-in for {} refused the connection. Give outside() the scheme and port of that call.", url));
 }
 
 void Evidence::note_failed_method(const Node& node, const std::string& method) {
@@ -75,11 +88,12 @@ void Evidence::note_missing_feature(const Node& node, std::string_view text) {
 }
 
 void Evidence::begin() {
+  has_begun_ = true;
   if (!failed_call_.empty()) stage_.remark("A request of prepare() failed: " + std::string(trim(failed_call_)));
   for (auto& [name, work] : work_) work.has_run = false;
   has_worked_ = has_served_users_ = false;
   failed_call_.clear();
-  server_error_.clear();
+  errors_.clear();
 }
 
 void Evidence::conclude(Outcome& outcome) const {
@@ -89,9 +103,10 @@ void Evidence::conclude(Outcome& outcome) const {
     const char* word = work.kind == "handler" || work.kind == "worker" ? " of" : "";
     outcome.work[fmt::format("{}: the {}{} {}", key.first, work.kind, word, name)] = work.has_run;
   }
-  // Retries would hide it.
-  if (!server_error_.empty() && outcome.experience.struck.empty())
-    outcome.remarks.insert(fmt::format("Even without a fault, {}.", server_error_));
+  // Retries would hide them.
+  for (const std::string& error : errors_) {
+    if (outcome.experience.struck.empty()) outcome.remarks.insert(fmt::format("Even without a fault, {}.", error));
+  }
   if (!lack_.empty()) {
     outcome.doubt = lack_ + "\nIf that is meant, turn off Check::kNothingUnknown.";
   } else if (stage_.checks(Check::kUsersSucceed) && !has_served_users_ && (!has_worked_ || !failed_call_.empty())) {

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "platform/simulator/stage/stage.h"
@@ -25,9 +26,10 @@ class Evidence {
   /// `text` is such as "POST /orders: 503".
   void note_users_call(std::string text, bool has_succeeded);
   /// `text` is such as "order answered POST /orders: 500".
-  void note_server_error(std::string text);
+  void note_error(std::string text);
 
   void note_host(const std::string& name);
+  void note_refused_call(const std::string& host, const std::string& url);
   void note_failed_method(const Node& node, const std::string& method);
   void note_missing_feature(const Node& node, std::string_view text);
 
@@ -50,11 +52,12 @@ class Evidence {
   Stage& stage_;
   /// By service and name.
   std::map<std::pair<std::string, std::string>, Work> work_;
+  bool has_begun_ = false;
   bool has_worked_ = false;
   bool has_served_users_ = false;
   bool have_users_ended_ = false;
   std::string failed_call_;
-  std::string server_error_;
+  std::set<std::string> errors_;
   std::string lack_;
 };
 

@@ -26,20 +26,6 @@ std::string_view take_word(std::string_view& sql) {
   return {first, last};
 }
 
-/// The table that a statement writes, or else the first that it reads. Empty for other statements.
-std::string_view table_of(std::string_view sql, bool writes) {
-  for (std::string_view word = take_word(sql); !word.empty(); word = take_word(sql)) {
-    const auto is = [&word](std::string_view keyword) { return equals_ignoring_case(word, keyword); };
-    if (is("create") || is("alter") || is("drop") || is("pragma")) break;
-    if (writes ? !is("into") && !is("update") && !is("delete") : !is("from")) continue;
-    word = take_word(sql);
-    if (is("or")) take_word(sql);
-    if (is("or") || is("from")) word = take_word(sql);
-    if (!is("select")) return sql.starts_with('.') ? take_word(sql) : word;
-  }
-  return {};
-}
-
 std::string with_values(sqlite3_stmt* statement) {
   char* text = sqlite3_expanded_sql(statement);
   const Defer release([text] { sqlite3_free(text); });
@@ -169,6 +155,19 @@ int watch_connection(sqlite3* connection, char**, const sqlite3_api_routines*) {
 }
 
 }  // namespace
+
+std::string_view table_of(std::string_view sql, bool writes) {
+  for (std::string_view word = take_word(sql); !word.empty(); word = take_word(sql)) {
+    const auto is = [&word](std::string_view keyword) { return equals_ignoring_case(word, keyword); };
+    if (is("create") || is("alter") || is("drop") || is("pragma")) break;
+    if (writes ? !is("into") && !is("update") && !is("delete") : !is("from")) continue;
+    word = take_word(sql);
+    if (is("or")) take_word(sql);
+    if (is("or") || is("from")) word = take_word(sql);
+    if (!is("select")) return sql.starts_with('.') ? take_word(sql) : word;
+  }
+  return {};
+}
 
 std::vector<std::string_view> words_of(std::string_view sql) {
   std::vector<std::string_view> words;

@@ -126,10 +126,12 @@ void TelemetryWatch::note_span(Node& node, const telemetry::SpanData& span) {
 void TelemetryWatch::note_evidence(const Node& node, const telemetry::SpanData& span) {
   const bool has_failed = span.status.code == telemetry::SpanStatusCode::kError;
   const std::string result = result_of(span);
+  // The span that publishes an event has the name of its handler.
+  if (span.kind != SpanKind::kConsumer && !attribute_of(span, "cloudevents.event_type").empty()) return;
   if (span.kind != SpanKind::kClient) {
     if (result == "501") evidence_.note_missing_feature(node, span.name + " answered 501");
     if (has_failed && span.kind == SpanKind::kServer)
-      evidence_.note_server_error(fmt::format("{} answered {}: {}", node.machine->name, span.name, result));
+      evidence_.note_error(fmt::format("{} answered {}: {}", node.machine->name, span.name, result));
     return evidence_.note_work(node, name_of_work(span), !has_failed && !result.starts_with('4'));
   }
   const bool is_rpc = !is_http_call(span) && span.name.contains('/');
@@ -138,6 +140,8 @@ void TelemetryWatch::note_evidence(const Node& node, const telemetry::SpanData& 
   if (has_failed && is_rpc) evidence_.note_failed_method(node, span.name);
   // The network reports the hosts that are no services.
   if (has_failed && is_http_call(span) && !is_answered && !host.contains('.')) evidence_.note_host(host);
+  if (has_failed && is_http_call(span) && host.contains('.') && span.status.message.contains("refused"))
+    evidence_.note_refused_call(host, attribute_of(span, "url.full"));
   if (node.machine->name != kUsers || (!is_rpc && !is_http_call(span))) return;
   evidence_.note_users_call(
       fmt::format("{} {}: {} {}", span.name, attribute_of(span, "url.full"), result, span.status.message),
@@ -158,6 +162,9 @@ void TelemetryWatch::note_log(const Node& node, const telemetry::LogRecord& reco
     stage_.reach(state);
     note_trouble(record.trace_id, state);
   }
+  // Its span names the route of a failed request.
+  if (record.level >= telemetry::LogLevel::kError && record.message != "a request failed")
+    evidence_.note_error(fmt::format("{} logged \"{}\"", node.machine->name, record.message));
   check_error(node, text);
   if (record.message == "panic") stage_.violate(Check::kNoPanic, fmt::format("{}: {}", node.name, text));
 }
