@@ -99,7 +99,6 @@ std::string RedisRelay::command(std::string_view line) {
 
 // Redis has one thread. It has read the other connections by the first answer, and written to them by the second.
 void RedisRelay::catch_up() {
-  looked_at_ = steady_now();
   for (bool has_moved = true; std::exchange(has_moved, false);) {
     command("PING");
     has_blocked_ = !command("INFO clients").contains("\nblocked_clients:0");
@@ -153,6 +152,7 @@ void RedisRelay::send(Client& client, std::string_view bytes) {
 void RedisRelay::tick() {
   std::erase_if(clients_, [this](const Client& client) { return client.life != node_.life; });
   if (steady_now() < looked_at_ + kRedisLookInterval || (!has_blocked_ && !announces_keys_)) return;
+  looked_at_ = steady_now();
   server_->set_time(stage_.true_time());
   if (announces_keys_) command(kExpireKeys);
   catch_up();

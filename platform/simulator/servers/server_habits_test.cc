@@ -3,6 +3,7 @@
 // What teams do with PostgreSQL and Redis, although the text of a request does not show it: functions, locks, roles,
 // pipelines and expiring keys.
 #include "platform/simulator/testing/small_system.h"
+#include "skerry/async/timeout.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/redis/client.h"
 
@@ -169,9 +170,14 @@ TEST(RedisHabits, an_expiry_is_announced_in_simulated_time) {
     co_await client.set("brief", "1", 2s);
     const redis::Message message = co_await expiries.next();
     log::warning(fmt::format("{} after {} s", message.payload, (steady_now() - begun) / 1s));
+    co_await client.set("busy", "1", 200ms);
+    for (int i = 0; i < 25; ++i, co_await sleep(20ms)) co_await client.get("other");
+    const redis::Message second = co_await with_timeout(10ms, expiries.next());
+    log::warning(second.payload + " under traffic");
   });
   const sim::Report report = replay(system);
   EXPECT_TRUE(passes(report, "app: logged \"brief after 2 s\""));
+  EXPECT_TRUE(passes(report, "app: logged \"busy under traffic\""));
   EXPECT_EQ(replay(system).trace_hash, report.trace_hash);
 }
 
