@@ -5,5 +5,8 @@ skerry_library(platform_release
   DEPS skerry::platform_dashboard_api skerry::platform_settings skerry::platform_supervisor
   PRIVATE_DEPS skerry::collector_metrics_text skerry::disk skerry::platform_backup skerry::platform_hosting
                skerry::platform_image skerry::queue
-  TESTS ledger_test.cc outcomes_test.cc regression_test.cc release_request_test.cc silence_test.cc
+  TESTS ledger_test.cc outcomes_test.cc release_request_test.cc silence_test.cc
         traffic_shift_test.cc host_protocol_test.cc host_state_test.cc)
+if(SKERRY_BUILD_TESTS)
+  skerry_test(platform_regression_test SRCS regression_test.cc DEPS skerry::platform_release LONG_FORM)
+endif()

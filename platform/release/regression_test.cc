@@ -222,9 +222,15 @@ class RandomService {
   std::discrete_distribution<std::size_t> choice_;
 };
 
-TEST(Regression, chance_rolls_back_no_good_release_with_many_routes_and_little_traffic) {
+// The long form takes minutes with a sanitizer, so the seeds are dealt out to several cases.
+constexpr unsigned kShards = 25;
+class RegressionByChance : public ::testing::TestWithParam<unsigned> {};
+INSTANTIATE_TEST_SUITE_P(Shard, RegressionByChance, ::testing::Range(0U, kShards));
+
+TEST_P(RegressionByChance, rolls_back_no_good_release_with_many_routes_and_little_traffic) {
   const unsigned releases = std::getenv("SKERRY_LONG_TESTS") != nullptr ? 5000 : 300;  // NOLINT(concurrency-mt-unsafe)
-  for (unsigned seed = 0; seed < releases; ++seed) ASSERT_FALSE(RandomService(seed).rolls_back(0)) << seed;
+  for (unsigned seed = GetParam(); seed < releases; seed += kShards)
+    ASSERT_FALSE(RandomService(seed).rolls_back(0)) << seed;
 }
 
 TEST(Regression, the_same_services_are_rolled_back_for_a_broken_route_unless_it_is_hardly_called) {
