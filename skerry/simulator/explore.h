@@ -37,6 +37,11 @@ inline sim::Report search_in_test(const sim::System& system, const sim::SearchOp
   const ::testing::UnitTest& program = *::testing::UnitTest::GetInstance();
   if (const ::testing::TestInfo* info = program.current_test_info())
     test.name = fmt::format("{}.{}", info->test_suite_name(), info->name());
+  for (int i = 0; i < program.total_test_suite_count(); ++i) {
+    const ::testing::TestSuite& suite = *program.GetTestSuite(i);
+    for (int j = 0; j < suite.total_test_count(); ++j)
+      test.all_names.insert(fmt::format("{}.{}", suite.name(), suite.GetTestInfo(j)->name()));
+  }
   test.tests_to_run = program.test_to_run_count();
   const RunExpectations expectations;
   return search_system(system.parts(), options, test);

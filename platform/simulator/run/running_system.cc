@@ -319,15 +319,18 @@ void RunningSystem::check_always() {
 }
 
 void RunningSystem::check_sometimes() {
+  const std::string looking = looks_.rule();
   for (const auto& [name, happens] : blueprint_.sometimes) {
     if (!happens) continue;
     std::string state = std::string(kNoteState) + name;
+    looks_.begin(name);
     try {
       if (!stage_.outcome().reached.contains(state) && happens(world_)) stage_.reach(std::move(state));
     } catch (const TableIsLocked&) {
       owes_check_ = true;
     }
   }
+  looks_.begin(looking);
 }
 
 std::optional<OpenWork> RunningSystem::find_broken_rule(bool only_unsure) {

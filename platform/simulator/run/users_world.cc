@@ -133,8 +133,13 @@ std::vector<sql::Row> UsersWorld::rows(const std::string& service, const std::st
   if (stage_.is_telling()) looks_.note_query(service, sql);
   Result<std::vector<sql::Row>> found =
       reader_.read(service_named(service), sql, sql::internal::without_types(arguments));
-  if (!found && found.error().code() == Code::kAborted)
-    throw TableIsLocked(found.error().message());  // tidy: allow(throw) see the type
+  if (!found && found.error().code() == Code::kAborted) {
+    if (!looks_.rule().empty()) throw TableIsLocked(found.error().message());  // tidy: allow(throw) see the type
+    give_up(
+        Error::aborted("{}: {} has locked the table, and a user's query cannot wait. Ask the service instead, or "
+                       "read the table in a rule.",
+                       sql, service));
+  }
   if (!found) give_up(found.error());
   return *std::move(found);
 }

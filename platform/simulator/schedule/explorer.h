@@ -76,6 +76,11 @@ class Explorer {
     std::size_t tries = 0;
   };
 
+  /// Skerry's own tables and topics have many moments, and get a smaller share.
+  static bool is_skerrys(std::string_view moment) { return moment.contains("skerry_"); }
+  static std::string key_of(const Passage& passage);
+  static std::string key_of(const Fault& fault);
+
   void absorb(Schedule schedule, const Experience& experience);
   std::int64_t up_to(std::int64_t most);
   bool one_in(std::int64_t cases) { return up_to(cases) == 1; }

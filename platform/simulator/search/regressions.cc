@@ -23,11 +23,11 @@ Result<std::string> regressions_text(const std::string& file) {
 
 }  // namespace
 
-Result<std::vector<Schedule>> read_regressions(const std::string& file, const std::string& test) {
+Result<Regressions> read_regressions(const std::string& file) {
   const Result<std::string> text = regressions_text(file);
   if (!text) return fail(text.error());
   const char line_end = text->contains('\n') ? '\n' : '\r';
-  std::vector<Schedule> schedules;
+  Regressions schedules;
   std::string_view rest = *text;
   for (int number = 1; !rest.empty(); ++number) {
     std::string_view line = take_until(rest, line_end);
@@ -37,16 +37,16 @@ Result<std::vector<Schedule>> read_regressions(const std::string& file, const st
     const std::string_view name = trim(take_until(line, '='));
     Result<Schedule> schedule = parse_schedule(trim(line));
     if (!schedule) return fail(std::move(schedule).error().annotate(fmt::format("{}:{}", file, number)));
-    if (name == test) schedules.push_back(*std::move(schedule));
+    schedules[std::string(name)].push_back(*std::move(schedule));
   }
   return schedules;
 }
 
 Result<> keep_regression(const std::string& file, const std::string& test, const Schedule& schedule,
                          std::string_view comment) {
-  const Result<std::vector<Schedule>> kept = read_regressions(file, test);
+  Result<Regressions> kept = read_regressions(file);
   if (!kept) return fail(kept.error());
-  if (std::ranges::count(*kept, schedule) > 0) return {};
+  if (std::ranges::count((*kept)[test], schedule) > 0) return {};
   const std::string before = regressions_text(file).value_or("");
   std::error_code ignored;
   const std::uintmax_t size_before = before.empty() ? 0 : std::filesystem::file_size(file, ignored);

@@ -131,9 +131,13 @@ bool Search::has_failed(const Outcome& outcome) {
 Result<std::optional<Search::Played>> Search::play_regressions() {
   const std::string& file = settings_.test.regressions_file;
   if (file.empty()) return std::nullopt;
-  const Result<std::vector<Schedule>> kept = read_regressions(file, settings_.test.name);
+  Result<Regressions> kept = read_regressions(file);
   if (!kept) return fail(kept.error());
-  for (const Schedule& schedule : *kept) {
+  for (const auto& [test, schedules] : *kept) {
+    if (!settings_.test.all_names.contains(test))
+      remarks_.insert(fmt::format("{} has schedules of {}, which is no test here. Rename or remove them.", file, test));
+  }
+  for (const Schedule& schedule : (*kept)[settings_.test.name]) {
     if (const Result<> fits = system_.check(schedule); !fits)
       return fail(Error::invalid_argument("{}: {}; correct or remove that line", file, fits.error().message()));
     std::vector<Schedule> schedules;
@@ -284,8 +288,9 @@ Result<sim::Report> Search::run() {
 
 Result<sim::Report> Search::explain_found(Played failing) {
   if (settings_.shows_progress) {
-    print_to(stdout, "Seed {} breaks \"{}\"; looking for what matters in\n  {}={}\n", failing.schedule.seed,
-             failing.outcome.broken, settings_.test.name, to_string(failing.schedule));
+    print_to(stdout, "Seed {} breaks \"{}\" after {} runs have passed; looking for what matters in\n  {}={}\n",
+             failing.schedule.seed, failing.outcome.broken, report_.runs, settings_.test.name,
+             to_string(failing.schedule));
     std::fflush(stdout);
   }
   if (settings_.options.shrinks) shrink_faults({failing.schedule}, failing_like(failing));

@@ -140,12 +140,22 @@ TEST(Regressions, are_kept_once_and_read_as_editors_save_them) {
   const disk::TemporaryDirectory folder;
   const std::string file = folder.path() / "simulation.seeds";
   const Schedule crash = parse_schedule("7,crash:app:time:5:10").value();
-  EXPECT_EQ(read_regressions(file, "A.b"), std::vector<Schedule>());
+  EXPECT_EQ(read_regressions(file), Regressions());
   std::ofstream(file) << "\xEF\xBB\xBF" << "A.b = 3 # old\r\n\r\nA.c=4";
   for (int i = 0; i < 2; ++i) ASSERT_TRUE(keep_regression(file, "A.b", crash, "a rule\nof two lines"));
-  EXPECT_EQ(read_regressions(file, "A.b"), (std::vector{Schedule{3}, crash}));
+  EXPECT_EQ(read_regressions(file), (Regressions{{"A.b", {Schedule{3}, crash}}, {"A.c", {Schedule{4}}}}));
   std::ofstream(file, std::ios::app) << "A.b=5,flood:app:time:1:1\n";
-  EXPECT_TRUE(read_regressions(file, "A.b").error().message().contains("simulation.seeds:5"));
+  EXPECT_TRUE(read_regressions(file).error().message().contains("simulation.seeds:5"));
+}
+
+TEST(Search, names_kept_schedules_whose_test_is_gone) {
+  const disk::TemporaryDirectory folder;
+  const std::string file = folder.path() / "simulation.seeds";
+  std::ofstream(file) << "Search.renamed=3\nSearch.keeps_all_users_if_a_rule_counts_on_them=4\n";
+  const sim::Report report =
+      skerry::internal::search_in_test(system_that(add_mark), {.seeds = 0}, {.regressions_file = file});
+  EXPECT_TRUE(breaks(report, "", "schedules of Search.renamed, which is no test here"));
+  EXPECT_FALSE(report.text.contains("keeps_all_users")) << report.text;
 }
 
 }  // namespace

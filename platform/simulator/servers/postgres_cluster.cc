@@ -77,10 +77,7 @@ std::filesystem::path find_postgres_programs() {
 Result<std::filesystem::path> run_initdb(const std::filesystem::path& programs) {
   Result<std::filesystem::path> files = make_server_folder("empty");
   if (!files) return files;
-  // With the plain C locale, lower() and ILIKE would know only ASCII.
-  const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  const char* characters = unicode != nullptr ? "--lc-ctype=C.UTF-8" : "--lc-ctype=C";
-  if (unicode != nullptr) ::freelocale(unicode);
+  const char* characters = has_unicode_locale() ? "--lc-ctype=C.UTF-8" : "--lc-ctype=C";
   const auto initdb =
       PrivateServer::start({{programs / "initdb", "--no-sync", "--locale=C", characters, "--encoding=UTF8",
                              "--wal-segsize=1", "--auth=trust", "--username=postgres", "."},
@@ -99,6 +96,12 @@ Result<std::filesystem::path> run_initdb(const std::filesystem::path& programs) 
 }
 
 }  // namespace
+
+bool has_unicode_locale() {
+  const locale_t unicode = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  if (unicode != nullptr) ::freelocale(unicode);
+  return unicode != nullptr;
+}
 
 Result<std::filesystem::path> empty_postgres_files() {
   const std::filesystem::path programs = find_postgres_programs();

@@ -10,6 +10,9 @@ namespace skerry::platform::simulator {
 
 inline constexpr const char* kPostgresSocket = ".s.PGSQL.5432";
 
+/// Without it, the server knows the cases only of ASCII letters.
+bool has_unicode_locale();
+
 /// Returns the files of an empty server, which a process makes once. FAILED_PRECONDITION says how to get the programs.
 Result<std::filesystem::path> empty_postgres_files();
 

@@ -58,6 +58,7 @@ PostgresRelay::PostgresRelay(Stage& stage, Node& node, const SqlListeners& liste
   start(must(empty_postgres_files()));
   set_up_as_administrator();
   stage_.remark(fmt::format("The database is a private PostgreSQL {}.", cluster_.version));
+  if (!has_unicode_locale()) stage_.remark("Its lower() and ILIKE know only ASCII. Install the locale C.UTF-8.");
 }
 
 void PostgresRelay::start(const std::filesystem::path& files) {
@@ -159,6 +160,14 @@ std::unique_ptr<pg::Transport> PostgresRelay::connect(Node& client, bool is_repl
   return added.link->open(watch);
 }
 
+void PostgresRelay::slip_in(Client& client, std::string_view script) {
+  if (const Result<> done = run_unseen(*client.process, script); !done) {
+    stage_.remark(
+        fmt::format("A session of {} differed from production, because the simulator could not run \"{}\": {}",
+                    client.link->client().machine->name, script, done.error().message()));
+  }
+}
+
 bool PostgresRelay::attach(Client& client) {
   if (client.process) return true;
   cluster_.server->set_time(stage_.true_time());
@@ -174,7 +183,7 @@ bool PostgresRelay::attach(Client& client) {
   client.process->set_monitor([this]() -> PostgresProcess& { return monitor(); });
   for (const PostgresCall& call : client.session.settings()) {
     if (call.arguments.empty()) {
-      (void)run_unseen(*client.process, call.statement->text.sql);
+      slip_in(client, call.statement->text.sql);
     } else {
       must(client.process->query(call.statement->text.sql, call.arguments));
     }
@@ -264,7 +273,7 @@ bool PostgresRelay::approach_commit(Client& client) {
     return false;
   }
   if (fault == FaultKind::kConflict) {
-    (void)run_unseen(*client.process, "rollback");
+    slip_in(client, "rollback");
     client.answer += postgres_message('E', kConflictFields);
     client.status = 'I';
     end_request(client);
@@ -277,8 +286,13 @@ bool PostgresRelay::approach_commit(Client& client) {
     };
     if (client.before_commit.contains(write.table) || std::ranges::any_of(client.transaction.writes(), is_new))
       continue;
-    if (std::optional<RowChanges> rows = read_table(service, write.table))
+    if (std::optional<RowChanges> rows = read_table(service, write.table)) {
       client.before_commit[write.table] = *std::move(rows);
+    } else {
+      stage_.remark(
+          fmt::format("The table {} of {} could not be read, so nothing shows that events change it only once.",
+                      write.table, service.name));
+    }
   }
   return true;
 }
@@ -296,9 +310,8 @@ void PostgresRelay::submit(Client& client) {
   cluster_.server->set_time(stage_.true_time());
   const auto lag = lags_.find(client.link->client().machine->name);
   if (client.is_replica && lag != lags_.end() && client.status == 'I' && !request.calls.empty()) {
-    (void)run_unseen(
-        *client.process,
-        fmt::format("begin isolation level repeatable read; set transaction snapshot '{}'", lag->second.snapshot));
+    slip_in(client,
+            fmt::format("begin isolation level repeatable read; set transaction snapshot '{}'", lag->second.snapshot));
     client.is_wrapped = request.calls.front().statement->text.operation != "BEGIN";
   }
   // The end of a COPY completes the statement that began it.
@@ -410,7 +423,7 @@ void PostgresRelay::end_request(Client& client) {
   if (client.is_copying) client.copies = std::move(unfinished);
   if (std::exchange(client.is_copying, false)) return client.link->send_to_client(std::exchange(client.answer, {}));
   if (std::exchange(client.is_wrapped, false)) {
-    (void)run_unseen(*client.process, "commit");
+    slip_in(client, "commit");
     client.status = 'I';
   }
   if (is_first_part && !client.has_failed) return;

@@ -92,6 +92,8 @@ class PostgresRelay {
   void start(const std::filesystem::path& files);
   void set_up_as_administrator();
   PostgresProcess& monitor();
+  /// Runs a script in the client's session, which sees no answer. A failure becomes a remark.
+  void slip_in(Client& client, std::string_view script);
   bool attach(Client& client);
   void prepare_all();
 

@@ -2,6 +2,7 @@
 //
 // What teams do with PostgreSQL and Redis, although the text of a request does not show it: functions, locks, roles,
 // pipelines and expiring keys.
+#include "platform/simulator/request.h"
 #include "platform/simulator/testing/small_system.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/edition.h"
@@ -114,6 +115,19 @@ TEST_F(PostgresHabits, a_rule_waits_only_for_a_lock_on_its_own_table) {
   sim::System locked = beside("create table part partition of parts for values in (1)");
   locked.always("none", [](World& world) { EXPECT_EQ(world.number("app", "select count(*) from parts"), 0); });
   EXPECT_TRUE(breaks(replay(locked), "", "the rule \"none\" had to wait for a service's lock"));
+
+  const auto count_parts = [](World& world) { return world.number("app", "select count(*) from parts"); };
+  sim::System looked_at = beside("lock table parts");
+  looked_at.sometimes("marked", [=](World& world) {
+    return count_parts(world) == 0 && world.number("app", "select count(*) from marks") == 1;
+  });
+  looked_at.eventually("empty", [=](World& world) { EXPECT_EQ(count_parts(world), 0); });
+  EXPECT_TRUE(passes(replay(looked_at)));
+  looked_at.users(1, [=](World& world, int) -> Task<> {
+    co_await sleep(500ms);
+    count_parts(world);
+  });
+  EXPECT_TRUE(breaks(replay(looked_at), kValidTest, "app has locked the table, and a user's query cannot wait"));
 }
 
 TEST_F(PostgresHabits, time_passes_between_transactions_and_letters_have_cases) {

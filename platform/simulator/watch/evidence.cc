@@ -45,7 +45,7 @@ void Evidence::note_users_call(std::string text, bool has_succeeded) {
 }
 
 void Evidence::note_error(std::string text) {
-  if (errors_.size() < kMaxErrors) errors_.insert(std::move(text));
+  if (errors_.size() <= kMaxErrors) errors_.insert(std::move(text));
 }
 
 void Evidence::note_lack(std::string text) {
@@ -104,8 +104,10 @@ void Evidence::conclude(Outcome& outcome) const {
     outcome.work[fmt::format("{}: the {}{} {}", key.first, work.kind, word, name)] = work.has_run;
   }
   // Retries would hide them.
-  for (const std::string& error : errors_) {
-    if (outcome.experience.struck.empty()) outcome.remarks.insert(fmt::format("Even without a fault, {}.", error));
+  for (std::size_t count = 0; const std::string& error : errors_) {
+    if (!outcome.experience.struck.empty()) break;
+    outcome.remarks.insert(++count > kMaxErrors ? "Even without a fault, there were more errors than are listed."
+                                                : fmt::format("Even without a fault, {}.", error));
   }
   if (!lack_.empty()) {
     outcome.doubt = lack_ + "\nIf that is meant, turn off Check::kNothingUnknown.";

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 
 #include "skerry/simulator/report.h"
@@ -19,6 +20,8 @@ struct SimulatedTest {
   /// Whether the variables of `skerry simulate` and the kept schedules apply.
   bool follows_command = false;
   std::string regressions_file = {};
+  /// Of all tests of the program, also those that are filtered out.
+  std::set<std::string> all_names = {};
 };
 
 sim::Report search_system(const sim::SystemParts& parts, const sim::SearchOptions& options, const SimulatedTest& test);
