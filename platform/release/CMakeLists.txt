@@ -8,5 +8,6 @@ skerry_library(platform_release
   TESTS ledger_test.cc outcomes_test.cc release_request_test.cc silence_test.cc
         traffic_shift_test.cc host_protocol_test.cc host_state_test.cc)
 if(SKERRY_BUILD_TESTS)
-  skerry_test(platform_regression_test SRCS regression_test.cc DEPS skerry::platform_release LONG_FORM)
+  skerry_test(platform_regression_test SRCS regression_test.cc TIMEOUT 3600 LONG_FORM
+    DEPS skerry::platform_release skerry::sim)
 endif()

@@ -10,6 +10,8 @@
 #include <random>
 #include <vector>
 
+#include "skerry/sim/internal/seed_range.h"
+
 namespace skerry::platform::release {
 namespace {
 
@@ -222,15 +224,11 @@ class RandomService {
   std::discrete_distribution<std::size_t> choice_;
 };
 
-// The long form takes minutes with a sanitizer, so the seeds are dealt out to several cases.
-constexpr unsigned kShards = 25;
-class RegressionByChance : public ::testing::TestWithParam<unsigned> {};
-INSTANTIATE_TEST_SUITE_P(Shard, RegressionByChance, ::testing::Range(0U, kShards));
-
-TEST_P(RegressionByChance, rolls_back_no_good_release_with_many_routes_and_little_traffic) {
-  const unsigned releases = std::getenv("SKERRY_LONG_TESTS") != nullptr ? 5000 : 300;  // NOLINT(concurrency-mt-unsafe)
-  for (unsigned seed = GetParam(); seed < releases; seed += kShards)
-    ASSERT_FALSE(RandomService(seed).rolls_back(0)) << seed;
+TEST(Regression, chance_rolls_back_no_good_release_with_many_routes_and_little_traffic) {
+  const bool is_long = std::getenv("SKERRY_LONG_TESTS") != nullptr;  // NOLINT(concurrency-mt-unsafe)
+  const sim::SeedRange seeds = sim::seeds_to_run(is_long ? 5000 : 300);
+  for (std::uint64_t seed = seeds.first; seed < seeds.end; ++seed)
+    ASSERT_FALSE(RandomService(static_cast<unsigned>(seed)).rolls_back(0)) << seed;
 }
 
 TEST(Regression, the_same_services_are_rolled_back_for_a_broken_route_unless_it_is_hardly_called) {
