@@ -1,6 +1,7 @@
 # Lowest first; tests/tidy/layers.py says which module may include which.
 add_subdirectory(settings)
 add_subdirectory(watch)
+add_subdirectory(child)
 add_subdirectory(etcd)
 add_subdirectory(collector)
 add_subdirectory(dashboard)

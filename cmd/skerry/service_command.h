@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 #include "skerry/base/internal/standard_streams.h"
 #include "skerry/service/internal/embedding.h"
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "platform/backup/files.h"
+#include "platform/child/process.h"
 #include "platform/dashboard/api_group.h"
 #include "platform/supervisor/dev_settings.h"
-#include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/sync.h"
 #include "skerry/schedule/internal/timetable.h"
@@ -29,7 +29,6 @@ class BackupSchedule final : public dashboard::ApiGroup {
 
   /// Begins when `started` is set, and runs until it is cancelled. Returns at once without a section `backup`.
   Task<> run(Event* started, telemetry::Metrics* metrics);
-  bool owns(pid_t pid) const { return child_ != nullptr && child_->pid() == pid; }
 
   void add_routes(http::Routes&) override {}
   std::string subject() const override { return "the backups"; }

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "platform/backup/files.h"
+#include "platform/child/process.h"
 #include "platform/supervisor/dev_settings.h"
-#include "platform/supervisor/process.h"
 
 namespace skerry::platform::backup {
 

@@ -293,10 +293,7 @@ Task<> DevSession::housekeeping() {
   std::uint64_t reported_unsent = 0;
   for (;;) {
     co_await sleep(kHousekeepingInterval);
-    reap_orphans([this](pid_t pid) {
-      return (rebuilder_ && rebuilder_->owns(pid)) || supervisor_.owns(pid) || backups_->owns(pid) ||
-             releases_->owns(pid) || upgrader_->owns(pid);
-    });
+    reap_orphans();
     if (const std::uint64_t dropped = terminal_->dropped(); dropped > reported) {
       terminal_->say(fmt::format("warning: {} log lines dropped so far: standard output is too slow", dropped));
       // The warning itself may have displaced a line.

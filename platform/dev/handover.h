@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "platform/child/process.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/platform_ports.h"
 #include "platform/supervisor/control_groups.h"
 #include "platform/supervisor/handed_over.h"
-#include "platform/supervisor/process.h"
 
 namespace skerry::platform {
 

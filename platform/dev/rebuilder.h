@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "platform/child/process.h"
 #include "platform/dev/source_files.h"
 #include "platform/supervisor/dev_settings.h"
-#include "platform/supervisor/process.h"
 #include "platform/supervisor/service_status.h"
 #include "platform/terminal/terminal.h"
 
@@ -37,8 +37,6 @@ class Rebuilder {
   Task<> run(Restart restart);
   /// Watches these services from the next poll on.
   void follow(std::vector<ServiceEntry> services) { next_services_ = std::move(services); }
-  /// Whether `pid` is the running build command.
-  bool owns(pid_t pid) const { return build_ != nullptr && build_->pid() == pid; }
 
  private:
   struct Watched {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/task.h"
 

@@ -34,7 +34,6 @@ class Upgrader final : public dashboard::ApiGroup {
   Task<> run(Platform* platform, Event* started, Event* stop);
   /// Waits until run() has ended, if it has begun.
   Task<> ended();
-  bool owns(pid_t pid) const { return stand_in_ != nullptr && stand_in_->process().pid() == pid; }
 
   void add_routes(http::Routes& routes) override;
   std::string subject() const override { return "the upgrade"; }

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
+#include "platform/child/process.h"
 #include "platform/image/oci_archive.h"
-#include "platform/supervisor/process.h"
 #include "skerry/async/runtime.h"
 #include "skerry/async/timeout.h"
 #include "skerry/base/internal/text.h"

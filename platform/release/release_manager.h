@@ -26,8 +26,6 @@ class ReleaseManager final : public dashboard::ApiGroup {
   Task<> follow(std::vector<MovedProgram> moved);
   /// Runs the rollouts until cancelled.
   Task<> run();
-  /// Whether `pid` is one of its processes. Only on the supervisor's worker.
-  bool owns(pid_t pid) const { return context_.side_runs.owns(pid); }
 
   /// By service, a checksum of the program or folder that it runs, with the release's variables. Equal versions have
   /// the same on every host. Empty on a single host, and until the programs have been read. Only on the supervisor's

@@ -144,7 +144,7 @@ Task<> SidecarProgram::probe_forever() {
   auto last_success = steady_now();
   for (;;) {
     co_await sleep(std::chrono::milliseconds(check.interval_ms));
-    reap_orphans([this](pid_t pid) { return pid == process_->pid(); });
+    reap_orphans();
     const Result<> probed = co_await probe().result();
     if (exit_) continue;
     if (probed) {

@@ -9,9 +9,9 @@
 #include <optional>
 #include <string>
 
+#include "platform/child/process.h"
 #include "platform/project/sidecar_settings.h"
 #include "platform/sidecar/relay.h"
-#include "platform/supervisor/process.h"
 #include "skerry/async/live.h"
 #include "skerry/async/sync.h"
 #include "skerry/base/unique_fd.h"

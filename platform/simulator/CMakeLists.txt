@@ -25,7 +25,8 @@ skerry_library(simulator
        run/call_faults.cc run/identity_provider.cc run/rule_looks.cc run/users_world.cc
        search/fork.cc search/regressions.cc search/search.cc search/story.cc entry.cc
   DEPS skerry::simulator_interface
-  PRIVATE_DEPS skerry::platform_etcd skerry::platform_gateway skerry::platform_hosting skerry::platform_project
+  PRIVATE_DEPS skerry::platform_child
+               skerry::platform_etcd skerry::platform_gateway skerry::platform_hosting skerry::platform_project
                skerry::sim skerry_events_storage skerry_sqlite OpenSSL::Crypto ${CMAKE_DL_LIBS})
 target_include_directories(skerry_simulator SYSTEM PRIVATE ${libpq_INCLUDE_DIRS})
 set_source_files_properties(${shim} PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings SKIP_PRECOMPILE_HEADERS ON)
@@ -33,7 +34,7 @@ target_link_options(skerry_simulator INTERFACE LINKER:--wrap=_ZNSt13random_devic
 
 skerry_library(platform_simulation_launcher
   SRCS launcher.cc
-  DEPS skerry::disk skerry::platform_hosting skerry::platform_supervisor)
+  DEPS skerry::disk skerry::platform_child skerry::platform_hosting)
 
 skerry_fuzzer(schedule SRC schedule/schedule_fuzzer.cc DEPS skerry::simulator
   CORPUS ${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/schedule)

@@ -6,9 +6,9 @@
 #include <csignal>
 #include <filesystem>
 
+#include "platform/child/process.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/hosting/this_program.h"
-#include "platform/supervisor/process.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/race.h"
 #include "skerry/async/runtime.h"

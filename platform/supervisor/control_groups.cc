@@ -13,7 +13,7 @@
 #include <iterator>
 #include <optional>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/unique_fd.h"
 

@@ -10,10 +10,10 @@
 #include <string>
 #include <string_view>
 
+#include "platform/child/process.h"
 #include "platform/hosting/endpoints_file.h"
 #include "platform/project/project_file.h"
 #include "platform/supervisor/dev_options.h"
-#include "platform/supervisor/process.h"
 #include "skerry/process/tls_files.h"
 
 namespace skerry::platform {

@@ -9,18 +9,10 @@
 #include <string>
 #include <vector>
 
+#include "platform/child/process.h"
 #include "skerry/base/json.h"
 
 namespace skerry::platform {
-
-struct HandedProcess {
-  std::int32_t pid = 0;
-  /// The descriptor of its output, and those of both ends of its lifeline.
-  std::vector<std::int32_t> descriptors = {};
-  /// Output that has been read but not shown, in Base64.
-  std::string unshown = {};
-};
-BOOST_DESCRIBE_STRUCT(HandedProcess, (), (pid, descriptors, unshown))
 
 struct HandedInstance {
   std::uint32_t number = 1;

@@ -7,7 +7,7 @@
 #include <functional>
 #include <string>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 
 namespace skerry::platform {
 

@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 #include "skerry/async/runtime.h"
 #include "skerry/disk/temporary_directory.h"
 

@@ -5,8 +5,8 @@
 
 #include <optional>
 
+#include "platform/child/process.h"
 #include "platform/project/service_entry.h"
-#include "platform/supervisor/process.h"
 #include "platform/supervisor/service_status.h"
 
 namespace skerry::platform {

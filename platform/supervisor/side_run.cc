@@ -7,7 +7,6 @@
 
 #include "platform/supervisor/process_output.h"
 #include "skerry/async/timeout.h"
-#include "skerry/base/defer.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform {
@@ -40,9 +39,6 @@ bool SideRunResult::has_printed(std::string_view text) const {
 Task<SideRunResult> SideRuns::run(ProcessOptions program, std::string argument, std::string label) {
   program.arguments.assign(argument.empty() ? 0 : 1, argument);
   const std::unique_ptr<Process> process = co_await Process::start(program);
-  const pid_t pid = process->pid();
-  running_.insert(pid);
-  const Defer ended([this, pid] { running_.erase(pid); });
   co_await process->started();
   SideRunResult result;
   result.exit = co_await read_until_exit(process.get(), [&](const std::string& line) -> Result<> {

@@ -6,11 +6,10 @@
 
 #include <chrono>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/process/internal/description.h"
 
@@ -38,13 +37,11 @@ class SideRuns {
   Task<skerry::internal::ProgramDescription> describe(ProcessOptions program, std::chrono::milliseconds timeout);
   /// The same, but it only checks that the program finds its libraries, and runs none of its main().
   Task<> try_loading(ProcessOptions program, std::chrono::milliseconds timeout);
-  bool owns(pid_t pid) const { return running_.contains(pid); }
 
  private:
   Task<SideRunResult> ask(ProcessOptions program, std::string question, std::chrono::milliseconds timeout);
 
   const std::shared_ptr<Terminal> terminal_;
-  std::set<pid_t> running_;
 };
 
 }  // namespace skerry::platform

@@ -19,9 +19,10 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/child/process.h"
 #include "platform/supervisor/control_groups.h"
+#include "platform/supervisor/handed_over.h"
 #include "platform/supervisor/last_lines.h"
-#include "platform/supervisor/process.h"
 #include "platform/terminal/terminal.h"
 #include "skerry/async/live.h"
 #include "skerry/async/sync.h"
@@ -133,8 +134,6 @@ class SupervisedInstance {
   std::chrono::nanoseconds last_run() const { return last_run_; }
   /// The time until which the current process has said that its start is making progress.
   std::chrono::steady_clock::time_point progressing_until() const { return progressing_until_; }
-  /// Whether `pid` is the current process of this instance.
-  bool owns(pid_t pid) const { return process_ != nullptr && process_->pid() == pid; }
   const InstanceOptions& options() const { return options_; }
   /// For the processes that start from now on.
   void set_variable(const std::string& name, const std::string& value) { options_.program.environment[name] = value; }

@@ -434,14 +434,6 @@ Task<> Supervisor::stop() {
   if (is_running_) co_await stopped_.wait();
 }
 
-bool Supervisor::owns(pid_t pid) const {
-  if (context_.side_runs.owns(pid)) return true;
-  const auto is_owner = [pid](const ServicePtr& service) {
-    return std::ranges::any_of(service->instances(), [pid](const auto& one) { return one->process().owns(pid); });
-  };
-  return std::ranges::any_of(services_, is_owner) || std::ranges::any_of(leaving_, is_owner);
-}
-
 std::vector<MeteredInstance> Supervisor::metered_instances() const {
   std::vector<MeteredInstance> all;
   for (const std::vector<ServicePtr>* services : {&services_, &leaving_}) {

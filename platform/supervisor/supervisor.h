@@ -106,8 +106,6 @@ class Supervisor {
   std::map<std::string, std::vector<std::string>> outdated_variables(const DevSettings& current) const;
   /// Counts the changes of any service.
   const Live<std::uint64_t>& changes() const { return changes_; }
-  /// Whether `pid` is the process of an instance.
-  bool owns(pid_t pid) const;
   /// The instances that have a process, for a UsageMeter.
   std::vector<MeteredInstance> metered_instances() const;
   Prober& prober() { return context_.prober; }

@@ -20,7 +20,7 @@
 #include <csignal>
 #include <utility>
 
-#include "platform/hosting/executable.h"
+#include "platform/child/executable.h"
 #include "skerry/base/ids.h"
 #include "skerry/process/options.h"
 

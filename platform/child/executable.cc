@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/hosting/executable.h"
+#include "platform/child/executable.h"
 
 #include <unistd.h>
 

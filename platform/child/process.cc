@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -18,6 +18,8 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <mutex>
+#include <set>
 
 #include "skerry/async/internal/ready_wait.h"
 #include "skerry/async/sleep.h"
@@ -143,6 +145,22 @@ Error exec_error(const ExecFailure& failure, const std::string& program, const s
                      error.message());
 }
 
+/// The children whose exit a Process has yet to see.
+struct AwaitedChildren {
+  std::mutex mutex;
+  std::set<pid_t> ids;
+};
+
+AwaitedChildren& awaited_children() {
+  static AwaitedChildren children;
+  return children;
+}
+
+void forget_child(pid_t pid) {
+  const std::lock_guard lock(awaited_children().mutex);
+  awaited_children().ids.erase(pid);
+}
+
 ProcessExit exit_of(const siginfo_t& info) {
   if (info.si_code == CLD_EXITED) return {info.si_status, 0};
   return {-1, info.si_status};
@@ -173,11 +191,12 @@ std::uint64_t open_files_allowed() {
   return limit.rlim_max;
 }
 
-void reap_orphans(const std::function<bool(pid_t)>& is_owned) {
+void reap_orphans() {
+  const std::lock_guard lock(awaited_children().mutex);
   for (;;) {
     siginfo_t info{};
     if (::waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid == 0) return;
-    if (is_owned(info.si_pid) || ::waitpid(info.si_pid, nullptr, WNOHANG) <= 0) return;
+    if (awaited_children().ids.contains(info.si_pid) || ::waitpid(info.si_pid, nullptr, WNOHANG) <= 0) return;
   }
 }
 
@@ -218,12 +237,15 @@ Result<std::unique_ptr<Process>> Process::start(const ProcessOptions& options) {
   const std::vector<char*> environment_pointers = pointers_to(environment);
 
   const pid_t parent = ::getpid();
+  std::unique_lock lock(awaited_children().mutex);
   const pid_t pid = ::fork();
   if (pid < 0) return fail(system_error(errno, "fork"));
   if (pid == 0) {
     run_child(options, argument_pointers.data(), environment_pointers.data(), output->write_end.get(),
               failure->write_end.get(), {lifeline->read_end.get(), lifeline->write_end.get()}, parent);
   }
+  awaited_children().ids.insert(pid);
+  lock.unlock();
   failure->write_end.reset();
   char prepared = 0;
   ssize_t size = 0;
@@ -243,6 +265,8 @@ std::unique_ptr<Process> Process::adopt(const HandedProcess& handed) {
   };
   UniqueFd pidfd(static_cast<int>(::syscall(kPidfdOpenCall, handed.pid, 0)));
   std::unique_ptr<Process> adopted(new Process({}, handed.pid, std::move(pidfd), {}, copy(0), {copy(1), copy(2)}));
+  const std::lock_guard lock(awaited_children().mutex);
+  awaited_children().ids.insert(handed.pid);
   adopted->is_loaded_ = true;
   adopted->buffer_ = base64_decode(handed.unshown).value_or("");
   return adopted;
@@ -269,6 +293,7 @@ Process::~Process() {
   if (exit_) return;
   ::kill(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
+  forget_child(pid_);
 }
 
 Task<> Process::started() {
@@ -292,6 +317,7 @@ Task<ProcessExit> Process::wait() {
       co_return system_error(errno, "waitid");
     if (info.si_pid == pid_) {
       exit_ = exit_of(info);
+      forget_child(pid_);
       co_return *exit_;
     }
     if (watch) {

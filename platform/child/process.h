@@ -9,19 +9,18 @@
 //   ProcessExit exit = co_await child->wait();
 #pragma once
 
+#include <boost/describe/class.hpp>
 #include <sys/types.h>
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "platform/hosting/executable.h"
-#include "platform/supervisor/handed_over.h"
+#include "platform/child/executable.h"
 #include "skerry/async/task.h"
 #include "skerry/base/unique_fd.h"
 
@@ -30,9 +29,9 @@ namespace skerry::platform {
 /// The environment variables of this process.
 Environment this_environment();
 
-/// Reaps exited children of this process, which include adopted orphans. Stops at the first child for which `is_owned`
-/// returns true, leaving its exit status to its Process, so call it periodically.
-void reap_orphans(const std::function<bool(pid_t)>& is_owned);
+/// Reaps exited children of this process, which include adopted orphans. Stops at the first child that has a Process,
+/// which gets the exit status, so call it periodically.
+void reap_orphans();
 
 /// 'T' for a process that a signal has stopped, and 't' if it was a debugger.
 char kernel_state_of(pid_t pid);
@@ -73,6 +72,16 @@ struct ProcessExit {
   /// "exited with code 3", "was terminated by signal 9 (Killed)".
   std::string to_string() const;
 };
+
+/// Passes from one version of skerry to the next, so no member may change its meaning.
+struct HandedProcess {
+  std::int32_t pid = 0;
+  /// The descriptor of its output, and those of both ends of its lifeline.
+  std::vector<std::int32_t> descriptors = {};
+  /// Output that has been read but not shown, in Base64.
+  std::string unshown = {};
+};
+BOOST_DESCRIBE_STRUCT(HandedProcess, (), (pid, descriptors, unshown))
 
 class Process {
  public:

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "platform/supervisor/process.h"
+#include "platform/child/process.h"
 
 #include <gtest/gtest.h>
+#include <sys/wait.h>
 
 #include <csignal>
 
@@ -40,6 +41,18 @@ TEST(Process, returns_stdout_stderr_and_exit_code) {
   });
   ASSERT_TRUE(lines) << lines.error().to_string();
   EXPECT_EQ(*lines, (std::vector<std::string>{"one", "two", "last", "exited with code 3"}));
+}
+
+TEST(Process, reaping_orphans_leaves_it_its_exit_status) {
+  const Result<ProcessExit> exit = run_process_test([]() -> Task<ProcessExit> {
+    std::unique_ptr<Process> process = co_await Process::start(shell("exit 3"));
+    siginfo_t ended{};
+    EXPECT_EQ(::waitid(P_PID, static_cast<id_t>(process->pid()), &ended, WEXITED | WNOWAIT), 0);
+    reap_orphans();
+    co_return co_await process->wait();
+  });
+  ASSERT_TRUE(exit) << exit.error().to_string();
+  EXPECT_EQ(exit->code, 3);
 }
 
 TEST(Process, adds_to_the_environment) {
