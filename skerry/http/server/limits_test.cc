@@ -215,6 +215,23 @@ TEST(ServerLimits, disconnects_client_that_does_not_read) {
              {.write_timeout = 30ms});
 }
 
+TEST(ServerLimits, keeps_a_client_that_reads_too_slowly_to_make_the_socket_writable) {
+  Handler handler = [](Request) -> Task<Response> { co_return text(std::string(32 << 20, 'x')); };
+  run_served(handler,
+             [](Served served) -> Task<> {
+               auto connection = co_await RawConnection::open(served.address);
+               co_await connection->send("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
+               // Within the timeout, this frees far less than a third of the kernel's four megabytes.
+               std::string buffer(1 << 16, 0);
+               for (int read = 0; read < 30; ++read) {
+                 co_await sleep(100ms);
+                 EXPECT_GT(co_await net::read_some(connection->stream(), buffer), 0U);
+               }
+               EXPECT_EQ(served.server.counters().open_connections, 1U);
+             },
+             {.write_timeout = 1s});
+}
+
 TEST(ServerLimits, disconnects_client_on_reset_flood) {
   Handler handler = [](Request) -> Task<Response> {
     co_await sleep(10s);

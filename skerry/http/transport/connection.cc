@@ -15,6 +15,9 @@ namespace {
 
 /// The maximum consecutive reads before yielding.
 constexpr int kMaxReadsPerTurn = 8;
+/// A socket is reported as writable only once a third of its buffer is free, which takes a slow reader minutes. So a
+/// blocked write is tried again this many times within the write timeout.
+constexpr int kWriteProbes = 4;
 /// The maximum number and size of spare output buffers cached per thread.
 constexpr std::size_t kMaxSpareBuffers = 64;
 constexpr std::size_t kMaxSpareBytes = 64 * 1024;
@@ -144,6 +147,7 @@ void Connection::flush() {
     const net::IoResult result = write_some();
     if (result.state == net::IoResult::State::kWouldBlock) return write_blocked();
     if (result.state != net::IoResult::State::kDone) return close_now();
+    failed_write_probes_ = 0;
     turn_bytes += result.size;
     if (unwritten_bytes() == 0 && !is_writing_file() && !more) protocol_->on_written();
     if (turn_bytes > kMaxTurnBytes) return schedule_flush();
@@ -201,15 +205,20 @@ void Connection::give_buffer_back() {
 
 void Connection::write_blocked() {
   blocked_ = true;
-  write_deadline_ = steady_now() + write_timeout_;
+  write_deadline_ = steady_now() + std::max(write_timeout_ / kWriteProbes, std::chrono::milliseconds(1));
   schedule_timer();
   count_memory();
-  if (over_) return;
+  if (over_ || std::exchange(awaits_writable_, true)) return;
   spawn("http write", [](const skerry::internal::SpawnEnd<void>&) {}, [this] { return await_writable(); });
 }
 
 Task<> Connection::await_writable() {
   co_await stream_->writable();
+  awaits_writable_ = false;
+  resume_writing();
+}
+
+void Connection::resume_writing() {
   blocked_ = false;
   write_deadline_ = kNever;
   flush();
@@ -256,6 +265,11 @@ void Connection::timer_expired() {
   if (over_) return;
   const TimePoint now = steady_now();
   if (now >= write_deadline_) {
+    ++failed_write_probes_;
+    resume_writing();
+    if (over_) return;
+  }
+  if (failed_write_probes_ == kWriteProbes) {
     write_timed_out_ = true;
     stream_->reset_on_close();
     return close_now();

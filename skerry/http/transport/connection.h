@@ -201,6 +201,7 @@ class Connection final {
     counted_bytes_ = counted;
     budget_->change(difference);
   }
+  void resume_writing();
   void timer_expired();
   void schedule_timer();
 
@@ -222,6 +223,8 @@ class Connection final {
   std::unique_ptr<FlushItem> flush_item_;
   bool flush_scheduled_ = false;
   bool blocked_ = false;
+  bool awaits_writable_ = false;
+  std::uint8_t failed_write_probes_ = 0;
   bool closing_ = false;
   bool lingering_ = false;
   bool peer_closed_ = false;

@@ -152,8 +152,8 @@ IoResult TcpStream::try_read(std::span<char> buffer) {
   return {IoResult::State::kDone, static_cast<std::size_t>(size), 0};
 }
 
+// The kernel takes more bytes long before it reports the socket as writable again, so every write is tried.
 IoResult TcpStream::send(std::span<const iovec> parts, int flags) {
-  if (!io_.writable) return {IoResult::State::kWouldBlock, 0, 0};
   msghdr message{};
   message.msg_iov = const_cast<iovec*>(parts.data());
   message.msg_iovlen = parts.size();
@@ -170,7 +170,6 @@ IoResult TcpStream::send(std::span<const iovec> parts, int flags) {
 }
 
 IoResult TcpStream::try_send_file(const FileSlice& slice) {
-  if (!watch_.writable) return {IoResult::State::kWouldBlock, 0, 0};
   [[maybe_unused]] static const bool ignored = ignore_broken_pipes();
   auto offset = static_cast<off_t>(slice.offset);
   ssize_t size = 0;
