@@ -18,20 +18,20 @@ skerry_library(platform_gateway
        protection/breaker.cc load_balancing/health_checker.cc protection/mechanism.cc protection/mechanism_board.cc
        protection/client_key.cc protection/protection_settings.cc load_balancing/route_breakers.cc
        openapi/api_document.cc openapi/openapi_stage.cc
-       releases/fault.cc releases/mirror.cc releases/split.cc
+       releases/fault.cc releases/mirror.cc releases/split.cc releases/sticky.cc
        routing/answer.cc routing/path.cc routing/path_pattern.cc routing/rewrite.cc routing/route_tree.cc
        telemetry/attempt_metrics.cc transcoding/transcoding.cc
        routing/advertised_routes.cc routing/target_template.cc routing/upstream.cc
        reload/documents.cc
        request_gate.cc activation/activation_stage.cc
-       routing/publish.cc headers/forwarding_headers.cc
+       routing/publish.cc headers/forwarding_headers.cc headers/request_parts.cc
        load_balancing/dns_instances.cc reload/referenced_files.cc limits/address_header.cc
        sampling_threshold.cc
        auth/credential_places.cc auth/login_cookies.cc auth/oidc_client.cc auth/session_refresher.cc
        edge/address_lists.cc edge/error_pages.cc edge/size_limits.cc routing/prefix_mapping.cc routing/static_files.cc
        tls/client_hello.cc tls/tls_front.cc tls/tls_hosts.cc tls/tls_settings.cc tls/tls_stage.cc
        acme/acme_certificates.cc acme/acme_client.cc acme/acme_settings.cc acme/acme_store.cc acme/x509.cc
-       routing/path_regex.cc
+       acme/dns_command.cc routing/path_regex.cc
        explain/explain.cc explain/mismatch.cc forwarding/upgrades.cc own_stages/own_stages.cc stage/explaining.cc
        tcp/pass_through.cc tcp/relay.cc tcp/tcp_routes.cc tcp/tcp_server.cc tcp/tcp_settings.cc transcoding/grpc_web.cc
        combinations/unused_keys.cc combinations/open_routes.cc combinations/protections.cc
@@ -39,7 +39,7 @@ skerry_library(platform_gateway
   DEPS skerry::async skerry::base skerry::config skerry::discovery skerry::http skerry::net skerry::platform_settings
        skerry::gateway_interface skerry::telemetry
   PRIVATE_DEPS skerry::auth skerry::config_centres skerry::disk skerry::grpc skerry::grpc_services skerry::process
-               skerry::redis skerry_grpc_services_proto skerry_re2 OpenSSL::Crypto
+               skerry::platform_child skerry::redis skerry_grpc_services_proto skerry_re2 OpenSSL::Crypto
   TESTS gateway_attack_test.cc gateway_test.cc route_table_test.cc trusted_proxies_test.cc forwarding/deadline_test.cc
         forwarding/forwarded_head_test.cc forwarding/grpc_test.cc forwarding/retry_test.cc forwarding/stream_test.cc
         forwarding/websocket_test.cc openapi/api_document_test.cc routing/path_test.cc telemetry/telemetry_test.cc
@@ -65,6 +65,7 @@ if(SKERRY_BUILD_TESTS)
   skerry_test(gateway_features_test DEPS skerry::auth skerry::grpc skerry::platform_gateway_testing
     SRCS explain/explain_test.cc forwarding/upgrades_test.cc own_stages/own_stages_test.cc tcp/tcp_test.cc
          transcoding/grpc_web_test.cc combinations/combinations_test.cc)
+  skerry_test(gateway_web_test SRCS edge/web_server_test.cc DEPS skerry::disk skerry::platform_gateway_testing)
   skerry_test(gateway_attempts_test SRCS telemetry/attempt_metrics_test.cc DEPS skerry::platform_gateway_testing)
   skerry_test(gateway_dns_test SRCS load_balancing/dns_instances_test.cc DEPS skerry::platform_gateway skerry::sim)
   skerry_test(gateway_activation_test SRCS activation/activation_test.cc DEPS skerry::platform_gateway_testing)

@@ -263,14 +263,15 @@ std::vector<RouteSummary> Gateway::route_summaries() const {
   const std::shared_ptr<const Chain> current = chain();
   std::vector<RouteSummary> summaries;
   for (const Route& route : current->routes()) {
-    summaries.push_back({.id = route.id,
-                         .path = route.pattern(),
-                         .is_prefix = route.path.empty(),
-                         .methods = route.methods,
-                         .hosts = route.hosts,
-                         .service = route.service,
-                         .url = route.url,
-                         .deadline_ms = route.deadline.value_or(current->options().limits.deadline).count()});
+    summaries.push_back(
+        {.id = route.id,
+         .path = route.pattern(),
+         .is_prefix = route.path.empty(),
+         .methods = route.methods,
+         .hosts = route.hosts,
+         .service = route.service,
+         .url = route.url,
+         .deadline_ms = route.deadline.value_or(route.usual_deadline(current->options().limits.deadline)).count()});
   }
   return summaries;
 }

@@ -3,6 +3,7 @@
 // The settings of the gateway's listeners. They change only with a restart.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -20,6 +21,14 @@ struct Route;
 
 /// The listener on the address that the process is given.
 inline constexpr std::string_view kMainListener = "main";
+
+struct RouteListenerKeys {
+  /// Unset for all.
+  std::optional<std::vector<std::string>> names;
+
+  void declare(Fields& fields);
+  bool has(std::string_view listener) const { return !names || std::ranges::count(*names, listener) > 0; }
+};
 
 bool is_served_on(const Route& route, std::string_view listener);
 

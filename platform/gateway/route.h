@@ -34,7 +34,8 @@ struct Route {
   /// Marks a route that was not written for this gateway. Such a route is skipped without an error if it is invalid or
   /// an earlier route has the same prefix and method.
   bool optional = false;
-  /// Instead of `service`: a server that the resolver does not know, as "http://host:port" or "https://host".
+  /// Instead of `service`: a server that the resolver does not know, as "http://host:port", "https://host" or
+  /// "unix:/path".
   std::string url = {};
   /// Instead of `path_prefix`: a whole path, in which "{name}" and "*" match one segment, and a final "{name...}" or
   /// "**" matches the rest. The last segment may be "{name}:verb".
@@ -66,6 +67,8 @@ struct Route {
   std::map<std::string, std::string> match_query_regex = {};
   /// What `preserve_host` is for an upstream other than an https URL, unless the key is written.
   std::optional<bool> usual_preserve_host = std::nullopt;
+  /// Whether a request must have a final slash exactly if `path` has one.
+  bool match_slash = false;
   /// See combinations/protections.h. Null unless the route was read from a document.
   std::shared_ptr<const Demands> demands = nullptr;
 
@@ -75,6 +78,8 @@ struct Route {
   const std::string& pattern() const { return path.empty() ? path_prefix : path; }
   /// What the route matches, as text.
   std::string conditions() const;
+  /// The deadline that applies without `deadline`, except to gRPC.
+  std::chrono::milliseconds usual_deadline(std::chrono::milliseconds of_gateway) const;
   /// Call it when `url` has changed.
   void apply_usual_preserve_host();
   void declare(Fields& fields);

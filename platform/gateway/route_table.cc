@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/route_table.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
+#include "platform/gateway/combinations/protections.h"
 #include "platform/gateway/routing/event_path.h"
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/routing/route_tree.h"
 #include "platform/gateway/routing/upstream.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 
@@ -69,7 +73,7 @@ Result<PathPattern> normalize_route(Route& route) {
   if (!pattern) return pattern;
   std::string& text = route.path.empty() ? route.path_prefix : route.path;
   text = *canonical_path(text);
-  if (text.size() > 1 && text.ends_with('/')) text.pop_back();
+  if (text.size() > 1 && text.ends_with('/') && !route.match_slash) text.pop_back();
   route.id = route.name.empty() ? route.conditions() : route.name;
   if (route.name.empty()) route.name = text;
   return pattern;
@@ -98,10 +102,21 @@ RouteTable::Match match_of(const RouteTree::Lookup& lookup) {
   return match;
 }
 
+void tell_apart_by_listeners(std::vector<Route>& routes) {
+  std::map<std::string, int> uses;
+  for (const Route& route : routes) ++uses[route.id];
+  for (Route& route : routes) {
+    const auto& names = route.settings.get<RouteListenerKeys>().names;
+    if (names && uses[route.id] > 1) route.id += fmt::format(" on {}", fmt::join(*names, ","));
+  }
+}
+
 /// Whether another reading of a path leaves the route `found`.
 bool leaves_route(const RouteTree::Entry& found, const RouteTree::Lookup& reading) {
   if (is_internal_path(reading.key) && !found.route->admin_paths) return true;
   if (!reading.ambiguity.empty() || !reading.allow.empty()) return true;
+  const auto has_stages = [](const Route* passed) { return !passed->settings.empty(); };
+  if (reading.found == nullptr && std::ranges::any_of(reading.in_other_case, has_stages)) return true;
   if (!found.route->pattern().contains(';')) return reading.found != &found;
   // No reading keeps the route's own semicolon.
   return reading.found != nullptr && reading.found->pattern.segments.size() > found.pattern.segments.size();
@@ -139,8 +154,13 @@ struct RouteTable::Index {
     return is_used ? Result<>() : added;
   }
 
-  RouteTree::Lookup find(std::string_view method, std::string_view key, const http::RequestHead& request) const {
-    RouteTree::Lookup lookup = find_by_host(method, key, request);
+  RouteTree::Lookup find(std::string_view method, std::string_view key, const http::RequestHead& request,
+                         std::string_view listener) const {
+    RouteTree::Lookup lookup = find_by_host(method, key, request, {});
+    if (lookup.deciding != nullptr && !lookup.deciding->listeners->has(listener)) {
+      RouteTree::Lookup served = find_by_host(method, key, request, listener);
+      if (served.deciding != nullptr && may_take_over(served)) lookup = std::move(served);
+    }
     if (lookup.found != nullptr && is_event_path(key) && !is_event_path(lookup.found->route->pattern())) {
       lookup.found = nullptr;
     }
@@ -151,9 +171,18 @@ struct RouteTable::Index {
     return lookup;
   }
 
-  RouteTree::Lookup find_by_host(std::string_view method, std::string_view key,
-                                 const http::RequestHead& request) const {
-    RouteTree::Lookup lookup{.method = method, .key = key, .request = &request};
+  /// A wider route must not open what a narrower one keeps to other listeners.
+  bool may_take_over(const RouteTree::Lookup& served) const {
+    return std::ranges::all_of(served.closed, [&](const auto& passed) {
+      const auto& [node, closed] = passed;
+      if (node == served.node && served.deciding->overlaps(*closed)) return true;
+      return matches_listeners && !may_share_content(*served.deciding->route, *closed->route);
+    });
+  }
+
+  RouteTree::Lookup find_by_host(std::string_view method, std::string_view key, const http::RequestHead& request,
+                                 std::string_view listener) const {
+    RouteTree::Lookup lookup{.method = method, .key = key, .request = &request, .listener = listener};
     std::string_view host = by_host.empty() ? "" : host_name(request.authority);
     host.remove_prefix(host.size() - std::min(host.size(), kMaxHostNameBytes));
     for (; !host.empty(); host.remove_prefix(std::min(host.find('.', 1), host.size()))) {
@@ -172,6 +201,7 @@ struct RouteTable::Index {
   RouteTree any_host;
   std::size_t expressions = 0;
   bool has_patterns = false;
+  const bool matches_listeners = edition::has("gateway.match_listeners");
 };
 
 RouteTable::RouteTable() : index_(std::make_shared<Index>()) {}
@@ -191,6 +221,7 @@ Result<RouteTable> RouteTable::make(std::vector<Route> routes) {
     if (!route.optional) return fail(std::move(added).error().annotate("route " + route.pattern()));
     index.routes.pop_back();
   }
+  tell_apart_by_listeners(index.routes);
   return table;
 }
 
@@ -206,23 +237,23 @@ std::vector<const Route*> RouteTable::services() const {
   return services;
 }
 
-RouteTable::Match RouteTable::find(std::string_view method, std::string_view path,
-                                   const http::RequestHead& request) const {
-  return match_of(index_->find(method, routing_key(path), request));
+RouteTable::Match RouteTable::find(std::string_view method, std::string_view path, const http::RequestHead& request,
+                                   std::string_view listener) const {
+  return match_of(index_->find(method, routing_key(path), request, listener));
 }
 
 Result<RouteTable::Match> RouteTable::match_request(std::string_view method, std::string_view path,
-                                                    const http::RequestHead& request) const {
+                                                    const http::RequestHead& request, std::string_view listener) const {
   const Result<std::vector<std::string>> readings = other_readings(path);
   if (!readings) return fail(readings.error());
   const std::string decoded = path.contains('%') ? routing_key(path) : std::string();
-  const RouteTree::Lookup lookup = index_->find(method, decoded.empty() ? path : decoded, request);
+  const RouteTree::Lookup lookup = index_->find(method, decoded.empty() ? path : decoded, request, listener);
   if (lookup.found == nullptr) return match_of(lookup);
   if (!lookup.ambiguity.empty()) {
     return fail(Error::invalid_argument("the request is ambiguous: its route depends on {}", lookup.ambiguity));
   }
   for (const std::string& reading : *readings) {
-    if (leaves_route(*lookup.found, index_->find(method, reading, request)) ||
+    if (leaves_route(*lookup.found, index_->find(method, reading, request, listener)) ||
         (index_->has_patterns && has_partial_readings(lookup.key))) {
       return fail(Error::invalid_argument(
           "the path is ambiguous: its route depends on how a server reads %2F, %5C, //, ; or a control character"));

@@ -21,6 +21,7 @@
 #include <string_view>
 #include <vector>
 
+#include "platform/gateway/listener_keys.h"
 #include "platform/gateway/route.h"
 #include "skerry/http/message.h"
 
@@ -53,12 +54,14 @@ class RouteTable {
     http::PathParameters parameters = {};
   };
   /// Finds the route, with one lookup per path segment. `path` must start with '/' and is not checked for ambiguity.
-  /// `request` supplies the host, the headers and the query.
-  Match find(std::string_view method, std::string_view path, const http::RequestHead& request = {}) const;
+  /// `request` supplies the host, the headers and the query. The route may be one that `listener` does not serve: it
+  /// then stands in the way of all others, and the request is to get 404.
+  Match find(std::string_view method, std::string_view path, const http::RequestHead& request = {},
+             std::string_view listener = kMainListener) const;
   /// Like find(), for an untrusted path. Fails with INVALID_ARGUMENT if an upstream could interpret the path as another
   /// route's or as an admin path (see other_readings()).
-  Result<Match> match_request(std::string_view method, std::string_view path,
-                              const http::RequestHead& request = {}) const;
+  Result<Match> match_request(std::string_view method, std::string_view path, const http::RequestHead& request = {},
+                              std::string_view listener = kMainListener) const;
 
   std::span<const Route> routes() const;
   std::size_t size() const { return routes().size(); }

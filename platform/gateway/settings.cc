@@ -75,7 +75,7 @@ void read_section(const SettingValue& written, GatewayOptions& options) {
   const SettingValue whole = section.with(std::move(rules));
   read_setting(whole, options);
   const std::vector<SettingValue> routes = entries_of(whole["routes"]);
-  for (std::size_t i = 0; i < routes.size(); ++i) record_demands(routes[i], options.routes[i]);
+  for (std::size_t i = 0; i < routes.size(); ++i) record_demands(routes[i], options, options.routes[i]);
   object_to_unused_keys(whole, routes);
   object_to_open_routes(whole, routes, options);
 }

@@ -5,7 +5,7 @@ skerry_library(http
        router.cc routes.cc server.cc server_sent_events.cc tunnel.cc typed.cc uri.cc websocket.cc client/deadline.cc
        client/decoding.cc client/endpoint_pool.cc client/exchange.cc client/http1.cc client/http2.cc client/pool.cc
        client/proxy_tunnel.cc client/redirect.cc client/retry.cc client/send.cc client/upgrade.cc
-       compression/content_coding.cc files/reader.cc files/tree.cc http1/framing.cc http2/frame_queue.cc http2/hpack.cc
+       internal/content_coding.cc files/reader.cc files/tree.cc http1/framing.cc http2/frame_queue.cc http2/hpack.cc
        http2/hpack_huffman.cc http2/hpack_table.cc http2/message.cc http2/session.cc internal/client_span.cc
        internal/counted_body.cc internal/parameters.cc server/connection.cc server/http1.cc server/http2.cc
        server/telemetry.cc transport/connection.cc transport/inbound.cc transport/trace.cc websocket/deflate.cc

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "skerry/async/sleep.h"
-#include "skerry/http/compression/content_coding.h"
 #include "skerry/http/http1/framing.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/characters.h"
+#include "skerry/http/internal/content_coding.h"
 #include "skerry/http/internal/counted_body.h"
 #include "skerry/http/internal/guard_collector.h"
 #include "skerry/http/limit.h"

@@ -6,7 +6,7 @@
 
 #include "skerry/async/channel.h"
 #include "skerry/async/sync.h"
-#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/internal/content_coding.h"
 #include "skerry/http/testing/heap.h"
 #include "skerry/http/testing/socket.h"
 #include "skerry/testing/http.h"

@@ -7,10 +7,10 @@
 #include <string_view>
 
 #include "skerry/base/check.h"
-#include "skerry/http/compression/content_coding.h"
 #include "skerry/http/conditional.h"
 #include "skerry/http/cookie.h"
 #include "skerry/http/http1_serializer.h"
+#include "skerry/http/internal/content_coding.h"
 #include "skerry/http/media_type.h"
 #include "skerry/http/range.h"
 

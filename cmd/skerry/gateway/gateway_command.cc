@@ -201,14 +201,19 @@ Result<http::RequestHead> head_to_explain(const ExplainCommand& explain) {
   std::string_view url = trim(words);
   const std::string method = url.contains(' ') ? upper_case(take_until(url, ' ')) : "GET";
   url = trim(url);
+  // The gateway forwards a query as it is, also with characters that a URL should encode.
+  const std::string_view whole = url.substr(0, url.find('#'));
+  const std::string_view query = whole.substr(std::min(whole.find('?'), whole.size()));
+  url = whole.substr(0, whole.size() - query.size());
   const Result<http::Uri> uri =
       http::Uri::parse(fmt::format("{}{}", url.starts_with('/') ? "http://localhost" : "", url));
-  if (!uri || !http::is_valid_field_name(method)) {
+  if (!uri || !http::is_valid_field_name(method) ||
+      std::ranges::any_of(query, [](unsigned char c) { return c <= ' '; })) {
     return fail(Error::invalid_argument(
         "expected a request such as /api/orders or POST https://shop.example/api/orders, got '{}'", words));
   }
   http::RequestHead head{
-      .method = method, .target = uri->target(), .authority = uri->authority(), .scheme = uri->scheme};
+      .method = method, .target = uri->target().append(query), .authority = uri->authority(), .scheme = uri->scheme};
   for (const std::string& header : explain.headers) {
     std::string_view value = header;
     const std::string name = lower_case(take_until(value, ':'));

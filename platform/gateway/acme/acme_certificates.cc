@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/acme/acme_certificates.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <ranges>
 #include <utility>
 
+#include "platform/gateway/acme/dns_command.h"
 #include "skerry/async/blocking.h"
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
@@ -34,6 +37,11 @@ constexpr const char* kAccountEntry = "account.pem";
 constexpr const char* kChallengeEntry = "challenge.json";
 /// Begins a line before the PEM blocks. The certificate's own dates cannot tell, because CAs round and backdate them.
 constexpr std::string_view kObtainedLabel = "Obtained: ";
+
+/// A shell would expand a file name with a star.
+std::string entry_of(std::string_view host, std::string_view ending) {
+  return fmt::format("{}{}{}", host.starts_with('*') ? "_." : "", without_wildcard(host), ending);
+}
 
 std::int64_t acme_time() {
   return std::chrono::floor<std::chrono::milliseconds>(system_now()).time_since_epoch().count();
@@ -82,21 +90,25 @@ Result<std::shared_ptr<AcmeCertificates>> AcmeCertificates::make(const AcmeSetti
     if (!registry) return fail(invalid_field("shared_secret", "needs a registry; start the gateway with --etcd"));
     made->shared_ = make_registry_store(settings, std::move(registry));
   }
+  if (const std::string& program = settings.dns_command.value; !program.empty() && ::access(program.c_str(), X_OK) != 0)
+    return fail(invalid_field("dns_command", program + " is no executable file; name one program, without arguments"));
   if (!settings.ca.value.empty()) {
     Result<std::shared_ptr<net::TlsClient>> tls = net::TlsClient::make({.ca = settings.ca.value});
     if (!tls) return fail(std::move(tls));
     made->tls_ = *std::move(tls);
   }
   for (const auto& [name, rules] : hosts) {
-    if (Result<> usable = check_client_rules(name, rules); !usable) return fail(std::move(usable));
+    for (const ClientRules& one : rules) {
+      if (Result<> usable = check_client_rules(name, one); !usable) return fail(std::move(usable));
+    }
     // run() reports a file that cannot be read.
-    const std::string pem = read_stored_file(settings, name + ".pem").value_or("");
+    const std::string pem = read_stored_file(settings, entry_of(name, ".pem")).value_or("");
     const auto stored = load(name, rules, pem);
     if (!stored && !pem.empty())
       log::warning("replacing a damaged certificate", {{"host", name}, {"error", stored.error().message()}});
     Host& host = made->hosts_[name] = {.rules = rules, .certificate = stored.value_or(nullptr)};
     if (stored) continue;
-    for (std::string& text : read_files_of_all_servers(settings, name + ".pem")) {
+    for (std::string& text : read_files_of_all_servers(settings, entry_of(name, ".pem"))) {
       const auto former = load(name, rules, std::move(text));
       if (former && (*former)->replaces(host.former.get())) host.former = *former;
     }
@@ -105,16 +117,20 @@ Result<std::shared_ptr<AcmeCertificates>> AcmeCertificates::make(const AcmeSetti
 }
 
 Result<std::shared_ptr<const AcmeCertificates::Certificate>> AcmeCertificates::load(const std::string& name,
-                                                                                    const ClientRules& rules,
+                                                                                    const AllRules& rules,
                                                                                     std::string pem) {
   Result<Validity> validity = validity_of(pem, name);
   if (!validity) return fail(std::move(validity));
-  Result<std::shared_ptr<net::TlsServer>> server = rules.make_server({{pem, pem}});
-  if (!server) return fail(std::move(server));
+  std::vector<std::shared_ptr<net::TlsServer>> servers;
+  for (const ClientRules& one : rules) {
+    Result<std::shared_ptr<net::TlsServer>> server = one.make_server({{pem, pem}});
+    if (!server) return fail(std::move(server));
+    servers.push_back(*std::move(server));
+  }
   std::string_view note = pem.starts_with(kObtainedLabel) ? std::string_view(pem).substr(kObtainedLabel.size()) : "";
   const std::chrono::milliseconds begins = validity->begins.time_since_epoch();
   const std::int64_t obtained_at = parse_number<std::int64_t>(take_until(note, '\n')).value_or(begins.count());
-  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, *std::move(server), obtained_at});
+  return std::make_shared<const Certificate>(Certificate{std::move(pem), *validity, std::move(servers), obtained_at});
 }
 
 AcmeCertificates::Host AcmeCertificates::state_of(const std::string& name) const {
@@ -128,13 +144,16 @@ void AcmeCertificates::change(const std::string& name, Change change) {
   change(hosts_.at(name));
 }
 
-std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view host,
+std::shared_ptr<net::TlsServer> AcmeCertificates::server_for(std::string_view name, const ClientRules& rules,
                                                              const std::shared_ptr<net::TlsServer>& other) const {
   const std::lock_guard lock(mutex_);
-  const auto found = hosts_.find(host);
+  const auto found = hosts_.find(name);
   if (found == hosts_.end()) return other;
   const Certificate* best = (found->second.certificate ? found->second.certificate : found->second.former).get();
-  return best == nullptr || (other && best->has_expired()) ? other : best->server;
+  const AllRules& known = found->second.rules;
+  const auto place = std::ranges::find(known, rules);
+  if (best == nullptr || place == known.end() || (other && best->has_expired())) return other;
+  return best->servers[static_cast<std::size_t>(place - known.begin())];
 }
 
 std::shared_ptr<net::TlsServer> AcmeCertificates::challenge_server(std::string_view host) const {
@@ -193,7 +212,7 @@ Task<> AcmeCertificates::synchronize(std::string name) {
     Result<> kept = co_await exchange_with(folder_.get(), name).result();
     if (outcome) outcome = std::move(kept);
   }
-  const std::string text = (co_await shared_->get(name + ".failure").result()).value_or("");
+  const std::string text = (co_await shared_->get(entry_of(name, ".failure")).result()).value_or("");
   const AcmeFailure failure = parse_json<AcmeFailure>(text).value_or(AcmeFailure());
   if (!outcome && outcome.error().code() == Code::kCancelled) co_return;
   note_storage(name, &Host::storage_problem, outcome);
@@ -203,7 +222,7 @@ Task<> AcmeCertificates::synchronize(std::string name) {
 }
 
 Task<> AcmeCertificates::exchange_with(AcmeStore* store, std::string name) {
-  const std::string pem = co_await store->get(name + ".pem");
+  const std::string pem = co_await store->get(entry_of(name, ".pem"));
   Host host = state_of(name);
   if (host.certificate && host.certificate->pem == pem) co_return;
   if (!pem.empty()) {
@@ -214,7 +233,8 @@ Task<> AcmeCertificates::exchange_with(AcmeStore* store, std::string name) {
       host = now;
     });
   }
-  if (host.certificate && host.certificate->pem != pem) co_await store->put(name + ".pem", host.certificate->pem);
+  if (host.certificate && host.certificate->pem != pem)
+    co_await store->put(entry_of(name, ".pem"), host.certificate->pem);
 }
 
 Task<> AcmeCertificates::order_when_due() {
@@ -245,11 +265,13 @@ Task<> AcmeCertificates::order_unless_done(std::string name) {
   co_await shared_->put(kChallengeEntry, "{}");
   auth::Key account = co_await account_key();
   change(name, [](Host& host) { host.is_forced = false; });
-  Result<> ordered = co_await with_timeout(kOrderTimeout, order(name, std::move(account))).result();
+  std::chrono::milliseconds timeout = kOrderTimeout;
+  if (!settings_.dns_command.value.empty()) timeout += kDnsCommandTimeout + settings_.dns_delay;
+  Result<> ordered = co_await with_timeout(timeout, order(name, std::move(account))).result();
   if (!ordered && ordered.error().code() == Code::kCancelled) co_await ordered.error();
   if (!ordered) note_failure(name, ordered.error());
   co_await synchronize(name);
-  co_await shared_->put(name + ".failure", to_json(state_of(name).failure));
+  co_await shared_->put(entry_of(name, ".failure"), to_json(state_of(name).failure));
   co_await shared_->put(kChallengeEntry, "{}");
 }
 

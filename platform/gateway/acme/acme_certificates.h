@@ -36,14 +36,18 @@ inline constexpr std::string_view kAcmeChallengePath = "/.well-known/acme-challe
 
 class AcmeCertificates final : public Component {
  public:
-  using Hosts = std::map<std::string, ClientRules>;
+  /// The names below a wildcard may have several rules.
+  using AllRules = std::vector<ClientRules>;
+  using Hosts = std::map<std::string, AllRules>;
 
   /// Loads the certificates that the folder has. Blocks, and writes nothing. `registry` may be null.
   static Result<std::shared_ptr<AcmeCertificates>> make(const AcmeSettings& settings, const Hosts& hosts,
                                                         std::shared_ptr<skerry::etcd::Client> registry);
 
   /// With a valid certificate, else `other`, else with an expired one. Both `other` and the result may be null.
-  std::shared_ptr<net::TlsServer> server_for(std::string_view host, const std::shared_ptr<net::TlsServer>& other) const;
+  /// `name` is compared with `tls.acme.hosts` literally.
+  std::shared_ptr<net::TlsServer> server_for(std::string_view name, const ClientRules& rules,
+                                             const std::shared_ptr<net::TlsServer>& other) const;
   /// Each is null or empty if there is none.
   std::shared_ptr<net::TlsServer> challenge_server(std::string_view host) const;
   std::string challenge_answer(std::string_view token) const;
@@ -57,7 +61,8 @@ class AcmeCertificates final : public Component {
   struct Certificate {
     std::string pem;
     Validity validity;
-    std::shared_ptr<net::TlsServer> server;
+    /// One for each of the host's rules.
+    std::vector<std::shared_ptr<net::TlsServer>> servers;
     /// Unix time in milliseconds.
     std::int64_t obtained_at = 0;
 
@@ -66,7 +71,7 @@ class AcmeCertificates final : public Component {
     bool replaces(const Certificate* other) const;
   };
   struct Host {
-    ClientRules rules = {};
+    AllRules rules = {};
     std::shared_ptr<const Certificate> certificate = nullptr;
     /// From an earlier `directory`. It is served until the present one has delivered.
     std::shared_ptr<const Certificate> former = nullptr;
@@ -82,7 +87,7 @@ class AcmeCertificates final : public Component {
   };
 
   explicit AcmeCertificates(AcmeSettings settings) : settings_(std::move(settings)) {}
-  static Result<std::shared_ptr<const Certificate>> load(const std::string& name, const ClientRules& rules,
+  static Result<std::shared_ptr<const Certificate>> load(const std::string& name, const AllRules& rules,
                                                          std::string pem);
   Host state_of(const std::string& name) const;
   template <class Change>

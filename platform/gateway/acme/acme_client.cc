@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/gateway/acme/dns_command.h"
 #include "platform/gateway/acme/x509.h"
+#include "skerry/async/finally.h"
 #include "skerry/async/sleep.h"
 #include "skerry/auth/claims.h"
 #include "skerry/auth/internal/crypto.h"
@@ -13,6 +15,7 @@
 #include "skerry/base/version.h"
 #include "skerry/http/response_error.h"
 #include "skerry/resilience/retry_after.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::platform::gateway {
 namespace {
@@ -20,6 +23,8 @@ namespace {
 using auth::internal::base64url_encode;
 
 constexpr std::chrono::seconds kAcmeCallTimeout{30};
+/// A stop of the gateway waits for it.
+constexpr std::chrono::seconds kDnsCleanupTimeout{30};
 constexpr int kMaxNonceAttempts = 20;
 constexpr std::chrono::milliseconds kFirstPollDelay{250};
 constexpr std::chrono::milliseconds kMaxPollDelay{8000};
@@ -101,12 +106,17 @@ Task<std::string> AcmeClient::obtain(std::string host) {
   co_await open_account();
   std::string refusals;
   for (const std::string& type : settings_.challenges) {
+    if (host.starts_with('*') && type != kDnsChallenge) continue;
     Result<std::string> pem = co_await order(host, type).result();
     if (pem) co_return *std::move(pem);
     if (pem.error().code() != Code::kPermissionDenied) {
       co_return refusals.empty() ? std::move(pem).error() : std::move(pem).error().annotate(refusals + "then");
     }
     refusals += fmt::format("{}: {}; ", type, pem.error().message());
+  }
+  if (!settings_.dns_command.value.empty()) {
+    co_return Error::permission_denied("{}check that dns_command publishes the record, and that dns_delay is enough",
+                                       refusals);
   }
   co_return Error::permission_denied(
       "{}check that the name leads to this gateway, on port 443 for tls-alpn-01 or 80 for http-01", refusals);
@@ -160,8 +170,28 @@ Task<> AcmeClient::authorize(std::string url, std::string host, std::string type
   const auto challenge = std::ranges::find(challenges, type, &OfferedChallenge::type);
   if (challenge == challenges.end()) co_await Error::permission_denied("the CA does not offer it");
   AcmeChallenge answer{host, challenge->token, challenge->token + '.' + base64url_encode(auth::internal::sha256(jwk_))};
-  co_await present_(std::move(answer));
-  (void)co_await post(challenge->url, "{}");
+  if (type != kDnsChallenge) {
+    co_await present_(std::move(answer));
+    co_return co_await validate(std::move(url), challenge->url);
+  }
+  const DnsRecord record = DnsRecord::of(host, answer.key_authorization);
+  const std::string& program = settings_.dns_command.value;
+  co_await finally(
+      [&]() -> Task<> {
+        co_await run_dns_command(program, "present", record);
+        co_await sleep(settings_.dns_delay);
+        co_await validate(url, challenge->url);
+      },
+      [&]() -> Task<> {
+        // A record that stays does no harm to the certificate.
+        if (const Result<> removed = co_await run_dns_command(program, "cleanup", record).result(); !removed)
+          log::warning("cannot remove the DNS record of a challenge", {{"error", removed.error().message()}});
+      },
+      {.timeout = kDnsCleanupTimeout});
+}
+
+Task<> AcmeClient::validate(std::string url, std::string challenge_url) {
+  (void)co_await post(std::move(challenge_url), "{}");
   const std::string text = co_await await_status(url, "pending");
   const AcmeResource judged = co_await parse_acme_resource(text);
   if (judged.status == "valid") co_return;

@@ -41,6 +41,8 @@ class AcmeClient {
   /// Fails with PERMISSION_DENIED if another type of challenge might succeed.
   Task<std::string> order(std::string host, std::string type);
   Task<> authorize(std::string url, std::string host, std::string type);
+  /// Has the server check the challenge of the authorization at `url`.
+  Task<> validate(std::string url, std::string challenge_url);
   /// Returns the resource's JSON as soon as its status is not `waiting`.
   Task<std::string> await_status(std::string url, std::string waiting);
   /// An empty payload only reads the resource.

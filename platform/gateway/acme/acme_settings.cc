@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/acme/acme_settings.h"
 
+#include <algorithm>
+
 #include "platform/gateway/stage/range_checks.h"
 #include "platform/settings/failed_checks.h"
 #include "skerry/auth/internal/crypto.h"
@@ -28,14 +30,22 @@ Result<> ExternalAccountSettings::validate() const {
 }
 
 void AcmeSettings::declare(Fields& fields) {
-  fields.required("hosts", hosts, "The host names. Each gets its own certificate.");
+  fields.required("hosts", hosts, "The host names. Each gets its own certificate. A wildcard needs `dns_command`.");
   for (std::string& host : hosts) make_lower_case(host);
   fields.required("storage", storage, "A writable folder that outlasts restarts, for the certificates and their keys.");
   fields.required("accept_terms", accept_terms, "Must be `true`: you agree to the CA's terms of service.");
   fields.add("email", email, "The contact address for a new account.");
   fields.add("directory", directory, "The CA's ACME directory.");
   fields.add("ca", ca, "The CAs that the ACME server's own certificate is from, instead of the system's.");
-  fields.add("challenges", challenges, "The ways to prove control of a name, in the order in which they are tried.");
+  if (fields.add("dns_command", dns_command,
+                 "A program that gets `present` or `cleanup`, the name of a TXT record, and its value."))
+    challenges = {std::string(kDnsChallenge)};
+  if (fields.add("dns_delay", dns_delay, "How long the record takes to reach all name servers.") &&
+      !fields.lookup("dns_command").is_set())
+    fields.refuse("dns_delay", "needs dns_command");
+  fields.add(
+      "challenges", challenges,
+      "The ways to prove control of a name, in the order in which they are tried. With `dns_command`, `dns-01`.");
   fields.add("external_account", external_account, "For a CA that binds ACME to an account of its own.");
   fields.add(
       "shared_secret", shared_secret,
@@ -45,12 +55,16 @@ void AcmeSettings::declare(Fields& fields) {
 
 Result<> AcmeSettings::validate() const {
   FailedChecks failed;
+  const bool uses_dns = std::ranges::count(challenges, kDnsChallenge) > 0;
+  if (uses_dns == dns_command.value.empty())
+    failed.refuse(uses_dns ? "challenges" : "dns_command", "dns_command and the challenge dns-01 need each other");
+  if (dns_delay > std::chrono::hours(1)) failed.refuse("dns_delay", "expected at most 1h");
   if (hosts.empty() || hosts.size() > net::kMaxTlsCertificates)
     failed.refuse("hosts", fmt::format("list 1 to {} names", net::kMaxTlsCertificates));
   for (const std::string& host : hosts) {
-    if (host.starts_with('*')) {
-      failed.refuse("hosts", "a wildcard needs the DNS challenge; list each name, or supply the certificate as files");
-    } else if (!is_dns_name(host) || !host.contains('.')) {
+    if (host.starts_with("*.") && !uses_dns) {
+      failed.refuse("hosts", "a wildcard needs the DNS challenge; set dns_command, and keep dns-01 in challenges");
+    } else if (!is_dns_name(without_wildcard(host)) || !without_wildcard(host).contains('.')) {
       failed.refuse("hosts", fmt::format("\"{}\" is not a full host name in ASCII, such as shop.example", host));
     }
   }
@@ -58,9 +72,10 @@ Result<> AcmeSettings::validate() const {
   if (!accept_terms) failed.refuse("accept_terms", "read the CA's terms of service, and set this to true");
   if (!directory.starts_with("https://") || !http::Uri::parse(directory))
     failed.refuse("directory", "expected an https URL");
-  if (challenges.empty()) failed.refuse("challenges", "list tls-alpn-01, http-01 or both");
+  if (challenges.empty()) failed.refuse("challenges", "list tls-alpn-01, http-01 or dns-01");
   for (const std::string& type : challenges) {
-    if (type != kHttpChallenge && type != kTlsChallenge) failed.refuse("challenges", "expected tls-alpn-01 or http-01");
+    if (type != kHttpChallenge && type != kTlsChallenge && type != kDnsChallenge)
+      failed.refuse("challenges", "expected tls-alpn-01, http-01 or dns-01");
   }
   if (!shared_secret.value.empty() && shared_secret.value.size() < auth::internal::kSecretBytes)
     failed.refuse("shared_secret", "needs at least 32 bytes; create one with `openssl rand -base64 32`");

@@ -53,6 +53,9 @@ void set_common_name(X509_NAME* subject, const std::string& host) {
   ERR_clear_error();
 }
 
+/// Keeps OpenSSL from asking for a password on the terminal.
+int no_password(char*, int, int, void*) { return -1; }
+
 std::chrono::sys_seconds seconds_of(const ASN1_TIME* time) {
   std::tm parts{};
   ASN1_TIME_to_tm(time, &parts);
@@ -105,8 +108,6 @@ Result<net::TlsCertificate> make_challenge_certificate(const std::string& host, 
 Result<Validity> validity_of(const std::string& pem, const std::string& host) {
   const Defer clear([] { ERR_clear_error(); });
   const Owned<BIO> input(BIO_new_mem_buf(pem.data(), auth::internal::length(pem)), BIO_free_all);
-  // The callback keeps OpenSSL from asking for a password on the terminal.
-  const auto no_password = [](char*, int, int, void*) { return -1; };
   const Owned<X509> leaf(PEM_read_bio_X509(input.get(), nullptr, no_password, nullptr), X509_free);
   if (!leaf) return fail(Error::invalid_argument("there is no certificate in it"));
   // A chain without its last certificate would load, and then fail at the clients.
@@ -116,6 +117,28 @@ Result<Validity> validity_of(const std::string& pem, const std::string& host) {
   if (X509_check_host(leaf.get(), host.data(), host.size(), 0, nullptr) != 1)
     return fail(Error::invalid_argument("the certificate is not for {}", host));
   return Validity{seconds_of(X509_get0_notBefore(leaf.get())), seconds_of(X509_get0_notAfter(leaf.get()))};
+}
+
+std::vector<std::string> names_in_certificate(const std::string& chain) {
+  const Defer clear([] { ERR_clear_error(); });
+  const Owned<BIO> input(chain.contains("-----BEGIN") ? BIO_new_mem_buf(chain.data(), auth::internal::length(chain))
+                                                      : BIO_new_file(chain.c_str(), "r"),
+                         BIO_free_all);
+  const Owned<X509> leaf(input ? PEM_read_bio_X509(input.get(), nullptr, no_password, nullptr) : nullptr, X509_free);
+  if (!leaf || X509_cmp_current_time(X509_get0_notAfter(leaf.get())) <= 0) return {};
+  const Owned<GENERAL_NAMES> all(
+      static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(leaf.get(), NID_subject_alt_name, nullptr, nullptr)),
+      GENERAL_NAMES_free);
+  std::vector<std::string> names;
+  for (int i = 0; i < sk_GENERAL_NAME_num(all.get()); ++i) {
+    int type = 0;
+    const auto* name =
+        static_cast<const ASN1_STRING*>(GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(all.get(), i), &type));
+    if (type != GEN_DNS) continue;
+    names.push_back(lower_case({reinterpret_cast<const char*>(ASN1_STRING_get0_data(name)),
+                                static_cast<std::size_t>(ASN1_STRING_length(name))}));
+  }
+  return names;
 }
 
 }  // namespace skerry::platform::gateway

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "skerry/net/tls.h"
 
@@ -30,5 +31,9 @@ struct Validity {
 };
 /// Of the first certificate in the text. Fails unless that is for `host`.
 Result<Validity> validity_of(const std::string& pem, const std::string& host);
+
+/// The names of the first certificate in a file or a PEM text, in lower case. Empty if it is unreadable or has expired.
+/// Blocks.
+std::vector<std::string> names_in_certificate(const std::string& chain);
 
 }  // namespace skerry::platform::gateway

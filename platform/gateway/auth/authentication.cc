@@ -2,12 +2,15 @@
 //
 // Identifies the caller with the route's providers and tells the upstream who it is. Also serves the paths of logins.
 #include <algorithm>
+#include <set>
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/auth/credential_places.h"
 #include "platform/gateway/auth/oidc_login.h"
+#include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/auth/identity_headers.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
@@ -130,17 +133,44 @@ Result<StagePtr> make_authentication_stage(Setup& setup, const Route& route) {
   return stage;
 }
 
+/// Where a login is at home, besides the hosts of its callbacks. A proxy may know the site under another name.
+struct LoginSite {
+  std::shared_ptr<OidcLogin> login;
+  /// Of the routes that use the login. An empty name stands for a route without hosts.
+  std::set<std::string> hosts = {};
+
+  bool takes(const RequestContext& context) const {
+    if (context.route == nullptr || hosts.empty() || login->has_callback_on(context.request)) return true;
+    if (context.route->hosts.empty() && hosts.contains("")) return true;
+    const std::string host = lower_case(host_name(context.request.authority));
+    return std::ranges::any_of(hosts, [&](std::string_view own) {
+      return own == host || (own.starts_with('*') && host.ends_with(own.substr(1)));
+    });
+  }
+};
+
+LoginSite site_of(const std::string& provider, std::shared_ptr<OidcLogin> login, const std::vector<Route>& routes) {
+  LoginSite site{std::move(login)};
+  for (const Route& route : routes) {
+    const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
+    if (!auth || std::ranges::count(auth->any_of, provider) == 0) continue;
+    if (route.hosts.empty()) site.hosts.emplace();
+    for (const std::string& host : route.hosts) site.hosts.insert(lower_case(host));
+  }
+  return site;
+}
+
 struct LoginPathsStage final : Stage {
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const auto found = logins.find(context->request.path());
-    if (found == logins.end()) return next(context);
-    const auto& [path, login] = *found;
+    if (found == logins.end() || !found->second.takes(*context)) return next(context);
+    const auto& [path, site] = *found;
     context->request.set_route(path);
-    return path == login->callback_path() ? login->finish(context) : login->log_out(context);
+    return path == site.login->callback_path() ? site.login->finish(context) : site.login->log_out(context);
   }
 
   /// By callback and logout path.
-  std::map<std::string, std::shared_ptr<OidcLogin>, std::less<>> logins;
+  std::map<std::string, LoginSite, std::less<>> logins;
 };
 
 Result<StagePtr> make_login_paths_stage(Setup& setup) {
@@ -152,7 +182,7 @@ Result<StagePtr> make_login_paths_stage(Setup& setup) {
     const auto login = std::dynamic_pointer_cast<OidcLogin>(*provider);
     if (!login) continue;
     for (const std::string& path : {login->callback_path(), settings.oidc->logout_path}) {
-      if (path == "/" || !stage->logins.emplace(path, login).second) {
+      if (path == "/" || !stage->logins.emplace(path, site_of(name, login, setup.options().routes)).second) {
         return fail(Error::invalid_argument(
             "gateway.auth.{}: the path {} is taken; give redirect_url and logout_path their own", name, path));
       }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "platform/gateway/headers/request_parts.h"
 #include "skerry/auth/internal/credential_schemes.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/cookie.h"
@@ -36,19 +37,8 @@ Found take_from_header(const CredentialPlaces& places, http::Headers& headers) {
 
 /// The other parameters keep their spelling.
 Found take_from_query(const std::string& name, http::RequestHead& request) {
-  Found found;
-  std::string target(request.path());
-  for (std::string_view rest = request.query(); !name.empty() && !rest.empty();) {
-    const std::string_view pair = take_until(rest, '&');
-    std::string_view value = pair;
-    if (http::percent_decode(take_until(value, '=')) == name) {
-      found.push_back(http::percent_decode(value).value_or(std::string(value)));
-    } else {
-      target.append(target.contains('?') ? "&" : "?").append(pair);
-    }
-  }
-  if (!found.empty()) request.target = std::move(target);
-  return found;
+  if (name.empty()) return {};
+  return take_query_parameters(request.target, [&](std::string_view sent) { return sent == name; });
 }
 
 Found take_from_protocols(const std::string& marker, http::Headers& headers, std::string& accepted) {
@@ -101,25 +91,6 @@ Result<std::string> gather_credential(const CredentialPlaces& places, auth::Cred
 
 void remove_query_credential(const CredentialPlaces& places, http::RequestHead& request) {
   take_from_query(places.query, request);
-}
-
-void remove_cookies_if(http::Headers& headers, const std::function<bool(std::string_view name)>& is_removed) {
-  std::string kept;
-  bool found = false;
-  for (std::string_view rest : headers.get_all("cookie")) {
-    while (!rest.empty()) {
-      const std::string_view pair = rest.substr(0, rest.find(';'));
-      rest.remove_prefix(std::min(rest.find_first_not_of("; ", pair.size()), rest.size()));
-      if (is_removed(trim(pair.substr(0, pair.find('='))))) {
-        found = true;
-      } else {
-        kept.append(kept.empty() ? "" : "; ").append(pair);
-      }
-    }
-  }
-  if (!found) return;
-  headers.remove("cookie");
-  if (!kept.empty()) (void)headers.add("cookie", kept);
 }
 
 }  // namespace skerry::platform::gateway

@@ -4,7 +4,6 @@
 // headers on a WebSocket or an EventSource. The upstream sees a request as if it had come with that header.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 
@@ -19,8 +18,5 @@ namespace skerry::platform::gateway {
 Result<std::string> gather_credential(const CredentialPlaces& places, auth::CredentialSource usual,
                                       http::RequestHead& request);
 void remove_query_credential(const CredentialPlaces& places, http::RequestHead& request);
-
-/// Leaves the other cookies as they are.
-void remove_cookies_if(http::Headers& headers, const std::function<bool(std::string_view name)>& is_removed);
 
 }  // namespace skerry::platform::gateway

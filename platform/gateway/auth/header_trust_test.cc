@@ -195,7 +195,7 @@ TEST(GatewayHeaderTrust, a_list_that_could_not_protect_is_refused) {
       {"auth: {a: {forward: {url: 'http://a', upstream_headers: [remote-*]}}}", "list each header"},
       {"auth: {a: {forward: {url: 'http://a', subject_header: a b}}}", "invalid header name"},
       {"defaults: {request_headers: {remove: [x-*-id]}}", "must come last"},
-      {"defaults: {request_headers: {set: {x-forwarded-for: a}}}", "can only remove"},
+      {"defaults: {request_headers: {add: {x-forwarded-for: a}}}", "can only set or remove"},
       {"defaults: {cache: {credential_headers: ['x-a, x-b']}}", "list of header names"}};
   for (const auto& [yaml, expected] : cases) {
     const std::string refusal = refusal_of(std::string(yaml) + "\nroutes: [{path: /, service: app}]");

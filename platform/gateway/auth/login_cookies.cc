@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/gateway/auth/credential_places.h"
+#include "platform/gateway/headers/request_parts.h"
 #include "skerry/auth/internal/crypto.h"
 #include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"

@@ -277,6 +277,48 @@ TEST_F(GatewaySession, concurrent_requests_share_one_refresh_which_brings_new_cl
   });
 }
 
+TEST_F(GatewaySession, a_browser_that_misses_its_refreshed_cookie_keeps_the_session) {
+  expires_in = 1;
+  run_with("refresh: true", [this]() -> Task<> {
+    Jar jar;
+    (void)co_await sign_in(&jar);
+    // Each response is lost, so the browser shows the first token while the provider hands out two more.
+    co_await skerry::testing::eventually(
+        [&]() -> Task<bool> {
+          Jar forgetful = jar;
+          EXPECT_EQ((co_await visit(&forgetful, "shop.example", "/", "*/*")).status, 200);
+          co_return at_provider([&] { return requests.size() >= 3; });
+        },
+        {.poll_interval = std::chrono::milliseconds(20)});
+    EXPECT_TRUE(at_provider([&] { return requests.at(2).contains("refresh_token=r2"); }));
+  });
+}
+
+TEST_F(GatewaySession, in_the_edition_a_tab_whose_login_was_displaced_starts_again) {
+  const edition::Scoped edition;
+  run_with("", [this]() -> Task<> {
+    Jar jar;
+    const Answer first = co_await visit(&jar, "shop.example", "/first");
+    jar.cookies.clear();
+    http::Uri back = approve(first);
+    const Answer again = co_await visit(&jar, back.host, back.target());
+    back = approve(again);
+    Jar blocked;
+    EXPECT_EQ((co_await visit(&blocked, back.host, back.target())).status, 401);
+    EXPECT_EQ((co_await visit(&jar, back.host, back.target())).header("location"), "https://shop.example/first");
+  });
+}
+
+TEST_F(GatewayLogin, leaves_its_paths_to_the_applications_of_other_hosts) {
+  std::string yaml = settings();
+  yaml.insert(yaml.find("{path: /public"), "{hosts: [wiki.example], path_prefix: /, service: app}, ");
+  run(yaml, [this]() -> Task<> {
+    for (const char* path : {"/callback", "/oauth2/logout"}) co_await expect(200, path, {{"host", "wiki.example"}});
+    for (const char* host : {"shop.example", "name-at-the-proxy"})
+      co_await expect(303, "/oauth2/logout", {{"host", host}});
+  });
+}
+
 TEST_F(GatewaySession, a_refreshed_cookie_that_arrives_after_the_logout_is_refused) {
   expires_in = 1;
   run_with("refresh: true", [this]() -> Task<> {

@@ -83,6 +83,7 @@ Task<auth::IdentityPtr> OidcLogin::resume(RequestContext* context, AuthReply* re
   // The setting may be newer than the session.
   if (!session || (settings_.pass_access_token && !session->access_token)) co_return auth::IdentityPtr();
   if (refresher_->has_ended(*session)) co_return auth::IdentityPtr();
+  refresher_->note_seen(*session);
   if (!settings_.refresh) session->refresh_at.reset();
   if (!settings_.pass_access_token) session->access_expires.reset();
   const std::int64_t valid_until = std::min({session->expires, session->refresh_at.value_or(session->expires),
@@ -119,9 +120,10 @@ void OidcLogin::report(std::vector<MechanismState>& states) const {
 Task<http::Response> OidcLogin::start(RequestContext* context) {
   const std::string_view target = context->client_target();
   // On another host, the callback will not get this response's cookie. But the host may also be a proxy's name for the
-  // right one, so only the callback can tell, and it then needs the target.
+  // right one, so only the callback can tell, and it then needs the target. So does one whose cookie has expired, or
+  // has made room for those of other tabs.
   std::string note;
-  if (own_callback(context->request) == nullptr)
+  if (own_callback(context->request) == nullptr || edition::has("gateway.restart_logins"))
     note = '.' + cookies_.seal(kStateNoteName, return_target(target, kMaxStateTargetBytes));
   return redirect_to_provider(context, return_target(target, kMaxReturnTargetBytes), std::move(note));
 }

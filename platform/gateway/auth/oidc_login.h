@@ -27,6 +27,7 @@ class OidcLogin final : public AuthProvider {
   Task<http::Response> log_out(RequestContext* context);
 
   const std::string& callback_path() const { return origins_.front().path; }
+  bool has_callback_on(const http::Request& request) const { return own_callback(request) != nullptr; }
 
  private:
   /// Null unless the session is valid. Refreshes it if that is due.

@@ -19,13 +19,42 @@ constexpr std::chrono::seconds kRefreshRetryDelay{5};
 }  // namespace
 
 Task<LoginSession> SessionRefresher::refresh(LoginSession session) {
-  const std::shared_ptr<Refresh> refresh = join(std::move(session));
+  std::string shown = session.refresh_token.value_or("");
+  if (std::optional<LoginSession> missed = successor_of(session)) {
+    if (missed->refresh_at.value_or(missed->expires) > login_time()) co_return *std::move(missed);
+    session = *std::move(missed);
+  }
+  const std::shared_ptr<Refresh> refresh = join(std::move(session), std::move(shown));
   co_await refresh->done.wait();
   if (!refresh->session) co_return refresh->session.error();
   co_return *refresh->session;
 }
 
-std::shared_ptr<SessionRefresher::Refresh> SessionRefresher::join(LoginSession session) {
+std::optional<LoginSession> SessionRefresher::successor_of(const LoginSession& session) {
+  const std::lock_guard lock(mutex_);
+  const auto found = undelivered_.find(session.id.value_or(""));
+  if (found == undelivered_.end() || found->value.replaced != session.refresh_token) return std::nullopt;
+  return found->value.session;
+}
+
+void SessionRefresher::keep_until_seen(std::string shown, const LoginSession& renewed) {
+  if (!renewed.id || renewed.refresh_token == shown) return;
+  const std::lock_guard lock(mutex_);
+  if (const auto earlier = undelivered_.find(*renewed.id); earlier != undelivered_.end()) undelivered_.erase(earlier);
+  while (!undelivered_.empty() && (undelivered_.size() >= kMaxRememberedRefreshes ||
+                                   undelivered_.begin()->value.session.expires <= login_time()))
+    undelivered_.erase(undelivered_.begin());
+  undelivered_.insert(*renewed.id, {std::move(shown), renewed});
+}
+
+void SessionRefresher::note_seen(const LoginSession& session) {
+  const std::lock_guard lock(mutex_);
+  const auto found = undelivered_.find(session.id.value_or(""));
+  if (found != undelivered_.end() && found->value.session.refresh_token == session.refresh_token)
+    undelivered_.erase(found);
+}
+
+std::shared_ptr<SessionRefresher::Refresh> SessionRefresher::join(LoginSession session, std::string shown) {
   // Some providers never replace the token.
   std::string key =
       auth::internal::sha256(fmt::format("{} {}", session.refresh_at.value_or(0), session.refresh_token.value_or("")));
@@ -40,16 +69,19 @@ std::shared_ptr<SessionRefresher::Refresh> SessionRefresher::join(LoginSession s
     refreshes_.erase(refreshes_.begin());
   auto refresh = std::make_shared<Refresh>();
   refreshes_.insert(std::move(key), refresh);
-  go_named("session refresh", &SessionRefresher::run, shared_from_this(), refresh, std::move(session));
+  go_named("session refresh", &SessionRefresher::run, shared_from_this(), refresh, std::move(session),
+           std::move(shown));
   return refresh;
 }
 
 Task<> SessionRefresher::run(std::shared_ptr<SessionRefresher> self, std::shared_ptr<Refresh> refresh,
-                             LoginSession session) {
+                             LoginSession session, std::string shown) {
   const Defer finish([&] { self->finish(*refresh); });
   const std::optional<std::string> id = session.id;
   refresh->session = co_await self->client_->refresh(std::move(session)).result();
-  if (refresh->session) refresh->session->id = id;
+  if (!refresh->session) co_return;
+  refresh->session->id = id;
+  self->keep_until_seen(std::move(shown), *refresh->session);
 }
 
 void SessionRefresher::finish(Refresh& refresh) {

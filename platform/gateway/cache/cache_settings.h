@@ -25,6 +25,8 @@ struct CacheSettings {
   std::chrono::milliseconds max_wait{5000};
   ByteSize max_body_size{1024 * 1024};
   std::vector<std::string> credential_headers;
+  std::vector<std::string> ignore_cookies;
+  std::vector<std::string> ignore_query;
   std::vector<int> extra_statuses;
   bool cdn_cache_control = false;
   bool normalize_vary = false;
@@ -45,6 +47,16 @@ struct CacheSettings {
                "Further request headers that identify a caller. A name that ends in `*` is a prefix.");
     if (!std::ranges::all_of(credential_headers, http::is_valid_field_name))
       fields.check(fail(invalid_field("credential_headers", "expected a list of header names")));
+    fields.add("ignore_cookies", ignore_cookies,
+               "Cookies that neither the cache nor the upstream gets, such as `_ga*`. A final `*` matches any rest.");
+    fields.add("ignore_query", ignore_query, "The same for query parameters, such as `utm_*`.");
+    const auto is_name = [](std::string_view name) {
+      return !name.empty() && name.substr(0, name.size() - 1).find_first_of("*,^|") == std::string_view::npos;
+    };
+    for (const auto& [key, names] : {std::pair("ignore_cookies", &ignore_cookies), {"ignore_query", &ignore_query}}) {
+      if (!std::ranges::all_of(*names, is_name))
+        fields.refuse(key, "expected a list of names, not expressions; a * must come last");
+    }
     fields.add("extra_statuses", extra_statuses,
                "Further statuses, such as 400 or 503, that are stored if the response states its lifetime.");
     for (const int status : extra_statuses) {

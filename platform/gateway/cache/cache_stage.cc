@@ -8,6 +8,8 @@
 #include "platform/gateway/cache/cache_fetch.h"
 #include "platform/gateway/cache/cache_settings.h"
 #include "platform/gateway/forwarding/forwarded_head.h"
+#include "platform/gateway/headers/request_parts.h"
+#include "platform/gateway/routing/route_tree.h"
 #include "platform/gateway/stage/background_tasks.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/async/timeout.h"
@@ -34,6 +36,19 @@ Task<> refresh_entry(CacheFetch fetch, std::shared_ptr<RequestContext> asked, Ne
   (void)co_await fetch.run(context.get(), asked.get(), next);
 }
 
+/// What the upstream never sees cannot be in a response that others get.
+void remove_ignored_parts(RequestContext& context, const CacheSettings& settings) {
+  const auto one_of = [](const std::vector<std::string>& listed) {
+    return [&listed](std::string_view name) {
+      return std::ranges::any_of(listed, [&](const std::string& wanted) { return value_matches(wanted, name); });
+    };
+  };
+  if (!settings.ignore_cookies.empty()) remove_cookies_if(context.request.headers, one_of(settings.ignore_cookies));
+  if (settings.ignore_query.empty()) return;
+  for (std::string* target : {&context.request.target, &context.original_target})
+    take_query_parameters(*target, one_of(settings.ignore_query));
+}
+
 class CacheStage final : public Stage {
  public:
   CacheStage(const CacheSettings& settings, std::shared_ptr<CacheStore> store, Setup& setup, const Route& route)
@@ -46,6 +61,7 @@ class CacheStage final : public Stage {
   }
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
+    remove_ignored_parts(*context, settings_);
     const http::Request& request = context->request;
     if (request.method != "GET" && request.method != "HEAD") return next(context);
     const CacheControl control =

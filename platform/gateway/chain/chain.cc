@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/chain/chain.h"
 
+#include <algorithm>
 #include <optional>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "platform/gateway/stage/features.h"
 #include "platform/gateway/tcp/tcp_routes.h"
 #include "platform/gateway/tls/tls_hosts.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/http_error.h"
 #include "skerry/telemetry/span.h"
 #include "skerry/telemetry/telemetry.h"
@@ -68,6 +70,30 @@ class UnroutedStage final : public Stage {
   const StagePtr openapi_;
 };
 
+/// Keeps a route for every path from hiding the gateway's document.
+class OpenApiFirstStage final : public Stage {
+ public:
+  explicit OpenApiFirstStage(StagePtr openapi) : openapi_(std::move(openapi)) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    return asks_for_openapi(context->request) ? openapi_->handle(context, next) : next(context);
+  }
+
+ private:
+  const StagePtr openapi_;
+};
+
+/// `openapi` may be null.
+Result<> add_route_stages(Setup& setup, const Route& route, const StagePtr& openapi, std::vector<StagePtr>& stages) {
+  // answer_feature() ends the chain of a route without an upstream.
+  const std::span<const Feature> features = route.upstream().empty() ? request_features() : all_features();
+  const auto answer = std::ranges::find(features, "answer", [](const Feature& one) { return one.label.name; });
+  if (Result<> added = add_stages({features.begin(), answer}, setup, route, stages); !added) return added;
+  if (openapi && route.path_prefix == "/" && edition::has("gateway.openapi_first"))
+    stages.push_back(observed(std::make_shared<OpenApiFirstStage>(openapi), setup.settings<Explaining>(), {"openapi"}));
+  return add_stages({answer, features.end()}, setup, route, stages);
+}
+
 }  // namespace
 
 Chain::Chain(GatewayOptions options, telemetry::Metrics& metrics)
@@ -112,18 +138,16 @@ Result<> Chain::build(Setup& setup) {
     if (feature.route_stage != nullptr && !label.effect.empty()) label.name = {};
     if (*stage) common.push_back(observed(*std::move(stage), explaining, label, true));
   }
+  Result<StagePtr> openapi = make_openapi_stage(setup, table_);
   for (const Route& route : table_.routes()) {
     const auto lane = std::make_shared<Lane>();
     lane->options = options_;
     lane->route = route;
     lane->stages = common;
     lanes_.push_back(lane);
-    // answer_feature() ends the chain of a route without an upstream.
-    Result<> added =
-        add_stages(route.upstream().empty() ? request_features() : all_features(), setup, lane->route, lane->stages);
+    Result<> added = add_route_stages(setup, lane->route, openapi.value_or(nullptr), lane->stages);
     if (!added) return fail(std::move(added).error().annotate("route " + route.id));
   }
-  Result<StagePtr> openapi = make_openapi_stage(setup, table_);
   if (!openapi) return fail(std::move(openapi));
   unrouted_.stages = std::move(common);
   unrouted_.stages.push_back(observed(std::make_shared<UnroutedStage>(*std::move(openapi)), explaining, {"routing"}));
@@ -153,19 +177,19 @@ Chain::Remains Chain::remains() const {
   return remains;
 }
 
-Result<RouteTable::Match> Chain::match(const http::Request& request) const {
+Result<RouteTable::Match> Chain::match(const http::Request& request, std::string_view listener) const {
   if (is_forwarding_loop(request.headers)) {
     return fail(http::http_error(508, "forwarding loop detected; check for a route that points back to the gateway"));
   }
   std::string_view method = request.method;
   // A CORS preflight is routed like the request that it announces.
   if (method == "OPTIONS") method = request.headers.get("access-control-request-method").value_or(method);
-  Result<RouteTable::Match> found = table_.match_request(method, request.path(), request);
+  Result<RouteTable::Match> found = table_.match_request(method, request.path(), request, listener);
   if (!found || found->route == nullptr) return found;
   bool is_overridden = false;
   for (const auto [name, value] : request.headers) {
     if (!is_method_override(name)) continue;
-    const Result<RouteTable::Match> other = table_.match_request(value, request.path(), request);
+    const Result<RouteTable::Match> other = table_.match_request(value, request.path(), request, listener);
     const Route* route = other ? other->route : nullptr;
     const bool is_repeated = std::exchange(is_overridden, true);
     if (route == found->route && !is_repeated) continue;
@@ -186,7 +210,7 @@ Task<http::Response> Chain::handle(std::shared_ptr<const Chain> chain, http::Req
   context->listener = listener;
   context->request = std::move(request);
   note_arrival(*context, *self.options_);
-  context->match = self.match(context->request);
+  context->match = self.match(context->request, listener);
   const Lane* lane = &self.unrouted_;
   const std::shared_ptr<const Lane>* routed = nullptr;
   std::string_view label = "none";

@@ -59,7 +59,7 @@ class Chain {
   Chain(GatewayOptions options, telemetry::Metrics& metrics);
   Result<> build(Setup& setup);
   Result<> check_advertised_routes(telemetry::Metrics& metrics) const;
-  Result<RouteTable::Match> match(const http::Request& request) const;
+  Result<RouteTable::Match> match(const http::Request& request, std::string_view listener) const;
 
   const std::shared_ptr<GatewayOptions> options_;
   const std::shared_ptr<Components> components_ = std::make_shared<Components>();

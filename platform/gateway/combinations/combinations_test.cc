@@ -46,6 +46,7 @@ std::map<std::string, Sample> samples() {
       {"hosts", {"[other.test]"}},
       {"path_prefix", {"/other"}},
       {"path", {"/other"}},
+      {"match_slash", {.value = "true", .beside = {{"path", "/a/"}}}},
       {"path_regex", {"/other"}},
       {"methods", {"[PUT]"}},
       {"match_headers", {"{a: b}"}},
@@ -183,7 +184,7 @@ TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
   const disk::TemporaryDirectory folder;
   for (const char* name : {"a", "b", "metrics"}) std::ofstream(folder.path(name)) << name;
   std::map<std::string, Sample> all = samples();
-  for (const auto& [kind, value] : kKinds) all[kind] = {value};
+  for (const auto& [kind, value] : kKinds) all[kind] = {.value = value, .target = kind == "files" ? "/a" : "/no-file"};
   const SettingShape route = shape_of<Route>();
   EXPECT_EQ(route.parts.size(), all.size());
   for (const SettingShape& part : route.parts) {
@@ -195,7 +196,9 @@ TEST(GatewayCombinations, every_key_changes_every_kind_of_route_or_is_refused) {
       for (const auto& [kind, value] : kKinds) {
         if (kind != part.key) is_accepted |= co_await try_pair(f, start, kind, part.key, all.at(part.key));
       }
-      EXPECT_NE(is_accepted, kKinds.contains(part.key)) << part.key;
+      // Of the kinds, only files and an upstream go together.
+      const bool stands_alone = part.key == "redirect" || part.key == "respond" || part.key == "publish";
+      EXPECT_NE(is_accepted, stands_alone) << part.key;
     });
   }
 }
@@ -217,11 +220,22 @@ void expect_objection(const std::string& yaml, std::string_view problem) {
   EXPECT_TRUE(strict.error().message().contains(problem)) << strict.error().message();
 }
 
+TEST(GatewayCombinations, sticky_needs_a_split_or_the_edition) {
+  const boost::json::value section =
+      config::parse_yaml_as_strings("routes: [{path: /, service: a, sticky: address}]").value();
+  for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
+    const edition::Scoped scoped(chosen);
+    std::vector<std::string> warnings;
+    ASSERT_TRUE(read_settings(section, {.warnings = &warnings}));
+    ASSERT_EQ(warnings.size(), chosen == edition::kLatest ? 0U : 1U);
+    for (const std::string& warning : warnings) EXPECT_TRUE(warning.contains("without split")) << warning;
+  }
+}
+
 TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
   expect_objection("routes: [{path: /, files: {root: a}, cache: true}]", "cache: this has no effect with files");
   expect_objection("defaults: {cache: true, retry: true}\nroutes: [{path: /, respond: true, retry: false}]", "");
   expect_objection("defaults: {rewrite: {path: /a}}\nroutes: [{path: /, files: {root: a}}]", "rewrite: false");
-  expect_objection("routes: [{path: /, service: a, sticky: address}]", "without split");
   expect_objection("defaults: {split: {service: b}}\nroutes: [{path: /, service: a, sticky: address}]", "");
   expect_objection("routes: [{path: /, service: a, limit_headers: legacy}]", "without a limit");
   expect_objection("routes: [{path: /, service: a, replace_upstream_errors: true}]", "without error_pages");

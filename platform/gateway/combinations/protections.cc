@@ -7,6 +7,9 @@
 
 #include "platform/gateway/auth/auth_keys.h"
 #include "platform/gateway/listener_keys.h"
+#include "platform/gateway/protection/protection_settings.h"
+#include "platform/settings/objection.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/uri.h"
 
 namespace skerry::platform::gateway {
@@ -14,9 +17,18 @@ namespace skerry::platform::gateway {
 struct Demands {
   std::array<Demand, kProtections.size()> all = {};
   std::string folder = {};
+  /// All that may get a request: the upstream, the targets of a split or a mirror, and their fixed addresses.
+  std::set<std::string> servers = {};
+  /// Equal for routes that admit the same clients. Unset if that is not known.
+  std::optional<std::string> access = std::nullopt;
 };
 
 namespace {
+
+std::string with_one_loopback(const std::string& server) {
+  const bool is_local = server.starts_with("localhost:") || server.starts_with("[::1]:");
+  return is_local ? "127.0.0.1" + server.substr(server.rfind(':')) : server;
+}
 
 bool needs_caller(const Route& route) {
   const std::optional<RouteAuth>& auth = route.settings.get<RouteAuthKeys>().auth;
@@ -30,6 +42,48 @@ std::set<std::string> written_entries(const SettingValue& value) {
   return entries;
 }
 
+std::optional<std::string> written_access(const SettingValue& written) {
+  // These keep nobody out. Each has a space on both sides.
+  constexpr std::string_view kOpenKeys =
+      " name hosts path_prefix path match_slash path_regex methods match_headers match_query match_headers_regex"
+      " match_query_regex service url protocol preserve_host admin_paths deadline deadline_ms upstream_tls cors"
+      " compression response_headers error_pages replace_upstream_errors files rewrite mirror split sticky cache"
+      " interim_responses retry timeouts circuit_breaker ";
+  static const SettingShape kShape = shape_of<Route>();
+  std::string access;
+  for (const SettingShape& part : kShape.parts) {
+    const SettingValue value = route_value(written, part.key);
+    if (!value.is_set() || kOpenKeys.contains(fmt::format(" {} ", part.key))) continue;
+    const std::string text = json_text(value.with(References::kVerbatim).json());
+    // Their outcome may depend on the route's name and parameters.
+    if (part.key == "stages" || (part.key == "allow" && text.contains("\"{")) || text.contains("{param:") ||
+        text.contains("{route}"))
+      return std::nullopt;
+    access.append(part.key).append(text);
+  }
+  return access;
+}
+
+std::set<std::string> servers_behind(const SettingValue& written, const UpstreamKeys& upstreams) {
+  std::set<std::string> servers;
+  const auto add = [&](const SettingValue& name) {
+    if (!name.is_text()) return;
+    const std::string server = server_of(name.text());
+    servers.insert(with_one_loopback(server));
+    for (const auto& [listed, settings] : upstreams.upstreams) {
+      if (settings.addresses.empty() || server_of(listed) != server) continue;
+      for (const net::HostPort& address : settings.addresses) servers.insert(with_one_loopback(address.to_string()));
+    }
+  };
+  for (const char* key : {"service", "url"}) {
+    add(route_value(written, key));
+    for (const char* branch : {"split", "mirror"}) {
+      for (const SettingValue& target : entries_of(route_value(written, branch))) add(member_of(target, key));
+    }
+  }
+  return servers;
+}
+
 bool is_served_everywhere(const Route& route, const GatewayOptions& options) {
   const auto serves = [&](const auto& listener) {
     return listener.second.tcp || listener.second.redirect_to_https || is_served_on(route, listener.first);
@@ -40,8 +94,8 @@ bool is_served_everywhere(const Route& route, const GatewayOptions& options) {
 
 }  // namespace
 
-void record_demands(const SettingValue& written, Route& route) {
-  Demands demands;
+void record_demands(const SettingValue& written, const GatewayOptions& options, Route& route) {
+  Demands demands{.servers = servers_behind(written, options.settings.get<UpstreamKeys>())};
   if (const SettingValue files = route_value(written, "files"); is_turned_on(files))
     demands.folder = json_text((files.is_mapping() ? files["root"] : files).with(References::kVerbatim).json());
   for (std::size_t i = 0; i < kProtections.size(); ++i) {
@@ -59,6 +113,7 @@ void record_demands(const SettingValue& written, Route& route) {
     }
     if (key == "allow_addresses" && demand.entries.contains("::/0")) demand.entries.clear();
   }
+  if (written.is_mapping() && edition::has("gateway.case_by_access")) demands.access = written_access(written);
   route.demands = std::make_shared<const Demands>(std::move(demands));
 }
 
@@ -82,11 +137,21 @@ bool is_weaker(const Route& route, const Route& model, const Protection& protect
   return given.empty() || !std::ranges::includes(wanted, given);
 }
 
+bool have_same_access(const Route& a, const Route& b) {
+  if (a.settings.empty() && b.settings.empty()) return true;
+  return a.demands && b.demands && a.demands->access && a.demands->access == b.demands->access;
+}
+
+bool may_share_content(const Route& a, const Route& b) {
+  if (!a.demands || !b.demands) return target_of(a) == target_of(b);
+  const auto is_shared = [&](const std::string& server) { return b.demands->servers.contains(server); };
+  return (!folder_of(a).empty() && !folder_of(b).empty()) || std::ranges::any_of(a.demands->servers, is_shared);
+}
+
+std::string folder_of(const Route& route) { return route.demands ? route.demands->folder : ""; }
+
 std::string target_of(const Route& route) {
-  if (route.upstream().empty()) return route.demands ? route.demands->folder : "";
-  const std::string server = server_of(route.upstream());
-  const bool is_local = server.starts_with("localhost:") || server.starts_with("[::1]:");
-  return is_local ? "127.0.0.1" + server.substr(server.rfind(':')) : server;
+  return route.upstream().empty() ? folder_of(route) : with_one_loopback(server_of(route.upstream()));
 }
 
 std::string server_of(const std::string& upstream) {

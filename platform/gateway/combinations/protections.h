@@ -38,13 +38,20 @@ struct Demand {
   std::set<std::string> entries = {};
 };
 
-/// `route` has been read from `written`.
-void record_demands(const SettingValue& written, Route& route);
+/// `route` has been read from `written`, and is one of `options`.
+void record_demands(const SettingValue& written, const GatewayOptions& options, Route& route);
 /// `protection` is an element of kProtections.
 const Demand& demand_of(const Route& route, const Protection& protection);
 /// Whether `route`, which is one of `options`, may let through what this protection of `model` stops.
 bool is_weaker(const Route& route, const Route& model, const Protection& protection, const GatewayOptions& options);
 
+/// Whether a client gains nothing by having its request take the one route instead of the other.
+bool have_same_access(const Route& a, const Route& b);
+/// Whether the two can lead to one server, or both serve files.
+bool may_share_content(const Route& a, const Route& b);
+
+/// As written. Empty if the route serves no files.
+std::string folder_of(const Route& route);
 /// The server or the folder behind the route. Empty if it has neither.
 std::string target_of(const Route& route);
 /// "host:port" for a URL, and any other text unchanged.

@@ -52,17 +52,23 @@ SampleRouter::SampleRouter(std::vector<const Route*> routes) : routes_(std::move
                         .hosts = route->hosts,
                         .match_headers = conditions_as_headers(*route),
                         .name = std::to_string(outlines.size()),
-                        .admin_paths = route->admin_paths});
+                        .admin_paths = route->admin_paths,
+                        .match_slash = route->match_slash});
+    const auto& listeners = route->settings.get<RouteListenerKeys>();
+    if (!listeners.names) continue;
+    outlines.back().settings.set(listeners);
+    listeners_.insert(listeners.names->begin(), listeners.names->end());
   }
   // Optional routes fail only by their number, for which the gateway refuses the whole configuration.
   table_ = RouteTable::make(std::move(outlines)).value_or(RouteTable());
 }
 
-const Route* SampleRouter::find(const Route& sampled, const std::string& method, const std::string& host) const {
+const Route* SampleRouter::find(const Route& sampled, const std::string& method, const std::string& host,
+                                std::string_view listener) const {
   http::RequestHead request;
   request.authority = host.starts_with('*') ? "~" + host.substr(1) : host;
   for (const auto& [name, value] : conditions_as_headers(sampled)) request.headers.add_validated(name, value);
-  const Route* found = table_.find(method, sample_path(sampled), request).route;
+  const Route* found = table_.find(method, sample_path(sampled), request, listener).route;
   return found != nullptr ? routes_[std::stoul(found->name)] : nullptr;
 }
 
@@ -71,6 +77,11 @@ std::vector<std::string> SampleRouter::methods_of(const Route& route) {
   std::vector<std::string> methods = route.methods;
   for (std::string& method : methods) method = upper_case(method);
   return methods;
+}
+
+std::set<std::string> SampleRouter::listeners_of(const Route& route) const {
+  const auto& names = route.settings.get<RouteListenerKeys>().names;
+  return names ? std::set(names->begin(), names->end()) : listeners_;
 }
 
 std::vector<std::string> SampleRouter::hosts_of(const Route& route) {

@@ -8,6 +8,7 @@
 
 #include "platform/gateway/combinations/protections.h"
 #include "platform/settings/objection.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 
 namespace skerry::platform::gateway {
@@ -16,8 +17,9 @@ namespace {
 constexpr std::string_view kAnsweringKinds[] = {"files", "publish", "redirect", "respond"};
 /// Every other key of a route needs an upstream. Each has a space on both sides.
 constexpr std::string_view kKeysWithoutUpstream =
-    " name hosts path_prefix path path_regex methods match_headers match_query match_headers_regex match_query_regex"
-    " grpc admin_paths listeners cors compression response_headers error_pages replace_upstream_errors"
+    " name hosts path_prefix path match_slash path_regex methods match_headers match_query match_headers_regex"
+    " match_query_regex grpc admin_paths listeners cors compression response_headers error_pages "
+    "replace_upstream_errors"
     " allow_addresses deny_addresses max_body_bytes max_header_bytes max_url_bytes rate_limit quota concurrency_limit"
     " limit_headers auth allow stages fault files publish redirect respond ";
 
@@ -40,8 +42,8 @@ void check_route_keys(const SettingValue& section, const SettingValue& route) {
     // It would seem to keep each client to a part of the folder.
     if (*kind == "files" && has("rewrite") && !route["rewrite"].is_written())
       object_to(route["rewrite"], "the default has no effect with files; write `rewrite: false` here");
-  } else if (!has("split")) {
-    object_if_on(route, {"sticky"}, "without split, because it does not choose among instances; remove it");
+  } else if (!has("split") && !edition::has("gateway.sticky_instances")) {
+    object_if_on(route, {"sticky"}, "without split; to keep callers on one instance, select edition 2027");
   }
   if (!has("rate_limit") && !has("quota") && !has("concurrency_limit"))
     object_if_on(route, {"limit_headers"}, "without a limit; add one, or remove this key");
@@ -61,7 +63,8 @@ void check_route_keys(const SettingValue& section, const SettingValue& route) {
 
 /// For the keys that only serve routes.
 void check_keys_for_routes(const SettingValue& section, std::span<const SettingValue> routes) {
-  if (std::ranges::none_of(routes, [](const SettingValue& route) { return route_value(route, "split").is_set(); }))
+  const auto splits = [](const SettingValue& route) { return route_value(route, "split").is_set(); };
+  if (std::ranges::none_of(routes, splits) && !edition::has("gateway.sticky_instances"))
     object_if_on(section["defaults"], {"sticky"}, "while no route has a split; remove it");
   const SettingValue upstreams = section["upstreams"];
   if (!upstreams.is_mapping()) return;

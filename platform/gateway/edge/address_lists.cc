@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/edge/address_lists.h"
 
+#include <algorithm>
+
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/objection.h"
 
@@ -10,6 +12,12 @@ namespace {
 std::optional<TrustedProxies> read_address_list(Fields& fields, std::string_view key, std::string_view text) {
   std::vector<std::string> entries;
   if (!fields.add(key, entries, text)) return std::nullopt;
+  if (key == "deny_addresses" && std::ranges::count(entries, "::/0") > 0 &&
+      std::ranges::count(entries, "0.0.0.0/0") == 0) {
+    object_to(fields, key,
+              "deny_addresses: ::/0 includes IPv4; to refuse only IPv6, write `allow_addresses: [0.0.0.0/0]`, and to "
+              "refuse everybody, also list 0.0.0.0/0");
+  }
   Result<TrustedProxies> ranges = TrustedProxies::parse(entries);
   if (ranges) return *std::move(ranges);
   fields.refuse(key, ranges.error().message());

@@ -14,6 +14,7 @@
 #include "platform/gateway/routing/path.h"
 #include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/tcp/tcp_routes.h"
+#include "platform/gateway/tls/tls_hosts.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/uri.h"
 #include "skerry/telemetry/telemetry.h"
@@ -37,19 +38,21 @@ std::string explained_table(std::string_view title, const ExplainedRows& rows) {
 }
 
 std::string explained_routes(std::span<const Route> routes, const RequestTrail& trail, const http::RequestHead& request,
-                             bool lists_all) {
+                             const ExplainedRequest& asked) {
   ExplainedRows near;
   ExplainedRows far;
   for (const Route& route : routes) {
     if (route.id == trail.route_id) continue;
     Mismatch mismatch = mismatch_of(route, request);
+    if (mismatch.reason.empty() && !is_served_on(route, asked.listener))
+      mismatch.reason = "the listener " + asked.listener + " does not serve it";
     if (mismatch.reason.empty()) {
       mismatch.reason = trail.route_id.empty() ? "matches, but the request is refused before; see the stages"
                                                : "matches too, but is less specific";
     }
     (mismatch.has_other_path ? far : near).emplace_back(route.id, std::move(mismatch.reason));
   }
-  if (!lists_all && far.size() > kListedOtherPaths) {
+  if (!asked.lists_all_routes && far.size() > kListedOtherPaths) {
     const std::size_t rest = far.size() - kListedOtherPaths;
     far.resize(kListedOtherPaths);
     far.emplace_back("...", fmt::format("{} more for other paths; --all lists them", rest));
@@ -119,6 +122,22 @@ std::string with_references(std::string_view text, const std::map<std::string, s
   return shown;
 }
 
+std::string explained_tls(const Chain& chain, const http::RequestHead& head) {
+  if (!chain.tls()) return {};
+  const ClientRules& rules = chain.tls()->rules_for(lower_case(host_name(head.authority)));
+  ExplainedRows rows;
+  if (rules.requires_certificate() && head.scheme != "https") {
+    rows.emplace_back("refused", "this host requires a client certificate, which needs https");
+  } else if (head.scheme == "https") {
+    const char* need = rules.is_optional ? "optional" : "required";
+    rows.emplace_back("client certificate", rules.client_ca.empty()
+                                                ? "not asked for"
+                                                : fmt::format("{}, from {:.200}", need, rules.client_ca));
+    rows.emplace_back("oldest version", rules.min_version == net::TlsVersion::kTls12 ? "1.2" : "1.3");
+  }
+  return explained_table("TLS", rows);
+}
+
 /// Empty unless the request ends at the listener, before routing.
 std::string early_end(const Chain& chain, const ExplainedRequest& request) {
   const http::RequestHead& head = request.head;
@@ -172,8 +191,10 @@ Task<std::string> explain(GatewayOptions options, ExplainedRequest request,
 
   text += trail->route_id.empty() ? "takes no route\n" : fmt::format("takes the route {}\n", trail->route_id);
   for (const auto& [name, value] : trail->parameters) text += fmt::format("  {} = {}\n", name, value);
-  co_return text + explained_routes(chain->routes(), *trail, routed.request, request.lists_all_routes) +
-      with_references(explained_stages(*trail) + explained_upstream(*trail, head.headers), references) + gaps;
+  co_return text + explained_routes(chain->routes(), *trail, routed.request, request) +
+      with_references(explained_tls(*chain, head) + explained_stages(*trail) + explained_upstream(*trail, head.headers),
+                      references) +
+      gaps;
 }
 
 }  // namespace skerry::platform::gateway

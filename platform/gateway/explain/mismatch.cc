@@ -21,7 +21,10 @@ bool probe_matches(Route probe, std::string_view method, std::string_view path, 
 }
 
 std::string path_mismatch(const Route& route, std::string_view path) {
-  Route probe{.path_prefix = route.path_prefix, .path = route.path, .admin_paths = route.admin_paths};
+  Route probe{.path_prefix = route.path_prefix,
+              .path = route.path,
+              .admin_paths = route.admin_paths,
+              .match_slash = route.match_slash};
   const bool has_prefix = probe_matches(probe, "GET", path, {});
   probe.path_regex = route.path_regex;
   if (has_prefix) return probe_matches(probe, "GET", path, {}) ? "" : "the path does not match path_regex";

@@ -43,6 +43,24 @@ std::string message_of(std::size_t bytes) {
   return frame;
 }
 
+Task<http::Response> read_after_a_pause(http::Request request) {
+  co_await sleep(40s);
+  const std::string body = co_await request.body.read_all(kMaxFixtureBodyBytes);
+  co_return http::text(std::to_string(body.size()));
+}
+
+TEST(GatewayBounds, the_idle_timeout_decides_how_long_an_upstream_may_pause_an_upload) {
+  with_simulated_gateway([](Fixture* f) -> Task<> {
+    co_await f->serve("app", read_after_a_pause);
+    co_await f->start_yaml(R"(
+defaults: {service: app, protocol: http1}
+routes: [{path: /patient}, {path: /strict, timeouts: {idle: 35s}}])");
+    http::Client client({.protocol = http::Protocol::kHttp2});
+    for (const auto& [path, status] : {std::pair("/patient", 200), {"/strict", 504}})
+      EXPECT_EQ((co_await Fixture::ask(&client, f->request("PUT", path, std::string(2 << 20, 'x')))).status, status);
+  });
+}
+
 TEST(GatewayBounds, claiming_to_be_grpc_does_not_lift_the_body_limit) {
   with_simulated_gateway([](Fixture* f) -> Task<> {
     co_await f->serve("app", echo_request_line);

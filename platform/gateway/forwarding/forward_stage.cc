@@ -13,6 +13,7 @@
 #include "platform/gateway/stage/explaining.h"
 #include "platform/gateway/stage/feature.h"
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/limit.h"
 #include "skerry/telemetry/log.h"
@@ -158,6 +159,8 @@ Result<StagePtr> make_forward_stage(Setup& setup, const Route& route) {
                       .max_message_bytes = max_body_bytes_of(route, options),
                       .upstream = Upstream::of(setup, route),
                       .measured = {route.upstream(), route.name}};
+  plan.limits.deadline = route.usual_deadline(plan.limits.deadline);
+  plan.is_sticky = edition::has("gateway.sticky_instances");
   if (const auto& trail = setup.settings<Explaining>().trail)
     return std::make_shared<PreviewStage>(std::move(plan), trail);
   if (const std::optional<BreakerSettings>& breaker = plan.protection->circuit_breaker) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "platform/gateway/headers/forwarding_headers.h"
+#include "platform/gateway/routing/upstream.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"
@@ -93,7 +94,9 @@ std::string request_id(const http::Headers& headers) {
 http::RequestHead forwarded_request(const http::Request& request, const Route& route, ForwardedRules rules) {
   http::RequestHead head{
       .method = request.method, .target = request.target, .authority = route.service, .headers = request.headers};
-  if (const std::optional<UrlParts> url = split_url(route.url)) {
+  if (is_socket_url(route.url)) {
+    head.authority = kSocketHost;
+  } else if (const std::optional<UrlParts> url = split_url(route.url)) {
     head.scheme = url->scheme;
     head.authority = url->authority;
   }
@@ -144,6 +147,7 @@ void make_location_relative(http::Headers& headers, std::string_view origin) {
 }
 
 void rewrite_location(http::Headers& headers, const Route& route) {
+  if (is_socket_url(route.url)) return make_location_relative(headers, fmt::format("http://{}", kSocketHost));
   if (!route.url.empty()) return make_location_relative(headers, route.url);
   const std::string_view location = headers.get("location").value_or("");
   for (const std::string_view start : {"http://", "https://", "//"}) {

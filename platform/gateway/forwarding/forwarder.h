@@ -33,6 +33,8 @@ struct ForwardingPlan {
   MeasuredRoute measured;
   /// Null if the route has none.
   std::shared_ptr<RouteBreakers> breakers = nullptr;
+  /// Whether RequestContext::sticky_key chooses the instance.
+  bool is_sticky = false;
 
   bool preserves_host() const {
     const UpstreamSettings& settings = upstream->options().settings;

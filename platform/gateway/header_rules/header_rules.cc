@@ -49,8 +49,6 @@ void remove_matching_headers(http::Headers& headers, std::string_view pattern, H
 /// Empty if a rule may name this header.
 std::string header_rule_problem(const std::string& name, bool removes) {
   if (!removes && name.contains('*')) return fmt::format("\"{}\": only remove accepts a wildcard", name);
-  if (!removes && is_forwarding_header(name))
-    return fmt::format("the gateway manages {}; a rule can only remove it", name);
   if (!http::is_valid_field_name(name)) return fmt::format("\"{}\" is not a header name", name);
   if (name.substr(0, name.size() - 1).contains('*')) return fmt::format("\"{}\": a wildcard must come last", name);
   if (is_managed_header(name)) return fmt::format("the gateway manages {}; use another header name", name);
@@ -75,7 +73,11 @@ struct HeaderRules {
     };
     for (std::size_t i = 0; i < remove.size(); ++i) check(fmt::format("remove[{}]", i), remove[i], true);
     for (const auto& [name, value] : set) check("set." + name, name, false);
-    for (const auto& [name, value] : add) check("add." + name, name, false);
+    for (const auto& [name, value] : add) {
+      check("add." + name, name, false);
+      if (is_forwarding_header(name))
+        failed.refuse("add." + name, fmt::format("the gateway manages {}; a rule can only set or remove it", name));
+    }
     return failed.result();
   }
 

@@ -34,7 +34,7 @@ class HealthChecker {
  private:
   Task<> check(InstancePtr instance) {
     net::HostPort address = instance->address;
-    address.port = settings_.port.value_or(address.port);
+    if (!address.is_unix()) address.port = settings_.port.value_or(address.port);
     Task<> asking = settings_.grpc ? ask_grpc(address) : ask_http(address);
     const Result<> passed = co_await with_timeout(settings_.timeout, std::move(asking)).result();
     const bool healthy = !instance->health->is_tripped(steady_now());

@@ -2,6 +2,7 @@
 #include "platform/gateway/load_balancing/upstream.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <optional>
 #include <utility>
@@ -9,7 +10,9 @@
 #include "platform/gateway/load_balancing/dns_instances.h"
 #include "platform/gateway/load_balancing/health_checker.h"
 #include "platform/gateway/load_balancing/upstream_client.h"
+#include "platform/gateway/releases/share.h"
 #include "platform/gateway/request_gate.h"
+#include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/setup.h"
 #include "skerry/async/scope.h"
 #include "skerry/base/internal/url_parts.h"
@@ -45,6 +48,23 @@ unsigned penalty_of(const InstancePtr& instance, const PickHistory& history, boo
          (instance->connection->is_tripped(now) ? kUnreachablePenalty : 0);
 }
 
+/// Rendezvous hashing with weights: all gateways agree, and an instance that comes or goes moves only its own callers.
+std::size_t sticky_choice(const InstanceList& list, const std::vector<unsigned>& penalties, std::string_view key,
+                          bool may_have_weights) {
+  constexpr double kHashes = 4'294'967'296;
+  const unsigned best = std::ranges::min(penalties);
+  const std::uint64_t caller = sticky_hash(key);
+  std::pair<double, std::size_t> chosen(-1, 0);
+  for (std::size_t i = 0; i < penalties.size(); ++i) {
+    if (penalties[i] != best) continue;
+    const discovery::Endpoint* registered = may_have_weights ? discovery::Endpoint::of((*list.endpoints)[i]) : nullptr;
+    const double weight = registered != nullptr ? registered->instance().weight : 1;
+    const auto draw = static_cast<double>(sticky_hash(fmt::format("{} {}", list.instances[i]->name, caller)));
+    chosen = std::max(chosen, {-weight / std::log((draw + 0.5) / kHashes), i});
+  }
+  return chosen.second;
+}
+
 }  // namespace
 
 std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
@@ -63,7 +83,14 @@ std::shared_ptr<Upstream> Upstream::of(Setup& setup, const Route& route) {
                           .max_response_header_bytes = gateway.limits.max_response_header_bytes,
                           .settings = settings};
   if (setup.settings<SupervisedServices>().http1.contains(route.service)) options.protocol = http::Protocol::kHttp1;
-  if (const std::optional<UrlParts> url = split_url(route.url)) {
+  if (is_socket_url(route.url)) {
+    options.scheme = "http";
+    options.authority = kSocketHost;
+    options.resolver = defaults->resolver;
+    options.tls = nullptr;
+    options.max_connections = gateway.limits.max_connections_per_url;
+    if (settings.addresses.empty()) options.settings.addresses = {{.host = route.url}};
+  } else if (const std::optional<UrlParts> url = split_url(route.url)) {
     // Only a health check speaks HTTP with the upstream of a TCP route.
     options.scheme = route.url.starts_with(kTcpScheme) ? "http" : url->scheme;
     options.authority = url->authority;
@@ -199,6 +226,8 @@ InstancePtr Upstream::pick(const InstanceList& list, const PickHistory& history,
   if (best == penalties.end() || *best == kExcludedPenalty) return nullptr;
   const InstancePtr& first = instances[static_cast<std::size_t>(best - penalties.begin())];
   if (std::ranges::count(penalties, *best) == 1) return first;
+  if (!history.sticky_key.empty())
+    return instances[sticky_choice(list, penalties, history.sticky_key, policy_balancer_ != nullptr)];
   thread_local std::vector<http::EndpointState> states;
   states.clear();
   for (std::size_t i = 0; i < instances.size(); ++i) {

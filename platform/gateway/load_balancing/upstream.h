@@ -51,6 +51,8 @@ struct UpstreamOptions {
 struct PickHistory {
   /// Who sent the request.
   ClientKey client = kEveryClient;
+  /// If not empty, it decides among the best instances, in place of the balancer.
+  std::string_view sticky_key;
   /// Picked again only if no other instance is as healthy.
   std::vector<InstancePtr> tried;
   /// Never picked again.

@@ -17,6 +17,8 @@ namespace {
 /// An upstream connection with active requests is pinged after this much silence. gRPC servers close connections that
 /// ping more often than every five minutes (gRFC A8).
 constexpr std::chrono::milliseconds kUpstreamKeepalive{330'000};
+/// Over HTTP/1.1, a server pauses an upload by not reading. The route's idle timeout is to decide how long it may.
+constexpr std::chrono::hours kLongestUploadPause{24};
 /// The flow-control window per response, which is also how much the gateway buffers for a slow client.
 constexpr std::uint32_t kUpstreamWindowBytes = 128 * 1024;
 
@@ -51,6 +53,7 @@ http::ClientOptions upstream_client_options(const UpstreamOptions& upstream) {
   options.max_connections_per_endpoint = upstream.max_connections;
   options.connect_timeout = upstream.connect_timeout;
   options.idle_timeout = upstream.settings.idle_timeout.value_or(options.idle_timeout);
+  if (upstream.protocol == http::Protocol::kHttp1) options.write_timeout = kLongestUploadPause;
   options.backoff.max = kMaxReconnectDelay;
   options.keepalive_interval = kUpstreamKeepalive;
   options.http2.stream_window_bytes = kUpstreamWindowBytes;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/range_checks.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/headers.h"
@@ -58,11 +59,9 @@ void RetryBudgetSettings::declare(Fields& fields) {
 }
 
 void UpstreamSettings::declare(Fields& fields) {
-  fields.add("addresses", addresses, "Fixed instances as host:port, instead of the registry or the URL's host.");
-  // A document from the registry must not reach local sockets.
-  if (std::ranges::any_of(addresses, &net::HostPort::is_unix)) {
-    fields.check(fail(invalid_field("addresses", "expected host:port; Unix domain sockets are not supported")));
-  }
+  fields.add("addresses", addresses,
+             "Fixed instances as `host:port` or `unix:/path`, instead of the registry or the URL's host.");
+  for (const net::HostPort& address : addresses) check_socket_address(fields, "addresses", address.host);
   add_positive(fields, "connect_timeout", connect_timeout,
                "The timeout for connecting to one instance. By default, 2s.");
   add_positive(fields, "idle_timeout", idle_timeout,
@@ -91,6 +90,9 @@ void UpstreamKeys::declare(Fields& fields) {
     if (name == "*" && !settings.addresses.empty()) {
       fields.check(fail(invalid_field("upstreams.*.addresses", "name the upstream that has these addresses")));
     }
+    const bool has_socket = is_socket_url(name) || std::ranges::any_of(settings.addresses, &net::HostPort::is_unix);
+    if (has_socket && settings.health_check && settings.health_check->port)
+      fields.check(fail(invalid_field("upstreams", name + " has a socket, so its health_check cannot have a port")));
     // The same form as a route's URL, which has neither a default port nor a final slash.
     const Result<http::Uri> url = http::Uri::parse(name);
     const std::string key = url ? url->scheme + "://" + url->authority() : name;

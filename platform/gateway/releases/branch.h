@@ -11,6 +11,8 @@
 
 namespace skerry::platform::gateway {
 
+bool has_split(const Route& route);
+
 class Branch {
  public:
   /// Only the members of `target` that declare_upstream() sets are used.

@@ -10,14 +10,10 @@
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"
 #include "platform/gateway/routing/route_tree.h"
-#include "skerry/auth/identity.h"
-#include "skerry/http/cookie.h"
 #include "skerry/telemetry/metrics.h"
 
 namespace skerry::platform::gateway {
 namespace {
-
-constexpr std::chrono::days kStickyCookieLife{30};
 
 struct SplitTargetSettings {
   Route upstream;
@@ -46,46 +42,13 @@ struct SplitTargetSettings {
   }
 };
 
-struct Stickiness {
-  enum class By : std::uint8_t { kNothing, kSubject, kAddress, kHeader, kCookie };
-  By by = By::kNothing;
-  std::string name = {};
-
-  static Result<Stickiness> parse(std::string_view text) {
-    if (text == "subject") return Stickiness{By::kSubject};
-    if (text == "address") return Stickiness{By::kAddress};
-    const std::string name(text.substr(text.find(':') + 1));
-    if (http::is_valid_field_name(name) && text.starts_with("header:")) return Stickiness{By::kHeader, name};
-    if (http::is_valid_field_name(name) && text.starts_with("cookie:")) return Stickiness{By::kCookie, name};
-    return fail(Error::invalid_argument("expected subject, address, header:NAME or cookie:NAME"));
-  }
-
-  /// Empty if the request has none.
-  std::string_view key_of(const RequestContext& context) const {
-    if (by == By::kNothing) return {};
-    if (by == By::kHeader) return context.header(name).value_or("");
-    if (by == By::kCookie) return context.request.cookie(name).value_or("");
-    return by == By::kSubject && context.identity ? context.identity->subject : context.client_address;
-  }
-};
-
 struct SplitKeys {
   std::vector<SplitTargetSettings> targets;
-  Stickiness sticky;
 
   void declare(Fields& fields) {
     fields.add("split", targets, "Other upstreams that take a part of the route's traffic.");
-    fields.add("sticky", sticky,
-               "Keeps a caller on one side of `split`: `subject`, `address`, `header:NAME` or `cookie:NAME`.");
   }
 };
-
-/// FNV-1a with its high bits folded in. A change would move users between releases.
-std::uint64_t sticky_slot(std::string_view key) {
-  std::uint64_t hash = 0xcbf2'9ce4'8422'2325;
-  for (const unsigned char byte : key) hash = (hash ^ byte) * 0x100'0000'01b3;
-  return ((hash ^ (hash >> 32)) * 0x9e37'79b9'7f4a'7c15 >> 32) % kShareSlots;
-}
 
 struct SplitSide {
   /// Null for the route's own upstream.
@@ -102,18 +65,10 @@ class SplitStage final : public Stage {
       : settings_(settings), sides_(std::move(sides)), switch_(std::move(release)) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
-    const std::string_view key = settings_.sticky.key_of(*context);
-    const std::string issued = key.empty() && settings_.sticky.by == Stickiness::By::kCookie ? random_id() : "";
-    const SplitSide& side = choose(*context, key.empty() ? issued : key);
+    const SplitSide& side = choose(*context, context->sticky_key);
     Task<http::Response> sending = side.branch ? side.branch->send(context) : next(context);
     Result<http::Response> response = co_await std::move(sending).result();
     (response && effective_status(*response, context->is_grpc) < 500 ? side.succeeded : side.failed).increment();
-    if (response && !issued.empty() && !sets_cookie(*response)) {
-      (void)http::set_cookie(*response, {.name = settings_.sticky.name,
-                                         .value = issued,
-                                         .max_age = kStickyCookieLife,
-                                         .secure = context->client_scheme() == "https"});
-    }
     co_return co_await std::move(response);
   }
 
@@ -123,15 +78,8 @@ class SplitStage final : public Stage {
     for (std::size_t i = 0; i < settings_.targets.size(); ++i) {
       if (settings_.targets[i].claims(context)) return sides_[i];
     }
-    const std::uint64_t slot = key.empty() ? random_below(kShareSlots) : sticky_slot(key);
+    const std::uint64_t slot = key.empty() ? random_below(kShareSlots) : sticky_hash(key) % kShareSlots;
     return *std::ranges::upper_bound(sides_, slot, {}, &SplitSide::end_slot);
-  }
-
-  /// The cookie may be the upstream's own.
-  bool sets_cookie(const http::Response& response) const {
-    return std::ranges::any_of(response.headers.get_all("set-cookie"), [&](std::string_view cookie) {
-      return cookie.starts_with(settings_.sticky.name + "=");
-    });
   }
 
   const SplitKeys& settings_;
@@ -166,6 +114,8 @@ Result<StagePtr> make_split_stage(Setup& setup, const Route& route) {
 }
 
 }  // namespace
+
+bool has_split(const Route& route) { return !route.settings.get<SplitKeys>().targets.empty(); }
 
 Feature split_feature() { return {.route_settings = section<SplitKeys>, .route_stage = make_split_stage}; }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/reload/lost_protections.h"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -23,22 +23,30 @@ std::set<const Route*> heirs_of(const Route& old, const SampleRouter& router) {
   std::set<const Route*> heirs;
   for (const std::string& host : SampleRouter::hosts_of(old)) {
     for (const std::string& method : SampleRouter::methods_of(old)) {
-      const Route* heir = router.find(old, method, host);
-      if (heir != nullptr) heirs.insert(heir);
-      if (old.service.empty() || (heir != nullptr && heir->pattern() == old.pattern())) continue;
-      // The service may advertise the path.
-      heir = router.find({.service = old.service}, method, host);
-      if (heir != nullptr && heir->pattern().empty()) heirs.insert(heir);
+      for (const std::string& listener : router.listeners_of(old)) {
+        const Route* heir = router.find(old, method, host, listener);
+        if (heir != nullptr) heirs.insert(heir);
+        if (old.service.empty() || (heir != nullptr && heir->pattern() == old.pattern())) continue;
+        // The service may advertise the path.
+        heir = router.find({.service = old.service}, method, host, listener);
+        if (heir != nullptr && heir->pattern().empty()) heirs.insert(heir);
+      }
     }
   }
   return heirs;
+}
+
+/// Routes may differ only in their listeners.
+std::string with_listeners(const Route& route) {
+  const auto& names = route.settings.get<RouteListenerKeys>().names;
+  return fmt::format("{}\n{}", route.conditions(), fmt::join(names.value_or(std::vector<std::string>()), " "));
 }
 
 void compare_routes(const GatewayOptions& before, const GatewayOptions& after, Losses& losses) {
   std::set<std::string> known;
   std::vector<const Route*> routes;
   routes.reserve(after.routes.size());
-  for (const Route& route : before.routes) known.insert(route.conditions());
+  for (const Route& route : before.routes) known.insert({route.conditions(), with_listeners(route)});
   for (const Route& route : after.routes) routes.push_back(&route);
   const SampleRouter router(std::move(routes));
   for (const Route& old : before.routes) {
@@ -49,7 +57,8 @@ void compare_routes(const GatewayOptions& before, const GatewayOptions& after, L
     for (const Route* heir : heirs_of(old, router)) {
       const bool has_same_target = !target.empty() && target == target_of(*heir);
       // What another route says was not meant for these requests.
-      const bool is_other = heir->conditions() != old.conditions() && known.contains(heir->conditions());
+      const bool is_other = (heir->conditions() != old.conditions() && known.contains(heir->conditions())) ||
+                            (with_listeners(*heir) != with_listeners(old) && known.contains(with_listeners(*heir)));
       if (!has_same_target && (is_other || heir->pattern() != old.pattern())) continue;
       for (const Protection& one : kProtections) {
         if (!is_weaker(*heir, old, one, after)) continue;

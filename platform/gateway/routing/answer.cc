@@ -56,7 +56,8 @@ struct AnswerKeys {
     fields.add("redirect", redirect, "Redirects instead of forwarding. A string is short for `to`.");
     fields.add("respond", respond, "Sends a fixed response instead of forwarding.");
     fields.add("publish", publish, "Publishes CloudEvents instead of forwarding. A string is short for `topic`.");
-    fields.add("files", files, "Serves the files of a folder instead of forwarding.");
+    fields.add("files", files,
+               "Serves the files of a folder. With a `service` or a `url`, that gets all other requests.");
   }
 };
 
@@ -101,10 +102,12 @@ Result<StagePtr> make_redirect_stage(const RedirectSettings& settings, const Rou
 
 Result<StagePtr> make_answer_stage(Setup& setup, const Route& route) {
   const auto& [redirect, respond, publish, files] = route.settings.get<AnswerKeys>();
-  const std::array kinds{!route.upstream().empty(), redirect.has_value(), respond.has_value(), publish.has_value(),
-                         files.has_value()};
+  const std::array kinds{!route.upstream().empty() || files.has_value(), redirect.has_value(), respond.has_value(),
+                         publish.has_value()};
   if (std::ranges::count(kinds, true) != 1)
-    return fail(Error::invalid_argument("set exactly one of service, url, redirect, respond, files and publish"));
+    return fail(
+        Error::invalid_argument("set exactly one of service, url, redirect, respond, files and publish; only files may "
+                                "stand beside a service or a url"));
   if (files) return make_static_file_stage(setup, route, *files);
   if (publish && setup.settings<Explaining>().trail)
     return std::make_shared<FixedResponseStage>(http::ResponseHead{.status = 202}, "");

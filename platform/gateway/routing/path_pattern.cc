@@ -96,6 +96,7 @@ Result<PathPattern> PathPattern::of(const Route& route) {
   if (is_internal_path(*canonical) && !route.admin_paths)
     return refuse("this is an admin path; to open it to the gateway's clients, add admin_paths: true");
   PathPattern pattern{.is_prefix = route.path.empty()};
+  if (route.match_slash) pattern.final_slash = canonical->ends_with('/');
   std::set<std::string_view> names;
   for (std::string_view rest = *canonical; rest.size() > 1;) {
     const std::string_view text = take_segment(rest);

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,8 @@ struct PathPattern {
   /// Whether the pattern also covers the paths below it, and the variable that receives them, if any.
   bool is_prefix = false;
   std::string rest_name;
+  /// Whether the path must end in a slash, or must not.
+  std::optional<bool> final_slash = std::nullopt;
   /// A further condition on the path, from `path_regex` or a final ":verb". Usually null.
   std::shared_ptr<const PathRegex> regex = nullptr;
 

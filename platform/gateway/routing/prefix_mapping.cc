@@ -35,7 +35,9 @@ std::optional<std::string> PrefixMapping::to_client(std::string_view path) const
 }
 
 void PrefixMapping::restore_location(http::Headers& response) const {
-  if (const auto mapped = to_client(response.get("location").value_or(""))) (void)response.set("location", *mapped);
+  const std::string_view location = response.get("location").value_or("");
+  if (knows_prefix && is_below_prefix(location, matched)) return;
+  if (const auto mapped = to_client(location)) (void)response.set("location", *mapped);
 }
 
 std::string PrefixMapping::with_client_path(std::string_view cookie) const {

@@ -20,6 +20,8 @@ struct PrefixMapping {
   std::string matched;
   /// What the upstream was told in X-Forwarded-Prefix, if anything. Its paths below that are already the client's.
   std::string announced = {};
+  /// Whether the same holds for a Location below `matched`.
+  bool knows_prefix = false;
 
   /// Precondition: the target starts with `matched`.
   std::string to_upstream(std::string_view target) const;

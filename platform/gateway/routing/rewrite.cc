@@ -10,6 +10,7 @@
 #include "platform/gateway/routing/target_template.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/failed_checks.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/http_error.h"
 
@@ -28,17 +29,21 @@ struct RewriteSettings {
   std::string prefix;
   std::string path;
   bool mount = false;
+  bool map_location = true;
 
   void declare(Fields& fields) {
     fields.add("prefix", prefix, "Replaces the matched prefix; `/` strips it. `Location` headers are mapped back.");
     fields.add("path", path,
                "Replaces the whole path. May have a query, and use path parameters, `{rest}`, `{path}` and `{host}`.");
     fields.add("mount", mount, "With `prefix`: also sends `X-Forwarded-Prefix`, and maps the paths of cookies back.");
+    fields.add("map_location", map_location,
+               "With `prefix`: `false` if the upstream's redirects have the client's paths.");
   }
   Result<> validate() const {
     FailedChecks failed;
     if (prefix.empty() == path.empty()) failed.check(fail(Error::invalid_argument("set either prefix or path")));
     if (mount && prefix.empty()) failed.refuse("mount", "needs prefix");
+    if (!map_location && prefix.empty()) failed.refuse("map_location", "needs prefix");
     if (prefix.find_first_of("{?") != std::string::npos) {
       failed.refuse("prefix", "use path for variables or a query");
     } else {
@@ -106,7 +111,10 @@ class PathRewriteStage final : public Stage {
 class PrefixRewriteStage final : public Stage {
  public:
   PrefixRewriteStage(std::size_t segments, const RewriteSettings& settings)
-      : segments_(segments), prefix_(trim_end(settings.prefix, "/")), mounts_(settings.mount) {}
+      : segments_(segments),
+        prefix_(trim_end(settings.prefix, "/")),
+        mounts_(settings.mount),
+        maps_location_(settings.map_location) {}
 
   Task<http::Response> handle(RequestContext* context, Next next) const override {
     const http::Request& request = context->request;
@@ -122,7 +130,8 @@ class PrefixRewriteStage final : public Stage {
     co_await replace_target(*context, mapping.to_upstream(request.target), is_event_path(prefix_));
     if (mounts_) announce_prefix(*context, mapping);
     http::Response response = co_await next(context);
-    mapping.restore_location(response.headers);
+    mapping.knows_prefix = keeps_prefix_single_;
+    if (maps_location_) mapping.restore_location(response.headers);
     if (mounts_) mapping.restore_cookie_paths(response.headers);
     co_return std::move(response);
   }
@@ -149,6 +158,8 @@ class PrefixRewriteStage final : public Stage {
   /// Without a trailing slash.
   const std::string prefix_;
   const bool mounts_;
+  const bool maps_location_;
+  const bool keeps_prefix_single_ = prefix_.empty() && edition::has("gateway.single_prefix");
 };
 
 Result<StagePtr> make_rewrite_stage(Setup&, const Route& route) {

@@ -38,7 +38,19 @@ void add_condition(Fields& fields, std::string_view key, T& value, std::string_v
               fmt::format("{} is empty, so it does not restrict the route; give it a value or remove it", key));
 }
 
+/// Whether no request of the route can reach a service, whose admin paths are for operators.
+bool is_web_route(const Fields& fields, const Route& route) {
+  for (const char* branch : {"split", "mirror"}) {
+    for (const SettingValue& target : entries_of(fields.lookup(branch))) {
+      if (member_of(target, "service").is_set()) return false;
+    }
+  }
+  return route.service.empty() && (!route.url.empty() || is_turned_on(fields.lookup("files")));
+}
+
 Result<> check_written_route(const Route& route) {
+  if (route.match_slash && (route.path.empty() || route.path.ends_with("**") || route.path.ends_with("...}")))
+    return fail(invalid_field("match_slash", "requires a path without ** or {name...}"));
   if (!route.path_prefix.empty() && !route.path_prefix.starts_with('/')) {
     return fail(invalid_field(
         "path_prefix",
@@ -63,6 +75,7 @@ std::string Route::conditions() const {
   for (const std::string& method : methods) text.append(method).append(&method == &methods.back() ? " " : ",");
   for (const std::string& host : hosts) text.append(host).append(&host == &hosts.back() ? "" : ",");
   text.append(path.empty() ? path_prefix : "=" + path);
+  if (match_slash) text.append(" exactly");
   if (!path_regex.empty()) text.append(" ~").append(path_regex);
   // A value may be a secret, so only a short checksum of the values appears.
   std::uint32_t checksum = 0;
@@ -75,6 +88,13 @@ std::string Route::conditions() const {
     }
   }
   return text.size() == plain_size ? text : fmt::format("{} {:08x}", text, checksum);
+}
+
+std::chrono::milliseconds Route::usual_deadline(std::chrono::milliseconds of_gateway) const {
+  // As in nginx. Long polling needs more than the 25 seconds of Socket.IO.
+  constexpr std::chrono::milliseconds kWebServerDeadline{60'000};
+  const bool is_for_web = !url.empty() && of_gateway == kDefaultDeadline && edition::has("gateway.web_defaults");
+  return is_for_web ? kWebServerDeadline : of_gateway;
 }
 
 void Route::apply_usual_preserve_host() {
@@ -95,6 +115,7 @@ void Route::declare(Fields& fields) {
   add_condition(
       fields, "path", path,
       "Matches a whole path. `{name}` and `*` match one segment; a final `{name...}` or `**` matches the rest.");
+  fields.add("match_slash", match_slash, "With `path`: tells `/a` from `/a/`, which otherwise match alike.");
   add_condition(fields, "path_regex", path_regex,
                 "With `path_prefix`: an RE2 expression that the whole path must match. Its groups are parameters.");
   add_condition(fields, "methods", methods, "The allowed methods; `GET` implies `HEAD`. Defaults to all.");
@@ -113,10 +134,12 @@ void Route::declare(Fields& fields) {
   fields.add("preserve_host", preserve_host,
              "Sends the client's `Host` upstream, instead of the service's name or the URL's host.");
   fields.add("grpc", grpc, "With `false`, requests that claim to be gRPC get the same limits and timeouts as others.");
+  admin_paths = admin_paths || (is_web_route(fields, *this) && edition::has("gateway.web_defaults"));
   fields.add("admin_paths", admin_paths,
-             "Also serves `/health`, `/ready`, `/metrics` and `/debug`, which are 404 otherwise.");
-  deadline = fields.duration_or("deadline", "deadline_ms", deadline,
-                                "The timeout for the response to start. Defaults to 15 seconds, and to none for gRPC.");
+             "Also serves `/health`, `/ready`, `/metrics` and `/debug`. In the edition, on for a `url` and `files`.");
+  deadline = fields.duration_or(
+      "deadline", "deadline_ms", deadline,
+      "The timeout for the response to start: 15s, for a `url` in the edition 60s, and none for gRPC.");
   fields.check(check_written_route(*this));
   for (const std::string& method : methods) {
     if (!is_common_method(method))
@@ -129,7 +152,7 @@ void Route::declare(Fields& fields) {
     if (feature.route_settings != nullptr) feature.route_settings(fields, settings);
   }
   const std::optional<TimeoutSettings>& timeouts = settings.get<ProtectionKeys>().timeouts;
-  if (timeouts && timeouts->first_byte > deadline.value_or(kDefaultDeadline))
+  if (timeouts && timeouts->first_byte > deadline.value_or(usual_deadline(kDefaultDeadline)))
     fields.warn("the deadline expires before timeouts.first_byte; raise deadline_ms or deadline");
 }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "platform/gateway/combinations/protections.h"
 #include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "skerry/http/internal/characters.h"
@@ -25,24 +26,17 @@ bool allows_method(const Route& route, std::string_view method) {
   return lists_method(route, method) || (IgnoringCase()(method, "HEAD") && lists_method(route, "GET"));
 }
 
-bool entries_overlap(const RouteTree::Entry& first, const RouteTree::Entry& second) {
-  const Route& a = *first.route;
-  const Route& b = *second.route;
-  const auto same = [](const PathPattern::Segment& x, const PathPattern::Segment& y) {
-    return x.is_variable || x == y;
-  };
-  const auto regex_of = [](const PathPattern& of) { return of.regex ? of.regex->identity() : ""; };
-  return first.pattern.is_prefix == second.pattern.is_prefix && regex_of(first.pattern) == regex_of(second.pattern) &&
-         first.headers == second.headers && first.query == second.query &&
-         std::ranges::equal(first.pattern.segments, second.pattern.segments, same) &&
-         (a.methods.empty() || b.methods.empty() ||
-          std::ranges::any_of(a.methods, [&](const std::string& method) { return lists_method(b, method); }));
+/// A route for all listeners may stand behind one for some.
+bool share_a_listener(const RouteListenerKeys& a, const RouteListenerKeys& b) {
+  if (!a.names || !b.names) return !a.names && !b.names;
+  return std::ranges::any_of(*a.names, [&](const std::string& name) { return b.has(name); });
 }
 
 /// Lower comes first. An explicit HEAD takes precedence over one that GET implies.
 auto entry_rank(const RouteTree::Entry& entry) {
   const Route& route = *entry.route;
-  return std::tuple(entry.pattern.is_prefix, !entry.pattern.regex, -std::ssize(entry.headers) - std::ssize(entry.query),
+  return std::tuple(entry.pattern.is_prefix, !entry.pattern.regex, !entry.pattern.final_slash.has_value(),
+                    -std::ssize(entry.headers) - std::ssize(entry.query),
                     route.match_headers_regex.size() + route.match_query_regex.size(), !lists_method(route, "HEAD"));
 }
 
@@ -54,9 +48,14 @@ bool matches_case(const PathPattern& pattern, std::string_view key) {
 }
 
 /// Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
+void note_found(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
+  lookup.found = &entry;
+  const auto differs = [&](const Route* passed) { return !have_same_access(*passed, *entry.route); };
+  if (std::ranges::any_of(lookup.in_other_case, differs)) lookup.ambiguity = kCaseAmbiguity;
+}
+
 void note_other_case(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
-  if (!entry.route->settings.empty()) lookup.ambiguity = kCaseAmbiguity;
-  lookup.passed_other_case = true;
+  lookup.in_other_case.push_back(entry.route);
 }
 
 template <class Pairs>
@@ -112,13 +111,27 @@ Result<> add_expressions(std::string_view key, const std::map<std::string, std::
 }  // namespace
 
 Result<RouteTree::Entry> RouteTree::Entry::of(const Route& route, PathPattern pattern) {
-  Entry entry{.route = &route, .pattern = std::move(pattern)};
+  Entry entry{.route = &route, .pattern = std::move(pattern), .listeners = &route.settings.get<RouteListenerKeys>()};
   for (const auto& [name, wanted] : route.match_headers) entry.headers.push_back({name, wanted});
   for (const auto& [name, wanted] : route.match_query) entry.query.push_back({name, wanted});
   Result<> added = add_expressions("match_headers_regex", route.match_headers_regex, entry.headers);
   if (added) added = add_expressions("match_query_regex", route.match_query_regex, entry.query);
   if (!added) return fail(std::move(added));
   return entry;
+}
+
+bool RouteTree::Entry::overlaps(const Entry& other) const {
+  const Route& a = *route;
+  const Route& b = *other.route;
+  const auto same = [](const PathPattern::Segment& x, const PathPattern::Segment& y) {
+    return x.is_variable || x == y;
+  };
+  const auto regex_of = [](const PathPattern& of) { return of.regex ? of.regex->identity() : ""; };
+  return pattern.is_prefix == other.pattern.is_prefix && pattern.final_slash == other.pattern.final_slash &&
+         regex_of(pattern) == regex_of(other.pattern) && headers == other.headers && query == other.query &&
+         std::ranges::equal(pattern.segments, other.pattern.segments, same) &&
+         (a.methods.empty() || b.methods.empty() ||
+          std::ranges::any_of(a.methods, [&](const std::string& method) { return lists_method(b, method); }));
 }
 
 std::size_t IgnoringCase::operator()(std::string_view text) const {
@@ -138,12 +151,17 @@ Result<> RouteTree::add(Entry entry) {
     if (!child) child = std::make_unique<RouteTree>();
     node = child.get();
   }
-  if (std::ranges::any_of(node->entries_, [&](const Entry& other) { return entries_overlap(entry, other); })) {
-    return fail(
-        Error::invalid_argument("another route has the same {} and method; give each its own methods, or remove one",
-                                entry.pattern.is_prefix ? "prefix" : "path"));
+  const auto collides = [&](const Entry& other) {
+    return entry.overlaps(other) && share_a_listener(*entry.listeners, *other.listeners);
+  };
+  if (std::ranges::any_of(node->entries_, collides)) {
+    return fail(Error::invalid_argument(
+        "another route has the same {} and method; give each its own methods or listeners, or remove one",
+        entry.pattern.is_prefix ? "prefix" : "path"));
   }
-  const auto place = std::ranges::upper_bound(node->entries_, entry_rank(entry), {}, entry_rank);
+  const auto place = std::ranges::find_if(node->entries_, [&](const Entry& other) {
+    return entry_rank(entry) < entry_rank(other) || (!other.listeners->names && entry.overlaps(other));
+  });
   node->entries_.insert(place, std::move(entry));
   return {};
 }
@@ -161,27 +179,37 @@ bool RouteTree::find_below(std::string_view rest, Lookup& lookup) const {
 bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
   const auto matches = [&](const Entry& entry) {
     const PathPattern& pattern = entry.pattern;
+    if (pattern.final_slash.has_value() && *pattern.final_slash != lookup.key.ends_with('/')) return false;
     return (is_whole_path || pattern.is_prefix) && (!pattern.regex || pattern.regex->matches_in_any_case(lookup.key)) &&
            meets_conditions(entry, lookup);
   };
+  const auto is_closed = [&](const Entry& entry) {
+    return !lookup.listener.empty() && !entry.listeners->has(lookup.listener);
+  };
   for (const Entry& entry : entries_) {
+    if (is_closed(entry)) {
+      if (matches(entry)) lookup.closed.emplace_back(this, &entry);
+      continue;
+    }
     // The routes after an expression are less specific, so they get the same care as a shorter prefix does below.
     if (entry.pattern.regex && matches(entry) && !matches_case(entry.pattern, lookup.key))
       note_other_case(entry, lookup);
     if (allows_method(*entry.route, lookup.method) && matches_case(entry.pattern, lookup.key) && matches(entry)) {
-      // A route without settings may be denied by default, while this one is public.
-      if (lookup.passed_other_case && !entry.route->settings.empty()) lookup.ambiguity = kCaseAmbiguity;
-      lookup.found = &entry;
+      note_found(entry, lookup);
+      lookup.deciding = &entry;
+      lookup.node = this;
       return true;
     }
   }
   for (const Entry& entry : entries_) {
     const Route& route = *entry.route;
-    if (!matches(entry)) continue;
+    if (is_closed(entry) || !matches(entry)) continue;
     if (!matches_case(entry.pattern, lookup.key)) {
       note_other_case(entry, lookup);
       continue;
     }
+    if (lookup.allow.empty()) lookup.deciding = &entry;
+    lookup.node = this;
     lookup.allow.insert(route.methods.begin(), route.methods.end());
     if (route.methods.empty()) lookup.allow.insert({"DELETE", "GET", "OPTIONS", "PATCH", "POST", "PUT"});
     if (allows_method(route, "HEAD")) lookup.allow.insert("HEAD");

@@ -11,6 +11,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "platform/gateway/listener_keys.h"
 #include "platform/gateway/routing/path_pattern.h"
 #include "skerry/http/head.h"
 
@@ -41,7 +42,10 @@ class RouteTree {
     PathPattern pattern;
     std::vector<Condition> headers = {};
     std::vector<Condition> query = {};
+    const RouteListenerKeys* listeners = nullptr;
 
+    /// Whether the two match a common request, on whichever listener, and neither is more specific.
+    bool overlaps(const Entry& other) const;
     /// Fails with INVALID_ARGUMENT for a malformed expression.
     static Result<Entry> of(const Route& route, PathPattern pattern);
   };
@@ -50,14 +54,21 @@ class RouteTree {
     /// The path's routing key.
     std::string_view key;
     const http::RequestHead* request = nullptr;
+    /// If not empty, the routes of other listeners are passed over.
+    std::string_view listener = {};
 
     const Entry* found = nullptr;
+    /// `found`, or else the first route that has added to `allow`, and the node that has it.
+    const Entry* deciding = nullptr;
+    const RouteTree* node = nullptr;
     /// Not empty if routes match in everything but the method.
     std::set<std::string_view> allow = {};
     /// Why an upstream might attribute the request to another route; otherwise empty.
     std::string_view ambiguity = {};
-    /// Whether a more specific route differs from the path only in case.
-    bool passed_other_case = false;
+    /// The routes of other listeners that match the path, in any case, and would have come first.
+    std::vector<std::pair<const RouteTree*, const Entry*>> closed = {};
+    /// The more specific routes that differ from the path only in case.
+    std::vector<const Route*> in_other_case = {};
   };
 
   /// Fails if another route matches the same requests. The route must outlive the tree.

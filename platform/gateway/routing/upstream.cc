@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "platform/gateway/routing/upstream.h"
 
+#include <algorithm>
+
 #include "platform/gateway/stage/dry_run.h"
 #include "platform/gateway/stage/feature.h"
 #include "platform/settings/service_name.h"
@@ -46,10 +48,29 @@ struct UpstreamTlsClient final : Component {
 
 }  // namespace
 
+void check_socket_address(Fields& fields, std::string_view key, std::string_view address) {
+  if (!is_socket_url(address)) return;
+  const std::string_view path = address.substr(net::kUnixPrefix.size());
+  const auto may_name_it = [&](const std::string& remote) {
+    return key == "url" ? remote == "routes" || remote == "defaults" : remote == "upstreams";
+  };
+  if (std::ranges::any_of(fields.rules().remote_keys, may_name_it)) {
+    fields.refuse(key,
+                  "a document from the registry cannot name the gateway's sockets; move this setting to the project "
+                  "file, or set registry_config.allow_local_references there");
+  } else if ((!path.starts_with('/') && !path.starts_with("${")) || path.contains(":/")) {
+    fields.refuse(key, "expected an absolute path, such as unix:/run/app.sock");
+  } else if (const Result<net::Address> usable = net::Address::from_path(path); !usable) {
+    fields.refuse(key, usable.error().message());
+  }
+}
+
 void declare_upstream(Fields& fields, Route& route) {
   constexpr std::size_t kMaxServiceNameBytes = 63;
   fields.add("service", route.service, "A service in the registry.");
-  fields.add("url", route.url, "Instead of `service`: a server, as `http://host:port` or `https://host`.");
+  fields.add("url", route.url,
+             "Instead of `service`: a server, as `http://host:port`, `https://host` or `unix:/path`.");
+  check_socket_address(fields, "url", route.url);
   std::optional<WrittenProtocol> protocol;
   fields.add("protocol", protocol, "Defaults to `http2` for a service and `http1` for a URL. gRPC needs `http2`.");
   const bool is_http1 = protocol ? protocol == WrittenProtocol::kHttp1 : !route.url.empty();
@@ -71,10 +92,12 @@ Result<> normalize_upstream(Route& route) {
     return {};
   }
   if (!route.service.empty()) return refuse("set either a service or a url, not both");
+  if (is_socket_url(route.url)) return {};
   const Result<http::Uri> uri = http::Uri::parse(route.url);
   if (!uri) {
     return refuse(
-        "url: expected one http://host:port or https://host:port without credentials, also for WebSockets and gRPC");
+        "url: expected one http://host:port or https://host:port without credentials, also for WebSockets and gRPC, "
+        "or unix:/path");
   }
   if (uri->target() != "/") return refuse("url: remove the path and query; use rewrite to change the request's path");
   route.url = uri->scheme + "://" + uri->authority();

@@ -40,6 +40,7 @@ Feature fault_feature();
 Feature mirror_feature();
 Feature rewrite_feature();
 Feature split_feature();
+Feature sticky_feature();
 
 // own_stages/, tcp/, tls/ and transcoding/
 Feature early_own_stages_feature();
@@ -91,6 +92,7 @@ std::span<const Feature> request_features() {
       labelled(rewrite_feature(), {"rewrite"}),
       labelled(request_headers_feature(), {"request_headers"}),
       labelled(mirror_feature(), {"mirror", "may send a copy elsewhere"}),
+      labelled(sticky_feature(), {"sticky"}),
       labelled(split_feature(), {"split"}),
   };
   return kFeatures;

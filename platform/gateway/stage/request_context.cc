@@ -50,6 +50,7 @@ std::shared_ptr<RequestContext> RequestContext::fork() const {
   copy->request_id = request_id;
   copy->identity = identity;
   copy->original_target = original_target;
+  copy->sticky_key = sticky_key;
   copy->is_grpc = is_grpc;
   copy->from_trusted_proxy = from_trusted_proxy;
   copy->header_edits = header_edits;

@@ -40,6 +40,8 @@ struct RequestContext : std::enable_shared_from_this<RequestContext> {
   std::shared_ptr<const skerry::auth::Identity> identity;
   /// The target before a rewrite; otherwise empty.
   std::string original_target;
+  /// Requests with the same key stay together; see `sticky`. May be empty.
+  std::string sticky_key;
   /// The last error that error_response() converted, and its HTTP status or 0. A gRPC error is sent with status 200.
   std::optional<Error> last_error;
   int error_status = 0;

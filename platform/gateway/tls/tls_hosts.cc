@@ -89,14 +89,29 @@ Result<> TlsHosts::load(Setup& setup, const TlsSettings& settings) {
     named_[key] = {*server, rules, own.empty() ? wider.files : own};
   }
   if (!settings.acme) return {};
+  for (const CertificateSettings& further : settings.handshake.certificates) {
+    for (std::string& name : names_in_certificate(further.cert.value)) with_own_files_.insert(std::move(name));
+  }
+  for (const auto& [key, host] : keys) {
+    if (!host->handshake.files().empty()) with_own_files_.insert(key);
+  }
   AcmeCertificates::Hosts wanted;
-  for (const std::string& name : settings.acme->hosts) wanted[name] = rules_for(name);
+  for (const std::string& name : settings.acme->hosts) wanted[name] = rules_below(name);
   auto acme = setup.component<AcmeCertificates>("", std::pair(*settings.acme, wanted), [&] {
     return AcmeCertificates::make(*settings.acme, wanted, setup.options().registry);
   });
   if (!acme) return fail(std::move(acme).error().annotate("acme"));
   acme_ = *std::move(acme);
   return {};
+}
+
+AcmeCertificates::AllRules TlsHosts::rules_below(const std::string& name) const {
+  AcmeCertificates::AllRules all{rules_for(name)};
+  for (const auto& [key, entry] : named_) {
+    if (name.starts_with('*') && key.ends_with(name.substr(1)) && std::ranges::count(all, entry.rules) == 0)
+      all.push_back(entry.rules);
+  }
+  return all;
 }
 
 const TlsHosts::Entry& TlsHosts::entry_for(std::string_view host) const {
@@ -110,7 +125,13 @@ TlsHosts::Choice TlsHosts::choose(const ClientHello& hello) const {
   if (acme_ && std::ranges::count(hello.protocols, kAcmeProtocol) > 0)
     return {.server = acme_->challenge_server(hello.server_name), .is_challenge = true};
   const Entry& entry = entry_for(hello.server_name);
-  return {.server = acme_ ? acme_->server_for(hello.server_name, entry.server) : entry.server, .rules = entry.rules};
+  if (!acme_) return {.server = entry.server, .rules = entry.rules};
+  std::string name = hello.server_name;
+  std::shared_ptr<net::TlsServer> other = entry.server;
+  // A certificate for the very name comes before a wildcard.
+  if (!with_own_files_.contains(name))
+    other = acme_->server_for(name.replace(0, name.find('.'), "*"), entry.rules, other);
+  return {.server = acme_->server_for(hello.server_name, entry.rules, other), .rules = entry.rules};
 }
 
 }  // namespace skerry::platform::gateway

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,12 +48,16 @@ class TlsHosts {
   };
 
   Result<> load(Setup& setup, const TlsSettings& settings);
+  /// Those of the names that a certificate for `name` covers.
+  AcmeCertificates::AllRules rules_below(const std::string& name) const;
   const Entry& entry_for(std::string_view host) const;
 
   Entry default_;
   /// The key of "*.shop.example" is ".shop.example".
   std::map<std::string, Entry, std::less<>> named_;
   std::shared_ptr<AcmeCertificates> acme_;
+  /// The names of `certificates`, and of `hosts` that have files. Only set beside `acme_`.
+  std::set<std::string> with_own_files_;
 };
 
 }  // namespace skerry::platform::gateway

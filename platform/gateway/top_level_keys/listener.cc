@@ -54,20 +54,6 @@ Result<StagePtr> make_https_redirect_stage(Setup& setup) {
   return std::make_shared<HttpsRedirectStage>(keys);
 }
 
-struct RouteListenerKeys {
-  std::optional<std::vector<std::string>> names;
-
-  void declare(Fields& fields) {
-    if (fields.add("listeners", names,
-                   "Only these listeners serve the route; the others answer 404. The first is `main`.") &&
-        names->empty()) {
-      fields.refuse("listeners", "name at least one listener");
-    }
-    if (fields.removes_default("listeners"))
-      object_to(fields, "listeners", "listeners has no value, which opens the route on all of them; list them");
-  }
-};
-
 class ListenerFilterStage final : public Stage {
  public:
   explicit ListenerFilterStage(const std::vector<std::string>& names) : names_(names) {}
@@ -100,9 +86,15 @@ Result<StagePtr> make_listener_filter_stage(Setup& setup, const Route& route) {
 
 }  // namespace
 
+void RouteListenerKeys::declare(Fields& fields) {
+  if (fields.add("listeners", names, "Only these listeners serve the route. The first is `main`.") && names->empty())
+    fields.refuse("listeners", "name at least one listener");
+  if (fields.removes_default("listeners"))
+    object_to(fields, "listeners", "listeners has no value, which opens the route on all of them; list them");
+}
+
 bool is_served_on(const Route& route, std::string_view listener) {
-  const auto& names = route.settings.get<RouteListenerKeys>().names;
-  return !names || std::ranges::count(*names, listener) > 0;
+  return route.settings.get<RouteListenerKeys>().has(listener);
 }
 
 void ListenerSettings::declare(Fields& fields) {

@@ -165,7 +165,7 @@ Result<StagePtr> make_transcoding_stage(Setup& setup, const Route& route) {
   auto schema = setup.component<SchemaCache>(
       route.upstream(), *settings, [&] { return std::make_shared<SchemaCache>(route.upstream(), *settings); });
   Route limited = route;
-  limited.deadline = route.deadline.value_or(setup.options().limits.deadline);
+  limited.deadline = route.deadline.value_or(route.usual_deadline(setup.options().limits.deadline));
   return std::make_shared<TranscodingStage>(std::move(schema), std::move(limited));
 }
 

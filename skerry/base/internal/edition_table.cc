@@ -139,6 +139,28 @@ constexpr Change kChanges[] = {
      "[x-forwarded-for, x-forwarded-proto]"},
     {k2027, kGateway, "gateway.defaults.preserve_host",
      "Upstreams get the client's `Host`, except on routes to an `https` URL.", "true"},
+    {k2027, kGateway, "gateway.web_defaults",
+     "Routes to a `url` or to `files` also serve `/health`, `/ready`, `/metrics` and `/debug`; write `admin_paths: "
+     "false` if the server keeps those for operators. A `url` has 60 seconds to respond. Precompressed files are "
+     "used."},
+    {k2027, kGateway, "gateway.match_listeners",
+     "On other listeners, the requests of a route with `listeners` go to the next route instead of getting 404, unless "
+     "that leads to the same server, or both serve files."},
+    {k2027, kGateway, "gateway.sticky_instances", "`sticky` also keeps a caller on one instance or address."},
+    {k2027, kGateway, "gateway.case_by_access",
+     "A path that differs from another route's only in case gets 400 only if the two routes differ in who may call "
+     "them."},
+    {k2027, kGateway, "gateway.single_prefix",
+     "Where `rewrite` strips a prefix, a `Location` that already begins with it does not get it again."},
+    {k2027, kGateway, "gateway.encoded_etags",
+     "`compression` marks a strong `ETag` with the coding instead of weakening it, and takes the mark off conditional "
+     "requests, so that `If-Match` works."},
+    {k2027, kGateway, "gateway.openapi_first",
+     "With `openapi: true`, a route for `/` answers `/openapi.json` with the gateway's document, behind its own "
+     "`auth`."},
+    {k2027, kGateway, "gateway.restart_logins",
+     "A browser that returns from a login whose cookie is gone signs in again instead of getting 401. The `state` "
+     "grows by up to 400 bytes."},
     {k2027, kGateway, "gateway.session_grace",
      "While the identity provider is down, a login with `refresh` gets 503 once its refresh is an hour overdue."},
     {k2027, kGateway, "gateway.whole_reloads",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/http/client/response_reader.h"
 #include "skerry/http/client/send.h"
-#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/internal/content_coding.h"
 
 namespace skerry::http::internal {
 namespace {

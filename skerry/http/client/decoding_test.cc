@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "skerry/http/compress.h"
-#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/internal/content_coding.h"
 #include "skerry/http/routes.h"
 #include "skerry/http/testing/socket.h"
 

@@ -18,6 +18,7 @@ namespace {
 /// The maximum unread body bytes buffered before applying backpressure to the server.
 constexpr std::size_t kMaxBufferedBodyBytes = 128 * 1024;
 constexpr std::size_t kMaxIdleBufferBytes = 4 * 1024;
+constexpr std::chrono::seconds kRestOfRequestTimeout{30};
 
 /// With these schemes, a server may attribute every later request on the connection to the same user (RFC 4559).
 bool authenticates_connection(Headers::Field field) {
@@ -211,6 +212,8 @@ void Http1Client::finish_response() {
   const bool sent = request_ended_ && connection_.unwritten_bytes() == 0;
   if (!keep_alive_ || !sent || closing_) {
     closing_ = true;
+    // A server that has answered may never read the rest.
+    if (!sent) connection_.set_end(steady_now() + kRestOfRequestTimeout, std::chrono::milliseconds(0));
     connection_.close_after_flush();
   } else {
     set_idle_deadline();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/internal/content_coding.h"
 
 #include <brotli/decode.h>
 #include <brotli/encode.h>

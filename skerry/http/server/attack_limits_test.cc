@@ -8,7 +8,7 @@
 
 #include "skerry/async/race.h"
 #include "skerry/http/compress.h"
-#include "skerry/http/compression/content_coding.h"
+#include "skerry/http/internal/content_coding.h"
 #include "skerry/http/middleware.h"
 #include "skerry/http/testing/attack.h"
 

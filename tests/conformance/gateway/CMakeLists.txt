@@ -8,6 +8,7 @@ function(gateway_conformance_test script)
 endfunction()
 
 gateway_conformance_test(nginx_test.py)
+gateway_conformance_test(sites_test.py)
 gateway_conformance_test(reflection_test.py)
 gateway_conformance_test(edge_test.py)
 gateway_conformance_test(frameworks_test.py)

@@ -9,14 +9,26 @@ import json
 import secrets
 import socket
 import ssl
+import subprocess
+import sys
 import threading
 
 import proxies
 import running
+from standalone import binary
 
 HOST = "shop.test"
 ACCOUNT_KEY = secrets.token_urlsafe(32)
 DAY = 86400
+DNS_COMMAND = """#!{python}
+import http.client, json, sys
+action, name, value = sys.argv[1:]
+print(action, name, file=open({log!r}, "a"))
+server = http.client.HTTPConnection("127.0.0.1", {port})
+path = "/set-txt" if action == "present" else "/clear-txt"
+server.request("POST", path, json.dumps({{"host": name, "value": value}}))
+sys.exit(server.getresponse().status != 200)
+"""
 
 
 def state_of(gateway, host=HOST):
@@ -29,7 +41,7 @@ class Acme(proxies.GatewayCase):
         super().setUp()
         self.https, self.http, self.api, self.management, dns, dns_management = running.free_ports(6)
         self.cert, self.key = self.certificate("pebble")
-        self.dns = f"127.0.0.1:{dns}"
+        self.dns, self.dns_management = f"127.0.0.1:{dns}", dns_management
         self.start("pebble-challtestsrv", "-dns01", self.dns, "-management", f"127.0.0.1:{dns_management}",
                    "-defaultIPv6=", "-http01=", "-https01=", "-tlsalpn01=").wait_for_port(dns_management)
         self.roots = ""
@@ -71,7 +83,7 @@ class Acme(proxies.GatewayCase):
                     secure.sendall(f"GET / HTTP/1.0\r\nhost: {host}\r\n\r\n".encode())
                     self.assertIn(b" 200 ", secure.recv(100))
                     return secure.getpeercert()["serialNumber"]
-            except ssl.SSLError:
+            except (ssl.SSLError, ConnectionError):
                 return None
 
     def until_served(self, gateway, host=HOST, other_than=None):
@@ -119,6 +131,60 @@ class Acme(proxies.GatewayCase):
         self.until_state(gateway, "ok")
         answer = running.request(f"http://127.0.0.1:{self.http}", "GET", "/a?b", headers={"host": HOST})
         self.assertEqual((answer.status, answer.headers["location"]), (308, f"https://{HOST}/a?b"))
+
+    def dns_command(self, text):
+        path = self.folder / "dns-hook"
+        path.write_text(text)
+        path.chmod(0o700)
+        return {"dns_command": path.name, "dns_delay": "0s"}
+
+    def test_a_wildcard_by_dns_serves_each_name_with_its_own_rules(self):
+        self.pebble()
+        log = self.folder / "dns.log"
+        hook = self.dns_command(DNS_COMMAND.format(python=sys.executable, log=str(log), port=self.dns_management))
+        rules = [{"names": ["new.shop.test"], "min_version": "1.3"},
+                 {"names": ["staff.shop.test"], "client_ca": self.cert}]
+        settings = {"hosts": ["*.shop.test", HOST], "tls": {"hosts": rules}, "port": 0, **hook}
+        gateway = self.front(**settings)
+        wildcard = self.until_served(gateway, "a.shop.test")
+        self.assertNotEqual(self.until_served(gateway), wildcard)
+        self.assertEqual([self.serial(gateway, name) for name in ("new.shop.test", "a.b.shop.test", "staff.shop.test")],
+                         [wildcard, None, None])
+        self.assertIsNone(self.serial(gateway, "new.shop.test", ssl.TLSVersion.TLSv1_2))
+        self.assertEqual(log.read_text().splitlines(),
+                         ["present _acme-challenge.shop.test.", "cleanup _acme-challenge.shop.test."] * 2)
+        gateway.wait_until("it is stored", lambda: list(self.folder.glob("acme/*/_.shop.test.pem")))
+        gateway.stop()
+        # A name whose own order fails keeps the wildcard, and one with its own file keeps that.
+        own_cert, own_key = self.certificate("own.shop.test")
+        settings |= self.dns_command("#!/bin/sh\nfalse") | {
+            "hosts": ["*.shop.test", "b.shop.test"], "tls": {"certificates": [{"cert": own_cert, "key": own_key}]}}
+        gateway = self.front(**settings)
+        self.assertEqual(self.serial(gateway, "b.shop.test"), wildcard)
+        with open(own_cert) as own:
+            self.roots = own.read()
+        self.assertTrue(self.serial(gateway, "own.shop.test"))
+
+    def test_explain_shows_the_rule_of_a_host_and_takes_any_query(self):
+        path = self.folder / "explained.yaml"
+        tls = {"cert": self.cert, "key": self.key, "hosts": [{"names": ["staff.test"], "client_ca": self.cert}]}
+        path.write_text(json.dumps({"gateway": {"tls": tls, "routes": [{"path_prefix": "/", "url": "http://app"}]}}))
+        for url, expected in [("https://staff.test/", "client certificate +required, from .*pebble.crt"),
+                              ("http://staff.test/", "refused +this host requires a client certificate"),
+                              ('https://shop.test/?q="a"%', '(?s)client certificate +not asked for.*GET /.q="a"%\n')]:
+            shown = subprocess.run([binary("skerry"), "gateway", "explain", "-f", str(path), url],
+                                   capture_output=True, text=True, check=False)
+            self.assertRegex(shown.stdout + shown.stderr, expected)
+
+    def test_says_why_the_dns_command_does_not_work(self):
+        self.pebble()
+        for number, (script, reason) in enumerate([
+                ("#!/bin/sh\necho the token has expired; exit 3", "exited with code 3: the token has expired"),
+                ("#!/bin/sh\ntrue", "dns-01: .*check that dns_command publishes"),
+                ("#!/no/such/shell", "dns_command present _acme-challenge.shop.test.: .*dns-hook")]):
+            gateway = self.front(port=0, storage=f"acme-{number}", retry_delay="1h", **self.dns_command(script))
+            self.assertRegex(self.until_state(gateway, "failing")["reason"], reason)
+            gateway.stop()
 
     def test_renews_and_recovers_from_an_outage_that_outlasts_the_certificate(self):
         server = self.pebble(lifetime=12)

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds the key by which a caller stays on one side of a split and on one instance, and issues its cookie.
+#include <algorithm>
+
+#include "platform/gateway/releases/branch.h"
+#include "platform/gateway/stage/feature.h"
+#include "skerry/auth/identity.h"
+#include "skerry/base/ids.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/http/cookie.h"
+
+namespace skerry::platform::gateway {
+namespace {
+
+constexpr std::chrono::days kStickyCookieLife{30};
+
+struct Stickiness {
+  enum class By : std::uint8_t { kNothing, kSubject, kAddress, kHeader, kCookie };
+  By by = By::kNothing;
+  std::string name = {};
+
+  static Result<Stickiness> parse(std::string_view text) {
+    if (text == "subject") return Stickiness{By::kSubject};
+    if (text == "address") return Stickiness{By::kAddress};
+    const std::string name(text.substr(text.find(':') + 1));
+    if (http::is_valid_field_name(name) && text.starts_with("header:")) return Stickiness{By::kHeader, name};
+    if (http::is_valid_field_name(name) && text.starts_with("cookie:")) return Stickiness{By::kCookie, name};
+    return fail(Error::invalid_argument("expected subject, address, header:NAME or cookie:NAME"));
+  }
+
+  /// Empty if the request has none.
+  std::string_view key_of(const RequestContext& context) const {
+    if (by == By::kHeader) return context.header(name).value_or("");
+    if (by == By::kCookie) return context.request.cookie(name).value_or("");
+    return by == By::kSubject && context.identity ? context.identity->subject : context.client_address;
+  }
+};
+
+struct StickyKeys {
+  Stickiness sticky;
+
+  void declare(Fields& fields) {
+    fields.add("sticky", sticky,
+               "Keeps a caller on one side of `split`, and in the edition on one instance: `subject`, `address`, "
+               "`header:NAME` or `cookie:NAME`.");
+  }
+};
+
+class StickyStage final : public Stage {
+ public:
+  explicit StickyStage(const Stickiness& sticky) : sticky_(sticky) {}
+
+  Task<http::Response> handle(RequestContext* context, Next next) const override {
+    context->sticky_key = sticky_.key_of(*context);
+    const bool needs_cookie = context->sticky_key.empty() && sticky_.by == Stickiness::By::kCookie;
+    return needs_cookie ? issue_cookie(context, next) : next(context);
+  }
+
+ private:
+  Task<http::Response> issue_cookie(RequestContext* context, Next next) const {
+    context->sticky_key = random_id();
+    http::Response response = co_await next(context);
+    // The cookie may be the upstream's own.
+    const auto is_same = [&](std::string_view cookie) { return cookie.starts_with(sticky_.name + "="); };
+    if (std::ranges::none_of(response.headers.get_all("set-cookie"), is_same)) {
+      (void)http::set_cookie(response, {.name = sticky_.name,
+                                        .value = context->sticky_key,
+                                        .max_age = kStickyCookieLife,
+                                        .secure = context->client_scheme() == "https"});
+    }
+    co_return std::move(response);
+  }
+
+  const Stickiness& sticky_;
+};
+
+Result<StagePtr> make_sticky_stage(Setup&, const Route& route) {
+  const Stickiness& sticky = route.settings.get<StickyKeys>().sticky;
+  if (sticky.by == Stickiness::By::kNothing || route.upstream().empty()) return nullptr;
+  if (!has_split(route) && !edition::has("gateway.sticky_instances")) return nullptr;
+  return std::make_shared<StickyStage>(sticky);
+}
+
+}  // namespace
+
+Feature sticky_feature() { return {.route_settings = section<StickyKeys>, .route_stage = make_sticky_stage}; }
+
+}  // namespace skerry::platform::gateway
