@@ -13,7 +13,7 @@ add_custom_command(OUTPUT ${shim} DEPENDS simulator_shim servers/embed_shim.cmak
     -P ${CMAKE_CURRENT_SOURCE_DIR}/servers/embed_shim.cmake)
 
 skerry_library(simulator
-  SRCS schedule/explorer.cc schedule/schedule.cc schedule/shrink.cc schedule/sweeps.cc
+  SRCS schedule/explorer.cc schedule/schedule.cc schedule/shrink.cc
        stage/database_reader.cc stage/paged_file.cc stage/sqlite_disk.cc stage/stage.cc ${escapes}
        broker/admin.cc broker/broker.cc broker/consumer.cc broker/producer.cc
        watch/event_audit.cc watch/sql_watch.cc watch/telemetry_watch.cc
