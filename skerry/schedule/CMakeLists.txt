@@ -1,9 +1,9 @@
 skerry_library(schedule
-  SRCS job.cc calendar/calendar.cc calendar/cron.cc calendar/time_zone.cc runner/decisions.cc runner/job_reporter.cc
+  SRCS job.cc calendar/calendar.cc calendar/cron.cc runner/decisions.cc runner/job_reporter.cc
        runner/job_runner.cc runner/job_store.cc internal/job_routes.cc internal/scheduler.cc internal/timetable.cc
        internal/job_tables.cc
   DEPS skerry::durable skerry::http skerry::resilience skerry::sql skerry::telemetry
-  TESTS calendar/calendar_test.cc calendar/time_zone_test.cc runner/decisions_test.cc internal/scheduler_test.cc
+  TESTS calendar/calendar_test.cc runner/decisions_test.cc internal/scheduler_test.cc
   ON_POSTGRES SchedulerTest.*
   TEST_DEPS skerry::disk skerry_sql_testing)
 

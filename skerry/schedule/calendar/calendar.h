@@ -7,11 +7,13 @@
 #include <optional>
 #include <utility>
 
+#include "skerry/base/internal/time_zone.h"
 #include "skerry/schedule/calendar/cron.h"
-#include "skerry/schedule/calendar/time_zone.h"
 #include "skerry/schedule/job.h"
 
 namespace skerry::schedule::internal {
+
+using skerry::internal::TimeZone;
 
 class Calendar {
  public:

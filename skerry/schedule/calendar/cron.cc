@@ -7,11 +7,14 @@
 #include <vector>
 
 #include "skerry/base/internal/quantity.h"
+#include "skerry/base/internal/scanning.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/schedule/calendar/scanning.h"
 
 namespace skerry::schedule::internal {
 namespace {
+
+using skerry::internal::kDaySeconds, skerry::internal::kHourSeconds;
+using skerry::internal::take_character, skerry::internal::take_number;
 
 // The rarest date, a fifth Monday in February, can be 40 years away.
 constexpr std::chrono::days kMaxCronSearch{41 * 366};

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string_view>
 
-namespace skerry::schedule::internal {
+namespace skerry::internal {
 
 inline constexpr std::int64_t kHourSeconds = 3600;
 inline constexpr std::int64_t kDaySeconds = 24 * kHourSeconds;
@@ -29,4 +29,4 @@ inline std::optional<unsigned> take_number(std::string_view& text, unsigned min,
   return value;
 }
 
-}  // namespace skerry::schedule::internal
+}  // namespace skerry::internal

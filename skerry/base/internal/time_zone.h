@@ -12,7 +12,7 @@
 
 #include "skerry/base/result.h"
 
-namespace skerry::schedule::internal {
+namespace skerry::internal {
 
 class TimeZone {
  public:
@@ -41,4 +41,4 @@ class TimeZone {
   std::vector<Period> periods_;
 };
 
-}  // namespace skerry::schedule::internal
+}  // namespace skerry::internal

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/schedule/calendar/time_zone.h"
+#include "skerry/base/internal/time_zone.h"
 
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <cstdlib>
 #include <ctime>
 #include <fstream>
 #include <sstream>
 
-#include "skerry/disk/temporary_directory.h"
-
-namespace skerry::schedule::internal {
+namespace skerry::internal {
 namespace {
 
 // Both sides of every change from 1971 to 2100, and a time in every season.
@@ -62,12 +61,14 @@ TEST(TimeZone, permanent_daylight_saving_time_never_changes) {
 }
 
 TEST(TimeZone, only_names_need_a_database) {
-  const disk::TemporaryDirectory empty;
-  for (const std::filesystem::path& database : {empty.path(), empty.path() / "missing"}) {
+  const std::filesystem::path empty = ::testing::TempDir() + fmt::format("skerry-no-zones-{}", ::getpid());
+  std::filesystem::create_directory(empty);
+  for (const std::filesystem::path& database : {empty, empty / "missing"}) {
     EXPECT_EQ(TimeZone::load("UTC", database).value().period_at(0).offset, 0);
     EXPECT_EQ(TimeZone::load("-03:30", database).value().period_at(0).offset, -12'600);
     EXPECT_TRUE(TimeZone::load("Asia/Shanghai", database).error().message().contains("install the package tzdata"));
   }
+  std::filesystem::remove(empty);
 }
 
 TEST(TimeZone, refuses_unknown_names) {
@@ -88,4 +89,4 @@ TEST(TimeZone, refuses_damaged_files) {
 }
 
 }  // namespace
-}  // namespace skerry::schedule::internal
+}  // namespace skerry::internal

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "skerry/schedule/calendar/time_zone.h"
+#include "skerry/base/internal/time_zone.h"
 
 #include <algorithm>
 #include <bit>
@@ -9,10 +9,10 @@
 #include <fstream>
 
 #include "skerry/base/byte_order.h"
+#include "skerry/base/internal/scanning.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/schedule/calendar/scanning.h"
 
-namespace skerry::schedule::internal {
+namespace skerry::internal {
 namespace {
 
 constexpr std::size_t kMaxZoneBytes = 64 * 1024;
@@ -190,4 +190,4 @@ const TimeZone::Period& TimeZone::period_at(std::int64_t time) const {
   return *std::prev(std::ranges::upper_bound(periods_, time, {}, &Period::begin));
 }
 
-}  // namespace skerry::schedule::internal
+}  // namespace skerry::internal
