@@ -202,7 +202,7 @@ Task<bool> Database::claim_fill(Transaction& tx, std::string name) {
 // On MySQL, DDL in the body would commit an earlier record, and a crash would then leave the fill half done for ever.
 Task<> Database::complete_fill(Transaction& tx, std::string name) {
   if (tx.engine() == Engine::kMysql)
-    co_await tx.execute("insert into skerry_fills values (?, current_timestamp)", std::move(name));
+    co_await tx.execute("insert into skerry_fills values (?, utc_timestamp)", std::move(name));
 }
 
 Task<> Database::migrate(std::vector<Migration> steps) {

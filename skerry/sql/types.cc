@@ -81,6 +81,10 @@ class TimestampParser {
   bool failed_ = false;
 };
 
+Error zero_date() {
+  return Error::internal("found the date 0000-00-00; add zero-dates=null to the MySQL URL, and read a std::optional");
+}
+
 // Returns the length of the first element in a comma-separated list, or 0 if its quotes or braces do not match.
 std::size_t array_element_length(std::string_view list) {
   bool quoted = false;
@@ -158,6 +162,7 @@ Result<Timestamp> Codec<Timestamp>::decode(const Value& value) {
   if (*text == "-infinity") return Timestamp::min();
   if (*text == "infinity") return Timestamp::max();
   if (const auto time = TimestampParser(*text).parse()) return *time;
+  if (text->starts_with("0000-00-00")) return fail(zero_date());
   return fail(Error::internal("expected an ISO 8601 date or timestamp"));
 }
 
@@ -169,6 +174,7 @@ Value internal::DefaultCodec<std::chrono::year_month_day>::encode(std::chrono::y
 Result<std::chrono::year_month_day> internal::DefaultCodec<std::chrono::year_month_day>::decode(const Value& value) {
   auto text = value_as_text(value);
   if (!text) return fail(std::move(text));
+  if (text->starts_with("0000-00-00")) return fail(zero_date());
   constexpr std::string_view kMidnight = " 00:00:00.000000Z";  // of a sys_days on SQLite
   if (text->ends_with(kMidnight)) text->resize(text->size() - kMidnight.size());
   auto date = skerry::internal::StandardMapping<std::chrono::year_month_day>::decode(*text);

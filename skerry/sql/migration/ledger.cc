@@ -131,7 +131,8 @@ Task<bool> is_applied(Transaction& tx, const MigrationStep* step) {
 }
 
 Task<> record_step(Transaction& tx, const MigrationStep* step, std::string ledger) {
-  co_await tx.execute(fmt::format("insert into {} values ({}, ?, ?, current_timestamp)", ledger, version_parameter(tx)),
+  const char* now = tx.engine() == Engine::kMysql ? "utc_timestamp" : "current_timestamp";
+  co_await tx.execute(fmt::format("insert into {} values ({}, ?, ?, {})", ledger, version_parameter(tx), now),
                       step->version.key(), step->name, step->checksum());
 }
 

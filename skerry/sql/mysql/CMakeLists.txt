@@ -1,6 +1,7 @@
 skerry_library(sql_mysql
   SRCS columns.cc error.cc login.cc migration.cc mysql_backend.cc mysql_connector.cc mysql_turn.cc pooled_stream.cc
     reply.cc script.cc session.cc session_record.cc statement_text.cc url.cc wire.cc commit_watch.cc argument_forms.cc
+    session_settings.cc stored_times.cc
   DEPS skerry::sql
   PRIVATE_DEPS skerry::http skerry::net skerry::telemetry OpenSSL::Crypto
   TESTS protocol_test.cc text_test.cc)

@@ -31,10 +31,10 @@ class MysqlBackend final : public PooledBackend {
 
 Task<std::unique_ptr<Backend>> open_primary(DatabaseOptions options) {
   if (const std::string& zone = options.postgres.time_zone; !zone.empty() && zone != "UTC" && zone != "+00:00") {
-    co_await report_hazard(options.strict,
-                           fmt::format("with the time zone {}, MySQL shifts each Timestamp against now() and in "
-                                       "timestamp columns; remove PostgresOptions::time_zone",
-                                       zone));
+    co_await report_hazard(
+        options.strict, fmt::format("with the time zone {}, MySQL shifts each Timestamp against now() and in "
+                                    "timestamp columns; replace PostgresOptions::time_zone with time-zone in the URL",
+                                    zone));
   }
   auto backend = std::make_unique<MysqlBackend>(co_await make_connector(std::move(options), Role::kPrimary));
   co_await backend->connect();

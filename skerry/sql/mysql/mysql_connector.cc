@@ -3,7 +3,9 @@
 
 #include "skerry/async/blocking.h"
 #include "skerry/sql/mysql/session.h"
+#include "skerry/sql/mysql/session_settings.h"
 #include "skerry/sql/mysql/url.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::mysql {
 namespace {
@@ -19,6 +21,7 @@ Result<Servers> servers_of(const std::string& url, const std::string& schema) {
   auto hosts = parse_url(url, schema);
   if (!hosts) return fail(std::move(hosts));
   Keywords keywords = hosts->front().keywords;
+  if (Result<> valid = check_settings(keywords); !valid) return fail(std::move(valid).error().annotate("MySQL URL"));
   if (keywords["sslmode"] == "disabled") return Servers{*std::move(hosts)};
   auto tls = net::TlsClient::make({.ca = keywords["sslca"],
                                    .certificate = {keywords["sslcert"], keywords["sslkey"]},
@@ -49,7 +52,14 @@ class MysqlConnector final : public Connector {
     std::unique_ptr<Session> session = co_await Session::open(host, options(), tls);
     co_await session->use_database(role() == Role::kPrimary && !has_seen_database_ &&
                                    host.keywords.at("createdatabase") == "true");
-    has_seen_database_ = true;
+    const auto timeout = options().postgres.connect_timeout;
+    co_await apply_settings(*session, host.keywords, timeout);
+    if (has_seen_database_.exchange(true) || role() != Role::kPrimary) co_return std::move(session);
+    const Result<> compared = co_await warn_of_other_defaults(*session, host.keywords, timeout).result();
+    if (!compared) {
+      log::warning("cannot compare Skerry's session with MySQL's defaults", {{"error", compared.error().to_string()}});
+      if (session->busy() || session->lost()) co_await compared.error();
+    }
     co_return std::move(session);
   }
 
@@ -71,7 +81,11 @@ Task<std::shared_ptr<Connector>> make_connector(DatabaseOptions options, Role ro
     replicas =
         co_await blocking([&options] { return servers_of(options.postgres.replica_url, options.schema); }).result();
   if (!replicas) co_return std::move(replicas).error().annotate("replica_url");
-  for (Host& host : replicas->hosts) host.keywords["replica"] = "true";
+  for (Host& host : replicas->hosts) {
+    host.keywords["replica"] = "true";
+    Result<> inherited = inherit_settings(primaries.hosts.front().keywords, host.keywords);
+    if (!inherited) co_return std::move(inherited).error().annotate("replica_url");
+  }
   co_return std::make_shared<MysqlConnector>(std::move(options), std::move(primaries), *std::move(replicas));
 }
 

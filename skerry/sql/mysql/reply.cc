@@ -139,6 +139,7 @@ Result<> Reply::take_row(FieldReader& fields) {
     error_ =
         Error::internal("the server sends the computed bit column {} in an ambiguous form; add `+ 0` to it", i + 1);
   }
+  if (statement_->stored_times != nullptr) statement_->stored_times->convert_row(row, statement_->types);
   result_.rows.emplace_back(statement_->names, std::move(row));
   if (!result_.result_sets.empty()) result_.result_sets.back().push_back(result_.rows.back());
   return {};

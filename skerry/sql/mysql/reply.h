@@ -8,6 +8,7 @@
 #include "skerry/sql/executor.h"
 #include "skerry/sql/mysql/argument_forms.h"
 #include "skerry/sql/mysql/statement_text.h"
+#include "skerry/sql/mysql/stored_times.h"
 
 namespace skerry::sql::internal::mysql {
 
@@ -25,6 +26,7 @@ struct KnownStatement {
   std::vector<ColumnType> types = {};
   bool has_open_cursor = false;
   bool is_on_mariadb = false;
+  const StoredTimes* stored_times = nullptr;
   /// One for each parameter, or none while no argument has needed them.
   std::vector<ParameterUse> targets = {};
   std::chrono::steady_clock::time_point targets_found_at = {};

@@ -21,6 +21,7 @@
 #include "skerry/sql/mysql/error.h"
 #include "skerry/sql/mysql/login.h"
 #include "skerry/sql/mysql/pooled_stream.h"
+#include "skerry/sql/mysql/session_settings.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal::mysql {
@@ -37,11 +38,10 @@ constexpr int kKillAttempts = 4;
 constexpr std::chrono::seconds kTargetLifetime{5};
 constexpr int kCutAggregate = 1260, kIncorrectValue = 1292, kOversizedValue = 1301;
 
-// Names and `||` mean what they do on the other engines, and a value that does not fit is an error. Errors and counts
-// are read from English messages. At the last two limits, the server would go on with a part of the result.
+// Errors and counts are read from English messages. At the last two limits, the server would go on with a part of the
+// result.
 constexpr const char* kSessionSettings =
-    "set sql_mode = concat('ANSI_QUOTES,PIPES_AS_CONCAT,STRICT_ALL_TABLES,NO_ZERO_DATE,NO_ZERO_IN_DATE,', "
-    "'ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION', "
+    "set sql_mode = concat('{},NO_ZERO_DATE,NO_ZERO_IN_DATE,ERROR_FOR_DIVISION_BY_ZERO', "
     "if(locate('ONLY_FULL_GROUP_BY', @@sql_mode), ',ONLY_FULL_GROUP_BY', '')), "
     "lc_messages = 'en_US', completion_type = 0, sql_auto_is_null = 0, sql_select_limit = 18446744073709551615, "
     "group_concat_max_len = 1000000000 /*M! , max_recursive_iterations = 4294967295 */";
@@ -178,7 +178,8 @@ Task<> Session::log_in() {
 Task<> Session::configure() {
   // The server knows the name UTC only if its time zone tables are loaded.
   const std::string& zone = options_.postgres.time_zone;
-  add_text(fmt::format("{}, time_zone = _utf8mb4 x'{}', names utf8mb4 collate {}", kSessionSettings,
+  add_text(fmt::format("{}, time_zone = _utf8mb4 x'{}', names utf8mb4 collate {}",
+                       fmt::format(kSessionSettings, kFixedModes),
                        hex_encode(zone.empty() || zone == "UTC" ? "+00:00" : zone), kMysqlCollation));
   add_command(Command::kQuery,
               fmt::format("select connection_id() as id, concat_ws(':', @@hostname, @@port, @@server_id) as server, "
@@ -287,7 +288,8 @@ bool Session::is_prepared_for(const KnownStatement& statement, std::span<const V
 }
 
 bool Session::needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const {
-  return std::ranges::any_of(arguments, depends_on_target) &&
+  const auto depends = [this](const Value& one) { return depends_on_target(one) || stored_times_.may_convert(one); };
+  return std::ranges::any_of(arguments, depends) &&
          (statement.targets.empty() ||
           (statement.prepared_in != turn_ && steady_now() - statement.targets_found_at > kTargetLifetime));
 }
@@ -319,6 +321,7 @@ Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
     if (use.position && statement->text.operation == "CALL") {
       if (!declared) declared = co_await parameter_types(use.tables.front(), timeout);
       use.type = *use.position < declared->size() ? operand_of((*declared)[*use.position]) : Operand::kUnknown;
+      use.meets_day = use.type == Operand::kDate && (*declared)[*use.position] == "date";
       continue;
     }
     const ColumnType* column = nullptr;
@@ -338,6 +341,7 @@ Task<> Session::find_targets(StatementPtr statement, Timeout timeout) {
       may_meet_bytes |= std::ranges::count(table->types, Operand::kSixteenBytes, type_of_column) > 0;
     }
     if (use.has_column()) use.type = column != nullptr ? type_of_column(*column) : Operand::kUnknown;
+    if (column != nullptr) use.meets_day = column->type == FieldType::kDate;
     if (use.type != Operand::kUnknown) continue;
     const Operand inferred = type_of_column(statement->parameters[i]);
     if (inferred == Operand::kTime || inferred == Operand::kDate) {
@@ -375,6 +379,7 @@ Result<> Session::add(const StatementPtr& statement, std::span<const Value> argu
     for (const auto& entry : statements_) entry.value->targets.clear();
   }
   statement->is_on_mariadb = is_mariadb_;
+  statement->stored_times = &stored_times_;
   Result<> valid = check_arguments(*statement, arguments);
   if (valid && statement->id == 0) {
     add_command(Command::kQuery, statement->text.sql, statement);
@@ -398,6 +403,7 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
     static const ParameterUse kNoTarget;
     const ParameterUse& target = at < statement->targets.size() ? statement->targets[at] : kNoTarget;
     Result<Value> form = form_for(arguments[index], target, warning);
+    if (form) form = stored_times_.convert_argument(arguments[index], *std::move(form), target, warning);
     if (!form) return fail(std::move(form));
     const std::string_view hazard = hazard_of(arguments[index], target);
     const bool is_refused = !hazard.empty() && refuses_newer_hazards(options_.strict);

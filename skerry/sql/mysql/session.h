@@ -43,6 +43,7 @@ class Session final : public PooledSession {
   /// Fails if the server is read-only. From then on, start() looks again now and then, because a demoted server keeps
   /// its connections and answers reads with old data.
   Result<> require_writable_server();
+  StoredTimes& stored_times() { return stored_times_; }
   bool is_demoted() const { return seen_writable_at_ && is_read_only_server_; }
 
   /// Looks the statement up in the cache.
@@ -121,6 +122,7 @@ class Session final : public PooledSession {
   std::vector<StatementPtr> cursors_;
   // Stands for the commands that have no statement.
   const StatementPtr unnamed_ = std::make_shared<KnownStatement>();
+  StoredTimes stored_times_;
   std::optional<SessionMode> mode_;
   std::optional<std::chrono::steady_clock::time_point> seen_writable_at_;
   std::uint64_t turn_ = 0;

@@ -11,9 +11,9 @@
 namespace skerry::sql::internal::mysql {
 namespace {
 
-constexpr auto kUrlParameters =
-    std::to_array<std::string_view>({"user", "password", "socket", "sslmode", "sslca", "sslcert", "sslkey",
-                                     "sslservername", "databaseprefix", "createdatabase"});
+constexpr auto kUrlParameters = std::to_array<std::string_view>(
+    {"user", "password", "socket", "sslmode", "sslca", "sslcert", "sslkey", "sslservername", "databaseprefix",
+     "createdatabase", "timezone", "collation", "sqlmode", "zerodates"});
 
 Error invalid_url(std::string_view problem) { return Error::invalid_argument("malformed MySQL URL; {}", problem); }
 Error malformed_url() {
@@ -39,7 +39,8 @@ Result<> read_parameters(std::string_view query, Keywords& keywords) {
       if (follows_password) return fail(malformed_url());
       return fail(
           invalid_url(fmt::format("remove the parameter \"{}\"; Skerry knows ssl-mode, ssl-ca, ssl-cert, ssl-key, "
-                                  "ssl-server-name, socket, user, password, database-prefix and create-database",
+                                  "ssl-server-name, socket, user, password, database-prefix, create-database, "
+                                  "time-zone, collation, sql-mode and zero-dates",
                                   written)));
     }
     keywords[name] = decoded(value);

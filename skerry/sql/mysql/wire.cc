@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "skerry/base/byte_order.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/typed_value.h"
 
@@ -33,6 +34,16 @@ void append_time(std::string& out, std::int64_t microseconds) {
   for (const std::int64_t part : {seconds / 3'600 % 24, seconds / 60 % 60, seconds % 60})
     time += static_cast<char>(part);
   append_integer(time, static_cast<std::uint32_t>(size % 1'000'000));
+  append_sized(out, time);
+}
+
+// The text is like that of Codec<Timestamp>.
+void append_datetime(std::string& out, std::string_view text) {
+  std::string time;
+  append_integer(time, parse_number<std::uint16_t>(take_until(text, '-')).value_or(0));
+  for (const char end : {'-', ' ', ':', ':', '.'})
+    append_integer(time, parse_number<std::uint8_t>(take_until(text, end)).value_or(0));
+  append_integer(time, parse_number<std::uint32_t>(text).value_or(0));
   append_sized(out, time);
 }
 
@@ -166,6 +177,9 @@ void append_execute(std::string& out, std::uint32_t statement, bool opens_cursor
     } else if (const ArgumentType own = type_of(value); own.kind == Kind::kDuration) {
       type = FieldType::kTime;
       append_time(out, microseconds_of(std::get<std::int64_t>(plain_value(value)), own));
+    } else if (own.kind == Kind::kTimestamp) {
+      type = FieldType::kDateTime;
+      append_datetime(out, without_type(std::get<std::string>(value)));
     } else if (const auto* text = std::get_if<std::string>(&value)) {
       type = own.kind == Kind::kDecimal ? FieldType::kDecimal : FieldType::kString;
       append_sized(out, without_type(*text));

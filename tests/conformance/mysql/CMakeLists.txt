@@ -1,5 +1,5 @@
 # suites_test.py starts the servers and runs this program, so its cases are not tests of their own.
-add_executable(mysql_conformance engine_test.cc fault_test.cc migration_test.cc)
+add_executable(mysql_conformance engine_test.cc fault_test.cc migration_test.cc settings_test.cc)
 target_link_libraries(mysql_conformance PRIVATE skerry::disk skerry::sql_testing skerry::telemetry GTest::gtest
   GTest::gtest_main)
 target_compile_options(mysql_conformance PRIVATE ${SKERRY_TEST_OPTIONS})

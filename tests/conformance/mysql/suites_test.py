@@ -68,6 +68,16 @@ class OnMysql(unittest.TestCase):
     def test_idempotency(self) -> None:
         self.run_suite("idempotency_test", "Idempotent.*")
 
+    def test_own_tables_with_the_settings_of_a_shared_database(self) -> None:
+        modes = "ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH,REAL_AS_FLOAT"
+        url = f"{self.server.url}?time-zone=server&collation=utf8mb4_general_ci&zero-dates=null&sql-mode={modes}"
+        for program, cases in (("sql_test", "MigrationSetTest.*"), ("durable_test", "Durable.*"),
+                               ("events_test", "InboxTest.*:OrderingGuardTest.*:Outbox*"),
+                               ("saga_test", "SagaBarrier.*:SagaTable.*:Sagas*"), ("schedule_test", "SchedulerTest.*"),
+                               ("queue_test", "QueueOutbox.*"), ("idempotency_test", "Idempotent.*")):
+            with self.subTest(program):
+                self.run_suite(program, cases, SKERRY_TEST_ENGINE=url)
+
     def test_ctl_outbox(self) -> None:
         self.run_suite("cmd_ctl_test", "EventsOnBroker.an_operator_discards*:WaitingTasks.*")
 

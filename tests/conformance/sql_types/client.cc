@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Skerry's side of drivers_test.py. Reads a URL, then one statement a line, each followed by its arguments as
+// Skerry's side of this folder's tests. Reads a URL, then one statement a line, each followed by its arguments as
 // "<tab>NAME TYPE TEXT". Prints each one's value three times: in a transaction, alone, and from a stream.
+// A statement that starts with "!" runs once, and prints the number of changed rows.
 #include <iostream>
 
 #include "skerry/async/runtime.h"
@@ -34,8 +35,13 @@ Task<> answer_lines() {
   const auto db = co_await Database::open({.url = line, .postgres = {.time_zone = "UTC"}, .strict = true});
   while (std::getline(std::cin, line)) {
     std::string_view rest = line;
-    Query query(take_until(rest, '\t'));
+    Query query(trim_start(take_until(rest, '\t'), "!"));
     while (!rest.empty()) query.append("", argument_of(take_until(rest, '\t')));
+    if (line.starts_with('!')) {
+      const std::int64_t changes = co_await db->execute(query);
+      std::cout << changes << '\t' << '\0';
+      continue;
+    }
     const Result<Text> inside =
         co_await db->transaction([&](Transaction& tx) { return tx.exactly_one<Text>(query); }).result();
     const Result<Text> alone = co_await db->exactly_one<Text>(query).result();
