@@ -64,6 +64,20 @@ std::string_view hazard_of(const Value& argument, const ParameterUse& target) {
              : "";
 }
 
+bool fits_target(const Value& argument, const ParameterUse& target) {
+  if (std::holds_alternative<std::monostate>(argument)) return true;
+  if (target.is_cast || target.meets_unknown) return false;
+  const Kind kind = type_of(argument).kind;
+  const Value plain = plain_value(argument);
+  const auto* text = std::get_if<std::string>(&plain);
+  if (std::holds_alternative<std::int64_t>(plain) || std::holds_alternative<double>(plain) || kind == Kind::kDecimal)
+    return target.type == Operand::kNumber ||
+           (target.is_arithmetic && (target.meets_call || target.place == ParameterUse::Place::kCompared));
+  if (!target.has_column() || target.is_arithmetic) return false;
+  if (target.type == Operand::kDate) return kind == Kind::kDate || (text != nullptr && has_timestamp_form(*text));
+  return target.type == Operand::kText || target.type == Operand::kSixteenBytes;
+}
+
 bool depends_on_target(const Value& argument) {
   const auto* text = std::get_if<std::string>(&argument);
   if (text == nullptr) return may_be_duration(argument);

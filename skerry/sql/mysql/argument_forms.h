@@ -11,6 +11,8 @@
 namespace skerry::sql::internal::mysql {
 
 Operand type_of_column(const ColumnType& column);
+/// Whether the server is known to convert neither the argument nor, because of it, what it meets.
+bool fits_target(const Value& argument, const ParameterUse& target);
 bool depends_on_target(const Value& argument);
 /// Says why no form of the argument is known to be right, or is empty.
 std::string_view hazard_of(const Value& argument, const ParameterUse& target);

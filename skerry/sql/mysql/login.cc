@@ -92,10 +92,10 @@ Result<Greeting> read_greeting(std::string_view packet) {
   fields.until_nul();
   greeting.plugin = fields.until_nul() == kSha2Plugin ? kSha2Plugin : kNativePlugin;
   if (protocol != 10 || fields.failed()) return fail(malformed_reply());
-  if (!is_supported(version, greeting.is_mariadb))
-    return fail(
-        Error::failed_precondition("the server has version {}; Skerry needs MySQL 8.0.17 or MariaDB 10.6", version));
-  return greeting;
+  if (is_supported(version, greeting.is_mariadb)) return greeting;
+  const char* cause = version.contains("TiDB") ? ", and TiDB has no serializable transactions" : "";
+  return fail(Error::failed_precondition("the server has version {}{}; Skerry needs MySQL 8.0.17 or MariaDB 10.6",
+                                         version, cause));
 }
 
 std::string tls_request() { return login_header(kCapabilities | kTlsCapability); }

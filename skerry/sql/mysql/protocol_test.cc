@@ -63,6 +63,7 @@ TEST(MysqlLogin, an_old_server_is_refused) {
     EXPECT_TRUE(greeting_of(version)) << version;
   for (const char* version : {"5.7.44", "8.0.16", "5.5.5-10.3.1-MariaDB"})
     EXPECT_FALSE(greeting_of(version)) << version;
+  EXPECT_TRUE(greeting_of("8.0.11-TiDB-v8.5.0").error().message().contains("no serializable transactions"));
 }
 
 // A server hides a wrong proof, by asking for the password instead.

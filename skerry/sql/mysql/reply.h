@@ -45,6 +45,9 @@ class Reply {
   /// Fails with RESOURCE_EXHAUSTED for too many rows. After any other failure, the connection is unusable.
   Result<> take(std::string_view packet);
   void discard_rows() { keeps_rows_ = false; }
+  /// A failed conversion in this execution may be due to an argument.
+  void suspect_arguments() { suspects_arguments_ = true; }
+  bool suspects_arguments() const { return suspects_arguments_; }
 
   bool is_complete() const { return expected_ == Part::kNothing; }
   const std::optional<Error>& error() const { return error_; }
@@ -66,6 +69,7 @@ class Reply {
   StatementPtr statement_;
   std::size_t max_rows_;
   bool keeps_rows_ = true;
+  bool suspects_arguments_ = false;
   bool has_warnings_ = false;
   bool has_result_set_ = false;
   bool has_out_values_ = false;

@@ -74,8 +74,7 @@ Result<> check_arguments(const KnownStatement& statement, std::span<const Value>
   return {};
 }
 
-Result<> refuse_wrong_result(std::span<const Row> warnings, const StatementText& text) {
-  const bool checks_conversions = text.arguments > 0 && text.operation != "SET";
+Result<> refuse_wrong_result(std::span<const Row> warnings, bool checks_conversions) {
   for (const Row& warning : warnings) {
     if (warning.get<std::string>("level") != "Warning") continue;
     const int code = warning.get<int>("code").value_or(0);
@@ -88,15 +87,24 @@ Result<> refuse_wrong_result(std::span<const Row> warnings, const StatementText&
               .with_detail("sqlstate", "HY000"));
     }
     if (code == kIncorrectValue && checks_conversions) {
-      return fail(
-          Error::invalid_argument(
-              "a text is not a valid number or time; give each argument the type of its column (MySQL warning {})",
-              code)
-              .with_detail("mysql", std::to_string(code))
-              .with_detail("sqlstate", "22007"));
+      return fail(Error::invalid_argument("a text in an argument or a column is not a valid number or time; give each "
+                                          "argument the type of its column, or cast that column (MySQL warning {})",
+                                          code)
+                      .with_detail("mysql", std::to_string(code))
+                      .with_detail("sqlstate", "22007"));
     }
   }
   return {};
+}
+
+// The warning does not say what asked for the conversion. Without one in the text, it is likely an argument.
+bool may_cause_conversion(const KnownStatement& statement, std::span<const Value> arguments) {
+  const StatementText& text = statement.text;
+  const auto is_suspect = [&](std::size_t at) {
+    return !text.has_conversion || at >= statement.targets.size() ||
+           !fits_target(arguments[text.order[at]], statement.targets[at]);
+  };
+  return text.operation != "SET" && std::ranges::any_of(text.operands, is_suspect);
 }
 
 // Zero for NULL.
@@ -289,7 +297,9 @@ bool Session::is_prepared_for(const KnownStatement& statement, std::span<const V
 
 bool Session::needs_targets(const KnownStatement& statement, std::span<const Value> arguments) const {
   const auto depends = [this](const Value& one) { return depends_on_target(one) || stored_times_.may_convert(one); };
-  return std::ranges::any_of(arguments, depends) &&
+  const StatementText& text = statement.text;
+  const bool may_be_blamed = text.has_conversion && !text.operands.empty() && only_warns(text);
+  return (may_be_blamed || std::ranges::any_of(arguments, depends)) &&
          (statement.targets.empty() ||
           (statement.prepared_in != turn_ && steady_now() - statement.targets_found_at > kTargetLifetime));
 }
@@ -423,6 +433,7 @@ Result<> Session::add_execution(const StatementPtr& statement, std::span<const V
   append_execute(payload_, statement->id, statement->has_open_cursor, parameters);
   append_packets(output_, payload_);
   queue_.emplace_back(Command::kExecute, statement, options_.max_rows);
+  if (may_cause_conversion(*statement, arguments)) queue_.back().suspect_arguments();
   return {};
 }
 
@@ -477,13 +488,13 @@ void Session::add_warnings_query() {
 
 Result<> Session::take_results(std::vector<StatementResult>& results) {
   // MariaDB may still show the warnings of an earlier statement.
-  const StatementText* warned = nullptr;
+  const Reply* warned = nullptr;
   for (Reply& reply : replies_) {
     if (reply.statement() != unnamed_) {
-      warned = reply.has_warnings() ? &reply.statement()->text : nullptr;
+      warned = reply.has_warnings() ? &reply : nullptr;
       results.push_back(std::move(reply.result()));
     } else if (warned != nullptr) {
-      if (Result<> right = refuse_wrong_result(reply.result().rows, *warned); !right) return right;
+      if (Result<> right = refuse_wrong_result(reply.result().rows, warned->suspects_arguments()); !right) return right;
     }
   }
   return {};
@@ -491,9 +502,10 @@ Result<> Session::take_results(std::vector<StatementResult>& results) {
 
 Task<> Session::check_warnings(const StatementText* text, Timeout timeout) {
   if (!only_warns(*text)) co_return;
+  const bool suspects_arguments = replies_.back().suspects_arguments();
   add_warnings_query();
   co_await exchange(timeout);
-  co_await refuse_wrong_result(replies_.back().result().rows, *text);
+  co_await refuse_wrong_result(replies_.back().result().rows, suspects_arguments);
 }
 
 Task<> Session::flush() {

@@ -56,6 +56,20 @@ bool has_parameter_in_values_table(std::span<const Token> tokens) {
   return false;
 }
 
+bool has_conversion(std::span<const Token> tokens) {
+  const auto converts = [](const Token& first, const Token& second) {
+    return (first.text == "+" && second.text == "0") || (first.text == "*" && second.text == "1") ||
+           (first.is({"AS", ","}) && second.is({"SIGNED", "UNSIGNED", "DECIMAL", "DOUBLE", "FLOAT"})) ||
+           (first.depth > 0 && first.is({"AS"}) && second.is({"INT", "INTEGER", "DATE", "DATETIME", "TIME"}));
+  };
+  return std::ranges::adjacent_find(tokens, converts) != tokens.end();
+}
+
+bool is_pattern_or_limit(std::span<const Token> tokens, std::size_t at) {
+  return (at > 0 && tokens[at - 1].is({"LIKE", "LIMIT", "OFFSET"})) ||
+         (at > 2 && tokens[at - 1].text == "," && tokens[at - 3].is({"LIMIT"}));
+}
+
 }  // namespace
 
 StatementText scan_statement(std::string_view sql) {
@@ -64,10 +78,12 @@ StatementText scan_statement(std::string_view sql) {
   const std::vector<Placeholder> placeholders = *find_placeholders(tokens, Engine::kMysql);
   StatementText out;
   out.has_parameter_in_values_table = has_parameter_in_values_table(tokens);
+  out.has_conversion = has_conversion(tokens);
   Rewriter rewriter(sql);
   for (const Placeholder& placeholder : placeholders) {
     if (placeholder.number == 0) continue;  // the server refuses it
     rewriter.replace(tokens[placeholder.token], "?");
+    if (!is_pattern_or_limit(tokens, placeholder.token)) out.operands.push_back(out.order.size());
     out.order.push_back(placeholder.number - 1);
     out.arguments = std::max(out.arguments, placeholder.number);
   }

@@ -24,6 +24,10 @@ struct StatementText {
   std::size_t arguments = 0;
   /// The index of the argument for each `?`.
   std::vector<std::size_t> order;
+  /// The positions of the `?` that the server may compare or compute with: all but patterns and limits.
+  std::vector<std::size_t> operands;
+  /// It turns a value into a number or a time by itself, with a cast, `+ 0` or `* 1`.
+  bool has_conversion = false;
   StatementKind kind = StatementKind::kRead;
   /// For spans: "SELECT", "users" and "SELECT users". The table is empty if none was found.
   std::string operation;

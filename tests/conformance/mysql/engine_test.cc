@@ -242,6 +242,27 @@ TEST_F(Mysql, a_statement_fails_if_the_server_cannot_convert_a_value) {
   });
 }
 
+TEST_F(Mysql, a_conversion_that_no_argument_causes_is_no_error) {
+  with_counter([](Database& db) -> Task<> {
+    co_await db.execute("insert into t values ('10A', 1), ('9', 1)");
+    const std::vector<Statement> fine{
+        {"select k from t order by k + 0 desc limit ?", values(1)},
+        {"select k from t where k like ? order by k + 0 desc limit ?, ?", values("%", 0, 1)},
+        {"select k from t where v = ? and k <> ? order by k * 1 desc", values(1, "9")},
+        {"select k from t where cast(k as unsigned) = ?", values(10)},
+        {"select k from t where k + 0 > ?", values(9)}};
+    for (const Statement& one : fine) co_await expect_equal(db.exactly_one<std::string>(one.sql, one.arguments), "10A");
+    co_await expect_error_with("success", db.batch(fine));
+    for (const char* condition :
+         {"k = ?", "k = ? + 0", "k in (?)", "k = cast(? as signed)", "lower(k) = ?", "max(k) = ?"}) {
+      const std::string sql = fmt::format("select k from t group by k having {} order by k + 0 limit ?", condition);
+      co_await expect_error_with("INVALID_ARGUMENT", db.query(sql, 0, 1));
+    }
+    const char* by_number = "select k from t where v = ? order by k + 0";
+    co_await expect_error_with("INVALID_ARGUMENT", db.batch({{by_number, values("1x")}, {by_number, values(1)}}));
+  });
+}
+
 TEST_F(Mysql, a_batch_fails_if_the_server_cannot_convert_a_value) {
   with_counter([](Database& db) -> Task<> {
     for (const char* sql : {"select * from t where k = ?", "delete from t where k = ?"}) {
