@@ -19,15 +19,19 @@ constexpr int kYearsPerEra = 400;
 constexpr std::chrono::days kEra{146'097};
 constexpr unsigned kMaxYear = 290'000;
 
-// Reads "2026-01-31[ 12:30:00[.123456][Z|+01[:30[:15]]]]". A T may replace the space.
+// Reads "2026-01-31[ 12:30:00[.123456][Z|+01[:30[:15]]]][ BC]". A T may replace the space.
 // SQL's timestamps are not those of RFC 3339: the time and the zone are optional, and a year may have six digits.
 class TimestampParser {
  public:
   explicit TimestampParser(std::string_view text) : rest_(text) {}
 
   std::optional<Timestamp> parse() {
-    const int sign = skip('-') ? -1 : 1;
-    const int full_year = sign * static_cast<int>(number(std::clamp<std::size_t>(rest_.find('-'), 4, 6), kMaxYear));
+    const bool is_bc = rest_.ends_with(" BC");
+    if (is_bc) rest_.remove_suffix(3);
+    const int sign = is_bc || skip('-') ? -1 : 1;
+    // The year 0 is 1 BC.
+    const int full_year =
+        sign * static_cast<int>(number(std::clamp<std::size_t>(rest_.find('-'), 4, 6), kMaxYear)) + (is_bc ? 1 : 0);
     const std::chrono::year year(full_year % kYearsPerEra);
     const std::chrono::month month(skip('-') ? number(2, 12) : 0);
     const std::chrono::day day(skip('-') ? number(2, 31) : 0);
@@ -80,6 +84,19 @@ class TimestampParser {
   std::string_view rest_;
   bool failed_ = false;
 };
+
+// PostgreSQL's money in the locales C and en_US, such as "-$1,234.50".
+std::optional<std::string> amount_of_money(std::string text) {
+  const std::size_t sign = text.starts_with('-') ? 1 : 0;
+  if (text.size() < sign + 5 || text[sign] != '$') return std::nullopt;
+  const std::size_t point = text.size() - 3;
+  for (std::size_t i = sign + 1; i < text.size(); ++i) {
+    const char mark = i == point ? '.' : i < point && (point - i) % 4 == 0 ? ',' : '0';
+    if (mark == '0' ? text[i] < '0' || text[i] > '9' : text[i] != mark) return std::nullopt;
+  }
+  std::erase_if(text, [](char c) { return c == '$' || c == ','; });
+  return text;
+}
 
 Error zero_date() {
   return Error::internal("found the date 0000-00-00; add zero-dates=null to the MySQL URL, and read a std::optional");
@@ -138,6 +155,10 @@ Result<Decimal> Codec<Decimal>::decode(const Value& value) {
   }
   Decimal number;
   internal::append_plain_text(number.text, value);
+  if (skerry::internal::StandardMapping<Decimal>::unreadable(number) == nullptr) return number;
+  if (auto amount = amount_of_money(number.text)) return Decimal{*std::move(amount)};
+  constexpr const char* kProblem = "a column's text is no decimal number; cast money to numeric, or read a string";
+  if (skerry::internal::refuses_unreadable(kProblem)) return fail(Error::internal("{}", kProblem));
   return number;
 }
 
@@ -175,6 +196,8 @@ Result<std::chrono::year_month_day> internal::DefaultCodec<std::chrono::year_mon
   auto text = value_as_text(value);
   if (!text) return fail(std::move(text));
   if (text->starts_with("0000-00-00")) return fail(zero_date());
+  if (text->ends_with("infinity") || text->ends_with(" BC"))
+    return fail(Error::internal("a Date has only the years 1 to 9999; read infinity or BC as a std::chrono::sys_days"));
   constexpr std::string_view kMidnight = " 00:00:00.000000Z";  // of a sys_days on SQLite
   if (text->ends_with(kMidnight)) text->resize(text->size() - kMidnight.size());
   auto date = skerry::internal::StandardMapping<std::chrono::year_month_day>::decode(*text);

@@ -19,7 +19,8 @@ constexpr Change kChanges[] = {
     {k2027, kService, "mapping.unreadable_values",
      "An invalid `Date` or `Decimal`, or an enumerator that its description lacks, is an error as an SQL argument and "
      "a "
-     "panic in JSON, because it could not be read back. So is NaN or infinity in JSON that is stored or published."},
+     "panic in JSON, because it could not be read back. So is NaN or infinity in JSON that is stored or published. "
+     "Reading a `Decimal` from a column whose text is no number fails."},
     {k2027, kService, "mapping.invalid_utf8",
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
     {k2027, kService, "mapping.ambiguous_columns",

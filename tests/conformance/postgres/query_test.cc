@@ -362,6 +362,23 @@ TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) 
             R"(2024-02-29 00:00:00.001+00|2024-02-29|-infinity|{{1,2},{3,4}}|{t,f}|{"\\x005cff"}|-Infinity)");
 }
 
+TEST_F(Postgres, reads_money_and_times_outside_the_usual_years) {
+  Database& db = open({.postgres = {.time_zone = "America/New_York"}});
+  for (const std::string amount : {"0.05", "123.40", "-1234567.50"})
+    EXPECT_EQ(await(db.exactly_one<Decimal>("select ?::numeric::money", Decimal{amount})).text, amount);
+  const Timestamp first = std::chrono::sys_days(1y / 1 / 1);
+  EXPECT_EQ(await(db.exactly_one<Timestamp>("select ?::timestamptz", first)), first);
+  EXPECT_EQ(await(db.exactly_one<std::chrono::sys_days>("select date '0005-02-29 BC'")),
+            std::chrono::sys_days(-4y / 2 / 29));
+  EXPECT_EQ(await(db.exactly_one<std::chrono::sys_days>("select date 'infinity'")), std::chrono::sys_days::max());
+  const Error endless = expect_error(Code::kInternal, db.query<std::chrono::year_month_day>("select date 'infinity'"));
+  EXPECT_TRUE(endless.message().contains("sys_days")) << endless.message();
+  EXPECT_EQ(Codec<Decimal>::decode("1.234,50 €").value().text, "1.234,50 €");
+  const edition::Scoped edition;
+  for (const char* text : {"1.234,50 €", "$1.234", "$1.234,50", "$12,34.50"})
+    EXPECT_FALSE(Codec<Decimal>::decode(text)) << text;
+}
+
 TEST_F(Postgres, errors_name_the_constraint_but_no_value) {
   Database& db = open();
   const Error check = expect_error(Code::kFailedPrecondition, db.execute("insert into t values (?, -1)", "secret"));
