@@ -153,6 +153,24 @@ TEST_F(NacosClient, reports_a_refused_login_and_reads_the_password_again) {
   });
 }
 
+TEST_F(NacosClient, works_without_its_refused_login_until_the_server_asks_for_one) {
+  follow(login_url("leftover"), [&]() -> Task<> {
+    co_await client_->with_session(Module::kNaming, [](Session&) -> Task<> { co_return; });
+    co_await publish("1");
+    const int logins = server_->count_of("login");
+    co_await sleep(130s);
+    EXPECT_EQ(seen_.content + trouble_, "1");
+    EXPECT_EQ(server_->count_of("login"), logins);
+    server_->administer("SetPassword", R"({"password":"new"})");
+    co_await sleep(90s);
+    EXPECT_TRUE(trouble_.contains("cannot log in as nacos: status 403")) << trouble_;
+    login_url("new");
+    co_await sleep(10s);
+    co_await publish("2");
+    EXPECT_EQ(seen_.content + trouble_, "2");
+  });
+}
+
 TEST_F(NacosClient, passes_over_a_server_that_alone_refuses_the_login) {
   options_.password = "right";
   FakeServer* broken = servers_.emplace_back(std::make_unique<FakeServer>(FakeOptions{.password = "other"})).get();

@@ -66,9 +66,14 @@ Task<std::string> HttpApi::token(net::HostPort server, std::string refused) {
   if (settings_.login.username.empty()) co_return std::string();
   const auto guard = co_await mutex_.lock();
   const bool is_usable = !token_.empty() && token_ != refused;
-  if (is_usable && steady_now() < renew_at_) co_return std::string(token_);
+  if ((is_usable || (token_.empty() && refused.empty())) && steady_now() < renew_at_) co_return std::string(token_);
   const Result<> renewed = co_await log_in(std::move(server)).result();
   if (!renewed) {
+    // The server may need no login, so calls go without a token until it refuses one.
+    if (!is_usable && renewed.error().code() == Code::kPermissionDenied) {
+      token_.clear();
+      renew_at_ = std::chrono::steady_clock::time_point::max();
+    }
     if (!is_usable) co_return renewed.error();
     renew_at_ = steady_now() + kRenewalRetryDelay;
     log::warning("cannot renew the Nacos token; using the last one", {{"error", renewed.error().message()}});

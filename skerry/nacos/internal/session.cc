@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/nacos/internal/session.h"
 
+#include <atomic>
 #include <utility>
 
 #include "skerry/async/race.h"
@@ -10,6 +11,7 @@
 #include "skerry/grpc/framing.h"
 #include "skerry/net/stream.h"
 #include "skerry/telemetry/ambient.h"
+#include "skerry/telemetry/log.h"
 #include "skerry/telemetry/telemetry.h"
 
 namespace skerry::nacos {
@@ -19,6 +21,8 @@ namespace {
 constexpr std::chrono::seconds kHealthCheckInterval{5};
 constexpr std::size_t kMaxWaitingPushes = 100'000;
 constexpr const char* kTagHeader = "Vipserver-Tag";
+// As the refused token, it asks for a login unless there is a token.
+constexpr const char* kNoToken = "-";
 
 Error as_outage(const Error& error, std::chrono::milliseconds timeout) {
   if (error.code() == Code::kDeadlineExceeded) return Error::unavailable("no answer within {} ms", timeout.count());
@@ -100,7 +104,21 @@ Task<> Session::open() {
   const Result<> done = co_await with_timeout(settings_.timeout, set_up()).result();
   if (!done)
     co_await as_outage(done.error(), settings_.timeout).annotate(fmt::format("gRPC port {}", grpc_server_.port));
-  (void)co_await http_api_.token(server_);
+  const Result<std::string> login = co_await http_api_.token(server_, kNoToken).result();
+  if (login) co_return;
+  if (login.error().code() != Code::kPermissionDenied) co_await login.error();
+  // A server whose authentication is off still refuses a wrong login. Any read tells whether it needs one.
+  const bool is_naming = std::string_view(module_) == "naming";
+  boost::json::object read{{"module", module_}, {is_naming ? "serviceName" : "dataId", "skerry-login-check"}};
+  read[is_naming ? "groupName" : "group"] = settings_.group;
+  read[is_naming ? "namespace" : "tenant"] = is_naming ? settings_.namespace_id : settings_.tenant();
+  Envelope request = envelope_for(is_naming ? "ServiceQueryRequest" : "ConfigQueryRequest", std::move(read));
+  const Result<Envelope> answer = co_await ask(std::move(request), settings_.timeout).result();
+  if (!answer && answer.error().code() != Code::kNotFound) co_await login.error();
+  static std::atomic<bool> has_warned{false};
+  if (!has_warned.exchange(true))
+    log::warning("Nacos refuses the login but needs none; correct it or remove it",
+                 {{"error", login.error().message()}});
 }
 
 Task<Envelope> Session::call(std::string type, boost::json::object body) {
@@ -112,9 +130,10 @@ Task<Envelope> Session::call(std::string type, boost::json::object body) {
     if (!token.empty()) request.headers["accessToken"] = token;
     Result<Envelope> response = co_await ask(request, settings_.timeout).result();
     // A token can end early, as when the server gets another key.
-    const bool may_be_stale = !response && response.error().code() == Code::kPermissionDenied && !token.empty();
+    const bool may_be_stale =
+        !response && response.error().code() == Code::kPermissionDenied && !settings_.login.username.empty();
     if (!may_be_stale || !refused.empty()) co_return co_await std::move(response);
-    refused = std::move(token);
+    refused = token.empty() ? kNoToken : std::move(token);
   }
 }
 
