@@ -15,6 +15,9 @@ constexpr const char* kOverflowKey = "skerry_overflow";
 constexpr const char* kOwnWeightKey = "skerry_weight";
 // For those two keys and their values.
 constexpr std::size_t kReservedMetadataBytes = 64;
+constexpr const char* kStartKey = "skerry_started_at";
+// The process's start follows, so that the newest correction sorts last.
+constexpr std::string_view kCorrectionKey = "skerry_since_";
 constexpr double kMaxNacosWeight = 10'000;
 
 // Takes the largest values first, and none that differs between the instances of one version.
@@ -36,9 +39,14 @@ TextMap take_overflow(TextMap& metadata) {
   return overflow;
 }
 
+std::string text_at(const TextMap& texts, const std::string& key) {
+  const auto found = texts.find(key);
+  return found != texts.end() ? found->second : "";
+}
+
 double own_weight(const nacos::Host& host) {
-  const auto own = host.metadata.find(kOwnWeightKey);
-  const double weight = own == host.metadata.end() ? host.weight : parse_weight(own->second).value_or(1);
+  const std::string own = text_at(corrected_metadata(host), kOwnWeightKey);
+  const double weight = own.empty() ? host.weight : parse_weight(own).value_or(1);
   return host.is_enabled && weight > 0 ? std::min(weight, kMaxNacosWeight) : 0;
 }
 
@@ -88,9 +96,49 @@ Result<NacosEntry> nacos_entry(const Instance& instance, const nacos::Settings& 
 }
 
 std::optional<nacos::DocumentName> nacos_overflow_name(const nacos::Host& host, const nacos::Settings& settings) {
-  const auto sum = host.metadata.find(kOverflowKey);
-  if (sum == host.metadata.end() || sum->second.size() != 32 || !hex_decode(sum->second)) return std::nullopt;
-  return nacos::DocumentName{"skerry.metadata." + sum->second + ".json", settings.group};
+  const std::string sum = text_at(corrected_metadata(host), kOverflowKey);
+  if (sum.size() != 32 || !hex_decode(sum)) return std::nullopt;
+  return nacos::DocumentName{"skerry.metadata." + sum + ".json", settings.group};
+}
+
+bool has_pinned_metadata(const nacos::Host& listed, const nacos::Host& own) {
+  return own.metadata.contains(kStartKey) && text_at(listed.metadata, kStartKey) != own.metadata.at(kStartKey);
+}
+
+void add_correction(nacos::Host& own, const TextMap& pinned) {
+  if (pinned.empty()) return;
+  const std::string name = std::string(kCorrectionKey) + text_at(own.metadata, kStartKey);
+  std::size_t size = name.size();
+  for (const auto& [key, value] : own.metadata) size += key.size() + value.size();
+  // The most needed come first. An operator's own keys stay.
+  std::vector<std::string> keys{"skerry_id", "skerry_admin_address", "version", "zone"};
+  for (const auto& [key, value] : pinned) {
+    const bool is_own = own.metadata.contains(key) || key.starts_with("skerry_");
+    if (is_own && key != kStartKey && !key.starts_with(kCorrectionKey)) keys.push_back(key);
+  }
+  TextMap correction;
+  for (const std::string& key : keys) {
+    if (text_at(pinned, key) == text_at(own.metadata, key)) continue;
+    correction[key] = text_at(own.metadata, key);
+    if (size + to_json(correction).size() > nacos::kMaxMetadataBytes) correction.erase(key);
+  }
+  if (size + to_json(correction).size() <= nacos::kMaxMetadataBytes) own.metadata[name] = to_json(correction);
+}
+
+TextMap corrected_metadata(const nacos::Host& host) {
+  TextMap flat = host.metadata;
+  const auto is_correction = [](const auto& pair) { return pair.first.starts_with(kCorrectionKey); };
+  const auto newest = std::find_if(host.metadata.rbegin(), host.metadata.rend(), is_correction);
+  if (newest == host.metadata.rend()) return flat;
+  std::erase_if(flat, is_correction);
+  const std::string start = newest->first.substr(kCorrectionKey.size());
+  if (start < text_at(flat, kStartKey)) return flat;
+  flat[kStartKey] = start;
+  for (const auto& [key, value] : parse_json<TextMap>(newest->second).value_or(TextMap())) {
+    flat[key] = value;
+    if (value.empty()) flat.erase(key);
+  }
+  return flat;
 }
 
 Instance nacos_instance(const std::string& service, const nacos::Host& host, const std::string& overflow,
@@ -99,7 +147,7 @@ Instance nacos_instance(const std::string& service, const nacos::Host& host, con
   const double weight = own_weight(host) * scale;
   instance.weight = weight > 0 ? static_cast<std::uint32_t>(std::clamp<double>(std::round(weight), 1, kMaxWeight)) : 0;
   if (host.cluster != "DEFAULT") instance.zone = host.cluster;
-  TextMap flat = host.metadata;
+  TextMap flat = corrected_metadata(host);
   flat.erase(kOwnWeightKey);
   if (!overflow.empty()) {
     flat.erase(kOverflowKey);

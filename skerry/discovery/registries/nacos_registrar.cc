@@ -10,6 +10,7 @@
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
 #include "skerry/discovery/internal/settings.h"
+#include "skerry/telemetry/log.h"
 
 namespace skerry::discovery {
 namespace {
@@ -76,10 +77,17 @@ Result<NacosEntry> NacosRegistrar::current_entry() const {
 
 // A cluster can drop the entry of a live session, as when the server of the former session wakes up and ends that one.
 // An instance that is offline in the console looks the same, and stays offline when it registers again.
-Task<> NacosRegistrar::restore(nacos::Session& session, nacos::Host host) const {
+Task<> NacosRegistrar::restore(nacos::Session& session, nacos::Host host) {
   const nacos::ServiceHosts listed = co_await nacos::query_service(session, name_.service);
-  if (std::ranges::any_of(listed.hosts, [&](const nacos::Host& one) { return one.address == host.address; })) co_return;
-  co_await nacos::register_host(session, name_.service, std::move(host));
+  const auto own = std::ranges::find(listed.hosts, host.address, &nacos::Host::address);
+  if (own == listed.hosts.end()) co_return co_await nacos::register_host(session, name_.service, std::move(host));
+  const bool was_pinned = !pinned_.empty();
+  pinned_ = has_pinned_metadata(*own, host) ? own->metadata : TextMap();
+  if (pinned_.empty() || was_pinned) co_return;
+  log::warning(
+      "Nacos lists this instance with the metadata of an earlier process, as after Offline in its console; callers "
+      "without Skerry see the old values until you delete the instance's metadata in Nacos",
+      {{"service", name_.service}, {"address", host.address.to_string()}});
 }
 
 Task<> NacosRegistrar::register_changes(nacos::Session& session) {
@@ -87,7 +95,8 @@ Task<> NacosRegistrar::register_changes(nacos::Session& session) {
   for (Backoff pause(kNacosRestorePause);;) {
     const Live<Instance>::Watcher changes = instance_.watch();
     const Live<TextMap>::Watcher overridden = overrides_.watch();
-    const NacosEntry entry = co_await current_entry();
+    NacosEntry entry = co_await current_entry();
+    add_correction(entry.host, pinned_);
     if (registered_ != entry.host) {
       co_await store_nacos_overflow(client_, entry);
       // r-nacos keeps a former address, and takes the weight 1 for "unchanged".

@@ -26,7 +26,7 @@ class NacosRegistrar {
   Task<> follow_overrides();
   Task<> register_changes(nacos::Session& session);
   Result<NacosEntry> current_entry() const;
-  Task<> restore(nacos::Session& session, nacos::Host host) const;
+  Task<> restore(nacos::Session& session, nacos::Host host);
   Task<> deregister(nacos::Session& session);
 
   nacos::Client& client_;
@@ -37,6 +37,8 @@ class NacosRegistrar {
   Event has_overrides_;
   /// What the current session has registered.
   std::optional<nacos::Host> registered_;
+  /// The metadata that Nacos lists instead of this process's; usually empty.
+  TextMap pinned_;
   bool was_registered_ = false;
   /// That of the last reported failure, until a registration succeeds.
   std::optional<Code> failure_;

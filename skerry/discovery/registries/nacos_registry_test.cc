@@ -10,6 +10,7 @@
 #include "skerry/discovery/internal/settings.h"
 #include "skerry/nacos/testing/fake_server.h"
 #include "skerry/sim/simulation.h"
+#include "skerry/sql/testing/captured_log.h"
 #include "skerry/testing/certificate_authority.h"
 
 namespace skerry::discovery {
@@ -105,6 +106,36 @@ TEST_F(OnNacos, instances_and_long_metadata_outlast_an_empty_restart) {
     const RegistryListing listing = co_await registry_->list();
     EXPECT_TRUE(listing.instances == std::vector{entry_});
   });
+}
+
+TEST_F(OnNacos, metadata_that_the_console_has_pinned_does_not_hide_a_later_process) {
+  entry_.started_at = "2026-02-01T00:00:00.000Z";
+  entry_.version = "2.0";
+  entry_.admin_address = "test:92";
+  entry_.metadata = {{"team", "blue"}};
+  instance_.set(entry_);
+  sql::CapturedLog log;
+  run([&]() -> Task<> {
+    const telemetry::AttachTelemetry attached(log.telemetry());
+    server_->administer("InstanceRequest", R"({"namespace":"public","groupName":"DEFAULT_GROUP","serviceName":"order",
+        "type":"pinMetadata","instance":{"ip":"test","port":81,"metadata":{"skerry_id":"old","version":"1.0",
+        "skerry_admin_address":"test:91","skerry_started_at":"2026-01-01T00:00:00.000Z","skerry_weight":"7",
+        "skerry_since_2026-01-15T00:00:00.000Z":"{\"skerry_id\":\"between\"}","team":"red","note":"by hand"}}})");
+    Instance later = entry_;
+    later.id = "b";
+    later.address = "test:81";
+    const Live<Instance> second(later);
+    later.metadata["note"] = "by hand";
+    const auto look = [&]() -> Task<> {
+      co_await sleep(100s);
+      EXPECT_EQ(called(), "a=1 b=1 ");
+      const RegistryListing listing = co_await registry_->list();
+      EXPECT_TRUE(listing.instances == (std::vector{entry_, later})) << to_json(listing.instances);
+    };
+    co_await race(registry_->keep_registered(second, {}), look());
+  });
+  const std::string logged = log.take();
+  EXPECT_TRUE(logged.contains("earlier process") && logged.find("earlier process") == logged.rfind("earlier process"));
 }
 
 TEST_F(OnNacos, fractional_weights_keep_their_ratio_and_offline_instances_get_no_calls) {

@@ -48,6 +48,9 @@ bool is_document_word(const std::string& word) {
   });
 }
 
+// The owner of the metadata that an operator has set for a host's address.
+std::string pin_of(LooseJson host) { return "pin " + host["ip"].text() + "#" + host["port"].text(); }
+
 }  // namespace
 
 struct FakeServer::Peer {
@@ -248,7 +251,12 @@ boost::json::object FakeServer::service_info(const Key& key) const {
   boost::json::array hosts;
   if (const auto service = services_.find(key); service != services_.end()) {
     for (const auto& [owner, host] : service->second.hosts) {
-      if (LooseJson(host)["enabled"].text() != "false") hosts.push_back(host);
+      if (LooseJson(host)["enabled"].text() == "false") continue;
+      hosts.push_back(host);
+      const auto pinned = service->second.hosts.find(pin_of(LooseJson(host)));
+      if (pinned == service->second.hosts.end()) continue;
+      for (const auto& [name, value] : LooseJson(pinned->second)["metadata"].texts())
+        hosts.back().at("metadata").as_object()[name] = value;
     }
   }
   boost::json::object body;
@@ -274,6 +282,8 @@ Envelope FakeServer::change_host(const Peer& peer, const Key& key, const Envelop
     kept["ephemeral"] = is_ephemeral;
     kept["serviceName"] = std::get<1>(key) + "@@" + std::get<2>(key);
     if (host["clusterName"].text().empty()) kept["clusterName"] = "DEFAULT";
+  } else if (request["type"].text() == "pinMetadata") {  // as the console does
+    service.hosts[pin_of(host)] = boost::json::object{{"enabled", false}, {"metadata", host["metadata"].value()}};
   } else if (request["type"].text() == "deregisterInstance") {
     service.hosts.erase(owner);
   } else {
