@@ -69,7 +69,8 @@ class OnMysql(unittest.TestCase):
         self.run_suite("idempotency_test", "Idempotent.*")
 
     def test_own_tables_with_the_settings_of_a_shared_database(self) -> None:
-        modes = "ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH,REAL_AS_FLOAT"
+        modes = ("ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO,NO_UNSIGNED_SUBTRACTION,PAD_CHAR_TO_FULL_LENGTH,"
+                 "REAL_AS_FLOAT")
         url = f"{self.server.url}?time-zone=server&collation=utf8mb4_general_ci&zero-dates=null&sql-mode={modes}"
         for program, cases in (("sql_test", "MigrationSetTest.*"), ("durable_test", "Durable.*"),
                                ("events_test", "InboxTest.*:OrderingGuardTest.*:Outbox*"),
