@@ -126,13 +126,15 @@ TEST_F(OnNacos, metadata_that_the_console_has_pinned_does_not_hide_a_later_proce
     later.address = "test:81";
     const Live<Instance> second(later);
     later.metadata["note"] = "by hand";
-    const auto look = [&]() -> Task<> {
+    RegistryListing listing;
+    (void)co_await with_scope([&](Scope& scope) -> Task<> {
+      scope.go([&] { return registry_->keep_registered(second, {}); });
       co_await sleep(100s);
       EXPECT_EQ(called(), "a=1 b=1 ");
-      const RegistryListing listing = co_await registry_->list();
-      EXPECT_TRUE(listing.instances == (std::vector{entry_, later})) << to_json(listing.instances);
-    };
-    co_await race(registry_->keep_registered(second, {}), look());
+      listing = co_await registry_->list();
+      scope.cancel();
+    }).result();
+    EXPECT_TRUE(listing.instances == (std::vector{entry_, later})) << to_json(listing.instances);
   });
   const std::string logged = log.take();
   EXPECT_TRUE(logged.contains("earlier process") && logged.find("earlier process") == logged.rfind("earlier process"));
