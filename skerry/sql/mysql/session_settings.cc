@@ -164,7 +164,8 @@ Result<> check_settings(const Keywords& keywords) {
     if (name == "zerodates" && value != "null" && value != "error")
       return fail(Error::invalid_argument("zero-dates must be null or error"));
     if (value == kOfServer) continue;
-    const bool is_word = lower_case(value).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == value.npos;
+    const bool is_word =
+        lower_case(value).find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
     if (name == "collation" && (!is_word || !lower_case(value).starts_with("utf8mb4_")))
       return fail(Error::invalid_argument("collation must be server, or one of utf8mb4 such as utf8mb4_general_ci"));
     if (name == "sqlmode") {
