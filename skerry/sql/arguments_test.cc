@@ -146,9 +146,10 @@ TEST_F(ArgumentsTest, a_distant_time_keeps_its_year) {
                                at(9'000'000'000'000), at(-9'000'000'000'000)}) {
     EXPECT_TRUE(Codec<Timestamp>::decode(Codec<Timestamp>::encode(time)) == time) << time.time_since_epoch().count();
   }
-  for (const char* text : {"999999-01-01", "123-01-01", "1234567-01-01", "2100-02-29", "0001-01-01 BC"}) {
+  for (const char* text : {"999999-01-01", "123-01-01", "1234567-01-01", "2100-02-29", "0004-02-29 BC"}) {
     EXPECT_FALSE(Codec<Timestamp>::decode(text).has_value()) << text;
   }
+  EXPECT_TRUE(Codec<Timestamp>::decode("0001-01-01 BC") == at(-62'167'219'200));
 }
 
 }  // namespace
