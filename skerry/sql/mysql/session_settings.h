@@ -4,6 +4,8 @@
 // sql-mode and zero-dates.
 #pragma once
 
+#include <chrono>
+
 #include "skerry/async/task.h"
 #include "skerry/sql/pool/host.h"
 
