@@ -161,6 +161,10 @@ struct RouteTable::Index {
       RouteTree::Lookup served = find_by_host(method, key, request, listener);
       if (served.deciding != nullptr && may_take_over(served)) lookup = std::move(served);
     }
+    // Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
+    const auto differs = [&](const Route* passed) { return !have_same_access(*passed, *lookup.found->route); };
+    if (lookup.found != nullptr && std::ranges::any_of(lookup.in_other_case, differs))
+      lookup.ambiguity = "whether a server ignores the case of the path";
     if (lookup.found != nullptr && is_event_path(key) && !is_event_path(lookup.found->route->pattern())) {
       lookup.found = nullptr;
     }

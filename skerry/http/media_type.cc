@@ -18,7 +18,7 @@ struct FileType {
 };
 
 /// Sorted by extension.
-constexpr std::array kFileTypes = std::to_array<FileType>({
+constexpr FileType kFileTypes[] = {
     {"7z", "application/x-7z-compressed"},
     {"aac", "audio/aac"},
     {"apk", "application/vnd.android.package-archive"},
@@ -104,7 +104,7 @@ constexpr std::array kFileTypes = std::to_array<FileType>({
     {"yml", "application/yaml"},
     {"zip", "application/zip"},
     {"zst", "application/zstd"},
-});
+};
 static_assert(std::ranges::is_sorted(kFileTypes, {}, &FileType::extension));
 
 constexpr std::array<std::string_view, 10> kCompressible{
@@ -183,7 +183,7 @@ std::string_view content_type_for(std::string_view file_name) {
   if (dot == std::string_view::npos) return kUnknown;
   const std::string extension = lower_case(file_name.substr(dot + 1));
   const auto* const found = std::ranges::lower_bound(kFileTypes, std::string_view(extension), {}, &FileType::extension);
-  return found != kFileTypes.end() && found->extension == extension ? found->type : kUnknown;
+  return found != std::end(kFileTypes) && found->extension == extension ? found->type : kUnknown;
 }
 
 bool is_compressible(std::string_view media_type) {

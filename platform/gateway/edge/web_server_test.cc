@@ -20,16 +20,18 @@ namespace fs = std::filesystem;
 using edition::Edition;
 
 /// Responds with its name and the target. Headers come back as saw-NAME, and reply-NAME as NAME.
+Task<http::Response> describe(std::string name, http::Request request) {
+  http::Response response = http::text(fmt::format("{} {}", name, request.target));
+  response.headers.add_validated("saw-host", request.authority);
+  for (const auto [header, value] : request.headers) {
+    const bool is_reply = header.starts_with("reply-");
+    response.headers.add_validated(is_reply ? std::string(header.substr(6)) : fmt::format("saw-{}", header), value);
+  }
+  co_return std::move(response);
+}
+
 http::Handler application(std::string name) {
-  return [name = std::move(name)](http::Request request) -> Task<http::Response> {
-    http::Response response = http::text(fmt::format("{} {}", name, request.target));
-    response.headers.add_validated("saw-host", request.authority);
-    for (const auto [header, value] : request.headers) {
-      const bool is_reply = header.starts_with("reply-");
-      response.headers.add_validated(is_reply ? std::string(header.substr(6)) : fmt::format("saw-{}", header), value);
-    }
-    co_return std::move(response);
-  };
+  return [name = std::move(name)](http::Request request) { return describe(name, std::move(request)); };
 }
 
 class GatewayWeb : public ::testing::Test {
@@ -254,7 +256,8 @@ routes:
 - path_prefix: /
   service: a
   request_headers:
-    set: {X-Real-IP: '{client_address}', x-forwarded-user: '{subject}', x-forwarded-port: '443', x-forwarded-proto: https})";
+    set: {X-Real-IP: '{client_address}', x-forwarded-user: '{subject}',
+          x-forwarded-port: '443', x-forwarded-proto: https})";
   run(Edition::kNone, yaml, [this]() -> Task<> {
     const Answer answer = co_await f->get("/", {{"x-forwarded-for", "192.0.2.7"}, {"x-forwarded-user", "forged"}});
     EXPECT_EQ(answer.headers.get_all("saw-x-real-ip"), std::vector<std::string_view>{"192.0.2.7"});

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "platform/gateway/headers/forwarding_headers.h"
-#include "platform/gateway/routing/upstream.h"
+#include "platform/gateway/stage/sockets.h"
 #include "skerry/base/ids.h"
 #include "skerry/base/internal/url_parts.h"
 #include "skerry/http/internal/characters.h"

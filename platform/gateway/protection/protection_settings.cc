@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "platform/gateway/routing/upstream.h"
 #include "platform/gateway/stage/range_checks.h"
+#include "platform/gateway/stage/sockets.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/http/headers.h"
 #include "skerry/http/uri.h"

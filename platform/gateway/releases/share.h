@@ -24,11 +24,4 @@ inline Result<> check_percent(std::string_view key, double percent) {
   return fail(invalid_field(key, "expected 0 to 100"));
 }
 
-/// FNV-1a with its high bits folded in, in 32 bits. A change would move users between releases and instances.
-inline std::uint64_t sticky_hash(std::string_view key) {
-  std::uint64_t hash = 0xcbf2'9ce4'8422'2325;
-  for (const unsigned char byte : key) hash = (hash ^ byte) * 0x100'0000'01b3;
-  return (hash ^ (hash >> 32)) * 0x9e37'79b9'7f4a'7c15 >> 32;
-}
-
 }  // namespace skerry::platform::gateway

@@ -6,6 +6,7 @@
 // A sticky split derives a request's slot from a hash, so all gateways agree without sharing state, and raising the
 // last target's percentage only adds users to it.
 #include "platform/gateway/forwarding/effective_status.h"
+#include "platform/gateway/protection/client_key.h"
 #include "platform/gateway/releases/branch.h"
 #include "platform/gateway/releases/release_switch.h"
 #include "platform/gateway/releases/share.h"

@@ -4,7 +4,6 @@
 #include <tuple>
 #include <utility>
 
-#include "platform/gateway/combinations/protections.h"
 #include "platform/gateway/headers/header_spelling.h"
 #include "platform/gateway/routing/path.h"
 #include "skerry/http/internal/characters.h"
@@ -13,7 +12,6 @@
 namespace skerry::platform::gateway {
 namespace {
 
-constexpr std::string_view kCaseAmbiguity = "whether a server ignores the case of the path";
 constexpr std::string_view kRepeatAmbiguity = "which value of a repeated header or query parameter a server reads";
 
 bool lists_method(const Route& route, std::string_view method) {
@@ -45,17 +43,6 @@ bool matches_case(const PathPattern& pattern, std::string_view key) {
   return std::ranges::all_of(pattern.segments, [&](const PathPattern::Segment& segment) {
     return take_segment(key) == segment.text || segment.is_variable;
   });
-}
-
-/// Many servers ignore case, so /ADMIN must not get past the stages of /admin by way of a shorter prefix.
-void note_found(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
-  lookup.found = &entry;
-  const auto differs = [&](const Route* passed) { return !have_same_access(*passed, *entry.route); };
-  if (std::ranges::any_of(lookup.in_other_case, differs)) lookup.ambiguity = kCaseAmbiguity;
-}
-
-void note_other_case(const RouteTree::Entry& entry, RouteTree::Lookup& lookup) {
-  lookup.in_other_case.push_back(entry.route);
 }
 
 template <class Pairs>
@@ -193,9 +180,9 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
     }
     // The routes after an expression are less specific, so they get the same care as a shorter prefix does below.
     if (entry.pattern.regex && matches(entry) && !matches_case(entry.pattern, lookup.key))
-      note_other_case(entry, lookup);
+      lookup.in_other_case.push_back(entry.route);
     if (allows_method(*entry.route, lookup.method) && matches_case(entry.pattern, lookup.key) && matches(entry)) {
-      note_found(entry, lookup);
+      lookup.found = &entry;
       lookup.deciding = &entry;
       lookup.node = this;
       return true;
@@ -205,7 +192,7 @@ bool RouteTree::find_here(bool is_whole_path, Lookup& lookup) const {
     const Route& route = *entry.route;
     if (is_closed(entry) || !matches(entry)) continue;
     if (!matches_case(entry.pattern, lookup.key)) {
-      note_other_case(entry, lookup);
+      lookup.in_other_case.push_back(entry.route);
       continue;
     }
     if (lookup.allow.empty()) lookup.deciding = &entry;
