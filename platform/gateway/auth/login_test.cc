@@ -295,8 +295,8 @@ TEST_F(GatewaySession, a_browser_that_misses_its_refreshed_cookie_keeps_the_sess
 }
 
 TEST_F(GatewaySession, in_the_edition_a_tab_whose_login_was_displaced_starts_again) {
-  const edition::Scoped edition;
   run_with("", [this]() -> Task<> {
+    const edition::Scoped edition;
     Jar jar;
     const Answer first = co_await visit(&jar, "shop.example", "/first");
     jar.cookies.clear();
@@ -313,9 +313,10 @@ TEST_F(GatewayLogin, leaves_its_paths_to_the_applications_of_other_hosts) {
   std::string yaml = settings();
   yaml.insert(yaml.find("{path: /public"), "{hosts: [wiki.example], path_prefix: /, service: app}, ");
   run(yaml, [this]() -> Task<> {
-    for (const char* path : {"/callback", "/oauth2/logout"}) co_await expect(200, path, {{"host", "wiki.example"}});
+    for (const char* path : {"/callback", "/oauth2/logout"})
+      EXPECT_EQ((co_await f->get(path, {{"host", "wiki.example"}})).status, 200) << path;
     for (const char* host : {"shop.example", "name-at-the-proxy"})
-      co_await expect(303, "/oauth2/logout", {{"host", host}});
+      EXPECT_EQ((co_await f->get("/oauth2/logout", {{"host", host}})).status, 303) << host;
   });
 }
 

@@ -162,6 +162,8 @@ Task<bool> try_pair(Fixture* f, std::string start, std::string kind, std::string
   with[key] = sample.value;
   // Turning a key off is never refused.
   if (key == "preserve_host" && kind != "service" && kind != "url") with[key] = "true";
+  // There, it is on by default.
+  if (key == "admin_paths" && (kind == "url" || kind == "files")) with[key] = "false";
   if (const Result<> loaded = load_route(f, start, with); !loaded) {
     EXPECT_TRUE(loaded.error().message().contains(key) || !load_route(f, start, without)) << loaded.error().message();
     co_return false;
@@ -221,14 +223,16 @@ void expect_objection(const std::string& yaml, std::string_view problem) {
 }
 
 TEST(GatewayCombinations, sticky_needs_a_split_or_the_edition) {
-  const boost::json::value section =
-      config::parse_yaml_as_strings("routes: [{path: /, service: a, sticky: address}]").value();
-  for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
-    const edition::Scoped scoped(chosen);
-    std::vector<std::string> warnings;
-    ASSERT_TRUE(read_settings(section, {.warnings = &warnings}));
-    ASSERT_EQ(warnings.size(), chosen == edition::kLatest ? 0U : 1U);
-    for (const std::string& warning : warnings) EXPECT_TRUE(warning.contains("without split")) << warning;
+  for (const auto& [yaml, problem] :
+       {std::pair("routes: [{path: /, service: a, sticky: address}]", "without split"),
+        {"defaults: {sticky: address}\nroutes: [{path: /, service: a}]", "no route has a split"}}) {
+    for (const edition::Edition chosen : {edition::Edition::kNone, edition::kLatest}) {
+      const edition::Scoped scoped(chosen);
+      std::vector<std::string> warnings;
+      ASSERT_TRUE(read_settings(config::parse_yaml_as_strings(yaml).value(), {.warnings = &warnings}));
+      ASSERT_EQ(warnings.size(), chosen == edition::kLatest ? 0U : 1U);
+      for (const std::string& warning : warnings) EXPECT_TRUE(warning.contains(problem)) << warning;
+    }
   }
 }
 
@@ -246,7 +250,6 @@ TEST(GatewayCombinations, a_key_needs_the_keys_that_give_it_an_effect) {
   expect_objection("auth: {a: {jwt: {issuer: a, secret: b, max_key_age: 1h}}}", "with fixed keys");
   expect_objection("routes: [{path: /, service: a, retry: {attempts: 1, statuses: [503]}}]", "with one attempt");
   expect_objection("routes: [{path: /, service: a, methods: [POST], cache: true}]", "without the method GET");
-  expect_objection("defaults: {sticky: address}\nroutes: [{path: /, service: a}]", "no route has a split");
   const std::string routes = "routes: [{path: /, service: a, split: {url: 'http://b'}, mirror: {service: c}}]\n";
   expect_objection(routes + "upstreams: {a: {}, 'http://b:80/': {}, c: {}, '*': {}}", "");
   expect_objection(routes + "upstreams: {b: {}}", "no route has this service");

@@ -257,7 +257,7 @@ TEST(GatewaySite, refuses_settings_that_would_not_do_what_they_say) {
       {"service: a, max_body_bytes: 1GiB", "raise gateway.max_body_bytes"},
       {"service: a, error_pages: {200: a}", "400 to 599"},
       {"service: a, error_pages: {404: lost.html}", "${file:PATH}"},
-      {"service: a, files: {root: a}", "exactly one"},
+      {"respond: true, files: {root: a}", "exactly one"},
       {"files: {root: a, fallback: ../a}", "relative to root"},
       {"service: a, rewrite: {path: /b, mount: true}", "needs prefix"},
       {"service: a, cors: {origins: ['https://*.com']}", "not an origin"},

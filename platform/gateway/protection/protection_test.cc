@@ -661,7 +661,7 @@ TEST(GatewayProtectionSettings, refuses_values_out_of_range) {
            {"retry: {statuses: [5]}", "", "retry.statuses: expected 200 to 599"},
            {"", "health_check: {path: health}", "health_check.path: expected a path"},
            {"", "health_check: {path: /health, grpc: true}", "a gRPC check has no path"},
-           {"", "addresses: ['unix:app.sock']", "Unix domain sockets"},
+           {"", "addresses: ['unix:app.sock']", "an absolute path"},
            {"", "addresses: [no-port]", "addresses[0]"}}) {
     EXPECT_TRUE(has_text(refusal_of(app_yaml(route, upstream)), message));
   }
