@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The gateway in the place of nginx or Caddy, before applications that know nothing of Skerry.
+#include <boost/json/value.hpp>
 #include <filesystem>
 #include <fstream>
 #include <set>

@@ -66,7 +66,7 @@ class StaticFileStage final : public Stage {
 
  private:
   Task<http::Response> serve(RequestContext* context, Next next) const {
-    const http::Request& request = context->request;
+    const http::RequestHead& request = context->request;
     std::string_view rest = request.path();
     for (std::size_t i = 0; i < skipped_segments_; ++i) take_segment(rest);
     const std::string way = http::percent_decode(rest.substr(rest.empty() ? 0 : 1)).value_or("");
@@ -89,7 +89,7 @@ class StaticFileStage final : public Stage {
     co_return std::move(response);
   }
 
-  Task<FoundFile> find(const http::Request* request, std::string way) const {
+  Task<FoundFile> find(const http::RequestHead* request, std::string way) const {
     FoundFile file = co_await look_up(&files_, *request, way);
     if (request->path().ends_with('/')) {
       file.name += settings_.index;
@@ -108,7 +108,7 @@ class StaticFileStage final : public Stage {
   }
 
   /// Leaves the response as it is unless a copy is there, is accepted, and is no older than the file.
-  Task<> use_compressed_copy(const http::Request* request, std::string name, http::Response* response) const {
+  Task<> use_compressed_copy(const http::RequestHead* request, std::string name, http::Response* response) const {
     const std::string_view type = http::content_type_for(name);
     if (!http::is_compressible(type.substr(0, type.find(';')))) co_return;
     response->headers.add_validated("vary", "accept-encoding");
