@@ -14,7 +14,7 @@
 namespace skerry {
 
 namespace internal {
-/// Reports the panic that ended the running task with its origin, and aborts unless it is an UnreadableJson.
+/// Reports the panic that ended the running task with its origin, and aborts unless it is a ValuePanic.
 void detached_panic(const std::exception_ptr& panic);
 /// Reports the error that ended the running task, which has no caller to receive it. Cancellation is not reported.
 void detached_error(const Error& error);

@@ -25,7 +25,7 @@
 #include "skerry/base/clock.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/standard_streams.h"
-#include "skerry/base/internal/unreadable_json.h"
+#include "skerry/base/internal/value_panic.h"
 
 namespace skerry {
 namespace {
@@ -155,8 +155,8 @@ namespace internal {
 void detached_panic(const std::exception_ptr& panic) {
   try {
     std::rethrow_exception(panic);
-  } catch (const UnreadableJson& unreadable) {
-    detached_error(Error::internal("{}", unreadable.what()));
+  } catch (const ValuePanic& refused) {
+    detached_error(Error::internal("{}", refused.what()));
   } catch (...) {
     // Bypasses on_report, whose output may not be flushed before the process exits.
     print_to(stderr, "panic in detached task {}: {}\n{}\n", Fiber::current()->name(), panic_message(panic),

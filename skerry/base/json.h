@@ -29,7 +29,7 @@
 //   described struct            an object; a trailing underscore of a member is not part of its key (namespace_)
 //   boost::json::value          anything, as it is
 //
-// skerry/base/model.h adds UUIDs, decimals, bytes, your own types, renamed keys and declared rules.
+// skerry/base/model.h adds UUIDs, decimals, bytes, tagged unions, your own types, renamed keys and declared rules.
 //
 // If a struct defines `validate() const`, it is called after all fields are read. It returns a Result<> or a
 // std::optional<Error>; create its errors with `invalid_field`. This header only forward-declares Boost.JSON: include

@@ -6,12 +6,15 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/internal/error_list.h"
+#include "skerry/base/internal/number.h"
 #include "skerry/base/internal/text.h"
-#include "skerry/base/internal/unreadable_json.h"
+#include "skerry/base/internal/value_panic.h"
 #include "skerry/base/json.h"
 #include "skerry/base/json/tape.h"
 
@@ -25,6 +28,9 @@ namespace dom = simdjson::dom;
 constexpr std::size_t kMaxShownBytes = 64;
 // A list of errors ends at a longer path, because it would repeat a huge key for each field below it.
 constexpr std::size_t kMaxListedPathBytes = 512;
+
+// An exponent may add this many zeros to a Decimal, so that a short document cannot fill the memory.
+constexpr std::int64_t kMaxAddedZeros = 100;
 
 constinit thread_local JsonPurpose::Kind json_purpose = JsonPurpose::kUnknown;
 
@@ -102,7 +108,11 @@ bool lists_errors(const JsonPlace& place) {
 Result<> check_value(const JsonPlace& place, const Constraints& limits, const TextPattern* pattern) {
   const dom::element value = element_of(place.value);
   std::optional<std::string> problem;
-  if (std::string_view text; !value.get(text)) {
+  if (limits.is_decimal) {
+    if (const Result<std::string> digits = read_decimal_text(place)) {
+      problem = text_problem(limits, pattern, *digits).or_else([&] { return decimal_problem(limits, *digits); });
+    }
+  } else if (std::string_view text; !value.get(text)) {
     problem = text_problem(limits, pattern, text);
   } else if (std::int64_t integer = 0; !value.get(integer)) {
     problem = number_problem(limits, static_cast<long double>(integer));
@@ -156,6 +166,39 @@ Result<std::string> read_string(const JsonPlace& place) {
   std::string_view text;
   if (element_of(place.value).get(text)) return fail(mismatch(place, "a string"));
   return std::string(text);
+}
+
+Result<std::string> read_decimal_text(const JsonPlace& place) {
+  const dom::element value = element_of(place.value);
+  if (value.is_string() || (!place.takes_number && !edition::has("mapping.decimal_values"))) return read_string(place);
+  if (!value.is_number()) return fail(mismatch(place, "a decimal number"));
+  if (value.type() != dom::element_type::DOUBLE) return shown(document_of(value));
+  const JsonPlace* root = &place;
+  while (root->parent != nullptr) root = root->parent;
+  const bool is_exact = root->numbers != nullptr;
+  const std::string text =
+      is_exact ? std::string(root->numbers->of(place.value)) : fmt::format("{}", value.get_double().value_unsafe());
+  const std::optional<DecimalParts> parts = split_decimal(text);
+  if (!parts || parts->whole_digits() + parts->written_places > std::ssize(text) + kMaxAddedZeros)
+    return fail(invalid_at(place, fmt::format("expected an exponent from -{0} to {0}", kMaxAddedZeros)));
+  if (!is_exact && std::ssize(parts->digits) > std::numeric_limits<double>::digits10)
+    return fail(invalid_at(place, "this number may have been rounded; write it as a string"));
+  return plain_decimal(*parts, parts->written_places);
+}
+
+Result<std::size_t> read_tag(const JsonPlace& place, std::span<const JsonTag> tags, bool is_open) {
+  const std::string_view key = tags.front().key;
+  JsonNode found;
+  if (auto others = find_members(place, {&key, 1}, {&found, 1}); !others) return fail(std::move(others));
+  if (!found) return fail(missing_field(place, key));
+  std::string_view value;
+  if (!element_of(found).get(value)) {
+    const auto known = std::ranges::find(tags, value, &JsonTag::value);
+    if (known != tags.end() || is_open) return static_cast<std::size_t>(known - tags.begin());
+  }
+  std::string expected = tags.size() > 1 ? "one of " : "";
+  for (const JsonTag& tag : tags) expected += fmt::format("{}\"{}\"", &tag == tags.data() ? "" : ", ", tag.value);
+  return fail(mismatch(place.member(key, found), is_open ? "a string" : expected));
 }
 
 Result<std::size_t> read_enumerator(const JsonPlace& place, std::span<const char* const> names) {
@@ -328,7 +371,7 @@ std::string WrittenJson::take(JsonWriter& out, std::string_view type) {
   if (json_purpose == JsonPurpose::kUnchecked) return text;
   if (unreadable != nullptr) {
     const std::string problem = fmt::format("the JSON of {} could not be read back: it has {}", type, unreadable);
-    if (refuses_unreadable(problem)) throw UnreadableJson(problem);  // tidy: allow(throw) panic() is a layer above
+    if (refuses_unreadable(problem)) throw ValuePanic(problem);  // tidy: allow(throw) panic() is a layer above
   }
   if (json_purpose == JsonPurpose::kStorage || is_utf8(text)) return text;
   if (json_purpose != JsonPurpose::kResponse && !edition::has("mapping.invalid_utf8")) {
@@ -348,6 +391,19 @@ void write_double(JsonWriter& out, double value) {
       WrittenJson::note_unreadable(out, "a number that is NaN or infinite; use an empty std::optional for it");
     out.null();
   }
+}
+
+void write_float(JsonWriter& out, float value) {
+  if (std::isfinite(value) && edition::has("mapping.short_floats")) {
+    // A reader parses a double first, which turns a few of the shortest texts into another float.
+    const std::string text = fmt::format("{}", value);
+    const double read = parse_number<double>(text).value_or(0);
+    if (std::abs(read) <= std::numeric_limits<float>::max() && static_cast<float>(read) == value) {
+      out.raw(text);
+      return;
+    }
+  }
+  write_double(out, value);
 }
 
 void write_document(JsonWriter& out, const json::value& value) { out.raw(json::serialize(value)); }

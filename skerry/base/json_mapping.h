@@ -24,6 +24,7 @@
 #include <type_traits>
 #include <unordered_map>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "skerry/base/check.h"
@@ -44,6 +45,8 @@ struct JsonNode {
   explicit operator bool() const { return document != nullptr; }
 };
 
+class NumberTexts;
+
 /// A value and its path from the root. The path is a linked list on the stack and is only formatted for an error.
 struct JsonPlace {
   JsonNode value;
@@ -53,7 +56,9 @@ struct JsonPlace {
   std::size_t index = 0;  // in an array
   bool in_array = false;
   bool lists_errors = false;  // here and below, reading goes on after an invalid field
+  bool takes_number = false;  // for a Decimal, in every edition
   std::size_t depth = 0;
+  NumberTexts* numbers = nullptr;  // at the root, if the text of the document is known
 
   JsonPlace member(std::string_view name, JsonNode at) const {
     return {.value = at, .options = options, .parent = this, .key = name, .depth = depth + 1};
@@ -83,6 +88,10 @@ Result<std::int64_t> read_signed(const JsonPlace& place, std::int64_t min, std::
 Result<std::uint64_t> read_unsigned(const JsonPlace& place, std::uint64_t max);
 Result<double> read_double(const JsonPlace& place, double max);
 Result<std::string> read_string(const JsonPlace& place);
+/// A string as it is, or the digits of a number without its exponent.
+Result<std::string> read_decimal_text(const JsonPlace& place);
+/// Returns the position of the object's tag, or the number of `tags` for another one if the union is open.
+Result<std::size_t> read_tag(const JsonPlace& place, std::span<const JsonTag> tags, bool is_open);
 Result<std::size_t> read_enumerator(const JsonPlace& place, std::span<const char* const> names);
 Result<std::size_t> read_array_size(const JsonPlace& place);
 bool is_null(const JsonPlace& place);
@@ -116,6 +125,7 @@ Result<> read_from_document(const boost::json::value& document, const JsonOption
 // Writers for values that need more than one JsonWriter call.
 /// Writes null for NaN and infinity.
 void write_double(JsonWriter& out, double value);
+void write_float(JsonWriter& out, float value);
 void write_document(JsonWriter& out, const boost::json::value& value);
 void write_enumerator(JsonWriter& out, const char* name);
 
@@ -165,7 +175,8 @@ constexpr bool maps_to_json(bool is_read) {
                        std::same_as<T, std::string> || std::same_as<T, boost::json::value>) {
     return true;
   } else {
-    return DescribedEnum<T> || DescribedStruct<T> || (!is_read && std::convertible_to<const T&, std::string_view>);
+    return DescribedEnum<T> || DescribedStruct<T> || TaggedUnion<T> ||
+           (!is_read && std::convertible_to<const T&, std::string_view>);
   }
 }
 
@@ -279,6 +290,9 @@ bool may_keep_member(const T& defaults) {
   using M = MemberType<T, D>;
   const M& value = defaults.*D::pointer;
   if (IsDeclaredRequired<T, D> || !may_keep<M>(value)) return false;
+  if constexpr (TaggedUnion<M>) {
+    if (!kRuleOf<T, D>.is_defaulted) return false;
+  }
   if constexpr (HasRule<T, D> && maps_to_json<M>(false)) {
     if constexpr (Nullable<M>) {
       if (!value.has_value()) return true;
@@ -328,7 +342,7 @@ bool lacks_default();
 /// Whether `value` is no more than the `blank` value of its type; for a struct, in a member that it needs.
 template <class M>
 bool is_left_blank(const M& value, const M& blank) {
-  if constexpr (std::same_as<M, boost::json::value> || !maps_to_json<M>(true)) {
+  if constexpr (std::same_as<M, boost::json::value> || TaggedUnion<M> || !maps_to_json<M>(true)) {
     return true;
   } else if constexpr (Converted<M>) {
     return internal::is_left_blank<Encoded<M>>(MappingOf<M>::encode(value), MappingOf<M>::encode(blank));
@@ -434,7 +448,7 @@ Result<> read_map(const JsonPlace& place, T& out) {
 }
 
 template <class T>
-Result<> read_converted(const JsonPlace& place, T& out) {
+Result<> read_encoded(const JsonPlace& place, T& out) {
   Encoded<T> encoded{};
   if (Result<> read = read_json(place, encoded); !read) return read;
   Result<T> decoded = MappingOf<T>::decode(std::move(encoded));
@@ -443,8 +457,27 @@ Result<> read_converted(const JsonPlace& place, T& out) {
   return {};
 }
 
+template <class T>
+Result<> read_converted(const JsonPlace& place, T& out) {
+  if constexpr (!HasOwnMapping<T> && requires { StandardMapping<T>::read(place, out); }) {
+    return StandardMapping<T>::read(place, out);
+  } else {
+    return read_encoded(place, out);
+  }
+}
+
+template <class T>
+Result<> read_union(const JsonPlace& place, T& out) {
+  using Tags = UnionTags<T>;
+  Result<std::size_t> index = read_tag(place, std::span(Tags::kTags).first(Tags::kTaggedCount), Tags::kIsOpen);
+  if (!index) return fail(std::move(index));
+  return boost::mp11::mp_with_index<std::variant_size_v<T>>(
+      *index, [&](auto position) { return read_json(place, out.template emplace<decltype(position)::value>()); });
+}
+
 template <class M>
-Result<> read_with_rule(const JsonPlace& place, const MemberRule<M>& rule, const TextPattern* pattern, M& out) {
+Result<> read_with_rule(JsonPlace place, const MemberRule<M>& rule, const TextPattern* pattern, M& out) {
+  place.takes_number = rule.constraints.is_number;
   const auto read = [&out](const JsonPlace& at) { return read_json(at, out); };
   if (!checks_rules(place)) return read(place);
   if (Result<> done = read_constrained(place, rule.constraints, pattern, read); !done) return done;
@@ -456,10 +489,15 @@ template <class T>
 Result<> read_struct(const JsonPlace& place, T& out) {
   static_assert(required_fields_exist<T>(), "kRequiredFields names a field that BOOST_DESCRIBE_STRUCT does not list");
   static_assert(SoundDeclarations<T>::value);
-  static constexpr auto kKeys = json_keys<T>();
+  static constexpr auto kKeys = object_keys<T>();
   std::array<JsonNode, kKeys.size()> found;
   const Result<bool> others = find_members(place, kKeys, found);
   if (!others) return fail(others.error());
+  if constexpr (Tagged<T>) {
+    if (found.back()) {
+      if (auto tag = read_tag(place, std::span(&T::kJsonTag, 1), false); !tag) return fail(std::move(tag));
+    }
+  }
   Result<> result;
   bool goes_on = true;
   const JsonNode* value = found.data();
@@ -529,6 +567,8 @@ Result<> read_json(const JsonPlace& place, T& out) {
     return read_sequence(place, out);
   } else if constexpr (kIsStringMap<T>) {
     return read_map(place, out);
+  } else if constexpr (TaggedUnion<T>) {
+    return read_union(place, out);
   } else if constexpr (CheckedStruct<T>) {
     JsonPlace listing = place;
     listing.lists_errors = true;
@@ -562,9 +602,21 @@ bool writes_null() {
 }
 
 template <class T>
+void write_as_number(const T& source, JsonWriter& out) {
+  if constexpr (!Converted<T>) {
+    source.has_value() ? write_as_number(*source, out) : void(out.null());
+  } else if constexpr (requires { typename MappingOf<T>::IsDecimal; }) {
+    MappingOf<T>::write_number(source, out);
+  } else {
+    write_as_number(MappingOf<T>::encode(source), out);
+  }
+}
+
+template <class T>
 void write_struct(const T& source, JsonWriter& out) {
   static_assert(SoundDeclarations<T>::value);
   out.begin_object();
+  if constexpr (Tagged<T>) out.key(T::kJsonTag.key).value(T::kJsonTag.value);
   boost::mp11::mp_for_each<JsonMembers<T>>([&](auto descriptor) {
     using D = decltype(descriptor);
     using M = MemberType<T, D>;
@@ -574,7 +626,9 @@ void write_struct(const T& source, JsonWriter& out) {
     } else if constexpr (kIsPatch<M>) {
       if (member.is_absent()) return;
     }
-    if constexpr (maps_to_json<M>(false)) {
+    if constexpr (IsWrittenAsNumber<T, D>) {
+      write_as_number(member, out.key(kJsonKey<T, D>));
+    } else if constexpr (maps_to_json<M>(false)) {
       write_json(member, out.key(kJsonKey<T, D>));
     } else {
       refuse_member<D::pointer>();
@@ -605,8 +659,10 @@ void write_json(const T& source, JsonWriter& out) {
     write_json(MappingOf<T>::encode(source), out);
   } else if constexpr (std::same_as<T, bool> || JsonInteger<T>) {
     out.value(source);
-  } else if constexpr (std::same_as<T, double> || std::same_as<T, float>) {
+  } else if constexpr (std::same_as<T, double>) {
     write_double(out, source);
+  } else if constexpr (std::same_as<T, float>) {
+    write_float(out, source);
   } else if constexpr (std::convertible_to<const T&, std::string_view>) {
     out.value(std::string_view(source));
   } else if constexpr (DescribedEnum<T>) {
@@ -624,6 +680,9 @@ void write_json(const T& source, JsonWriter& out) {
       write_json(element, out);
     }
     out.end_object();
+  } else if constexpr (TaggedUnion<T>) {
+    static_assert(UnionTags<T>::kTaggedCount > 0);
+    std::visit([&out](const auto& alternative) { write_json(alternative, out); }, source);
   } else if constexpr (DescribedStruct<T>) {
     write_struct(source, out);
   } else {

@@ -12,8 +12,16 @@
 //   BOOST_DESCRIBE_STRUCT(Article, (), (id, created_at, due))
 #pragma once
 
-#include <chrono>
+#include <fmt/format.h>
 
+#include <chrono>
+#include <concepts>
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+
+#include "skerry/base/clock.h"
 #include "skerry/base/internal/value_types.h"
 #include "skerry/base/json.h"
 #include "skerry/base/keyed.h"
@@ -24,7 +32,7 @@ namespace skerry {
 
 /// Binary data in the string `bytes`. Base64 in JSON.
 using sql::Blob;
-/// An exact number in the string `text`. A string in JSON: "19.90".
+/// An exact number in the string `text`, which compares and calculates. A string in JSON: "19.90".
 using sql::Decimal;
 /// A time of the system clock, in microseconds: "2026-01-31T12:00:00.000000Z".
 using sql::Timestamp;
@@ -32,6 +40,28 @@ using sql::Timestamp;
 using sql::Uuid;
 /// A day of the calendar: "2026-01-31".
 using Date = std::chrono::year_month_day;
+
+/// system_now() as a Timestamp.
+inline Timestamp timestamp_now() { return std::chrono::floor<Timestamp::duration>(system_now()); }
+
+/// The string that JSON has for a time, a date, a duration, a described enum or another value type. A log field takes
+/// these types as they are, and fmt takes those that Skerry defines.
+template <internal::HasValueText T>
+std::string value_text(const T& value) {
+  return internal::text_of_value(value);
+}
+
+/// Like std::hash, which takes the value types that Skerry defines, but also for times, dates and durations.
+struct ValueHash {
+  template <class T>
+  std::size_t operator()(const T& value) const {
+    if constexpr (std::default_initializable<std::hash<T>>) {
+      return std::hash<T>()(value);
+    } else {
+      return std::hash<std::string>()(value_text(value));
+    }
+  }
+};
 
 /// Specialize Mapping, before T is first used, to represent T everywhere as a type R that is already mapped. It needs
 /// `static R encode(const T&)` and, to read T, `static Result<T> decode(R)` and a default constructor. For a string,
@@ -43,6 +73,32 @@ namespace internal {
 template <class T>
   requires requires(const T& value) { Mapping<T>::encode(value); }
 struct OwnMapping<T> : Mapping<T> {};
+
+template <class T>
+inline constexpr bool kIsOwnValueType = std::same_as<T, Blob> || std::same_as<T, Decimal> || std::same_as<T, Uuid>;
+template <class T>
+concept OwnValueType = kIsOwnValueType<T>;
 }  // namespace internal
 
 }  // namespace skerry
+
+// These are partial specializations, so that those of a program win.
+
+template <skerry::internal::OwnValueType T>
+struct std::hash<T> {  // NOLINT(bugprone-std-namespace-modification,cert-dcl58-cpp): T is one of Skerry's types
+  std::size_t operator()(const T& value) const {
+    if constexpr (requires { skerry::internal::hash_of(value); }) {
+      return skerry::internal::hash_of(value);
+    } else {
+      return std::hash<std::string>()(skerry::value_text(value));
+    }
+  }
+};
+
+template <skerry::internal::OwnValueType T>
+  requires(skerry::internal::HasValueText<T> && !requires(const T& value) { format_as(value); })
+struct fmt::formatter<T, char> : fmt::formatter<fmt::string_view> {
+  auto format(const T& value, fmt::format_context& context) const {
+    return fmt::formatter<fmt::string_view>::format(skerry::value_text(value), context);
+  }
+};

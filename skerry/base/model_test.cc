@@ -3,7 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include <limits>
+#include <unordered_set>
+
 #include "skerry/base/clock.h"
+#include "skerry/base/internal/edition.h"
 
 namespace {
 struct Sku {
@@ -96,6 +100,27 @@ TEST(Model, uuids_decimals_and_bytes_are_strings) {
   EXPECT_EQ(to_json(Blob{"\xff"}), R"("/w==")");
   EXPECT_EQ(text_again<Blob>("/w"), "/w==");
   EXPECT_EQ(text_again<Blob>("?"), "v: expected bytes in Base64");
+}
+
+TEST(Model, value_types_can_be_formatted_and_hashed) {
+  const Uuid id = *Uuid::parse("0193f0a1-0000-7000-8000-00000000000a");
+  EXPECT_EQ(Error::not_found("no todo {}", id).message(), "no todo 0193f0a1-0000-7000-8000-00000000000a");
+  EXPECT_EQ(fmt::format("{:>6} {}", Decimal{"19.90"}, Blob{"\xff"}), " 19.90 /w==");
+  EXPECT_EQ(value_text(Timestamp(1500ms)), "1970-01-01T00:00:01.500000Z");
+  EXPECT_EQ(value_text(Sku{"1"}) + value_text(90s), "SKU-190s");
+  EXPECT_EQ((std::unordered_set{id, Uuid(), id}).size(), 2U);
+  EXPECT_NE(std::hash<Uuid>()(id), std::hash<Uuid>()({}));
+  const Timestamp now = timestamp_now();
+  EXPECT_EQ((std::unordered_set<Timestamp, ValueHash>{now, now + 1us, now}).size(), 2U);
+  EXPECT_NE(ValueHash()(2026y / 1 / 31), ValueHash()(2026y / 2 / 1));
+}
+
+TEST(Model, a_float_is_written_with_its_own_digits_in_the_edition) {
+  EXPECT_EQ(to_json(0.1F), "0.10000000149011612");
+  const edition::Scoped edition;
+  EXPECT_EQ(to_json(0.1F), "0.1");
+  for (const float number : {7.038531e-26F, std::numeric_limits<float>::max(), std::numeric_limits<float>::min()})
+    EXPECT_EQ(parse_json<float>(to_json(number)), number);
 }
 
 TEST(Model, version_7_uuids_sort_by_time) {

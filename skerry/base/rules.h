@@ -65,6 +65,9 @@ concept CollectionForm = Sequence<typename JsonForm<T>::type> || kIsStringMap<ty
 using JsonNames = internal::JsonNames;
 /// For a struct's `kJsonNulls`: whether its empty optionals are left out (kOmit, the default) or null (kWrite).
 using JsonNulls = internal::JsonNulls;
+/// For a struct's `kJsonTag`, which tells it from the other structs of a std::variant: JsonTag("card") is written as
+/// "type":"card", and JsonTag("card", "kind") as "kind":"card".
+using JsonTag = internal::JsonTag;
 
 /// The rules of one member, made by field(). For an optional or a Patch, they apply to its value if it has one.
 /// `Target` is what the next rule applies to: the member, or after each() its elements.
@@ -86,12 +89,24 @@ class FieldRules {
   /// An address that a browser's e-mail field accepts, of at most 254 characters.
   constexpr FieldRules email() { return set(text().format, "email"); }
 
-  /// The range of a number, including both ends.
+  /// The range of a number or a Decimal, including both ends.
   constexpr FieldRules range(long double low, long double high) { return min(low).max(high); }
   constexpr FieldRules min(long double low) { return set(number().minimum, low); }
   constexpr FieldRules max(long double high) { return set(number().maximum, high); }
   constexpr FieldRules greater_than(long double low) { return set(number().exclusive_minimum, low); }
   constexpr FieldRules less_than(long double high) { return set(number().exclusive_maximum, high); }
+
+  /// A Decimal fits SQL's numeric(digits, places) without being rounded.
+  constexpr FieldRules precision(int digits, int places) {
+    SKERRY_CHECK(places >= 0 && places <= digits, "precision() takes all digits first, then those after the point");
+    decimal().max_whole_digits = digits - places;
+    return set(decimal().max_places, places);
+  }
+  /// A Decimal is written as a number rather than a string, for a reader that wants one.
+  constexpr FieldRules as_number() {
+    whole();
+    return set(decimal().is_number, true);
+  }
 
   /// The size of a vector, set or map. It is checked before the elements are read.
   constexpr FieldRules items(std::size_t min, std::size_t max) { return min_items(min).max_items(max); }
@@ -138,11 +153,19 @@ class FieldRules {
   }
   constexpr internal::Constraints& text() {
     static_assert(internal::TextForm<Target>, "this rule is for a string; for a list, use items() or each()");
+    entry_.rule.constraints.is_decimal = internal::is_decimal<Target>();
     return entry_.rule.constraints;
   }
   constexpr internal::Constraints& number() {
-    static_assert(internal::NumberForm<Target>, "this rule is for a number; for another type, use check()");
+    static_assert(internal::NumberForm<Target> || internal::is_decimal<Target>(),
+                  "this rule is for a number; for another type, use check()");
+    entry_.rule.constraints.is_decimal = internal::is_decimal<Target>();
     entry_.rule.constraints.is_float = std::same_as<typename internal::JsonForm<Target>::type, float>;
+    return entry_.rule.constraints;
+  }
+  constexpr internal::Constraints& decimal() {
+    static_assert(internal::is_decimal<Target>(), "this rule is for a Decimal");
+    entry_.rule.constraints.is_decimal = true;
     return entry_.rule.constraints;
   }
   constexpr internal::Constraints& collection() {

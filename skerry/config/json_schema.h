@@ -69,13 +69,16 @@ void write_struct_schema(JsonWriter& out, const SchemaPlace& place) {
     for (const std::string_view key : T::kRequiredFields) required.push_back(key);
   }
   out.key("properties").begin_object();
+  if constexpr (skerry::internal::Tagged<T>) {
+    out.key(T::kJsonTag.key).begin_object().key("enum").begin_array().value(T::kJsonTag.value).end_array().end_object();
+  }
   boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
     using D = decltype(descriptor);
     const std::string_view key = skerry::internal::kJsonKey<T, D>;
     if (skerry::internal::is_required_input<T, D>() && !skerry::internal::is_required<T>(key)) required.push_back(key);
     SchemaPlace member{.depth = place.depth + 1, .in_array = place.in_array};
     if constexpr (skerry::internal::HasRule<T, D>) member.constraints = skerry::internal::kRuleOf<T, D>.constraints;
-    write_schema<skerry::internal::MemberType<T, D>>(out.key(key).begin_object(), member);
+    write_schema<skerry::internal::SchemaType<T, D>>(out.key(key).begin_object(), member);
     if constexpr (requires { T::kSecretFields; }) {
       if (std::ranges::count(T::kSecretFields, key) > 0) out.key("writeOnly").value(true);
     }
@@ -133,6 +136,9 @@ void write_schema(JsonWriter& out, SchemaPlace place) {
     out.end_object();
   } else if constexpr (skerry::internal::DescribedStruct<T>) {
     write_struct_schema<T>(out, place);
+  } else {
+    static_assert(!skerry::internal::TaggedUnion<T>,
+                  "the layers of a configuration would mix the structs of a tagged union; use an optional for each");
   }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/events/schema.h"
 
+#include <boost/json/value.hpp>
 #include <google/protobuf/struct.pb.h>
 #include <gtest/gtest.h>
 
@@ -158,6 +159,32 @@ TEST(EventSchemaOfModels, a_string_reads_a_uuid_and_an_array_a_set_but_not_the_r
       incompatibilities(schema_of<BookedAsText>(), schema_of<Booked>()),
       (Texts{"Booked.days is sent as array but read as set", "Booked.trip is sent as string but read as uuid string"}));
   EXPECT_EQ(incompatibilities(schema_of<Line>(), schema_of<Booked>()), Texts{"Booked.days is required but not sent"});
+}
+
+template <class Number>
+struct ByCard {
+  Number number = {};
+  static constexpr auto kJsonTag = JsonTag("card");
+  BOOST_DESCRIBE_CLASS(ByCard, (), (number), (), ())
+};
+struct InCash {
+  static constexpr auto kJsonTag = JsonTag("cash");
+};
+BOOST_DESCRIBE_STRUCT(InCash, (), ())
+
+template <class... Methods>
+EventSchema paid_by() {
+  return internal::describe_event<Keyed<"by", std::variant<Methods...>>>("Paid");
+}
+
+TEST(EventSchema, a_reader_must_know_each_struct_of_a_union) {
+  const EventSchema both = paid_by<ByCard<int>, InCash>();
+  EXPECT_EQ(incompatibilities(paid_by<InCash>(), both), Texts());
+  EXPECT_EQ(incompatibilities(both, paid_by<InCash>()),
+            Texts{"Paid.by.type can have the value \"card\", which the reader does not know"});
+  EXPECT_EQ(incompatibilities(both, paid_by<InCash, boost::json::value>()), Texts());
+  EXPECT_EQ(incompatibilities(both, paid_by<ByCard<std::string>, InCash>()),
+            Texts{"Paid.by.(card).number is sent as int32 but read as string"});
 }
 
 }  // namespace skerry::events::schema_test

@@ -17,7 +17,7 @@ skerry_library(http
        internal/outside_hosts.cc
        internal/refused_calls.cc
        internal/hang_up.cc server/running_write.cc
-       internal/method_field.cc internal/hand_over.cc internal/handler_placement.cc server/far_body.cc
+       internal/form.cc internal/method_field.cc internal/hand_over.cc internal/handler_placement.cc server/far_body.cc
   DEPS skerry::net skerry::resilience skerry::telemetry
   PRIVATE_DEPS skerry::disk OpenSSL::Crypto PkgConfig::brotli PkgConfig::zstd ZLIB::ZLIB
   TESTS access_log_test.cc body_test.cc client_test.cc compress_test.cc conditional_test.cc cookie_test.cc cors_test.cc
@@ -32,7 +32,7 @@ skerry_library(http
         server/attack_limits_test.cc server/attack_memory_test.cc server/http1_test.cc server/http2_test.cc
         server/limits_test.cc server/stop_test.cc server/stream_test.cc server/upgrade_test.cc transport/tls_test.cc
         websocket/attack_test.cc websocket/reader_test.cc internal/client_error_test.cc
-        error_format_test.cc handler_types_test.cc
+        error_format_test.cc handler_types_test.cc upload_test.cc
   TEST_DEPS skerry::disk skerry::testing skerry::sim PkgConfig::nghttp2)
 skerry_test_on_old_kernel(http *Files.*)
 skerry_header_samples(http SRC header_samples.cc)

@@ -14,7 +14,7 @@
 //
 // File names are untrusted client input. They never contain '/' or '\', but are still not safe to store a file under.
 //
-// To parse a form without files into a struct, see skerry/http/typed.h.
+// To parse a form with small files into a struct, see skerry/http/upload.h.
 #pragma once
 
 #include <cstddef>

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "skerry/base/check.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/http/error_format.h"
 #include "skerry/http/http_error.h"
 #include "skerry/http/internal/counted_body.h"
@@ -61,6 +62,17 @@ void check_path_fields(std::string_view pattern, internal::RouteSignature& signa
     signature.defects.push_back(
         fmt::format("FromPath needs the variable {{{}}}; rename the variable or the member", field.key));
   }
+}
+
+/// Redirects to the path with or without its final slash. Relative, because a gateway may have removed a prefix.
+Result<Response> redirect_beside(const Request& request, std::string_view path) {
+  const bool adds_slash = path.size() > request.path().size();
+  const std::string_view last = path.substr(path.rfind('/', path.size() - (adds_slash ? 2 : 1)) + 1);
+  const std::string_view query = request.query();
+  Response response(308);
+  const std::string location = fmt::format("{}/{}{}{}", adds_slash ? "." : "..", last, query.empty() ? "" : "?", query);
+  if (Result<> set = response.headers.set("location", location); !set) return fail(std::move(set));
+  return response;
 }
 
 Error broken_route(std::string_view method, std::string_view pattern, std::string_view problem) {
@@ -228,7 +240,15 @@ Result<Response> Routes::answer_unrouted(const Request& request) const {
   if (request.target == "*") return Response(204);
   Router<Route>::Match match = router_.find(request.method, request.path());
   if (match.outcome == RouteOutcome::kMalformedPath) return fail(http_error(400, "the path is malformed"));
-  if (match.outcome != RouteOutcome::kMethodNotAllowed) return fail(internal::no_route(request));
+  if (match.outcome != RouteOutcome::kMethodNotAllowed) {
+    const std::string_view path = request.path();
+    const std::string other = path.ends_with('/') ? std::string(path, 0, path.size() - 1) : fmt::format("{}/", path);
+    if (!other.empty() && edition::has("http.trailing_slash") &&
+        router_.find(request.method, other).outcome == RouteOutcome::kFound) {
+      return redirect_beside(request, other);
+    }
+    return fail(internal::no_route(request));
+  }
   match.allow.insert(std::ranges::upper_bound(match.allow, kOptions), std::string(kOptions));
   Error wrong_method = internal::wrong_method(request, match.allow);
   if (request.method != kOptions) return fail(std::move(wrong_method));

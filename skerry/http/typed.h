@@ -36,6 +36,7 @@
 #include "skerry/async/internal/lifetime.h"
 #include "skerry/base/json.h"
 #include "skerry/http/internal/callable.h"
+#include "skerry/http/internal/form.h"
 #include "skerry/http/internal/parameters.h"
 #include "skerry/http/internal/route_signature.h"
 #include "skerry/http/message.h"
@@ -56,20 +57,25 @@ Result<T> parse_path(const Request& request);
 template <class T>
 Result<T> parse_query(const Request& request);
 
+/// Parses headers into T. The member x_api_key reads X-Api-Key. Repeated headers are joined with commas, at which a
+/// vector field splits them.
+template <class T>
+Result<T> parse_headers(const RequestHead& request);
+
 /// Parses an application/json or +json body into T. The content type is required to prevent CSRF: another site's page
 /// can send other types without a CORS preflight.
 template <class T>
 Task<T> read_json(Request& request, std::size_t max_bytes = kMaxBoundBodyBytes, bool reject_unknown_fields = false);
 
-/// Parses an application/x-www-form-urlencoded body, or multipart/form-data without files, into T. For file uploads,
-/// see skerry/http/multipart.h.
+/// Parses an application/x-www-form-urlencoded or multipart/form-data body into T. A file needs a member of the type
+/// Upload (skerry/http/upload.h).
 template <class T>
 Task<T> read_form(Request& request, std::size_t max_bytes = kMaxBoundBodyBytes);
 
-/// A type that can be sent as a JSON response: a described struct, a vector or a map.
+/// A type that can be sent as a JSON response: a described struct, a tagged union, a vector or a map.
 template <class T>
-concept JsonContent =
-    skerry::internal::DescribedStruct<T> || skerry::internal::kIsVector<T> || skerry::internal::kIsStringMap<T>;
+concept JsonContent = skerry::internal::DescribedStruct<T> || skerry::internal::TaggedUnion<T> ||
+                      skerry::internal::kIsVector<T> || skerry::internal::kIsStringMap<T>;
 template <JsonContent T>
 Response json(const T& content, int status = 200) {
   const skerry::internal::JsonPurpose purpose(skerry::internal::JsonPurpose::kResponse);
@@ -114,6 +120,11 @@ struct FromQuery : internal::Taken<T> {
   static Result<T> take(const Request& request) { return parse_query<T>(request); }
 };
 template <class T>
+struct FromHeaders : internal::Taken<T> {
+  using internal::Taken<T>::Taken;
+  static Result<T> take(const Request& request) { return parse_headers<T>(request); }
+};
+template <class T>
 struct FromJson : internal::Taken<T> {
   using internal::Taken<T>::Taken;
   static Task<T> take(Request& request) { return read_json<T>(request, internal::parsed_body_limit(request)); }
@@ -130,8 +141,11 @@ namespace internal {
 Result<> check_variables(const Request& request, std::span<const ParameterField> fields);
 /// Reads a JSON body. Fails with 415 if the body has another type or is compressed.
 Task<std::string> read_json_text(Request& request, std::size_t max_bytes);
-/// Like read_json_text, for the fields of a form.
-Task<Parameters> read_form_fields(Request& request, std::size_t max_bytes);
+/// Returns an error if the body has the wrong content type or is compressed.
+std::optional<Error> wrong_body(const Request& request, std::string_view wanted, bool is_wanted);
+Parameters header_parameters(const Headers& headers, std::span<const ParameterField> fields);
+/// Makes an error name the headers instead of their members.
+Error with_header_names(const Error& error);
 
 template <class T>
 Task<T> json_of(Task<std::string> text, bool is_strict = false) {
@@ -142,9 +156,9 @@ Task<T> json_of(Task<std::string> text, bool is_strict = false) {
 }
 
 template <class T>
-Task<T> form_of(Task<Parameters> form) {
-  const Parameters fields = co_await form;
-  co_return co_await parse_parameters<T>(fields);
+Task<T> form_of(Task<Form> body) {
+  Form form = co_await body;
+  co_return co_await parse_form<T>(std::move(form));
 }
 
 template <class A>
@@ -189,12 +203,16 @@ void note_parameter(RouteSignature& signature, const FromQuery<T>*) {
   signature.add_query(&shape_of<T>);
 }
 template <class T>
+void note_parameter(RouteSignature& signature, const FromHeaders<T>*) {
+  signature.add_headers(&shape_of<T>);
+}
+template <class T>
 void note_parameter(RouteSignature& signature, const FromJson<T>*) {
   signature.add_body(&shape_of<T>, "application/json");
 }
 template <class T>
 void note_parameter(RouteSignature& signature, const FromForm<T>*) {
-  signature.add_body(&shape_of<T>, "application/x-www-form-urlencoded");
+  signature.add_body(&shape_of<T>, form_type(parameter_fields<T>()));
 }
 
 /// A handler and what is known about its types.
@@ -314,6 +332,8 @@ inline constexpr bool kLacksDescription<FromPath<T>> = !skerry::internal::Descri
 template <class T>
 inline constexpr bool kLacksDescription<FromQuery<T>> = !skerry::internal::DescribedStruct<T>;
 template <class T>
+inline constexpr bool kLacksDescription<FromHeaders<T>> = !skerry::internal::DescribedStruct<T>;
+template <class T>
 inline constexpr bool kLacksDescription<FromForm<T>> = !skerry::internal::DescribedStruct<T>;
 
 /// Wraps `function` in a TypedHandler, or reports the first mistake in its signature.
@@ -324,13 +344,13 @@ DescribedHandler make_typed_handler(F function, std::type_identity<std::function
   } else if constexpr (!(HandlerParameter<std::remove_cvref_t<A>> && ...)) {
     static_assert(kIsAccepted<F>,
                   "unsupported route handler parameter: "
-                  "use http::Request, FromPath<T>, FromQuery<T>, FromJson<T>, FromForm<T>, FromMiddleware<T>, "
-                  "Paging<Key> or auth::Caller");
+                  "use http::Request, FromPath<T>, FromQuery<T>, FromHeaders<T>, FromJson<T>, FromForm<T>, "
+                  "FromMiddleware<T>, Paging<Key> or auth::Caller");
   } else if constexpr ((MutableReference<A> || ...)) {
     static_assert(kIsAccepted<F>, "a route handler cannot take a non-const reference: take the parameter by value");
   } else if constexpr ((kLacksDescription<std::remove_cvref_t<A>> || ...)) {
     static_assert(kIsAccepted<F>,
-                  "FromPath<T>, FromQuery<T> and FromForm<T> need a struct: "
+                  "FromPath<T>, FromQuery<T>, FromHeaders<T> and FromForm<T> need a struct: "
                   "give T one member per parameter and a BOOST_DESCRIBE_STRUCT line");
   } else if constexpr (std::is_convertible_v<R, std::string_view>) {
     static_assert(kIsAccepted<F>,
@@ -401,13 +421,21 @@ Result<T> parse_query(const Request& request) {
 }
 
 template <class T>
+Result<T> parse_headers(const RequestHead& request) {
+  static constexpr auto kFields = internal::parameter_fields<T>();
+  return internal::parse_parameters<T>(internal::header_parameters(request.headers, kFields))
+      .transform_error(internal::with_header_names);
+}
+
+template <class T>
 Task<T> read_json(Request& request, std::size_t max_bytes, bool reject_unknown_fields) {
   return internal::json_of<T>(internal::read_json_text(request, max_bytes), reject_unknown_fields);
 }
 
 template <class T>
 Task<T> read_form(Request& request, std::size_t max_bytes) {
-  return internal::form_of<T>(internal::read_form_fields(request, max_bytes));
+  static constexpr auto kFields = internal::parameter_fields<T>();
+  return internal::form_of<T>(internal::read_form_body(request, max_bytes, kFields));
 }
 
 }  // namespace skerry::http

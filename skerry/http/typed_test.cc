@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/model.h"
+#include "skerry/http/with_status.h"
 #include "skerry/testing/http.h"
 
 namespace skerry::http {
@@ -157,6 +160,81 @@ TEST(Typed, a_function_without_parameters_is_a_handler) {
   Routes routes;
   routes.get("/item", find_item);
   EXPECT_EQ(send_request(routes, "GET", "/item").body.bytes(), R"({"sku":"pear","quantity":1})");
+}
+
+struct Signed {
+  std::string x_signature;
+  std::optional<int> x_attempt;
+  std::vector<std::string> accept_language;
+  static constexpr auto kRules = rules(field(&Signed::x_signature).min_length(1));
+};
+BOOST_DESCRIBE_STRUCT(Signed, (), (x_signature, x_attempt, accept_language))
+
+TEST(Typed, binds_headers_and_names_them_in_an_error) {
+  Routes routes;
+  routes.get("/", [](FromHeaders<Signed> headers) -> Task<Signed> { co_return *headers; });
+  const auto body_for = [&](skerry::testing::HeaderList headers) {
+    return send_request(routes, "GET", "/", headers).body.bytes();
+  };
+  EXPECT_EQ(
+      body_for({{"X-Signature", "a,b"}, {"X-Attempt", "2"}, {"Accept-Language", "de, en"}, {"accept-language", "fr"}}),
+      R"({"x_signature":"a,b","x_attempt":2,"accept_language":["de","en","fr"]})");
+  const std::string refusal = body_for({{"x_signature", "a"}, {"x-attempt", "1"}, {"x-attempt", "2"}});
+  EXPECT_TRUE(refusal.contains(R"(x-signature: this field is required; x-attempt: expected an integer, got \"1, 2\")"))
+      << refusal;
+}
+
+struct Signup {
+  std::vector<int> v;
+  std::optional<bool> news;
+  std::optional<std::string> email, note;
+  static constexpr auto kRules = rules(field(&Signup::email).email());
+};
+BOOST_DESCRIBE_STRUCT(Signup, (), (v, news, email, note))
+
+TEST(Typed, the_edition_reads_parameters_as_common_clients_send_them) {
+  Routes routes;
+  routes.get("/", [](FromQuery<Signup> query) -> Task<Signup> { co_return *query; });
+  EXPECT_EQ(send_request(routes, "GET", "/?v[]=1").body.bytes(), R"({"v":[]})");
+  EXPECT_EQ(send_request(routes, "GET", "/?email=").status, 400);
+  const edition::Scoped edition;
+  EXPECT_EQ(send_request(routes, "GET", "/?v[]=1&v%5B%5D=2&news=True&email=&note=").body.bytes(),
+            R"({"v":[1,2],"news":true,"note":""})");
+  EXPECT_EQ(send_request(routes, "GET", "/?news=off").body.bytes(), R"({"v":[],"news":false})");
+  EXPECT_EQ(send_request(routes, "GET", "/?news=2").status, 400);
+}
+
+TEST(Typed, the_edition_redirects_a_path_that_differs_in_its_final_slash) {
+  Routes routes;
+  routes.post("/shop/items/", []() -> Task<> { co_return; });
+  routes.get("/{name}", []() -> Task<> { co_return; });
+  EXPECT_EQ(send_request(routes, "POST", "/shop/items").status, 404);
+  const edition::Scoped edition;
+  const Response moved = send_request(routes, "POST", "/shop/items?a=1");
+  EXPECT_EQ(moved.status, 308);
+  EXPECT_EQ(header(moved, "location"), "./items/?a=1");
+  EXPECT_EQ(header(send_request(routes, "GET", "/https:other.example/"), "location"), "../https:other.example");
+  EXPECT_EQ(send_request(routes, "GET", "/shop/items").status, 404);
+  EXPECT_EQ(send_request(routes, "GET", "/").status, 404);
+}
+
+struct Circle {
+  int radius = 1;
+  static constexpr auto kJsonTag = JsonTag("circle");
+};
+BOOST_DESCRIBE_STRUCT(Circle, (), (radius))
+struct Dot {
+  static constexpr auto kJsonTag = JsonTag("dot");
+};
+BOOST_DESCRIBE_STRUCT(Dot, (), ())
+
+TEST(Typed, a_tagged_union_is_one_body_with_one_status) {
+  using Figure = std::variant<Circle, Dot>;
+  Routes routes;
+  routes.post("/", [](FromJson<Figure> figure) -> Task<Figure> { co_return *figure; });
+  const Response response =
+      send_request(routes, make_request("POST", "/", {{"content-type", kJson}}, R"({"type":"circle"})"));
+  EXPECT_EQ(response.body.bytes(), R"({"type":"circle","radius":1})");
 }
 
 }  // namespace

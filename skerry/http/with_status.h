@@ -60,7 +60,7 @@ struct StatusResult<WithStatus<kStatus, T>> {
 };
 
 template <class... R>
-  requires((HasStatus<R> || JsonContent<R>) && ...)
+  requires(!JsonContent<std::variant<R...>> && ((HasStatus<R> || JsonContent<R>) && ...))
 struct StatusResult<std::variant<R...>> {
   static void describe(RouteSignature& signature) { (note_result<R>(signature), ...); }
   static Result<Response> respond(const std::variant<R...>& result) {

@@ -25,6 +25,8 @@
 #include "skerry/http/internal/error_responses.h"
 #include "skerry/http/internal/refused_calls.h"
 #include "skerry/http/limit.h"
+#include "skerry/http/media_type.h"
+#include "skerry/http/multipart_parser.h"
 #include "skerry/idempotency/storage/key_table.h"
 #include "skerry/idempotency/storage/tenant_marks.h"
 #include "skerry/resilience/retry.h"
@@ -34,6 +36,8 @@
 namespace skerry::http {
 namespace {
 
+// A form with more parts is compared by its bytes.
+constexpr std::size_t kMaxComparedParts = 10'000;
 using idempotency::Attempt;
 using idempotency::KeyRow;
 using idempotency::TenantMarks;
@@ -65,6 +69,25 @@ std::string digest_of(std::initializer_list<std::string_view> parts) {
   std::string digests;
   for (const std::string_view part : parts) digests += auth::internal::sha256(part);
   return hex_encode(auth::internal::sha256(digests));
+}
+
+/// The same for two forms whose parts are the same. Empty for any other body.
+std::string digest_of_parts(const Request& request, std::string_view body) {
+  const Result<ParameterizedValue> type = ParameterizedValue::parse(request.headers.get("content-type").value_or(""));
+  const std::string_view boundary =
+      type && type->value.starts_with("multipart/") ? type->get("boundary").value_or("") : "";
+  if (boundary.empty() || boundary.size() > kMaxBoundaryBytes || !edition::has("idempotency.form_parts")) return {};
+  const std::string delimiter = fmt::format("\r\n--{}", boundary);
+  if (!body.starts_with(delimiter.substr(2))) return {};
+  body.remove_prefix(delimiter.size() - 2);
+  std::string digest;
+  for (std::size_t parts = 0; parts <= kMaxComparedParts; ++parts) {
+    const std::size_t end = body.find(delimiter);
+    digest = digest_of({digest, body.substr(0, end)});
+    if (end == std::string_view::npos) return digest;
+    body.remove_prefix(end + delimiter.size());
+  }
+  return {};
 }
 
 bool had_body(const Request& request) {
@@ -166,12 +189,20 @@ class IdempotentRequests {
     if (body.empty() && had_body(request)) {
       co_return Error::internal("{}: {}", request.route, kBodyWasRead).as_server_fault();
     }
-    attempt.fingerprint = fingerprint_of(request, body, attempt.caller);
+    // A key that was stored without the edition has the fingerprint of the bytes.
+    const std::string of_bytes =
+        fingerprint_of(request, digest_of({request.method, request.target, body}), attempt.caller);
+    const std::string parts = digest_of_parts(request, body);
+    attempt.fingerprint =
+        parts.empty()
+            ? of_bytes
+            : fingerprint_of(request, digest_of({request.method, request.target, parts, "parts"}), attempt.caller);
     attempt.id = random_id();
     if (!options_.scope) attempt.id += TenantMarks::of(request).attempt_suffix();
     request.body = Body(std::move(body), request.body.take_trailers());
 
     const std::optional<KeyRow> row = co_await table_.find(&attempt);
+    if (row && row->fingerprint == of_bytes) attempt.fingerprint = of_bytes;
     if (!row) {
       co_await check_room(attempt.caller);
     } else if (row->fingerprint != attempt.fingerprint || is_for_another_tenant(*row, attempt)) {
@@ -224,8 +255,7 @@ class IdempotentRequests {
 
   /// Covers whom the outer guards admitted, since the response may be theirs. As a part of the scope, they would let a
   /// retry through another proxy run twice.
-  std::string fingerprint_of(const Request& request, std::string_view body, std::string_view caller) const {
-    std::string fingerprint = digest_of({request.method, request.target, body});
+  std::string fingerprint_of(const Request& request, std::string fingerprint, std::string_view caller) const {
     if (options_.scope) return fingerprint;
     for (const auth::IdentityPtr& identity : auth::internal::GuardedRequest::admitted(request)) {
       if (const std::string other = identity_digest(*identity); other != caller)

@@ -106,11 +106,13 @@ class Idempotent : public ::testing::Test {
     std::string caller = "u1";
     std::string method = "POST";
     std::string target = "/payments";
+    std::string type = {};
   };
   /// Alternates between the instances.
   Task<Response> send(Call call) {
     testing::TestHeaders headers;
     if (!call.caller.empty()) headers = testing::signed_in({.subject = call.caller});
+    if (!call.type.empty()) headers = headers.with("content-type", call.type);
     if (call.key) headers = headers.with("idempotency-key", *call.key);
     co_return co_await testing::call_handler(instances[sent++ % 2].handler(),
                                              testing::make_request(call.method, call.target, headers, call.body));
@@ -163,6 +165,24 @@ TEST_F(Idempotent, another_instance_replays_status_headers_and_body) {
     EXPECT_TRUE(std::equal(again.headers.begin(), again.headers.end(), first.headers.begin(), first.headers.end()));
   });
   EXPECT_EQ(runs, 1);
+}
+
+TEST_F(Idempotent, in_the_edition_an_upload_may_be_repeated_with_another_boundary) {
+  const auto upload = [](std::string key, std::string_view boundary, std::string_view content) {
+    return Call{.body = fmt::format("--{0}\r\nContent-Disposition: form-data; name=f\r\n\r\n{1}\r\n--{0}--\r\n",
+                                    boundary, content),
+                .key = std::move(key),
+                .type = fmt::format("multipart/form-data; boundary={}", boundary)};
+  };
+  run({}, [&]() -> Task<> {
+    co_await expect(upload("old", "a", "x"), 201, "run:1");
+    co_await expect(upload("old", "b", "x"), 422);
+    const edition::Scoped edition;
+    co_await expect(upload("old", "a", "x"), 201, "run:1");
+    co_await expect(upload("new", "a", "x"), 201, "run:2");
+    co_await expect(upload("new", "bb", "x"), 201, "run:2");
+    co_await expect(upload("new", "bb", "y"), 422);
+  });
 }
 
 TEST_F(Idempotent, key_belongs_to_one_caller_and_one_request) {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/sql/database.h"
-#include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/testing/helpers.h"
 
 namespace skerry::sql {
@@ -94,6 +94,15 @@ TEST_F(ArgumentsTest, a_numeric_column_refuses_a_decimal_that_it_would_round) {
   }));
 }
 
+TEST_F(ArgumentsTest, an_integer_column_refuses_an_unsigned_number_that_it_would_round) {
+  expect_ran(with_table([](Database& db) -> Task<> {
+    co_await db.execute("create table hashes (n integer)");
+    co_await expect_refusal(db.execute("insert into hashes values (?)", std::numeric_limits<std::uint64_t>::max()),
+                            Code::kInvalidArgument, "hashes.n");
+    co_await expect_refusal(db.one<std::uint64_t>("select -1"), Code::kInternal, "-1");
+  }));
+}
+
 TEST_F(ArgumentsTest, the_decimal_collation_compares_text_by_value) {
   const std::vector<std::string> ascending{"-100",
                                            "-9.99",
@@ -112,7 +121,7 @@ TEST_F(ArgumentsTest, the_decimal_collation_compares_text_by_value) {
                                            "NaN"};
   for (std::size_t i = 0; i < ascending.size(); ++i) {
     for (std::size_t j = 0; j < ascending.size(); ++j) {
-      EXPECT_TRUE((internal::compare_decimals(ascending[i], ascending[j]) <=> 0) == (i <=> j))
+      EXPECT_TRUE((skerry::internal::compare_decimals(ascending[i], ascending[j]) <=> 0) == (i <=> j))
           << ascending[i] << " " << ascending[j];
     }
   }

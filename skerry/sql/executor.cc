@@ -2,6 +2,7 @@
 #include "skerry/sql/executor.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/answer.h"
@@ -72,6 +73,34 @@ Task<Row> Executor::fetch_only(internal::Call call, internal::RowCheck check) {
   std::vector<Row> found = co_await std::move(rows);
   if (found.size() > 1) co_return too_many_rows(found.size());
   co_return std::move(found.front());
+}
+
+Task<std::optional<std::int64_t>> Executor::fetch_key(std::string column, internal::Call call) {
+  std::vector<internal::Token> tokens = internal::tokenize(call.sql, engine_);
+  while (!tokens.empty() && tokens.back().text == ";") tokens.pop_back();
+  const bool is_name = !column.empty() && std::ranges::all_of(column, internal::continues_word);
+  const auto inserts = [](const internal::Token& token) { return token.is({"INSERT", "REPLACE"}); };
+  if (!is_name || !writes_without_rows(call.sql, engine_) || std::ranges::none_of(tokens, inserts)) {
+    co_return Error::internal("insert_returning() needs a column's name, then an INSERT without RETURNING: {}",
+                              call.sql)
+        .as_server_fault();
+  }
+  if (engine_ != Engine::kMysql) {
+    const std::string_view last = tokens.back().text;
+    call.sql.resize(static_cast<std::size_t>(last.data() + last.size() - call.sql.data()));
+    call.sql += " returning " + column;
+    const std::vector<Row> rows = co_await fetch(std::move(call), &check_all<std::int64_t>);
+    if (rows.empty()) co_return std::nullopt;
+    co_return co_await rows.front().as<std::int64_t>();
+  }
+  const internal::Answer answer = co_await write(std::move(call));
+  if (answer.changes == 0) co_return std::nullopt;
+  if (answer.generated_key == 0 || !std::in_range<std::int64_t>(answer.generated_key)) {
+    co_return Error::internal("the insert has run, but MySQL reported no key from 1 to 2^63; is {} AUTO_INCREMENT?",
+                              column)
+        .as_server_fault();
+  }
+  co_return static_cast<std::int64_t>(answer.generated_key);
 }
 
 Task<> Executor::notify(std::string channel, std::string payload) {

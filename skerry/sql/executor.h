@@ -7,8 +7,8 @@
 //   auto skus = co_await db.query<std::string>("select sku from products order by sku limit ?", 20);
 //   auto changed = co_await db.execute("update products set stock = stock - ? where sku = ?", 2, sku);
 //
-// The row type T is a described struct, a single value, or Row (skerry/sql/row.h). Arguments are integers (except
-// unsigned 64-bit), floating-point numbers, bool, strings, Blob, nullptr, the types of skerry/sql/types.h, or a
+// The row type T is a described struct, a single value, or Row (skerry/sql/row.h). Arguments are integers,
+// floating-point numbers, bool, strings, Blob, nullptr, the types of skerry/sql/types.h, or a
 // std::optional of these. They are bound as parameters and never become part of the SQL text. A std::vector fills
 // `in (?)`. A std::vector<Value> that is the only argument holds all the arguments, as in a Statement.
 // skerry/sql/query.h adds named parameters, optional filters and timeouts.
@@ -135,6 +135,17 @@ class Executor {
   }
   Task<std::int64_t> execute(Query statement);
 
+  /// Runs an INSERT without RETURNING, and returns the integer that its first row got in `key_column`, or nullopt if it
+  /// wrote no row. It works the same on every engine. On MySQL, that must be the table's AUTO_INCREMENT column.
+  template <class... Args>
+  // NOLINTNEXTLINE(performance-unnecessary-value-param): most argument types are moved
+  Task<std::optional<std::int64_t>> insert_returning(std::string key_column, std::string_view sql, Args... arguments) {
+    return fetch_key(std::move(key_column), internal::make_call(engine_, sql, std::move(arguments)...));
+  }
+  Task<std::optional<std::int64_t>> insert_returning(std::string key_column, Query statement) {
+    return fetch_key(std::move(key_column), std::move(statement.call_));
+  }
+
   /// Runs the statements in order and returns one result for each, or the first error. On PostgreSQL they are
   /// pipelined: the batch takes one round trip. On a Database, the batch is one transaction.
   virtual Task<std::vector<StatementResult>> batch(std::vector<Statement> statements) = 0;
@@ -150,6 +161,7 @@ class Executor {
 
  private:
   Task<Row> fetch_only(internal::Call call, internal::RowCheck check);
+  Task<std::optional<std::int64_t>> fetch_key(std::string column, internal::Call call);
   static Error no_row();
   static Error too_many_rows(std::size_t count) {
     return Error::internal("expected at most one row, got {}; use query() to read several", count).as_server_fault();

@@ -17,14 +17,14 @@ struct Undescribed {
 };
 
 void unsupported_parameters(Database& db) {
-  (void)db.execute("", std::uint64_t{1});    // expected-error@*:* {{unsupported SQL parameter type}}
+  (void)db.execute("", std::deque<int>());   // expected-error@*:* {{unsupported SQL parameter type}}
   (void)db.query("", Undescribed{});         // expected-error@*:* {{unsupported SQL parameter type}}
   (void)db.one("", std::optional<Color>());  // expected-error@*:* {{unsupported SQL parameter type}}
 }
 
 void unsupported_rows(Database& db) {
   (void)db.one<Undescribed>("");         // expected-error@*:* {{unsupported SQL row or column type}}
-  (void)db.one<std::uint64_t>("");       // expected-error@*:* {{unsupported SQL row or column type}}
+  (void)db.one<Color>("");               // expected-error@*:* {{unsupported SQL row or column type}}
   (void)db.query<std::string_view>("");  // expected-error@*:* {{unsupported SQL row or column type}}
   (void)db.query<std::deque<int>>("");   // expected-error@*:* {{unsupported SQL row or column type}}
 }

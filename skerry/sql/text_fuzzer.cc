@@ -2,13 +2,13 @@
 //
 // Fuzzes the statement scanner and the parsers for URLs and column text. Whatever decodes must survive a round trip.
 #include "skerry/base/check.h"
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/sql/backend/binding.h"
 #include "skerry/sql/backend/lists.h"
 #include "skerry/sql/backend/unique_key.h"
 #include "skerry/sql/postgres/hosts.h"
 #include "skerry/sql/postgres/statement_text.h"
 #include "skerry/sql/sqlite/adapted_text.h"
-#include "skerry/sql/sqlite/decimals.h"
 #include "skerry/sql/types.h"
 
 namespace skerry::sql {
@@ -37,7 +37,7 @@ void check_text(const std::string& text) {
     internal::Call call = internal::make_call(engine, text, named("a", std::vector{text}), 1);
     SKERRY_CHECK(!internal::bind_call(engine, call) || !internal::has_list(call.arguments), "a list kept its mark");
   }
-  SKERRY_CHECK(internal::compare_decimals(text, text) == 0, "a decimal differs from itself");
+  SKERRY_CHECK(skerry::internal::compare_decimals(text, text) == 0, "a decimal differs from itself");
   (void)internal::postgres::parse_hosts(text);
   (void)Codec<std::chrono::system_clock::time_point>::decode(text);
   check_decoder<Uuid>(text);

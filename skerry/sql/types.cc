@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
+#include <limits>
+#include <utility>
 
 #include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/number.h"
@@ -211,6 +213,18 @@ Result<float> internal::DefaultCodec<float>::decode(const Value& value) {
   const auto number = static_cast<float>(*real);
   if (std::isinf(number) && !std::isinf(*real)) return fail(Error::internal("{} is out of range for a float", *real));
   return number;
+}
+
+Value internal::encode_unsigned(std::uint64_t number) {
+  if (std::in_range<std::int64_t>(number)) return static_cast<std::int64_t>(number);
+  return to_parameter(Decimal{std::to_string(number)});
+}
+
+Result<std::uint64_t> internal::decode_unsigned(const Value& value) {
+  if (const auto* text = std::get_if<std::string>(&value)) {
+    if (const auto number = parse_number<std::uint64_t>(*text)) return *number;
+  }
+  return value_as_integer(value, 0, std::numeric_limits<std::int64_t>::max());
 }
 
 Value internal::encode_enum(std::span<const Enumerator> enumerators, std::int64_t number) {

@@ -131,6 +131,17 @@ struct DefaultCodec<float> {
   static Result<float> decode(const Value& value);
 };
 
+/// From 2^63 on, the value is a Decimal.
+Value encode_unsigned(std::uint64_t number);
+Result<std::uint64_t> decode_unsigned(const Value& value);
+
+template <std::unsigned_integral T>
+  requires(sizeof(T) == sizeof(std::uint64_t))
+struct DefaultCodec<T> {
+  static Value encode(T number) { return encode_unsigned(number); }
+  static Result<T> decode(const Value& value) { return decode_unsigned(value); }
+};
+
 /// Turns the text of an interval or a time into a count of the type's unit, and returns any other value unchanged.
 Value count_of(const Value& value, ArgumentType type);
 

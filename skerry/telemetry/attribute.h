@@ -16,6 +16,9 @@
 #include <utility>
 #include <variant>
 
+#include "skerry/async/internal/lifetime.h"
+#include "skerry/base/internal/type_mapping.h"
+
 namespace skerry::telemetry {
 
 /// A non-owning attribute value. Valid only within the expression that creates it.
@@ -34,6 +37,10 @@ class FieldValue {
   template <class T>
     requires std::convertible_to<const T&, std::string_view> && (!std::is_arithmetic_v<T>)
   FieldValue(const T& text) : value_(std::string_view(text)) {}
+  /// A time, a UUID, a described enum or another value that is a string in JSON. Leave out `text`, which holds it.
+  template <skerry::internal::HasValueText T>
+  FieldValue(const T& value, std::string&& text SKERRY_LIFETIME_BOUND = {})
+      : value_(std::string_view(text = skerry::internal::text_of_value(value))) {}
 
   const Variant& variant() const { return value_; }
 

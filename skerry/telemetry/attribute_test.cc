@@ -3,9 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <string>
+
+#include "skerry/base/model.h"
 
 namespace skerry::telemetry {
 namespace {
@@ -22,6 +25,16 @@ TEST(FieldValue, clamps_numbers_that_int64_cannot_hold) {
   EXPECT_EQ(to_attribute_value(true), AttributeValue(true));
   EXPECT_EQ(to_attribute_value(2.5F), AttributeValue(2.5));
   EXPECT_EQ(to_attribute_value("text"), AttributeValue(std::string("text")));
+}
+
+enum class Phase : std::uint8_t { kInReview };
+BOOST_DESCRIBE_ENUM(Phase, kInReview)
+
+TEST(FieldValue, takes_what_is_a_string_in_json) {
+  EXPECT_EQ(to_attribute({"id", Uuid()}).value, AttributeValue("00000000-0000-0000-0000-000000000000"));
+  EXPECT_EQ(to_attribute_value(Decimal{"19.90"}), AttributeValue("19.90"));
+  EXPECT_EQ(to_attribute_value(std::chrono::sys_seconds()), AttributeValue("1970-01-01T00:00:00Z"));
+  EXPECT_EQ(to_attribute_value(Phase::kInReview), AttributeValue("in_review"));
 }
 
 }  // namespace

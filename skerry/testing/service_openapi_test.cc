@@ -4,6 +4,8 @@
 #include <boost/json/value.hpp>
 #include <gtest/gtest.h>
 
+#include "skerry/base/model.h"
+#include "skerry/http/upload.h"
 #include "skerry/testing/test_service.h"
 
 namespace skerry::testing {
@@ -71,6 +73,22 @@ TEST(ServiceOpenApi, strict_mode_names_a_misspelled_nested_field) {
   const http::Response refused = tree.post("/nodes", R"({"name":"a","children":[{"name":"b","wieght":1}]})");
   EXPECT_EQ(refused.status, 400);
   EXPECT_TRUE(refused.body.bytes().contains("children[0].wieght")) << refused.body.bytes();
+}
+
+TEST(ServiceOpenApi, describes_files_and_headers) {
+  TestService album("album", [](Service& app) {
+    app.post("/photos",
+             [](http::FromHeaders<Keyed<"x_album_id", int>>, http::FromForm<Keyed<"photo", http::Upload>>) -> Task<> {
+               co_return;
+             });
+  });
+  const boost::json::value document = parse_json_value(album.get("/openapi.json").body.bytes()).value();
+  const auto at = [&](std::string_view pointer) { return json_text(document.at_pointer(pointer)); };
+  EXPECT_EQ(at("/paths/~1photos/post/parameters"),
+            R"([{"name":"x-album-id","in":"header","required":true,"schema":{"type":"integer","format":"int32"}}])");
+  EXPECT_EQ(at("/paths/~1photos/post/requestBody/content"),
+            R"({"multipart/form-data":{"schema":{"$ref":"#/components/schemas/album.PhotoBody"}}})");
+  EXPECT_EQ(at("/components/schemas/album.PhotoBody/properties/photo"), R"({"type":"string","format":"binary"})");
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include <cmath>
 #include <limits>
 
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/base/internal/text.h"
 #include "skerry/base/internal/value_types.h"
 
@@ -40,6 +41,17 @@ std::string bound_text(long double bound) {
                      : fmt::to_string(static_cast<std::uint64_t>(bound));
   }
   return fmt::to_string(static_cast<double>(bound));
+}
+
+/// `excess(bound)` has the sign of the number minus the bound.
+std::optional<std::string> range_problem(const Constraints& limits, const auto& excess) {
+  if (limits.minimum && excess(*limits.minimum) < 0) return "expected at least " + bound_text(*limits.minimum);
+  if (limits.maximum && excess(*limits.maximum) > 0) return "expected at most " + bound_text(*limits.maximum);
+  if (const auto& low = limits.exclusive_minimum; low && excess(*low) <= 0)
+    return "expected more than " + bound_text(*low);
+  if (const auto& top = limits.exclusive_maximum; top && excess(*top) >= 0)
+    return "expected less than " + bound_text(*top);
+  return std::nullopt;
 }
 
 std::optional<std::string> size_problem(std::size_t size, std::optional<std::size_t> min,
@@ -104,14 +116,17 @@ std::optional<std::string> number_problem(const Constraints& limits, long double
       (!limits.maximum || number <= *limits.maximum)) {
     return std::nullopt;
   }
-  const auto excess = [&](long double bound) { return as_stored(limits, number) - as_stored(limits, bound); };
-  if (limits.minimum && excess(*limits.minimum) < 0) return "expected at least " + bound_text(*limits.minimum);
-  if (limits.maximum && excess(*limits.maximum) > 0) return "expected at most " + bound_text(*limits.maximum);
-  if (const auto& low = limits.exclusive_minimum; low && excess(*low) <= 0)
-    return "expected more than " + bound_text(*low);
-  if (const auto& top = limits.exclusive_maximum; top && excess(*top) >= 0)
-    return "expected less than " + bound_text(*top);
-  return std::nullopt;
+  return range_problem(limits, [&](long double bound) { return as_stored(limits, number) - as_stored(limits, bound); });
+}
+
+std::optional<std::string> decimal_problem(const Constraints& limits, std::string_view number) {
+  const std::optional<DecimalParts> parts = split_decimal(number);
+  if (!parts) return std::nullopt;
+  if (limits.max_places && parts->needed_places() > *limits.max_places)
+    return fmt::format("expected at most {} digits after the point", *limits.max_places);
+  if (limits.max_whole_digits && parts->whole_digits() > *limits.max_whole_digits)
+    return fmt::format("expected at most {} digits before the point", *limits.max_whole_digits);
+  return range_problem(limits, [&](long double bound) { return compare_decimals(number, bound_text(bound)); });
 }
 
 std::optional<std::string> count_problem(const Constraints& limits, std::size_t items) {
@@ -129,7 +144,7 @@ void write_constraints(JsonWriter& out, const Constraints& limits, std::string_v
     write("minLength", limits.min_length);
     write("maxLength", limits.max_length);
   } else if (type == "integer" || type == "number") {
-    // The float 0.1 is written as 0.10000000149011612, which its schema has to allow.
+    // Without an edition, the float 0.1 is written as 0.10000000149011612, which its schema has to allow.
     write("minimum", limits.minimum.transform([&](long double low) { return std::min(low, as_stored(limits, low)); }));
     write("maximum", limits.maximum.transform([&](long double top) { return std::max(top, as_stored(limits, top)); }));
     write("exclusiveMinimum", limits.exclusive_minimum);

@@ -28,14 +28,20 @@ struct Constraints {
   /// A long double holds every double and every 64-bit integer.
   std::optional<long double> minimum, maximum, exclusive_minimum, exclusive_maximum;
   std::optional<std::size_t> min_items, max_items;
+  /// For a Decimal: the digits before the point and after it.
+  std::optional<int> max_whole_digits, max_places;
   bool refuses_null = false;
   bool refuses_nul_character = false;
   /// The number is stored in a float, so it and its bounds are rounded before they are compared.
   bool is_float = false;
+  /// A Decimal meets the constraints for both strings and numbers, whichever of the two it is in JSON.
+  bool is_decimal = false;
+  /// The Decimal is written as a number.
+  bool is_number = false;
 
   constexpr bool limits_values() const {
     return min_length || max_length || !pattern.empty() || !format.empty() || minimum || maximum || exclusive_minimum ||
-           exclusive_maximum || refuses_nul_character;
+           exclusive_maximum || refuses_nul_character || max_places;
   }
   constexpr Constraints for_elements() const {
     Constraints each = *this;
@@ -80,6 +86,7 @@ bool is_checked_format(std::string_view format);
 std::optional<std::string> format_problem(std::string_view format, std::string_view text);
 std::optional<std::string> text_problem(const Constraints& limits, const TextPattern* pattern, std::string_view text);
 std::optional<std::string> number_problem(const Constraints& limits, long double number);
+std::optional<std::string> decimal_problem(const Constraints& limits, std::string_view number);
 std::optional<std::string> count_problem(const Constraints& limits, std::size_t items);
 
 /// Writes the keywords of JSON Schema 2020-12 that apply to `type`, such as "string", into the open object.

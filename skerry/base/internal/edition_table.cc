@@ -21,6 +21,9 @@ constexpr Change kChanges[] = {
      "a "
      "panic in JSON, because it could not be read back. So is NaN or infinity in JSON that is stored or published. "
      "Reading a `Decimal` from a column whose text is no number fails."},
+    {k2027, kService, "mapping.decimal_values",
+     "A `Decimal` is also read from a JSON number, and `==` compares values, so that 19.9 equals 19.90."},
+    {k2027, kService, "mapping.short_floats", "The `float` 0.1 is written as 0.1 instead of 0.10000000149011612."},
     {k2027, kService, "mapping.invalid_utf8",
      "`to_json` replaces invalid UTF-8 with U+FFFD, and a strict SQLite database refuses to store it."},
     {k2027, kService, "mapping.ambiguous_columns",
@@ -70,12 +73,19 @@ constexpr Change kChanges[] = {
     {k2027, kService, "tls.outside_hosts",
      "`--tls-ca` and the client certificate apply only to service names and `SKERRY_INTERNAL_HOSTS`. Other hosts are "
      "verified against the system's CAs."},
+    {k2027, kService, "http.common_parameters",
+     "A list parameter is also read from `NAME[]`, and a `bool` from 1, 0, on, off, yes and no, in any case. A blank "
+     "optional string is absent if its rules ask for a format or a length."},
+    {k2027, kService, "http.trailing_slash",
+     "A path that only lacks or adds the final slash of a route is redirected to that route, instead of getting 404."},
     {k2027, kService, "http.finish_writes",
      "A client that hangs up does not cancel the handler of a POST, PUT, PATCH, DELETE or unary gRPC call. The handler "
      "goes on until its deadline, and at most for the service's drain timeout."},
     {k2027, kService, "grpc.guarded",
      "Guards and your own middleware, if added to the whole service, also run for native gRPC calls, except health "
      "checks and reflection."},
+    {k2027, kService, "idempotency.form_parts",
+     "An upload that is repeated with its Idempotency-Key counts as the same request if only its boundary differs."},
     {k2027, kService, "idempotency.host",
      "Without a `scope`, an `Idempotency-Key` that is repeated under another host name gets 422 instead of the first "
      "response, which may be another tenant's."},

@@ -9,11 +9,13 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <tuple>
 #include <type_traits>
 
 #include "skerry/base/internal/constraints.h"
+#include "skerry/base/internal/json_tag.h"
 #include "skerry/base/internal/mapping_faults.h"
 #include "skerry/base/internal/type_mapping.h"
 
@@ -115,6 +117,14 @@ template <class T, class D>
 concept IsRenamed = kHasRules<T> && !kRuleOf<T, D>.key.empty();
 
 template <class T, class D>
+concept IsWrittenAsNumber = HasRule<T, D> && kRuleOf<T, D>.constraints.is_number;
+/// The type that a schema describes for a member. A long double stands for a Decimal that is a number.
+template <class T, class D>
+using SchemaType =
+    std::conditional_t<!IsWrittenAsNumber<T, D>, MemberType<T, D>,
+                       std::conditional_t<Nullable<MemberType<T, D>>, std::optional<long double>, long double>>;
+
+template <class T, class D>
 constexpr const Constraints* constraints_of() {
   if constexpr (HasRule<T, D>) {
     return &kRuleOf<T, D>.constraints;
@@ -152,13 +162,25 @@ constexpr auto json_keys() {
   }(JsonMembers<T>{});
 }
 
+/// The keys of the members, and after them that of the tag.
+template <class T>
+constexpr auto object_keys() {
+  return []<class... D>(boost::mp11::mp_list<D...>) {
+    if constexpr (Tagged<T>) {
+      return std::array<std::string_view, sizeof...(D) + 1>{kJsonKey<T, D>..., T::kJsonTag.key};
+    } else {
+      return json_keys<T>();
+    }
+  }(JsonMembers<T>{});
+}
+
 /// Whether T has rules, may have a default that could not be read, or always contains such a type.
 template <class T>
 constexpr bool is_checked() {
   if constexpr (Converted<T>) {
     return HasOwnMapping<T> || requires { typename MappingOf<T>::HasInvalidDefault; } || is_checked<Encoded<T>>();
   } else if constexpr (!DescribedStruct<T>) {
-    return false;
+    return TaggedUnion<T>;
   } else if constexpr (kHasRules<T>) {
     return true;
   } else {
@@ -168,7 +190,7 @@ constexpr bool is_checked() {
   }
 }
 template <class T>
-concept CheckedStruct = !Converted<T> && is_checked<T>();
+concept CheckedStruct = !Converted<T> && DescribedStruct<T> && is_checked<T>();
 
 /// Whether each rule has a described member to itself. Any other rule would be ignored.
 template <class T, class... D>
@@ -186,8 +208,8 @@ consteval bool rules_have_members(boost::mp11::mp_list<D...>) {
 
 template <class T>
 consteval bool keys_are_distinct() {
-  if constexpr (kHasRules<T> || DeclaresNames<T>) {
-    constexpr auto kKeys = json_keys<T>();
+  if constexpr (kHasRules<T> || DeclaresNames<T> || Tagged<T>) {
+    constexpr auto kKeys = object_keys<T>();
     for (std::size_t i = 0; i < kKeys.size(); ++i) {
       for (std::size_t j = 0; j < i; ++j) {
         if (kKeys[i] == kKeys[j]) return false;
@@ -201,7 +223,7 @@ template <class T>
 struct SoundDeclarations : WholeDescription<T> {
   static_assert(rules_have_members<T>(JsonMembers<T>{}),
                 "kRules names a member twice, or one that BOOST_DESCRIBE_STRUCT does not list");
-  static_assert(keys_are_distinct<T>(), "two members have the same JSON key");
+  static_assert(keys_are_distinct<T>(), "two members have the same JSON key, or one has that of the tag");
 };
 
 }  // namespace skerry::internal

@@ -22,6 +22,7 @@
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "skerry/base/internal/whole_description.h"
@@ -113,6 +114,36 @@ template <class T>
 using Encoded = std::remove_cvref_t<decltype(MappingOf<T>::encode(std::declval<const T&>()))>;
 template <class T>
 concept Decodable = requires(Encoded<T> encoded) { MappingOf<T>::decode(std::move(encoded)); };
+
+/// Whether T is a Decimal in JSON, or null.
+template <class T>
+constexpr bool is_decimal() {
+  if constexpr (Converted<T>) {
+    return requires { typename MappingOf<T>::IsDecimal; } || is_decimal<Encoded<T>>();
+  } else if constexpr (Nullable<T>) {
+    return is_decimal<typename T::value_type>();
+  } else {
+    return false;
+  }
+}
+
+/// A value that is a string in JSON without being one in C++.
+template <class T>
+concept HasValueText = !std::convertible_to<const T&, std::string_view> &&
+                       ((Converted<T> && std::same_as<Encoded<T>, std::string>) || (!Converted<T> && DescribedEnum<T>));
+
+template <HasValueText T>
+std::string text_of_value(const T& value) {
+  if constexpr (Converted<T>) {
+    return MappingOf<T>::encode(value);
+  } else {
+    constexpr auto kValues = enumerator_values<T>();
+    for (std::size_t i = 0; i < kValues.size(); ++i) {
+      if (kValues[i] == value) return enumerator_text(enumerator_names<T>()[i]);
+    }
+    return std::to_string(static_cast<std::int64_t>(value));
+  }
+}
 
 std::string time_to_text(std::int64_t ticks, std::int64_t ticks_per_second);
 Result<std::int64_t> time_from_text(std::string_view text, std::int64_t ticks_per_second);

@@ -3,12 +3,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
 
 #include "skerry/base/clock.h"
 #include "skerry/base/encoding.h"
 #include "skerry/base/ids.h"
-#include "skerry/base/internal/text.h"
 
 namespace skerry::sql {
 namespace {
@@ -65,38 +63,10 @@ Result<sql::Blob> StandardMapping<sql::Blob>::decode(std::string_view text) {
   return sql::Blob{*std::move(bytes)};
 }
 
-const char* StandardMapping<sql::Decimal>::unreadable(const sql::Decimal& number) {
-  if (number.text.empty()) return "a Decimal that is unset; set it, or make it a std::optional";
-  // Wider than decode(), because the databases take and return exponents, NaN and Infinity.
-  const std::string_view text = std::string_view(number.text).substr(number.text.starts_with('+') ? 1 : 0);
-  double ignored = 0;
-  const bool is_number = !text.empty() && std::from_chars(text.begin(), text.end(), ignored).ptr == text.end();
-  return is_number ? nullptr : "a Decimal whose text is not a number; write it like \"1234.50\"";
-}
-
-Result<sql::Decimal> StandardMapping<sql::Decimal>::decode(std::string text) {
-  // The limits of PostgreSQL's numeric.
-  constexpr std::size_t kMaxWholeDigits = 131'072;
-  constexpr std::size_t kMaxFractionDigits = 16'383;
-  const auto are_digits = [](std::string_view part) {
-    return !part.empty() && part.find_first_not_of("0123456789") == std::string_view::npos;
-  };
-  const std::size_t sign = text.starts_with('-') ? 1 : 0;
-  std::string_view rest = std::string_view(text).substr(sign);
-  const std::string_view whole = take_until(rest, '.');
-  if (!are_digits(whole) || (text.contains('.') && !are_digits(rest))) {
-    return fail(Error::invalid_argument("expected a decimal number, such as \"19.90\""));
-  }
-  if (whole.size() > kMaxWholeDigits || rest.size() > kMaxFractionDigits) {
-    return fail(Error::invalid_argument("expected at most {} digits before the point and {} after it", kMaxWholeDigits,
-                                        kMaxFractionDigits));
-  }
-  // PostgreSQL drops leading zeros and the sign of zero, and SQLite would keep them.
-  text.erase(sign, whole.size() - std::max<std::size_t>(trim_start(whole, "0").size(), 1));
-  if (text.find_first_not_of("-0.") == std::string::npos) text.erase(0, sign);
-  return sql::Decimal{std::move(text)};
-}
-
 Result<sql::Uuid> StandardMapping<sql::Uuid>::decode(std::string_view text) { return sql::Uuid::parse(text); }
+
+std::size_t hash_of(const sql::Uuid& id) {
+  return std::hash<std::string_view>()({reinterpret_cast<const char*>(id.bytes.data()), id.bytes.size()});
+}
 
 }  // namespace skerry::internal

@@ -6,10 +6,13 @@
 
 #include <array>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
+#include "skerry/base/internal/decimal.h"
 #include "skerry/base/internal/type_mapping.h"
 
 namespace skerry::sql {
@@ -22,12 +25,6 @@ using Timestamp = std::chrono::sys_time<std::chrono::microseconds>;
 struct Blob {
   std::string bytes;
   friend bool operator==(const Blob&, const Blob&) = default;
-};
-
-/// A numeric with all its digits, such as "19.90". On SQLite, compare and sort it with `collate decimal`.
-struct Decimal {
-  std::string text;
-  friend bool operator==(const Decimal&, const Decimal&) = default;
 };
 
 struct Uuid {
@@ -55,20 +52,13 @@ struct StandardMapping<sql::Blob> {
 };
 
 template <>
-struct StandardMapping<sql::Decimal> {
-  static constexpr std::string_view kFormat = "decimal";
-  static constexpr std::string_view kPattern = R"(-?[0-9]+(\.[0-9]+)?)";
-  using HasInvalidDefault = void;
-  static const char* unreadable(const sql::Decimal& number);
-  static const std::string& encode(const sql::Decimal& number) { return number.text; }
-  static Result<sql::Decimal> decode(std::string text);
-};
-
-template <>
 struct StandardMapping<sql::Uuid> {
   static constexpr std::string_view kFormat = "uuid";
   static std::string encode(const sql::Uuid& id) { return id.to_string(); }
   static Result<sql::Uuid> decode(std::string_view text);
 };
+
+inline std::size_t hash_of(const sql::Blob& blob) { return std::hash<std::string>()(blob.bytes); }
+std::size_t hash_of(const sql::Uuid& id);
 
 }  // namespace skerry::internal

@@ -80,7 +80,49 @@ bool is_acceptable(const dom::element& value, std::size_t depth_left) {
   return true;
 }
 
+Result<> read_root(dom::element root, std::string_view text, const JsonOptions& options, JsonVisitor read) {
+  NumberTexts numbers(text, root);
+  return read({.value = node_of(root), .options = options, .numbers = text.empty() ? nullptr : &numbers});
+}
+
+Result<> read_parsed(const boost::json::value& document, std::string_view text, const JsonOptions& options,
+                     JsonVisitor read) {
+  BorrowedParser parser;
+  dom::element root;
+  if (const auto error = parser.parse(json_text(document), root)) {
+    return fail(Error::invalid_argument("not a JSON document: {}", simdjson::error_message(error)));
+  }
+  return read_root(root, text, options, read);
+}
+
 }  // namespace
+
+std::string_view NumberTexts::of(JsonNode number) {
+  if (texts_.empty()) collect(root_);
+  return std::ranges::lower_bound(texts_, number.index, {}, &std::pair<std::size_t, std::string_view>::first)->second;
+}
+
+void NumberTexts::collect(dom::element value) {
+  if (dom::array array; !value.get(array)) {
+    for (const dom::element element : array) collect(element);
+  } else if (dom::object object; !value.get(object)) {
+    for (const dom::key_value_pair member : object) collect(member.value);
+  } else if (value.is_number()) {
+    texts_.emplace_back(node_of(value).index, take_number());
+  }
+}
+
+std::string_view NumberTexts::take_number() {
+  std::size_t start = 0;
+  for (bool in_string = false; in_string || !std::string_view("-0123456789").contains(rest_[start]); ++start) {
+    if (rest_[start] == '"') in_string = !in_string;
+    if (rest_[start] == '\\') ++start;
+  }
+  rest_.remove_prefix(start);
+  const std::string_view number = rest_.substr(0, rest_.find_first_not_of("+-.0123456789Ee"));
+  rest_.remove_prefix(number.size());
+  return number;
+}
 
 boost::json::value document_of(const dom::element& element) {
   switch (element.type()) {
@@ -117,22 +159,17 @@ Result<> parse_and_read(std::string_view text, const JsonOptions& options, JsonV
     BorrowedParser parser;
     dom::element root;
     if (!parser.parse(text, root) && is_acceptable(root, options.depth_max)) {
-      return read({.value = node_of(root), .options = options});
+      return read_root(root, text, options, read);
     }
   }
   // Slower, but reports the error position and parses integers beyond 64 bits as doubles.
   auto document = parse_json_value(text, options);
   if (!document) return fail(std::move(document));
-  return read_from_document(*document, options, read);
+  return read_parsed(*document, text, options, read);
 }
 
 Result<> read_from_document(const boost::json::value& document, const JsonOptions& options, JsonVisitor read) {
-  BorrowedParser parser;
-  dom::element root;
-  if (const auto error = parser.parse(json_text(document), root)) {
-    return fail(Error::invalid_argument("not a JSON document: {}", simdjson::error_message(error)));
-  }
-  return read({.value = node_of(root), .options = options});
+  return read_parsed(document, {}, options, read);
 }
 
 }  // namespace skerry::internal

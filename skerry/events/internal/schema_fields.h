@@ -9,6 +9,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 #include <vector>
 
 #include "skerry/base/json.h"
@@ -28,6 +29,23 @@ SchemaField json_field(const std::string& parent, std::string_view step, bool re
 /// Adds the members of T. `Enclosing` are the structs around it; a recursive type is described once.
 template <class T, class... Enclosing>
 void add_json_members(const std::string& parent, std::vector<SchemaField>& fields);
+
+template <class T, class... Enclosing>
+void add_json_field(SchemaField field, std::vector<SchemaField>& fields);
+
+/// Adds the tag, and each struct of the union T as a field such as "method.(card)".
+template <class T, class... Enclosing>
+void add_json_alternatives(const std::string& parent, std::vector<SchemaField>& fields) {
+  using Tags = skerry::internal::UnionTags<T>;
+  SchemaField tag = json_field(parent, Tags::kKey, true);
+  tag.type = Tags::kIsOpen ? "string" : "enum";
+  for (std::size_t i = 0; !Tags::kIsOpen && i < Tags::kTaggedCount; ++i) tag.values.emplace_back(Tags::kTags[i].value);
+  fields.push_back(std::move(tag));
+  boost::mp11::mp_for_each<boost::mp11::mp_iota_c<Tags::kTaggedCount>>([&](auto index) {
+    add_json_field<std::variant_alternative_t<index, T>, Enclosing...>(
+        json_field(parent, "(" + std::string(Tags::kTags[index].value) + ")", false), fields);
+  });
+}
 
 template <class T, class... Enclosing>
 void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
@@ -71,6 +89,9 @@ void add_json_field(SchemaField field, std::vector<SchemaField>& fields) {
   } else if constexpr (mapping::kIsStringMap<T>) {
     add("map");
     add_json_field<typename T::mapped_type, Enclosing...>(json_field(id, "{}", true), fields);
+  } else if constexpr (mapping::TaggedUnion<T>) {
+    add("union");
+    add_json_alternatives<T, Enclosing...>(id, fields);
   } else {
     add("object");
     if constexpr (mapping::DescribedStruct<T> && !(std::same_as<T, Enclosing> || ...)) {
@@ -84,7 +105,7 @@ void add_json_members(const std::string& parent, std::vector<SchemaField>& field
   boost::mp11::mp_for_each<skerry::internal::JsonMembers<T>>([&](auto descriptor) {
     namespace mapping = skerry::internal;
     using D = decltype(descriptor);
-    add_json_field<mapping::MemberType<T, D>, T, Enclosing...>(
+    add_json_field<mapping::SchemaType<T, D>, T, Enclosing...>(
         json_field(parent, mapping::kJsonKey<T, D>, mapping::is_required_member<T, D>()), fields);
   });
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "skerry/base/json.h"
 
@@ -28,6 +29,13 @@ void restore_types(boost::json::value& value) {
   } else if constexpr (mapping::kIsStringMap<T>) {
     if (!value.is_object()) return;
     for (auto& entry : value.get_object()) restore_types<typename T::mapped_type>(entry.value());
+  } else if constexpr (mapping::TaggedUnion<T>) {
+    using Tags = mapping::UnionTags<T>;
+    const boost::json::value* tag = value.is_object() ? value.get_object().if_contains(Tags::kKey) : nullptr;
+    if (tag == nullptr || !tag->is_string()) return;
+    boost::mp11::mp_for_each<boost::mp11::mp_iota_c<Tags::kTaggedCount>>([&](auto index) {
+      if (tag->get_string() == Tags::kTags[index].value) restore_types<std::variant_alternative_t<index, T>>(value);
+    });
   } else if constexpr (mapping::DescribedStruct<T>) {
     if (!value.is_object()) return;
     boost::mp11::mp_for_each<mapping::JsonMembers<T>>([&](auto member) {

@@ -70,6 +70,12 @@ void describe_handler(boost::json::object& operation, const RouteSignature& sign
                                    {"required", field.is_required},
                                    {"schema", structs.of_parameter(field)}});
   }
+  for (const http::internal::FieldShape& field : signature.headers) {
+    add_parameter_once(operation, {{"name", http::internal::header_name(field.key)},
+                                   {"in", "header"},
+                                   {"required", field.is_required},
+                                   {"schema", structs.of_parameter(field)}});
+  }
   if (signature.body != nullptr) {
     const object schema = structs.of(signature.body, signature.rejects_unknown_fields);
     const object content{{signature.body_type, object{{"schema", schema}}}};

@@ -72,6 +72,11 @@ boost::json::object integer_schema(const TypeShape& shape) {
   return schema;
 }
 
+std::string_view number_format(const TypeShape& shape) {
+  if (shape.bytes > sizeof(double)) return "decimal";
+  return shape.bytes == sizeof(float) ? "float" : "double";
+}
+
 boost::json::object enum_schema(const TypeShape& shape) {
   boost::json::array values;
   for (const char* enumerator : shape.enumerators) values.emplace_back(skerry::internal::enumerator_text(enumerator));
@@ -150,7 +155,7 @@ boost::json::object StructSchemas::of_type(http::internal::ShapeFunction type, U
     case Kind::kInteger:
       return constrained(integer_schema(shape), limits);
     case Kind::kNumber:
-      return constrained({{"type", "number"}, {"format", shape.bytes == sizeof(float) ? "float" : "double"}}, limits);
+      return constrained({{"type", "number"}, {"format", number_format(shape)}}, limits);
     case Kind::kString:
       return constrained({{"type", "string"}}, limits);
     case Kind::kEnum:
@@ -169,8 +174,24 @@ boost::json::object StructSchemas::of_type(http::internal::ShapeFunction type, U
           {{"type", "object"}, {"additionalProperties", of_type(shape.element, use, limits.for_elements())}}, limits);
     case Kind::kStruct:
       return {{"$ref", "#/components/schemas/" + add_struct(shape, use)}};
+    case Kind::kUnion:
+      return of_union(shape, use);
   }
   return {};
+}
+
+boost::json::object StructSchemas::of_union(const TypeShape& shape, Use use) {
+  boost::json::array alternatives;
+  boost::json::object by_tag;
+  for (const http::internal::FieldShape& alternative : shape.fields) {
+    boost::json::object schema = of_type(alternative.shape, use, {});
+    if (const boost::json::value* reference = schema.if_contains("$ref")) by_tag[alternative.key] = *reference;
+    alternatives.emplace_back(std::move(schema));
+  }
+  // What takes the unknown tags also matches the known ones.
+  if (by_tag.size() < alternatives.size()) return {{"type", "object"}, {"anyOf", std::move(alternatives)}};
+  const boost::json::object discriminator{{"propertyName", shape.tag_key}, {"mapping", std::move(by_tag)}};
+  return {{"type", "object"}, {"oneOf", std::move(alternatives)}, {"discriminator", discriminator}};
 }
 
 boost::json::object StructSchemas::of_field(const http::internal::FieldShape& field, Use use, bool may_be_null) {
@@ -195,6 +216,11 @@ std::string StructSchemas::add_struct(const TypeShape& shape, Use use) {
   schemas_[name] = nullptr;
   boost::json::object properties;
   boost::json::array required;
+  if (!shape.tag_key.empty()) {
+    properties[shape.tag_key] =
+        boost::json::object{{"type", "string"}, {"enum", boost::json::array(1, shape.tag_value)}};
+    required.emplace_back(shape.tag_key);
+  }
   for (const http::internal::FieldShape& field : shape.fields) {
     properties[field.key] = of_field(field, use, is_request || field.writes_null);
     if (is_request ? field.is_required : field.is_always_written) required.emplace_back(field.key);

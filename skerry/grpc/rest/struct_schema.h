@@ -37,6 +37,7 @@ class StructSchemas {
 
   boost::json::object of_type(http::internal::ShapeFunction type, Use use, skerry::internal::Constraints limits);
   boost::json::object of_field(const http::internal::FieldShape& field, Use use, bool may_be_null);
+  boost::json::object of_union(const http::internal::TypeShape& shape, Use use);
   std::string add_struct(const http::internal::TypeShape& shape, Use use);
 
   std::string service_;

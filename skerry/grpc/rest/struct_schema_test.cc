@@ -102,4 +102,23 @@ TEST(StructSchemas, a_keyed_value_is_named_after_its_key) {
             R"({"type":"object","properties":{"name":{"type":"string"}},"required":["name"]})");
 }
 
+struct Fee {
+  Decimal amount;
+  static constexpr auto kJsonTag = JsonTag("fee", "kind");
+  static constexpr auto kRules = rules(field(&Fee::amount).as_number().min(0));
+};
+BOOST_DESCRIBE_STRUCT(Fee, (), (amount))
+
+TEST(StructSchemas, a_tagged_union_has_a_discriminator_unless_it_is_open) {
+  StructSchemas schemas("s");
+  EXPECT_EQ(json_text(schemas.of(&shape_of<std::variant<Fee>>)),
+            R"({"type":"object","oneOf":[{"$ref":"#/components/schemas/s.Fee"}],)"
+            R"("discriminator":{"propertyName":"kind","mapping":{"fee":"#/components/schemas/s.Fee"}}})");
+  EXPECT_EQ(json_text(schemas.of(&shape_of<std::variant<Fee, boost::json::value>>)),
+            R"({"type":"object","anyOf":[{"$ref":"#/components/schemas/s.Fee"},{}]})");
+  EXPECT_EQ(json_text(std::move(schemas).take().at("s.Fee")),
+            R"({"type":"object","properties":{"kind":{"type":"string","enum":["fee"]},)"
+            R"("amount":{"type":"number","format":"decimal","minimum":0}},"required":["kind","amount"]})");
+}
+
 }  // namespace skerry::grpc::struct_schema_test

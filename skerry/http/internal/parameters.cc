@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "skerry/base/internal/edition.h"
+#include "skerry/base/internal/text.h"
 #include "skerry/base/utf8.h"
 
 namespace skerry::http::internal {
@@ -15,6 +17,16 @@ bool write_number(std::string_view text, JsonWriter& out) {
   if (problem != std::errc() || end != text.data() + text.size()) return false;
   out.value(number);
   return true;
+}
+
+bool takes_common_forms() { return edition::has("http.common_parameters"); }
+
+/// Returns "true" or "false" for the other spellings of a bool, and any other text as it is.
+std::string_view flag_text(std::string_view text) {
+  if (text == "true" || text == "false" || !takes_common_forms()) return text;
+  const std::string word = lower_case(text);
+  if (word == "true" || word == "1" || word == "on" || word == "yes") return "true";
+  return word == "false" || word == "0" || word == "off" || word == "no" ? "false" : text;
 }
 
 /// Writes the text as a JSON scalar. Unparsable text stays a string, which the mapping rejects.
@@ -33,7 +45,8 @@ void write_scalar(std::string_view text, JsonWriter& out) {
 Result<> write_field(const Parameters& parameters, const ParameterField& field, JsonWriter& out) {
   bool found = false;
   for (const auto& [name, text] : parameters) {
-    if (name != field.name || (text.empty() && !field.may_be_empty)) continue;
+    if (name != field.name && !(field.is_list && is_list_name(name, field) && takes_common_forms())) continue;
+    if (text.empty() && (!field.may_be_empty || (field.wants_content && takes_common_forms()))) continue;
     if (!is_utf8(text)) return fail(invalid_field(field.name, "expected valid UTF-8"));
     if (!found) out.key(field.name);
     if (!found && field.is_list) out.begin_array();
@@ -41,7 +54,7 @@ Result<> write_field(const Parameters& parameters, const ParameterField& field, 
     if (field.is_text) {
       out.value(text);
     } else {
-      write_scalar(text, out);
+      write_scalar(field.is_flag ? flag_text(text) : text, out);
     }
     if (!field.is_list) return {};
   }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -29,7 +30,23 @@ struct ParameterField {
   bool is_list = false;
   bool is_optional = false;
   bool is_supported = true;
+  bool is_flag = false;
+  bool is_file = false;
+  /// An optional string whose rules would refuse a blank field.
+  bool wants_content = false;
 };
+
+inline constexpr std::string_view kEncodedFormType = "application/x-www-form-urlencoded";
+inline constexpr std::string_view kMultipartFormType = "multipart/form-data";
+
+constexpr std::string_view form_type(std::span<const ParameterField> fields) {
+  return std::ranges::any_of(fields, &ParameterField::is_file) ? kMultipartFormType : kEncodedFormType;
+}
+
+/// Whether `name` is the field's with "[]" after it, as PHP's and JavaScript's clients send a list.
+constexpr bool is_list_name(std::string_view name, const ParameterField& field) {
+  return name.starts_with(field.name) && name.substr(field.name.size()) == "[]";
+}
 
 // A short compile error, like that of skerry/base/json_mapping.h.
 template <auto kMember>
@@ -43,7 +60,8 @@ template <class T>
 constexpr ParameterField parameter_field(std::string_view name) {
   if constexpr (skerry::internal::Converted<T>) {
     ParameterField field = parameter_field<skerry::internal::Encoded<T>>(name);
-    field.may_be_empty = false;
+    field.is_file = field.is_file || requires { typename skerry::internal::MappingOf<T>::IsFile; };
+    field.may_be_empty = field.is_file;
     return field;
   } else if constexpr (skerry::internal::Nullable<T>) {
     ParameterField field = parameter_field<typename T::value_type>(name);
@@ -58,8 +76,19 @@ constexpr ParameterField parameter_field(std::string_view name) {
   } else if constexpr (skerry::internal::DescribedEnum<T>) {
     return {.name = name, .is_text = true};
   } else {
-    return {.name = name, .is_supported = std::is_arithmetic_v<T>};
+    return {.name = name, .is_supported = std::is_arithmetic_v<T>, .is_flag = std::is_same_v<T, bool>};
   }
+}
+
+template <class T, class D>
+constexpr ParameterField member_parameter() {
+  namespace mapping = skerry::internal;
+  ParameterField field = parameter_field<mapping::MemberType<T, D>>(mapping::kJsonKey<T, D>);
+  if constexpr (mapping::HasRule<T, D> && std::is_same_v<mapping::MemberType<T, D>, std::optional<std::string>>) {
+    const mapping::Constraints& limits = mapping::kRuleOf<T, D>.constraints;
+    field.wants_content = !limits.format.empty() || limits.min_length.value_or(0) > 0;
+  }
+  return field;
 }
 
 template <class T>
@@ -67,8 +96,7 @@ constexpr auto parameter_fields() {
   static_assert(skerry::internal::DescribedStruct<T>,
                 "parameters must be parsed into a struct with a BOOST_DESCRIBE_STRUCT line");
   return []<class... D>(boost::mp11::mp_list<D...>) {
-    return std::array<ParameterField, sizeof...(D)>{
-        parameter_field<skerry::internal::MemberType<T, D>>(skerry::internal::kJsonKey<T, D>)...};
+    return std::array<ParameterField, sizeof...(D)>{member_parameter<T, D>()...};
   }(skerry::internal::JsonMembers<T>{});
 }
 

@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include "skerry/base/internal/text.h"
+
 namespace skerry::http::internal {
 namespace {
 
@@ -25,6 +27,10 @@ void RouteSignature::add_path(ShapeFunction shape) { std::ranges::copy(shape().f
 
 void RouteSignature::add_query(ShapeFunction shape) { std::ranges::copy(shape().fields, std::back_inserter(query)); }
 
+void RouteSignature::add_headers(ShapeFunction shape) {
+  std::ranges::copy(shape().fields, std::back_inserter(headers));
+}
+
 void RouteSignature::add_body(ShapeFunction shape, std::string_view type) {
   if (body != nullptr) defects.emplace_back("two parameters read the body; keep one FromJson or FromForm");
   body = shape;
@@ -42,6 +48,12 @@ void RouteSignature::require_value(std::type_index type) {
   if (std::ranges::count(provided, type) > 0) return;
   refusals.push_back(fmt::format("no middleware provides {}; add http::provide or http::attaches before the route",
                                  boost::core::demangle(type.name())));
+}
+
+std::string header_name(std::string_view key) {
+  std::string name = lower_case(key);
+  std::ranges::replace(name, '_', '-');
+  return name;
 }
 
 Middleware with_description(Middleware middleware, DescribeRoute describe) {

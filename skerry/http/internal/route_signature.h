@@ -41,6 +41,7 @@ struct RouteSignature {
 
   void add_path(ShapeFunction shape);
   void add_query(ShapeFunction shape);
+  void add_headers(ShapeFunction shape);
   void add_body(ShapeFunction shape, std::string_view type);
   void add_success(int status, ShapeFunction shape);
   /// Adds a refusal unless the middleware so far attaches a value of this type.
@@ -49,6 +50,7 @@ struct RouteSignature {
   std::string method;
   std::vector<FieldShape> path;
   std::vector<FieldShape> query;
+  std::vector<FieldShape> headers;
   std::vector<Parameter> parameters;
   ShapeFunction body = nullptr;
   std::string_view body_type;
@@ -75,6 +77,9 @@ struct RouteSignature {
   std::vector<std::string> refusals;
   std::vector<std::string> defects;
 };
+
+/// The header that FromHeaders reads for a member's key: "x-api-key" for "x_api_key".
+std::string header_name(std::string_view key);
 
 using DescribeRoute = std::function<void(RouteSignature&)>;
 

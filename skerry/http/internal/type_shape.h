@@ -10,6 +10,7 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 #include "skerry/base/json.h"
 
@@ -32,17 +33,29 @@ struct FieldShape {
 };
 
 struct TypeShape {
-  enum class Kind : std::uint8_t { kAny, kBool, kInteger, kNumber, kString, kEnum, kOptional, kArray, kMap, kStruct };
+  enum class Kind : std::uint8_t {
+    kAny,
+    kBool,
+    kInteger,
+    kNumber,
+    kString,
+    kEnum,
+    kOptional,
+    kArray,
+    kMap,
+    kStruct,
+    kUnion
+  };
 
   Kind kind = Kind::kAny;
-  /// For integers and numbers.
+  /// For integers and numbers. A number that is wider than a double is a Decimal.
   std::uint8_t bytes = 0;
   bool is_unsigned = false;
   /// For optionals, arrays and maps.
   ShapeFunction element = nullptr;
   /// For enums: the C++ names, such as "kRoundRobin".
   std::span<const char* const> enumerators = {};
-  /// For structs.
+  /// For structs. For unions, the alternatives under the values of their tags.
   std::span<const FieldShape> fields = {};
   /// For structs: the compiler's name of a function, which contains "T = " and the struct's qualified name.
   const char* signature = "";
@@ -50,6 +63,9 @@ struct TypeShape {
   skerry::internal::Constraints constraints = {};
   /// For arrays.
   bool is_set = false;
+  /// For unions, and structs with a tag.
+  std::string_view tag_key = {};
+  std::string_view tag_value = {};
 };
 
 template <class T>
@@ -67,7 +83,7 @@ FieldShape field_shape() {
   namespace mapping = skerry::internal;
   using M = mapping::MemberType<T, D>;
   FieldShape field{.key = mapping::kJsonKey<T, D>,
-                   .shape = &shape_of<M>,
+                   .shape = &shape_of<mapping::SchemaType<T, D>>,
                    .is_required = mapping::is_required_input<T, D>(),
                    .is_always_written = !mapping::kIsPatch<M>,
                    .constraints = mapping::constraints_of<T, D>()};
@@ -112,7 +128,17 @@ TypeShape shape_of() {
     return {.kind = Kind::kMap, .element = &shape_of<typename T::mapped_type>};
   } else if constexpr (mapping::DescribedStruct<T>) {
     static const auto kFields = field_shapes<T>(mapping::JsonMembers<T>{});
-    return {.kind = Kind::kStruct, .fields = kFields, .signature = __PRETTY_FUNCTION__};
+    constexpr mapping::JsonTag kTag = mapping::tag_of<T>();
+    return {.kind = Kind::kStruct,
+            .fields = kFields,
+            .signature = __PRETTY_FUNCTION__,
+            .tag_key = kTag.key,
+            .tag_value = kTag.value};
+  } else if constexpr (mapping::TaggedUnion<T>) {
+    static constexpr auto kAlternatives = []<class... A>(std::type_identity<std::variant<A...>>) {
+      return std::array{FieldShape{.key = mapping::tag_of<A>().value, .shape = &shape_of<A>}...};
+    }(std::type_identity<T>());
+    return {.kind = Kind::kUnion, .fields = kAlternatives, .tag_key = mapping::UnionTags<T>::kKey};
   } else {
     return {};
   }

@@ -4,6 +4,7 @@
 // defaults, so it would run as an empty task. Both checks fail with INVALID_ARGUMENT.
 #pragma once
 
+#include <algorithm>
 #include <string_view>
 
 #include "skerry/base/json.h"
@@ -18,12 +19,8 @@ Result<> check_struct_fits(std::string_view json) {
   if constexpr (skerry::internal::DescribedStruct<T> && !skerry::internal::Converted<T>) {
     using Members = skerry::internal::JsonMembers<T>;
     if constexpr (!boost::mp11::mp_empty<Members>::value) {
-      return check_json_task(json, [](std::string_view key) {
-        bool known = false;
-        boost::mp11::mp_for_each<Members>(
-            [&](auto member) { known = known || key == skerry::internal::kJsonKey<T, decltype(member)>; });
-        return known;
-      });
+      return check_json_task(
+          json, [](std::string_view key) { return std::ranges::count(skerry::internal::object_keys<T>(), key) > 0; });
     }
   }
   return {};

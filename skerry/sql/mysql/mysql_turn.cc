@@ -27,6 +27,8 @@ constexpr const char* kKeyColumns =
     "select column_name from information_schema.statistics where table_schema = database() and table_name = ? "
     "and ? in (index_name, concat(table_name, '.', index_name)) and column_name is not null order by seq_in_index";
 
+Answer answer_of(Reply& reply) { return {std::move(reply.result()), false, reply.generated_key()}; }
+
 }  // namespace
 
 Error MysqlTurn::record_failure(Error error) {
@@ -126,7 +128,7 @@ Task<Answer> MysqlTurn::send(StatementPtr statement, std::span<const Value> argu
   co_await session_.add(statement, arguments);
   const Result<> done = co_await session_.exchange(timeout).result();
   if (!done) co_await fail_with_key_columns(done.error());
-  Answer answer{std::move(session_.replies().back().result())};
+  Answer answer = answer_of(session_.replies().back());
   if (session_.replies().back().has_warnings()) co_await session_.check_warnings(&statement->text, timeout);
   co_return answer;
 }
@@ -213,7 +215,7 @@ Task<std::vector<StatementResult>> MysqlTurn::execute_all(std::span<const Statem
   co_return results;
 }
 
-Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
+Task<> MysqlTurn::run_single(const Call* call, RowCheck check, Answer* result) {
   co_await check_time_left(call->timeout);
   const StatementPtr statement = session_.statement(call->sql);
   const StatementText& text = statement->text;
@@ -228,12 +230,12 @@ Task<> MysqlTurn::run_single(const Call* call, RowCheck check, StatementResult* 
         co_await check_one_result(answer, call->taker != nullptr);
         co_await check(answer.rows);
       }
-      *result = {std::move(answer.rows), answer.changes};
+      *result = {{std::move(answer.rows), answer.changes}, false, answer.generated_key};
     });
   }
   co_await admit(text);
   Answer answer = co_await observe(&text, execute_alone(statement, call, reads));
-  *result = {std::move(answer.rows), answer.changes};
+  *result = {{std::move(answer.rows), answer.changes}, false, answer.generated_key};
 }
 
 Task<> MysqlTurn::run_without_transaction(TransactionBody body) {
@@ -282,7 +284,7 @@ Task<Answer> MysqlTurn::fetch(StatementPtr cursor, std::size_t count, CallTimeou
   const auto guard = co_await enter(timeout);
   session_.add_fetch(cursor, count);
   co_await observe(&kFetch, session_.exchange(timeout.value_or(timeout_)));
-  co_return Answer{std::move(session_.replies().back().result())};
+  co_return answer_of(session_.replies().back());
 }
 
 Task<std::vector<StatementResult>> MysqlTurn::run_batch(std::vector<Statement> statements) {

@@ -16,7 +16,7 @@ class MysqlTurn final : public PooledTurn {
         session_(session),
         timeout_(*options.statement_timeout) {}
 
-  Task<> run_single(const Call* call, RowCheck check, StatementResult* result) override;
+  Task<> run_single(const Call* call, RowCheck check, Answer* result) override;
   Task<> run_without_transaction(TransactionBody body) override;
   Task<> run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) override;
   Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;

@@ -86,7 +86,7 @@ void Reply::take_ok(FieldReader& fields) {
   constexpr std::string_view kMatched = "Rows matched: ";
   fields.bytes(1);
   result_.changes = static_cast<std::int64_t>(fields.length());
-  fields.length();  // the generated key
+  generated_key_ = fields.length();
   if ((fields.integer(2) & kMoreResults) == 0) expected_ = Part::kNothing;
   has_warnings_ |= fields.integer(2) != 0;
   if (const std::size_t at = fields.rest().find(kMatched); at != std::string_view::npos) {

@@ -53,6 +53,7 @@ class Reply {
   const std::optional<Error>& error() const { return error_; }
   bool has_warnings() const { return has_warnings_; }
   StatementResult& result() { return result_; }
+  std::uint64_t generated_key() const { return generated_key_; }
   const StatementPtr& statement() const { return statement_; }
 
  private:
@@ -78,6 +79,7 @@ class Reply {
   // Set once a name differs from that of the statement's last result.
   std::shared_ptr<std::vector<std::string>> new_names_;
   StatementResult result_;
+  std::uint64_t generated_key_ = 0;
   std::optional<Error> error_;
 };
 

@@ -30,7 +30,7 @@ class PooledTurn : public TransactionTurn {
       : TransactionTurn(engine), database_(database), options_(options), pooled_(session) {}
 
   /// Each of these is a whole turn, in place of run_body(). `check` is null if the caller wants no rows.
-  virtual Task<> run_single(const Call* call, RowCheck check, StatementResult* result) = 0;
+  virtual Task<> run_single(const Call* call, RowCheck check, Answer* result) = 0;
   virtual Task<> run_without_transaction(TransactionBody body) = 0;
   virtual Task<> run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) = 0;
 

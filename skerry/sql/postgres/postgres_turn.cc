@@ -113,7 +113,7 @@ void PostgresTurn::add_commit() {
 }
 
 // Only the server knows whether a procedure commits. In a transaction, it refuses that, and nothing has happened.
-Task<> PostgresTurn::run_single(const Call* call, RowCheck check, StatementResult* result) {
+Task<> PostgresTurn::run_single(const Call* call, RowCheck check, Answer* result) {
   Result<> done = co_await run_alone(call, check, result).result();
   if (done || !is_program_ || !needs_own_transactions(done.error())) co_return co_await std::move(done);
   sent_commit_ = false;

@@ -8,10 +8,9 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
-#include <tuple>
 
+#include "skerry/base/internal/decimal_text.h"
 #include "skerry/base/internal/number.h"
-#include "skerry/base/internal/text.h"
 #include "skerry/sql/backend/text_format.h"
 
 // An optional part of SQLite, which Debian's build has.
@@ -26,32 +25,7 @@ extern "C" {
 namespace skerry::sql::internal {
 namespace {
 
-// sign * 0.digits * 10^exponent, where the digits neither start nor end with 0.
-struct DecimalParts {
-  int sign = 0;
-  std::int64_t exponent = 0;
-  std::string digits;
-};
-
-std::optional<DecimalParts> split_decimal(std::string_view text) {
-  DecimalParts parts{.sign = text.starts_with('-') ? -1 : 1, .exponent = 0, .digits = {}};
-  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  const std::size_t end = std::min(text.find_first_not_of("0123456789."), text.size());
-  if (end < text.size()) {
-    if (text[end] != 'e' && text[end] != 'E') return std::nullopt;
-    const auto power = parse_number<int>(text.substr(end + (text.substr(end + 1).starts_with('+') ? 2 : 1)));
-    if (!power) return std::nullopt;
-    parts.exponent = *power;
-  }
-  parts.digits = text.substr(0, end);
-  const std::size_t point = std::min(parts.digits.find('.'), end);
-  if (std::erase(parts.digits, '.') > 1 || parts.digits.empty()) return std::nullopt;
-  const std::size_t zeros = parts.digits.find_first_not_of('0');
-  if (zeros == std::string::npos) return DecimalParts();
-  parts.exponent += static_cast<std::int64_t>(point) - static_cast<std::int64_t>(zeros);
-  parts.digits = std::string(trim(parts.digits, "0"));
-  return parts;
-}
+using skerry::internal::compare_decimals;
 
 // Returns the nearest double if the text is a number that neither a double nor an integer can hold.
 std::optional<double> inexact_number(const std::string& text) {
@@ -72,17 +46,6 @@ std::optional<double> number_in(decltype(&sqlite3_preupdate_new) read, sqlite3* 
 }
 
 }  // namespace
-
-int compare_decimals(std::string_view a, std::string_view b) {
-  const auto left = split_decimal(a);
-  const auto right = split_decimal(b);
-  if (!left && !right) return a.compare(b);
-  if (!left || !right) return left ? -1 : 1;
-  if (left->sign != right->sign) return left->sign - right->sign;
-  const auto order = std::tie(left->exponent, left->digits) <=> std::tie(right->exponent, right->digits);
-  if (std::is_eq(order)) return 0;
-  return std::is_lt(order) ? -left->sign : left->sign;
-}
 
 void add_decimal_collation(sqlite3* connection) {
   sqlite3_create_collation(connection, "decimal", SQLITE_UTF8, nullptr,

@@ -15,9 +15,6 @@ struct sqlite3;
 
 namespace skerry::sql::internal {
 
-/// Returns a negative number, zero or a positive one. Text that is no number comes after all numbers.
-int compare_decimals(std::string_view a, std::string_view b);
-
 /// Registers compare_decimals() as `collate decimal`.
 void add_decimal_collation(sqlite3* connection);
 

@@ -5,6 +5,7 @@
 
 #include "skerry/base/internal/edition.h"
 #include "skerry/base/json.h"
+#include "skerry/base/time_types.h"
 #include "skerry/sql/patch.h"
 #include "skerry/sql/testing/marks.h"
 
@@ -205,11 +206,28 @@ TEST_F(Mysql, an_argument_does_not_pass_through_the_former_type_of_its_column) {
 TEST_F(Mysql, the_sample_of_the_guide_runs) {
   with_database([](Database& db) -> Task<> {
     co_await db.execute("create table tags (id serial, name varchar(20) unique)");
-    auto id = co_await db.transaction([](sql::Transaction& tx) -> Task<std::int64_t> {
-      co_await tx.execute("insert into tags (name) values (?)", "new");
-      co_return co_await tx.exactly_one<std::int64_t>("select last_insert_id()");
-    });
+    auto id = co_await db.insert_returning("id", "insert into tags (name) values (?)", "new");
     EXPECT_EQ(id, 1);
+    id = co_await db.transaction(
+        [](sql::Transaction& tx) { return tx.insert_returning("id", "insert into tags (name) values ('a'), ('b')"); });
+    EXPECT_EQ(id, 2);
+    EXPECT_EQ(co_await db.insert_returning("id", "insert ignore into tags (name) values ('a')"), std::nullopt);
+    co_await db.execute("create table plain (id int)");
+    const auto without = co_await db.insert_returning("id", "insert into plain values (5)").result();
+    EXPECT_TRUE(!without && without.error().message().contains("AUTO_INCREMENT"));
+  });
+}
+
+TEST_F(Mysql, exchanges_times_of_day_and_unsigned_numbers_exactly) {
+  with_database([](Database& db) -> Task<> {
+    co_await db.execute("create table x (u bigint unsigned primary key, t time(6))");
+    const std::uint64_t top = std::numeric_limits<std::uint64_t>::max();
+    const TimeOfDay opening{9h + 30min + 1us};
+    co_await db.execute("insert into x values (?, ?), (?, '25:00')", top, opening, top - 1);
+    co_await expect_equal(db.exactly_one<TimeOfDay>("select t from x where u = ?", top), opening);
+    co_await expect_equal(db.exactly_one<std::uint64_t>("select u from x where t = ?", opening), top);
+    co_await expect_equal(db.exactly_one<int>("select count(*) from x where u in (?)", std::vector{top, top - 2}), 1);
+    EXPECT_FALSE(co_await db.one<TimeOfDay>("select t from x where u = ?", top - 1).result());
   });
 }
 

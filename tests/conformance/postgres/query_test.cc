@@ -10,6 +10,7 @@
 #include "skerry/async/parallel_map.h"
 #include "skerry/async/wait_group.h"
 #include "skerry/base/internal/edition.h"
+#include "skerry/base/time_types.h"
 #include "skerry/sql/testing/captured_log.h"
 #include "skerry/telemetry/telemetry.h"
 
@@ -360,6 +361,39 @@ TEST_F(Postgres, exchanges_typed_values_with_psql_whatever_the_server_settings) 
                    low));
   EXPECT_EQ(psql("set timezone = utc; select * from x"),
             R"(2024-02-29 00:00:00.001+00|2024-02-29|-infinity|{{1,2},{3,4}}|{t,f}|{"\\x005cff"}|-Infinity)");
+}
+
+TEST_P(CommonSql, an_insert_returns_the_key_of_its_first_row) {
+  Database& db = open(options());
+  await(db.execute(fmt::format("create table tags (id {} primary key, name text unique)",
+                               GetParam() == "sqlite" ? "integer" : "serial")));
+  EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) values (?), (?); -- two", "a", "b")), 1);
+  EXPECT_EQ(await(db.insert_returning("id", Query("insert into tags (name) values (?)", "c"))), 3);
+  EXPECT_EQ(await(db.insert_returning("id", "insert into tags (name) values ('a') on conflict do nothing")),
+            std::nullopt);
+  expect_error(Code::kInternal, db.insert_returning("name", "insert into tags (name) values ('d')"));
+  expect_error(Code::kInternal, db.insert_returning("id", "delete from tags"));
+  expect_error(Code::kInternal, db.insert_returning("insert into tags (name) values (?)", "e"));
+  EXPECT_EQ(await(db.exactly_one<int>("select count(*) from tags")), 3);
+}
+
+TEST_F(Postgres, exchanges_intervals_times_of_day_and_unsigned_numbers) {
+  Database& db = open();
+  await(db.execute("create table x (i interval, t time, u numeric(20), us numeric[])"));
+  const Interval span{-14, 3, -(100h + 250ms)};
+  const TimeOfDay opening{9h + 30min + 1us};
+  const std::vector<std::uint64_t> numbers{7, std::numeric_limits<std::uint64_t>::max()};
+  await(db.execute("insert into x values (?, ?, ?, ?)", span, opening, numbers[1], numbers));
+  EXPECT_EQ(psql("select * from x"),
+            "-1 years -2 mons +3 days -100:00:00.25|09:30:00.000001|18446744073709551615|{7,18446744073709551615}");
+  for (int round = 0; round < 3; ++round) {
+    EXPECT_EQ(await(db.exactly_one<Interval>("select i from x where t < ?", TimeOfDay{24h})), span);
+    EXPECT_EQ(await(db.exactly_one<TimeOfDay>("select t from x where u = ?", numbers[1])), opening);
+    EXPECT_EQ(await(db.exactly_one<std::uint64_t>("select u from x where u in (?)", numbers)), numbers[1]);
+    EXPECT_EQ(await(db.exactly_one<std::vector<std::uint64_t>>("select us from x")), numbers);
+  }
+  EXPECT_EQ(await(db.exactly_one<Date>("select (date '2026-01-31' + ?::interval)::date", Interval{.months = 1})),
+            2026y / 2 / 28);
 }
 
 TEST_F(Postgres, reads_money_and_times_outside_the_usual_years) {
