@@ -1,20 +1,21 @@
-# skerry_add_service(NAME MAIN file SOURCES file ... [TESTS file ...] [DIRECTORY dir] [DEPS target ...]
-#   [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER] [EDITION year])
+# skerry_add_service(NAME MAIN file SOURCES file ... [TESTS file ...] [SQL_TEST file] [DIRECTORY dir]
+#   [DEPS target ...] [TEST_DEPS target ...] [NO_PRECOMPILED_HEADER] [EDITION year])
 #
-# One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test and,
-# with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with skerry_check_lifetimes().
-# docs/build/projects.md explains the arguments.
+# One service of a project: the library NAME_lib and the program NAME. With BUILD_TESTING, also the tests NAME_test,
+# NAME_sql and, with clang, NAME_lifetimes. With CHECK_LIFETIMES, the library itself is compiled with
+# skerry_check_lifetimes(). docs/build/projects.md explains the arguments.
 #
 #   skerry_add_service(mailer DIRECTORY services/mailer MAIN main.cc SOURCES service.cc DEPS greeter_api)
 
 function(skerry_add_service name)
-  cmake_parse_arguments(arg "NO_PRECOMPILED_HEADER" "MAIN;DIRECTORY;EDITION" "SOURCES;TESTS;DEPS;TEST_DEPS" ${ARGN})
+  cmake_parse_arguments(arg "NO_PRECOMPILED_HEADER" "MAIN;DIRECTORY;EDITION;SQL_TEST" "SOURCES;TESTS;DEPS;TEST_DEPS"
+    ${ARGN})
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_MAIN OR NOT arg_SOURCES)
     message(FATAL_ERROR "skerry_add_service(${name}): expected MAIN with one file, SOURCES, and optionally TESTS, "
-      "DIRECTORY, DEPS, TEST_DEPS, EDITION and NO_PRECOMPILED_HEADER")
+      "SQL_TEST, DIRECTORY, DEPS, TEST_DEPS, EDITION and NO_PRECOMPILED_HEADER")
   endif()
   if(DEFINED arg_DIRECTORY)
-    foreach(files arg_MAIN arg_SOURCES arg_TESTS)
+    foreach(files arg_MAIN arg_SOURCES arg_TESTS arg_SQL_TEST)
       list(TRANSFORM ${files} PREPEND "${arg_DIRECTORY}/" REGEX "^[^/]")
     endforeach()
   endif()
@@ -40,6 +41,18 @@ function(skerry_add_service name)
     target_link_libraries(${name}_test PRIVATE ${name}_lib ${arg_TEST_DEPS} skerry::testing_service GTest::gtest_main)
     add_test(NAME ${name}_test COMMAND ${name}_test)
     list(APPEND targets ${name}_test)
+  endif()
+
+  if(BUILD_TESTING AND arg_SQL_TEST)
+    _skerry_find_gtest()
+    # Only the test builds it, because it compiles the service once more.
+    add_executable(${name}_sql_check EXCLUDE_FROM_ALL ${arg_SQL_TEST})
+    target_link_libraries(${name}_sql_check PRIVATE ${name}_lib ${arg_TEST_DEPS} skerry::testing_sql GTest::gtest_main)
+    add_custom_target(${name}_sql COMMAND ${name}_sql_check)
+    add_test(NAME ${name}_sql COMMAND ${CMAKE_COMMAND} --build ${CMAKE_BINARY_DIR} --target ${name}_sql)
+    set_tests_properties(${name}_sql PROPERTIES RESOURCE_LOCK skerry_build_folder)
+    cmake_language(EVAL CODE "cmake_language(DEFER CALL _skerry_fill_sql_check ${name} [[${arg_MAIN}]])")
+    list(APPEND targets ${name}_sql_check)
   endif()
 
   if(DEFINED arg_EDITION OR "EDITION" IN_LIST arg_KEYWORDS_MISSING_VALUES)
@@ -132,6 +145,56 @@ extern "C" const char skerry_built_edition[] = "@edition@";
     # For a stored Task. With NDEBUG, this would also refuse a variable that only an assert() reads.
     "$<$<AND:$<COMPILE_LANGUAGE:CXX>,$<CONFIG:Debug>>:-Werror=unused-variable;-Wno-error=unused-const-variable>"
     "$<${needs_header}:SHELL:-include skerry/base/internal/nodiscard_result.h>")
+endfunction()
+
+# skerry_add_checked_sql(TARGET SOURCES file ... [LISTED file ...])
+#
+# Compiles copies of the sources into a test program, in which skerry::testing::check_sql then finds their statements.
+# The program may also link the originals, from a static library. The calls in LISTED files are reported as unchecked.
+function(skerry_add_checked_sql target)
+  cmake_parse_arguments(arg "" "" "SOURCES;LISTED" ${ARGN})
+  if(NOT TARGET skerry_sql_scan)
+    file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/generated/skerry_sql_scan.cc CONTENT "")
+    add_executable(skerry_sql_scan EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/generated/skerry_sql_scan.cc)
+    target_link_libraries(skerry_sql_scan PRIVATE skerry::testing_sql_scan_main)
+    set_target_properties(skerry_sql_scan PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
+  endif()
+  set(number 0)
+  foreach(source IN LISTS arg_SOURCES arg_LISTED)
+    set(is_compiled 0)
+    if(source IN_LIST arg_SOURCES)
+      set(is_compiled 1)
+    endif()
+    cmake_path(ABSOLUTE_PATH source NORMALIZE)
+    cmake_path(GET source PARENT_PATH folder)
+    math(EXPR number "${number} + 1")
+    set(copy ${CMAKE_CURRENT_BINARY_DIR}/generated/${target}_${number}.cc)
+    file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/generated)
+    add_custom_command(OUTPUT ${copy} COMMAND skerry_sql_scan ${copy} ${source} ${is_compiled}
+      DEPENDS skerry_sql_scan ${source} VERBATIM)
+    set_source_files_properties(${copy} PROPERTIES COMPILE_OPTIONS "-iquote${folder}")
+    target_sources(${target} PRIVATE ${copy})
+  endforeach()
+endfunction()
+
+function(_skerry_fill_sql_check name main)
+  foreach(property INCLUDE_DIRECTORIES COMPILE_DEFINITIONS COMPILE_FEATURES COMPILE_OPTIONS LINK_LIBRARIES)
+    get_property(value TARGET ${name}_lib PROPERTY ${property})
+    set_property(TARGET ${name}_sql_check APPEND PROPERTY ${property} ${value})
+  endforeach()
+  get_target_property(all ${name}_lib SOURCES)
+  set(sources "")
+  foreach(source IN LISTS all)
+    cmake_path(ABSOLUTE_PATH source)
+    cmake_path(IS_PREFIX CMAKE_CURRENT_BINARY_DIR ${source} is_generated)
+    if(source MATCHES "\\.(cc|cpp|cxx)$" AND NOT is_generated AND EXISTS ${source})
+      list(APPEND sources ${source})
+    endif()
+  endforeach()
+  cmake_path(GET main PARENT_PATH folder)
+  file(GLOB headers ${folder}/*.h ${folder}/*.hpp)
+  skerry_add_checked_sql(${name}_sql_check SOURCES ${sources} LISTED ${main} ${headers})
+  set_target_properties(${name}_sql_check PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
 endfunction()
 
 function(_skerry_find_gtest)

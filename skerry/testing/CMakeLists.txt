@@ -31,3 +31,24 @@ skerry_library(testing_service
   TEST_DEPS skerry::disk skerry::kafka_testing skerry_events_guide_proto skerry_grpc_testing
             skerry::auth skerry::cache skerry_sql_testing)
 skerry_header_samples(testing_service SRC header_samples.cc)
+
+# A project links these two to the program that finds its SQL statements.
+skerry_library(testing_sql_scan
+  SRCS sql_scan/rewrite.cc sql_scan/source_tokens.cc
+  DEPS skerry::base
+  TESTS sql_scan/rewrite_test.cc)
+skerry_library(testing_sql_scan_main
+  SRCS sql_scan/main.cc
+  DEPS skerry::testing_sql_scan)
+
+skerry_library(testing_sql
+  SRCS sql_check.cc
+  DEPS skerry::sql skerry::testing_service
+  PRIVATE_DEPS skerry::disk)
+if(SKERRY_BUILD_TESTS)
+  skerry_test(sql_check_test SRCS sql_check_test.cc DEPS skerry::disk skerry::sql_testing skerry::testing_sql
+    ON_POSTGRES *)
+  skerry_add_checked_sql(sql_check_test SOURCES testing/planted_sql.cc)
+  target_compile_definitions(sql_check_test PRIVATE
+    SKERRY_PLANTED_SQL="${CMAKE_CURRENT_SOURCE_DIR}/testing/planted_sql.cc")
+endif()

@@ -144,6 +144,16 @@ class Projects(unittest.TestCase):
             answer = dev.request("POST", "/my_grpc_api.MyGrpcService/Greet", {"name": "Ada"})
             self.assertEqual(answer.json, {"text": "Hello, Ada!"})
 
+    def test_events_have_their_sql_checked(self):
+        project = self.folder / "my-events"
+        check = ("cmake", "--build", "--preset", "debug", "--target", "my-events_sql")
+        self.assertIn("SQL on SQLite: 2 statements checked, 0 not checked, 0 mistakes", self.command(project, *check))
+        source = project / "src/service.cc"
+        self.addCleanup(source.write_text, source.read_text())
+        replace_in(source, "insert into notes", "insert into nodes")
+        with self.assertRaisesRegex(AssertionError, r"src/service.cc:\d+: .*no such table: nodes"):
+            self.command(project, *check)
+
     def test_events_pass_through_the_broker(self) -> None:
         with self.passes_its_test_and_runs("events") as dev:
             self.assertEqual(dev.request("POST", "/notes", {"text": "buy milk"}).status, 204)

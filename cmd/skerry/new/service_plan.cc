@@ -95,9 +95,10 @@ Result<ServicePlan> plan_service(const std::string& name, const std::string& kin
                         "\ncurl http://127.0.0.1:8080@PREFIX@/notes");
   }
   if (!is_at_root) plan.route_prefixes.front() = values.at("PREFIX");
-  const std::string sources =
-      filled(is_at_root ? "\n  MAIN src/main.cc SOURCES src/service.cc TESTS tests/service_test.cc"
-                        : " DIRECTORY @SOURCES@\n  MAIN main.cc SOURCES service.cc TESTS service_test.cc");
+  const std::string sources = filled(
+      is_at_root
+          ? "\n  MAIN src/main.cc SOURCES src/service.cc TESTS tests/service_test.cc SQL_TEST tests/sql_test.cc"
+          : " DIRECTORY @SOURCES@\n  MAIN main.cc SOURCES service.cc TESTS service_test.cc SQL_TEST sql_test.cc");
   const std::string edition_argument =
       built_in == edition::Edition::kNone ? "" : fmt::format(" EDITION {}", edition::name_of(built_in));
   plan.cmake_lines +=

@@ -78,6 +78,9 @@ class StandInTurn final : public sql::internal::TransactionTurn {
     co_await check_intact();
     co_await real_->stream(std::move(call), std::move(consume));
   }
+  Task<sql::internal::StatementShape> prepare(std::string, std::vector<sql::Value>) override {
+    co_return Error::unimplemented("a simulation does not check statements");
+  }
   Task<std::vector<sql::StatementResult>> run_batch(std::vector<sql::Statement> statements) override {
     for (const sql::Statement& statement : statements) note_written_table(statement.sql, tables_);
     return watch(real_->run_batch(std::move(statements)));

@@ -218,7 +218,7 @@ std::string StructSchemas::add_struct(const TypeShape& shape, Use use) {
   boost::json::array required;
   if (!shape.tag_key.empty()) {
     properties[shape.tag_key] =
-        boost::json::object{{"type", "string"}, {"enum", boost::json::array(1, shape.tag_value)}};
+        boost::json::object{{"type", "string"}, {"enum", boost::json::array(1, boost::json::value(shape.tag_value))}};
     required.emplace_back(shape.tag_key);
   }
   for (const http::internal::FieldShape& field : shape.fields) {

@@ -11,17 +11,6 @@
 namespace skerry::sql::internal {
 namespace {
 
-// Returns the `:name` that starts at the token, or nothing. PostgreSQL also has colons in `a::text` and `a[1:n]`.
-std::string_view named_parameter_at(std::string_view sql, const Token& token) {
-  if (token.text[0] != ':') return {};
-  const auto start = static_cast<std::size_t>(token.text.data() - sql.data());
-  if (start > 0 && (continues_word(sql[start - 1]) || std::string_view(":)]").contains(sql[start - 1]))) return {};
-  std::size_t end = start + 1;
-  while (end < sql.size() && continues_word(sql[end])) ++end;
-  const std::string_view parameter = sql.substr(start, end - start);
-  return parameter.size() > 1 && Token{parameter.substr(1)}.is_word() ? parameter : std::string_view();
-}
-
 Result<Value> take_named_value(std::vector<NamedValue>& names, std::string_view name) {
   for (const bool is_member : {false, true}) {
     NamedValue* found = nullptr;
@@ -69,6 +58,16 @@ Result<> bind_names(Engine engine, Call& call) {
 }
 
 }  // namespace
+
+std::string_view named_parameter_at(std::string_view sql, const Token& token) {
+  if (token.text[0] != ':') return {};
+  const auto start = static_cast<std::size_t>(token.text.data() - sql.data());
+  if (start > 0 && (continues_word(sql[start - 1]) || std::string_view(":)]").contains(sql[start - 1]))) return {};
+  std::size_t end = start + 1;
+  while (end < sql.size() && continues_word(sql[end])) ++end;
+  const std::string_view parameter = sql.substr(start, end - start);
+  return parameter.size() > 1 && Token{parameter.substr(1)}.is_word() ? parameter : std::string_view();
+}
 
 Result<> bind_call(Engine engine, Call& call) {
   if (Result<> bound = call.names.empty() ? Result<>() : bind_names(engine, call); !bound) {

@@ -30,6 +30,7 @@ enum class TypeOid : unsigned {
   kTextArray = 1009,
   kVarcharArray = 1015,
   kInt8Array = 1016,
+  kChar = 1042,
   kVarchar = 1043,
   kDate = 1082,
   kTime = 1083,

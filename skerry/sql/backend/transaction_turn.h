@@ -5,6 +5,7 @@
 #pragma once
 
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/backend/statement_shape.h"
 #include "skerry/sql/database.h"
 
 namespace skerry::sql::internal {
@@ -24,6 +25,11 @@ class TransactionTurn {
   Task<> run_body(TransactionBody body);
 
   virtual Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) = 0;
+  /// Fails as run() would for a statement that is invalid or has another number of parameters, and runs nothing.
+  virtual Task<StatementShape> prepare(std::string sql, std::vector<Value> arguments) = 0;
+  static Task<StatementShape> prepare_in(Transaction& tx, std::string sql, std::vector<Value> arguments) {
+    return turn_of(tx).prepare(std::move(sql), std::move(arguments));
+  }
   virtual Task<> stream(Call call, RowSink consume) = 0;
   virtual Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) = 0;
   virtual Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) = 0;

@@ -259,6 +259,11 @@ Task<Answer> MysqlTurn::run(std::string sql, std::vector<Value> arguments, CallT
   co_return co_await observe(&statement->text, execute(statement, arguments, timeout));
 }
 
+Task<StatementShape> MysqlTurn::prepare(std::string sql, std::vector<Value> arguments) {
+  const auto guard = co_await enter(std::nullopt);
+  co_return co_await session_.describe(std::move(sql), arguments, timeout_);
+}
+
 // A cursor leaves the connection free for the statements of consume().
 Task<> MysqlTurn::stream(Call call, RowSink consume) {
   const std::string operation = scan_statement(call.sql).operation;

@@ -28,6 +28,22 @@ BitForm bit_form_of(const ColumnType& column, const KnownStatement& statement) {
   return mentions({"OVER", "CALL"}) ? BitForm::kUnknown : BitForm::kDigits;
 }
 
+// Before it has the arguments, the server only guesses the type of a computed column.
+ResultColumn read_result_column(FieldReader& fields) {
+  using enum FieldType;
+  ColumnType column;
+  std::string name(read_column(fields, column));
+  const FieldType type = column.type;
+  if (!column.has_database || type == kNull || type == kJson) return {std::move(name)};
+  if (type == kFloat || type == kDouble) return {std::move(name), ColumnSort::kReal};
+  if (type == kDecimal) return {std::move(name), ColumnSort::kNumeric};
+  const Operand operand = type_of_column(column);
+  if (operand == Operand::kNumber) return {std::move(name), ColumnSort::kInteger};
+  if (operand == Operand::kDate) return {std::move(name), ColumnSort::kMoment};
+  if (operand == Operand::kTime) return {std::move(name), ColumnSort::kSpan};
+  return {std::move(name), column.is_binary ? ColumnSort::kBytes : ColumnSort::kText};
+}
+
 }  // namespace
 
 Result<> Reply::take(std::string_view packet) {
@@ -44,7 +60,11 @@ Result<> Reply::take(std::string_view packet) {
   } else if (expected_ == Part::kColumn) {
     take_column(fields);
   } else if (expected_ == Part::kPreparedDefinition) {
-    if (next_parameter_ < statement_->parameters.size()) read_column(fields, statement_->parameters[next_parameter_++]);
+    if (next_parameter_ < statement_->parameters.size()) {
+      read_column(fields, statement_->parameters[next_parameter_++]);
+    } else if (statement_->shape && !is_eof) {
+      statement_->shape->push_back(read_result_column(fields));
+    }
     if (--definitions_left_ == 0) expected_ = Part::kNothing;
   } else if (expected_ != Part::kStart) {
     return fail(malformed_reply());

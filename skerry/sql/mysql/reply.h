@@ -5,6 +5,7 @@
 
 #include <memory>
 
+#include "skerry/sql/backend/statement_shape.h"
 #include "skerry/sql/executor.h"
 #include "skerry/sql/mysql/argument_forms.h"
 #include "skerry/sql/mysql/statement_text.h"
@@ -31,6 +32,8 @@ struct KnownStatement {
   std::vector<ParameterUse> targets = {};
   std::chrono::steady_clock::time_point targets_found_at = {};
   bool has_warned = false;
+  /// If set, a preparation adds the columns of the result.
+  std::optional<StatementShape> shape = std::nullopt;
 };
 using StatementPtr = std::shared_ptr<KnownStatement>;
 

@@ -311,6 +311,15 @@ Task<> Session::prepare(StatementPtr statement, std::span<const Value> arguments
   if (needs_targets(*statement, arguments)) co_await find_targets(statement, timeout);
 }
 
+Task<StatementShape> Session::describe(std::string sql, std::span<const Value> arguments, Timeout timeout) {
+  const StatementPtr statement = cursor(sql);
+  statement->shape.emplace();
+  co_await send_preparation(statement, timeout);
+  close(statement);
+  co_await check_arguments(*statement, arguments);
+  co_return *std::move(statement->shape);
+}
+
 Task<std::vector<std::string>> Session::parameter_types(std::string procedure, Timeout timeout) {
   const std::vector<Token> name = tokenize(procedure, Engine::kMysql);
   const auto literal = [](const Token& token) { return fmt::format("_utf8mb4 x'{}'", hex_encode(token.name())); };

@@ -57,6 +57,8 @@ class Session final : public PooledSession {
   bool is_prepared_for(const KnownStatement& statement, std::span<const Value> arguments) const;
   /// Precondition: nothing is queued.
   Task<> prepare(StatementPtr statement, std::span<const Value> arguments, Timeout timeout);
+  /// See TransactionTurn::prepare. Precondition: nothing is queued.
+  Task<StatementShape> describe(std::string sql, std::span<const Value> arguments, Timeout timeout);
   /// Precondition: the statement is prepared if it needs to be. A failure drops what was queued.
   Result<> add(const StatementPtr& statement, std::span<const Value> arguments);
   /// Queues a statement without parameters, whose rows are discarded.

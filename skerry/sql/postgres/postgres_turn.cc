@@ -37,6 +37,39 @@ Result<> check_allowed(const StatementText& text) {
       Error::internal("SQL must not control transactions or the session; use transaction(), savepoint() or listen()"));
 }
 
+ColumnSort sort_of_type(unsigned oid) {
+  switch (TypeOid{oid}) {
+    using enum TypeOid;
+    case kBool:
+    case kInt2:
+    case kInt4:
+    case kInt8:
+      return ColumnSort::kInteger;
+    case kFloat4:
+    case kFloat8:
+      return ColumnSort::kReal;
+    case kNumeric:
+      return ColumnSort::kNumeric;
+    case kText:
+    case kVarchar:
+    case kChar:
+      return ColumnSort::kText;
+    case kBytea:
+      return ColumnSort::kBytes;
+    case kUuid:
+      return ColumnSort::kUuid;
+    case kDate:
+    case kTimestamp:
+    case kTimestampTz:
+      return ColumnSort::kMoment;
+    case kTime:
+    case kInterval:
+      return ColumnSort::kSpan;
+    default:
+      return ColumnSort::kUnknown;
+  }
+}
+
 bool needs_own_transactions(const Error& error) { return error.detail("sqlstate") == "2D000"; }
 
 }  // namespace
@@ -235,6 +268,24 @@ Task<Answer> PostgresTurn::run(std::string sql, std::vector<Value> arguments, Ca
   session_.add(*cached, arguments, &answer);
   co_await exchange(&cached->text, timeout);
   co_return answer;
+}
+
+Task<StatementShape> PostgresTurn::prepare(std::string sql, std::vector<Value> arguments) {
+  const auto guard = co_await enter();
+  const StatementText* text = &(co_await user_statement(sql))->text;
+  co_await check_arguments(*text, arguments);
+  const Session::Timeout timeout = *options_.statement_timeout;
+  TypePlan plan;
+  if (!type_signature(*text, arguments).empty()) {
+    plan = co_await plan_types(
+        text, arguments, [&](TypeList declared) { return session_.describe(text, std::move(declared), timeout); });
+  }
+  std::optional<ResultShape> result;
+  co_await session_.describe(text, std::move(plan.declared), timeout, &result);
+  StatementShape shape;
+  for (std::size_t i = 0; result && i < result->columns.size(); ++i)
+    shape.push_back({(*result->names)[i], sort_of_type(result->columns[i].type)});
+  co_return shape;
 }
 
 // A cursor leaves the connection free for the statements of consume().

@@ -24,6 +24,7 @@ class PostgresTurn final : public PooledTurn {
   Task<> run_without_transaction(TransactionBody body) override;
   Task<> run_whole_batch(const std::vector<Statement>* statements, std::vector<StatementResult>* results) override;
   Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;
+  Task<StatementShape> prepare(std::string sql, std::vector<Value> arguments) override;
   Task<> stream(Call call, RowSink consume) override;
   Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) override;
   Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override;

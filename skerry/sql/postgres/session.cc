@@ -241,7 +241,8 @@ Task<> Session::learn_types(CachedStatement* statement, std::span<const Value> a
   statement->variants[type_signature(statement->text, arguments)] = &variants_.back();
 }
 
-Task<TypeList> Session::describe(const StatementText* text, TypeList declared, Timeout timeout) {
+Task<TypeList> Session::describe(const StatementText* text, TypeList declared, Timeout timeout,
+                                 std::optional<ResultShape>* shape) {
   CachedStatement trial{.text = {.sql = text->sql}, .prepared_in = turn_, .plan = {.declared = std::move(declared)}};
   const bool is_nested = !is_idle_;
   if (is_nested) {
@@ -256,6 +257,7 @@ Task<TypeList> Session::describe(const StatementText* text, TypeList declared, T
   if (!parsed && is_nested && is_type_error(parsed.error()))
     co_await run_simple("rollback to skerry_types; release skerry_types", timeout);
   if (!parsed) co_return parsed.error();
+  if (shape != nullptr) *shape = std::move(trial.shape);
   TypeList types = std::move(trial.parameter_types);
   types.resize(text->parameters);
   std::unordered_map<unsigned, unsigned> bases;
@@ -463,6 +465,7 @@ Result<> Session::take_replies() {
 Result<> Session::take_reply(Request& request, const Reply& reply) {
   CachedStatement& cached = *request.statement;
   if (request.only_describes && (reply.type == ReplyType::kNoData || reply.type == ReplyType::kRowDescription)) {
+    if (reply.type == ReplyType::kRowDescription) cached.shape = read_row_description(reply.body);
     end_request(request);
     return {};
   }

@@ -76,7 +76,8 @@ class Session final : public PooledSession {
   /// Runs what is queued, which may define the statement's tables, and then asks the server about its parameters.
   Task<> learn_types(CachedStatement* statement, std::span<const Value> arguments, Timeout timeout);
   /// Parses a statement without running it; see DescribeTypes. Precondition: nothing is queued.
-  Task<TypeList> describe(const StatementText* text, TypeList declared, Timeout timeout);
+  Task<TypeList> describe(const StatementText* text, TypeList declared, Timeout timeout,
+                          std::optional<ResultShape>* shape = nullptr);
   void add(std::string_view sql, std::span<const Value> arguments = {}) { add(statement(sql), arguments); }
   /// Behind a pooler, queues the settings that a direct connection makes once. They last for one transaction.
   void add_local_settings();

@@ -82,6 +82,19 @@ bool is_conflict(int code) {
          code == SQLITE_CONSTRAINT_NOTNULL || code == SQLITE_CONSTRAINT_CHECK;
 }
 
+ColumnSort sort_of_declaration(std::string_view type) {
+  using enum ColumnSort;
+  type = type.substr(0, type.find_first_of(" ("));
+  if (type.ends_with("int") || type == "integer" || type.starts_with("bool"))
+    return type == "point" ? kUnknown : kInteger;
+  if (type == "text" || type.contains("char")) return kText;
+  if (type == "real" || type == "double" || type == "float") return kReal;
+  if (type == "numeric" || type == "decimal") return kNumeric;
+  if (type == "blob" || type == "bytea") return kBytes;
+  if (type == "uuid") return kUuid;
+  return type.starts_with("date") || type.starts_with("timestamp") ? kMoment : kUnknown;
+}
+
 }  // namespace
 
 Value value_of(sqlite3_stmt* statement, int column) {
@@ -367,20 +380,43 @@ Result<> Connection::check_quoted_names(std::string_view sql) {
                      "; SQLite takes this name in double quotes for a string, so correct it or use single quotes");
 }
 
-Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep) {
-  auto text = adapt_text(sql);
-  if (!text) return fail(std::move(text));
+Result<sqlite3_stmt*> Connection::compile_one(std::string_view sql, std::string_view adapted, bool may_keep) {
   std::size_t used = 0;
-  auto handle = compile(text->sql, &used, may_keep);
-  if (!handle) return fail(std::move(handle));
-  if (*handle == nullptr || !has_no_statement(std::string_view(text->sql).substr(used))) {
+  auto handle = compile(adapted, &used, may_keep);
+  if (!handle) return handle;
+  if (*handle == nullptr || !has_no_statement(adapted.substr(used))) {
     sqlite3_finalize(*handle);
     return fail(Error::internal("expected exactly one SQL statement: {}", sql));
   }
-  if (Result<> named = check_quoted_names(text->sql); !named) {
+  if (Result<> named = check_quoted_names(adapted); !named) {
     sqlite3_finalize(*handle);
     return fail(std::move(named));
   }
+  return handle;
+}
+
+Result<StatementShape> Connection::prepare(std::string_view sql, std::size_t arguments) {
+  auto text = adapt_text(sql);
+  if (!text) return fail(std::move(text));
+  auto handle = compile_one(sql, text->sql, false);
+  if (!handle) return fail(std::move(handle));
+  const Defer finalize([&handle] { sqlite3_finalize(*handle); });
+  if (const int expected = sqlite3_bind_parameter_count(*handle); std::cmp_not_equal(expected, arguments))
+    return fail(Error::internal("got {} arguments for {} SQL parameters: {}", arguments, expected, sql));
+  StatementShape shape;
+  const Columns names = columns_of(*handle);
+  for (const std::string& name : *names) {
+    const char* declared = sqlite3_column_decltype(*handle, static_cast<int>(shape.size()));
+    shape.push_back({name, sort_of_declaration(lower_case(declared != nullptr ? declared : ""))});
+  }
+  return shape;
+}
+
+Result<Answer> Connection::run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep) {
+  auto text = adapt_text(sql);
+  if (!text) return fail(std::move(text));
+  auto handle = compile_one(sql, text->sql, may_keep);
+  if (!handle) return fail(std::move(handle));
   declared_rollback_ = declared_rollback_ || text->declares_rollback;
   Statement statement{*handle, controlling_, text->rolls_back};
   // What a DROP or a pragma does is known only when it is compiled.

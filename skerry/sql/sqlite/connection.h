@@ -18,6 +18,7 @@
 #include "skerry/base/internal/lru_map.h"
 #include "skerry/base/result.h"
 #include "skerry/sql/backend/answer.h"
+#include "skerry/sql/backend/statement_shape.h"
 #include "skerry/sql/sqlite/argument_forms.h"
 #include "skerry/sql/sqlite/foreign_keys.h"
 
@@ -88,6 +89,8 @@ class Connection {
   /// Runs a quick statement on a worker without waiting for locks. Returns nullopt, with no effect, if the caller must
   /// use run(): the statement is new or not quick, a lock is held elsewhere, or a read took too long.
   std::optional<Result<Answer>> run_at_once(std::string_view sql, std::span<const Value> parameters);
+  /// See TransactionTurn::prepare.
+  Result<StatementShape> prepare(std::string_view sql, std::size_t arguments);
   /// Runs one statement once per list and returns the total number of changes.
   Result<std::int64_t> run_each(std::string_view sql, std::span<const std::vector<Value>> lists, Deadline deadline);
   /// Runs several semicolon-separated statements without parameters and discards their results.
@@ -161,6 +164,8 @@ class Connection {
   Result<> switch_to_wal();
   Result<> provide_temporary_directory();
   int authorize(int action, const char* first, const char* second);
+  /// Compiles a text that must be one statement.
+  Result<sqlite3_stmt*> compile_one(std::string_view sql, std::string_view adapted, bool may_keep);
   Result<Answer> run_new(std::string_view sql, std::span<const Value> parameters, bool may_keep);
   Result<Answer> run_unlimited(std::string_view sql, std::span<const Value> parameters);
   Result<sqlite3_stmt*> compile(std::string_view sql, std::size_t* used, bool keep);

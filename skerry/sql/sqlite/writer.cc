@@ -168,6 +168,14 @@ Task<std::int64_t> Writer::Turn::run_each(std::string sql, std::vector<std::vect
       });
 }
 
+Task<StatementShape> Writer::Turn::prepare(std::string sql, std::vector<Value> arguments) {
+  auto guard = co_await one_at_a_time_.lock();
+  co_return co_await on_connection(
+      [sql = std::move(sql), count = arguments.size()](Connection& connection, Connection::Deadline) {
+        return connection.prepare(sql, count);
+      });
+}
+
 Task<> Writer::Turn::run_script(std::string sql) {
   auto guard = co_await one_at_a_time_.lock();
   co_await on_connection([sql = std::move(sql)](Connection& connection, Connection::Deadline deadline) {

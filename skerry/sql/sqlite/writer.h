@@ -59,6 +59,7 @@ class Writer {
     Turn& operator=(const Turn&) = delete;
 
     Task<Answer> run(std::string sql, std::vector<Value> arguments, CallTimeout timeout) override;
+    Task<StatementShape> prepare(std::string sql, std::vector<Value> arguments) override;
     Task<> stream(Call call, RowSink consume) override;
     Task<std::vector<StatementResult>> run_batch(std::vector<Statement> statements) override;
     Task<std::int64_t> run_each(std::string sql, std::vector<std::vector<Value>> lists) override;

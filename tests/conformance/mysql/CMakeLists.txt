@@ -7,7 +7,7 @@ skerry_join_sources(mysql_conformance 8)
 skerry_share_headers(mysql_conformance TEST)
 
 set(suites mysql_conformance sql_test sql_models_test events_test saga_test schedule_test queue_test idempotency_test
-  cmd_ctl_test durable_test)
+  cmd_ctl_test durable_test sql_check_test)
 foreach(server Mysql Mariadb)
   string(TOLOWER conformance.mysql.${server} name)
   foreach(script suites_test.py shop_test.py)

@@ -49,6 +49,7 @@ class OnMysql(unittest.TestCase):
     def test_sql(self) -> None:
         self.run_suite("sql_test", "QueryTest.*:MigrationSetTest.*")
         self.run_suite("sql_models_test", "*")
+        self.run_suite("sql_check_test", "*")
 
     def test_durable_work(self) -> None:
         self.run_suite("durable_test", "Durable.*")
