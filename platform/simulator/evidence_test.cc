@@ -8,6 +8,7 @@
 #include "skerry/process/options.h"
 #include "skerry/saga/runner.h"
 #include "skerry/schedule/job.h"
+#include "skerry/service/api_client.h"
 #include "skerry/simulator/fault_point.h"
 
 namespace users_code {
@@ -209,6 +210,24 @@ TEST(Evidence, an_outside_server_calls_back_through_the_gateway) {
   };
   EXPECT_TRUE(passes(search("https://pay.example"), "app: answered POST /hook: 204"));
   EXPECT_TRUE(breaks(search("https://pay.example:8443"), kInvalid, "Give outside() the scheme and port"));
+}
+
+TEST(Evidence, an_api_client_reaches_the_stand_in_and_repeats_a_call_whose_answer_was_lost) {
+  sim::System system({.gateway = "routes: [{path_prefix: /, service: app}]"});
+  system.outside("https://api.pay.example", [](Service& app) {
+    app.database({kMarks});
+    app.post("/v1/charges", [&app] { return add_mark(app); });
+  });
+  system.service("app", [](Service& app) {
+    const ApiClient pay(app, "pay", {.url = "https://api.pay.example/v1", .key = ApiKey::bearer("key")});
+    app.post("/pay", [pay] { return pay.post("/charges", {}, {.headers = {{"Idempotency-Key", "1"}}}); });
+  });
+  system.users(1, [](World& world, int) -> Task<> {
+    const http::Response paid = co_await world.post("/pay");
+    world.note(fmt::format("{} {}", paid.status, world.number("api.pay.example", "select count(*) from marks")));
+  });
+  EXPECT_TRUE(passes(calm_search(system), "note: 204 1"));
+  EXPECT_TRUE(passes(replay(system, "1,lost-answer:api.pay.example:request/POST/v1/charges:1:0"), "note: 204 2"));
 }
 
 TEST(Evidence, two_identity_providers_have_their_own_keys_and_algorithms) {

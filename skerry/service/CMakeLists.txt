@@ -1,3 +1,4 @@
+# An absolute path keeps a file out of the unity groups, so that only the programs that use it link it.
 skerry_library(service
   SRCS service.cc service_options.cc lifecycle/state.cc internal/flags.cc
        lifecycle/configuration.cc lifecycle/request_counts.cc lifecycle/runtime_settings.cc lifecycle/discovery.cc
@@ -5,6 +6,7 @@ skerry_library(service
        lifecycle/host_tls_client.cc
        lifecycle/identity_screen.cc lifecycle/start_report.cc lifecycle/submissions.cc compute.cc shards.cc
        lifecycle/admin_port.cc lifecycle/late_start.cc lifecycle/leader.cc lifecycle/own_slot.cc
+       ${CMAKE_CURRENT_SOURCE_DIR}/api_client.cc
   DEPS skerry::config skerry::discovery skerry::grpc skerry::grpc_services skerry::http skerry::otlp CLI11::CLI11
        skerry::kafka_properties skerry::process skerry::sql skerry::config_centres skerry::schedule skerry::compute
   PRIVATE_DEPS skerry::auth_crypto skerry::durable
@@ -13,6 +15,7 @@ skerry_library(service
 if(SKERRY_BUILD_TESTS)
   skerry_test(service_compute_test SRCS compute_test.cc long_handlers_test.cc
     DEPS skerry::testing_service skerry_grpc_testing)
+  skerry_test(api_client_test SRCS api_client_test.cc DEPS skerry::testing_service)
 endif()
 skerry_header_samples(service SRC header_samples.cc)
 

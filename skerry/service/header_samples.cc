@@ -4,6 +4,7 @@
 #include <future>
 
 #include "skerry/grpc/testing/echo_service.h"
+#include "skerry/service/api_client.h"
 #include "skerry/service/compute.h"
 #include "skerry/service/service.h"
 #include "skerry/service/shards.h"
@@ -28,6 +29,16 @@ int main(int argc, char** argv) {
     co_return http::text("hello " + request.param("name"));
   });
   return app.run();
+}
+
+struct Charge {
+  std::string id;
+};
+BOOST_DESCRIBE_STRUCT(Charge, (), (id))
+
+Task<> call_an_api(Service& app, ApiSecret secret, std::string id) {
+  const ApiClient pay(app, "pay", {.url = "https://api.pay.example/v1", .key = ApiKey::bearer(secret)});
+  Charge charge = co_await pay.get<Charge>({"/charges/{}", id});
 }
 
 // Fails if service.h declares this name, which would clash with a program's own after `using namespace skerry`.

@@ -17,6 +17,7 @@
 #include "skerry/base/internal/clock_shift.h"
 #include "skerry/base/internal/rfc3339.h"
 #include "skerry/disk/temporary_directory.h"
+#include "skerry/http/internal/refused_calls.h"
 #include "skerry/service/internal/embedding.h"
 #include "skerry/service/internal/service_jobs.h"
 #include "skerry/testing/eventually.h"
@@ -39,6 +40,13 @@ Result<> check_move(std::chrono::milliseconds by) {
 Task<bool> is_outbox_empty(events::ServiceBus& bus) {
   if (bus.options().database == nullptr) co_return true;
   co_return (co_await bus.outbox().backlog()).events == 0;
+}
+
+Task<http::Response> call_mock(http::Handler mock, http::Request request) {
+  http::Response response = co_await call_handler(std::move(mock), std::move(request));
+  if (response.producer) co_return Error::unimplemented("a handler in TestServiceOptions::apis cannot stream");
+  http::internal::RefusedCalls::note(response.status);
+  co_return std::move(response);
 }
 
 }  // namespace
@@ -67,6 +75,7 @@ struct TestService::State {
   bool exited = false;
   std::optional<Error> failure;
   std::vector<kafka::Record> records;
+  std::set<std::string> undeclared_apis;
   std::function<Task<std::chrono::milliseconds>()> queues_idle_time;
 
   std::vector<telemetry::SpanData> spans;
@@ -96,6 +105,12 @@ TestService::TestService(std::string name, const std::function<void(Service&)>& 
   const auto keep_failure = [&state](const Error& error) { state.announce([&] { state.failure = error; }); };
   skerry::internal::Embedding embedding{std::move(options.arguments), std::move(options.environment), keep_failure};
   embedding.on_memory_queues = [&state](const auto& ask) { state.announce([&] { state.queues_idle_time = ask; }); };
+  for (const auto& [api, mock] : options.apis) state.undeclared_apis.insert(api);
+  embedding.mock_of_api = [&state, mocks = std::move(options.apis)](const std::string& api) -> http::Handler {
+    if (!mocks.contains(api)) return nullptr;
+    state.announce([&] { state.undeclared_apis.erase(api); });
+    return std::bind_front(call_mock, http::RouteHandler(mocks.at(api)).take());
+  };
   state.app = std::make_unique<Service>(std::move(name), std::move(embedding));
   state.app->telemetry().spans().open();
   state.app->events()->use_memory(
@@ -129,6 +144,9 @@ void TestService::start() {
   });
   std::unique_lock lock(state.mutex);
   state.changed.wait_for(lock, state.timeout, [&] { return state.started || state.exited; });
+  if (state.started && !state.undeclared_apis.empty()) {
+    give_up(Error::invalid_argument("apis: the service has no ApiClient named \"{}\"", *state.undeclared_apis.begin()));
+  }
   if (state.started) return;
   give_up(state.failure.value_or(Error::deadline_exceeded("it did not start within {} ms", state.timeout.count())));
 }

@@ -84,9 +84,11 @@ void set_content_length(Headers& headers, std::optional<std::uint64_t> size) {
   if (size && *size > 0) headers.add_validated("content-length", std::to_string(*size));
 }
 
-void note_error_response(std::string_view authority, Response& response) {
+void note_error_response(const Request& request, Response& response) {
   response.headers.remove(kOutsideHeader);
-  if (SystemBoundary::hides_errors_of(authority)) response.headers.add_validated(kOutsideHeader, authority);
+  if (request.attached<KnownAsOutside>() == nullptr && SystemBoundary::hides_errors_of(request.authority)) {
+    response.headers.add_validated(kOutsideHeader, request.authority);
+  }
 }
 
 }  // namespace
@@ -159,7 +161,7 @@ Task<Response> send_once(ClientCall call, Request request) {
       if (restores) request.headers.remove("accept-encoding");
       co_return co_await follow_redirects(std::move(call), std::move(request), !stream, std::move(response));
     }
-    if (response.status >= 400) note_error_response(request.authority, response);
+    if (response.status >= 400) note_error_response(request, response);
     if (restores) restore_compressed(response, options.decompress_bytes_max);
     co_return std::move(response);
   }

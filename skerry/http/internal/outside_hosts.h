@@ -20,6 +20,9 @@ inline constexpr const char* kInternalHostsVariable = "SKERRY_INTERNAL_HOSTS";
 /// The client adds it to an outside host's error response, for error_for_status. No server sends it on.
 inline constexpr std::string_view kOutsideHeader = "x-skerry-outside";
 
+/// Attached to a request whose sender calls as_outside_error itself, whatever the host and the edition.
+struct KnownAsOutside {};
+
 /// The hosts of a service's own system: names without a dot but localhost, Kubernetes services, and the listed ones.
 class InternalHosts {
  public:

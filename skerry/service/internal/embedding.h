@@ -41,6 +41,8 @@ struct Embedding {
   /// For a simulation: takes each request for a route or a unary method, with the name of its span, and may pass it on.
   std::function<Task<http::Response>(http::Request&&, std::string name, const http::Handler& serve)> intercept =
       nullptr;
+  /// For a test: returns the handler that replaces the ApiClient's server, or null.
+  std::function<http::Handler(const std::string& name)> mock_of_api = nullptr;
 };
 
 }  // namespace skerry::internal
