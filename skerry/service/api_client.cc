@@ -28,11 +28,6 @@ constexpr int kMaxRedirects = 5;
 constexpr std::size_t kMaxQuotedBytes = 300;
 constexpr std::string_view kNotQuoted = "its text is left out, because it holds the key";
 
-// Service hands its state to the type that slot() names.
-struct StateOfService {
-  static internal::ServiceState* slot(internal::ServiceState& state) { return &state; }
-};
-
 bool is_success(int status) { return status >= 200 && status < 300; }
 
 std::string encode_fields(const ApiFields& fields) {
@@ -112,6 +107,8 @@ class ApiCaller {
                  .proxies = options_.proxies,
                  .redirects = {.max = 0},
                  .decompress_bytes_max = options_.max_response_bytes}) {}
+
+  static ServiceState& state_of(Service& app) { return *app.state_; }
 
   /// Fails if no call could be made.
   static Task<> check(std::shared_ptr<ApiCaller> self) {
@@ -378,7 +375,7 @@ Error ApiResponse::unfit(const Error& error) const {
 }
 
 ApiClient::ApiClient(Service& app, std::string name, ApiOptions options) {
-  internal::ServiceState& state = *app.slot<StateOfService>();
+  internal::ServiceState& state = internal::ApiCaller::state_of(app);
   http::Handler mock;
   if (state.embedding() && state.embedding()->mock_of_api) mock = state.embedding()->mock_of_api(name);
   caller_ = std::make_shared<internal::ApiCaller>(std::move(name), app.name(), std::move(options), std::move(mock));

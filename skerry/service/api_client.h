@@ -133,7 +133,9 @@ class ApiPath {
   friend class internal::ApiCaller;
   template <class T>
   static std::string text_of(const T& value) {
-    if constexpr (requires { value.to_string(); }) {
+    if constexpr (internal::HasValueText<T>) {
+      return internal::text_of_value(value);
+    } else if constexpr (requires { value.to_string(); }) {
       return value.to_string();
     } else {
       return fmt::format("{}", value);

@@ -78,6 +78,7 @@ class Service;
 struct RuntimeOptions;
 
 namespace internal {
+class ApiCaller;
 class ServiceState;
 struct Embedding;
 // Not in the namespace `schedule`, whose name would clash with a program's own after `using namespace skerry`.
@@ -382,6 +383,7 @@ class Service {
   void stop();
 
  private:
+  friend class internal::ApiCaller;
   friend class internal::ServiceJobs;
 
   internal::Flags& flags();
