@@ -6,7 +6,7 @@
 #   skerry_add_migrations(todo FILES migrations/0001_users.sql migrations/0002_add_email.sql)
 #
 # FILES  in any order; absolute, or relative to the current source directory
-# NAME   "migrations" unless given; two sets in one program need different names
+# NAME   "migrations" unless given; a source file that needs two sets needs different names for them
 
 function(skerry_add_migrations target)
   cmake_parse_arguments(arg "" "NAME" "FILES" ${ARGN})
@@ -40,21 +40,31 @@ function(skerry_add_migrations target)
     string(APPEND files "  files.push_back({R\"name(${name})name\", \"${bytes}\"s});\n")
   endforeach()
 
+  # NAME() is inlined into a call of the target's own function, or the linker would give all services of a test the same
+  # set. Unlike a namespace, this agrees with a declaration in the program, which alone gets the weak definition.
+  string(MD5 own "${target} ${arg_NAME}")
+  set(own skerry_migrations_${own})
   set(out "${CMAKE_CURRENT_BINARY_DIR}/generated/${target}_${arg_NAME}")
   file(CONFIGURE OUTPUT "${out}/${arg_NAME}.h" @ONLY CONTENT [[
 #pragma once
 #include "skerry/sql/migration_set.h"
-skerry::sql::MigrationSet @arg_NAME@();
+skerry::sql::MigrationSet @own@();
+extern inline __attribute__((gnu_inline, always_inline)) skerry::sql::MigrationSet @arg_NAME@() { return @own@(); }
 ]])
   file(CONFIGURE OUTPUT "${out}/${arg_NAME}.cc" @ONLY CONTENT [[
-#include "@arg_NAME@.h"
+#include "skerry/sql/migration_set.h"
 #pragma GCC diagnostic ignored "-Woverlength-strings"
-skerry::sql::MigrationSet @arg_NAME@() {
+skerry::sql::MigrationSet @own@();
+skerry::sql::MigrationSet @own@() {
   using namespace std::string_literals;
   std::vector<skerry::sql::MigrationFile> files;
 @files@  return skerry::sql::MigrationSet::from_files(std::move(files));
 }
+skerry::sql::MigrationSet @arg_NAME@();
+__attribute__((weak)) skerry::sql::MigrationSet @arg_NAME@() { return @own@(); }
 ]])
+  set_source_files_properties("${out}/${arg_NAME}.cc" TARGET_DIRECTORY ${target}
+    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   target_sources(${target} PRIVATE "${out}/${arg_NAME}.cc")
   target_include_directories(${target} PUBLIC "$<BUILD_INTERFACE:${out}>")
 endfunction()

@@ -25,6 +25,12 @@ skerry_library(sql
 if(SKERRY_BUILD_TESTS)
   skerry_add_migrations(sql_test NAME compiled_migrations FILES
     testing/migrations/0001_notes.up.sql testing/migrations/0001_notes.down.sql testing/migrations/0002_utf16.sql)
+  # Another set with the same name, as that of a second service in one test.
+  add_library(sql_test_neighbour STATIC testing/neighbour_migrations.cc)
+  target_link_libraries(sql_test_neighbour PRIVATE skerry::sql)
+  skerry_add_migrations(sql_test_neighbour NAME compiled_migrations FILES testing/migrations/0001_notes.up.sql)
+  skerry_add_migrations(sql_test_neighbour NAME declared_migrations FILES testing/migrations/0001_notes.up.sql)
+  target_link_libraries(sql_test PRIVATE sql_test_neighbour)
   target_compile_definitions(sql_test PRIVATE SKERRY_TEST_MIGRATIONS="${CMAKE_CURRENT_SOURCE_DIR}/testing/migrations")
 endif()
 # Only its headers: libpq is loaded at run time, so the installed package does not depend on it.

@@ -12,6 +12,10 @@
 #include "skerry/sql/migration/script.h"
 #include "skerry/sql/testing/engine_test.h"
 
+skerry::sql::MigrationSet neighbour_migrations();
+// Generated, but used without its header.
+skerry::sql::MigrationSet declared_migrations();
+
 namespace skerry::sql {
 namespace {
 
@@ -133,6 +137,14 @@ TEST_F(MigrationSetTest, compiled_files_equal_their_folder) {
     co_await expect_equal(db.exactly_one<std::string>("select body from notes"), R"(é; "${a}" @b@ \n $<c>中)");
     const auto read = co_await db.migration_status(MigrationSet::from_folder(SKERRY_TEST_MIGRATIONS "/"));
     EXPECT_EQ(std::ranges::count(read, MigrationState::kApplied, &MigrationStatus::state), 2);
+  });
+}
+
+TEST_F(MigrationSetTest, two_targets_keep_their_own_sets_under_one_name) {
+  with_database([](Database& db) -> Task<> {
+    EXPECT_EQ((co_await db.migration_status(compiled_migrations())).size(), 2U);
+    EXPECT_EQ((co_await db.migration_status(neighbour_migrations())).size(), 1U);
+    EXPECT_EQ((co_await db.migration_status(declared_migrations())).size(), 1U);
   });
 }
 
