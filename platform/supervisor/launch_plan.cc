@@ -7,9 +7,11 @@
 #include "platform/hosting/this_program.h"
 #include "platform/project/sidecar_entry.h"
 #include "platform/project/sidecar_settings.h"
+#include "platform/settings/project_source.h"
 #include "skerry/base/internal/edition.h"
 #include "skerry/discovery/internal/slots.h"
 #include "skerry/process/options.h"
+#include "skerry/sql/internal/reset_variable.h"
 
 namespace skerry::platform {
 namespace {
@@ -70,6 +72,18 @@ std::string quoted_for_shell(std::string_view word) {
   std::string quoted = "'";
   for (const char c : word) quoted += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
   return quoted + "'";
+}
+
+std::string reset_command(const DevSettings& settings, const ServiceEntry& service) {
+  std::string command = "skerry db reset " + service.name;
+  const auto add = [&command](std::string_view flag, const std::string& word) {
+    const bool is_plain = word.find_first_of(kShellCharacters) == std::string::npos && !word.contains(' ');
+    if (!word.empty()) command.append(flag) += is_plain ? word : quoted_for_shell(word);
+  };
+  if (settings.project_file != "skerry.yaml") add(" ", settings.project_file);
+  add(" --data ", settings.options.data);
+  add(" --overlay ", variable_in(settings.inherited, kOverlayVariable));
+  return command;
 }
 
 // A relative path would otherwise lead into the released folder, and to other data with each release.
@@ -173,6 +187,7 @@ bool speaks_http1(const ServiceEntry& service) {
 ProcessOptions launch_environment(const DevSettings& settings, const ServiceEntry& service,
                                   const Endpoints& endpoints) {
   ProcessOptions process = service_environment(settings, service, endpoints);
+  if (settings.watch) process.environment.try_emplace(sql::internal::kResetVariable, reset_command(settings, service));
   if (service.command.empty()) return process;
   process.environment.try_emplace("OTEL_SERVICE_NAME", service.name);
   process.environment.try_emplace("SKERRY_GATEWAY", endpoints.gateway);

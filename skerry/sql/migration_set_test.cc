@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "skerry/sql/migration_set.h"
 
+#include <cstdlib>
 #include <fstream>
 
 #include "compiled_migrations.h"
@@ -8,7 +9,10 @@
 #include "skerry/async/scope.h"
 #include "skerry/async/sleep.h"
 #include "skerry/async/timeout.h"
+#include "skerry/base/defer.h"
 #include "skerry/base/encoding.h"
+#include "skerry/base/internal/edition.h"
+#include "skerry/sql/internal/reset_variable.h"
 #include "skerry/sql/migration/script.h"
 #include "skerry/sql/testing/engine_test.h"
 
@@ -145,6 +149,32 @@ TEST_F(MigrationSetTest, two_targets_keep_their_own_sets_under_one_name) {
     EXPECT_EQ((co_await db.migration_status(compiled_migrations())).size(), 2U);
     EXPECT_EQ((co_await db.migration_status(neighbour_migrations())).size(), 1U);
     EXPECT_EQ((co_await db.migration_status(declared_migrations())).size(), 1U);
+  });
+}
+
+TEST_F(MigrationSetTest, under_watch_the_newest_files_wait_for_a_statement) {
+  // NOLINTBEGIN(concurrency-mt-unsafe): no runtime is running
+  ::setenv(internal::kResetVariable, "start afresh", 1);
+  const Defer unset([] { ::unsetenv(internal::kResetVariable); });
+  // NOLINTEND(concurrency-mt-unsafe)
+  Files files{kTrail, {"2_none.sql", ""}, {"3_a.sql", leave("a")}, {"4_b.sql", "-- soon\n"}, {"5_c.sql", ""}};
+  {
+    const edition::Scoped latest;
+    with_database([&files](Database& db) -> Task<> {
+      co_await migrate_files(db, files);
+      co_await expect_equal(states(db, files), "1 applied;2 applied;3 applied;");
+      files[3].content = leave("b");
+      co_await migrate_files(db, files);
+      co_await expect_equal(trail(db), "ab");
+      files[3].content = "";
+      co_await expect_error_with("add a new migration, or run `start afresh`", migrate_files(db, files));
+      files[3].content = leave("b");
+    });
+  }
+  const edition::Scoped released(edition::Edition::kNone);
+  with_database([&files](Database& db) -> Task<> {
+    co_await migrate_files(db, files);
+    co_await expect_equal(states(db, files), "1 applied;2 applied;3 applied;4 applied;5 applied;");
   });
 }
 

@@ -55,7 +55,7 @@ PLATFORM: dict[str, set[str]] = {
     "identity": {"dashboard", "project"},
     "operations": {"dashboard", "gateway", "kafka", "project"},
     "supervisor": {"child", "collector", "dashboard", "gateway", "scaling", "terminal", "hosting", "project",
-                   "identity"},
+                   "identity", "settings"},
     "sidecar": {"child", "project", "supervisor"},
     "check": {"settings", "collector", "gateway", "hosting", "project", "supervisor"},
     "image": {"child", "hosting", "project", "supervisor"},

@@ -40,6 +40,9 @@ constexpr Change kChanges[] = {
      "PostgreSQL sessions use UTC instead of the server's time zone (`PostgresOptions::time_zone`)."},
     {k2027, kService, "sql.strict",
      "SQL that is valid but seldom meant fails instead of logging a warning (`DatabaseOptions::strict`)."},
+    {k2027, kService, "sql.unwritten_migrations",
+     "Under `skerry dev --watch`, the newest migration files are not recorded as applied while they have no "
+     "statement."},
     {k2027, kService, "sql.small_pools",
      "A pool starts with up to two connections, and grows when calls keep waiting. It closes the further ones after 10 "
      "s without use."},

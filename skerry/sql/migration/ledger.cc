@@ -3,10 +3,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/tokens.h"
 #include "skerry/sql/internal/portable_script.h"
+#include "skerry/sql/internal/reset_variable.h"
 #include "skerry/telemetry/log.h"
 
 namespace skerry::sql::internal {
@@ -116,11 +118,17 @@ Task<Ledger> read_ledger(Executor& db) {
   }
 }
 
+std::string reset_advice() {
+  const char* command = std::getenv(kResetVariable);  // NOLINT(concurrency-mt-unsafe): set before the process starts
+  if (command == nullptr || *command == '\0') return {};
+  return fmt::format(", or run `{}`, which removes all rows, keeps a copy, and migrates again", command);
+}
+
 Result<> check_unchanged(const MigrationStep& step, const LedgerEntry& entry) {
   if (step.matches(entry.checksum)) return {};
   return fail(Error::failed_precondition(
-      "migration {} ({}) was changed after it had been applied; restore it and add a new migration",
-      step.version.text(), entry.name));
+      "migration {} ({}) was changed after it had been applied; restore it and add a new migration{}",
+      step.version.text(), entry.name, reset_advice()));
 }
 
 Task<bool> is_applied(Transaction& tx, const MigrationStep* step) {

@@ -31,6 +31,8 @@ Task<> create_own_table(Transaction& tx, std::string name, std::string columns);
 Task<> prepare_ledger(Transaction& tx, std::span<const MigrationStep> steps);
 /// Empty if there is no table.
 Task<Ledger> read_ledger(Executor& db);
+/// Under `skerry dev --watch`, the end of a message about an edited migration. Otherwise empty.
+std::string reset_advice();
 /// Fails if the step was applied with another text.
 Result<> check_unchanged(const MigrationStep& step, const LedgerEntry& entry);
 /// Also calls check_unchanged().

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "skerry/async/blocking.h"
+#include "skerry/base/internal/edition.h"
 #include "skerry/sql/backend/hazard.h"
 #include "skerry/sql/backend/linked_mysql.h"
 #include "skerry/sql/backend/tokens.h"
@@ -33,6 +34,12 @@ bool implies_no_transaction(std::span<const ScriptStatement> statements) {
 bool runs_after_commit(const ScriptStatement& statement, Engine engine) {
   return engine == Engine::kSqlite && statement.needs_no_transaction &&
          starts_with_keyword(statement.sql, engine, "VACUUM");
+}
+
+// MySQL and MariaDB run the text of some comments.
+bool is_unwritten(const MigrationStep& step, Engine engine) {
+  return step.is_file && tokenize(step.script, engine).empty() && !step.script.contains("/*!") &&
+         !step.script.contains("/*M!");
 }
 
 bool has_step(std::span<const MigrationStep> steps, std::int64_t key) {
@@ -85,6 +92,14 @@ Task<> run_file_statements(Transaction& tx, std::span<const ScriptStatement> sta
 Task<> Migrator::load() {
   if (set_.folder_) set_.files_ = co_await blocking([this] { return read_migration_folder(*set_.folder_); });
   steps_ = co_await migration_steps(database_.engine(), set_.listed_, set_.files_);
+  if (reset_advice().empty() || !edition::has("sql.unwritten_migrations")) co_return;
+  // Once a new file is recorded, its SQL could no longer be written.
+  while (!steps_.empty() && is_unwritten(steps_.back(), database_.engine())) {
+    const Ledger ledger = co_await read_ledger(database_);
+    if (ledger.contains(steps_.back().version.key())) break;
+    log::info("a migration waits for its first statement", {{"file", steps_.back().name}});
+    steps_.pop_back();
+  }
 }
 
 Task<> Migrator::locked(TransactionBody body) {

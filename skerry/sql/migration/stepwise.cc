@@ -113,8 +113,8 @@ Result<> check_progress(std::span<const ScriptStatement> statements, Progress pr
   if (statements_checksum(done) == progress.checksum) return {};
   return fail(Error::failed_precondition(
       "its statements up to number {} were changed after they had been applied; restore them, or finish it by hand "
-      "and pass its version to --migration-baseline",
-      progress.statements));
+      "and pass its version to --migration-baseline{}",
+      progress.statements, reset_advice()));
 }
 
 std::span<const ScriptStatement> take_block(std::span<const ScriptStatement> statements, Progress& progress) {
